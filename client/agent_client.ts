@@ -237,19 +237,13 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     return counts as Promise<ValueCount<ValueOf<IndexOf<A>, F>>[]>;
   }
 
-  /** Asks all questions of a list or a count within one deadline. */
-  async #complete<Result>(call: ListCall<Result>, options?: QuestionOptions): Promise<Result> {
-    const wholeMs = possibleMs(options?.deadlineMs ?? this.#options.deadlineMs ?? 10_000) || 1;
-    const endsAt = this.#clock.now() + wholeMs;
+  /** Asks all questions of a list or a count. Each has its own deadline, so a long scan goes on while it makes progress. */
+  async #complete<Result>(call: ListCall<Result>, options: QuestionOptions = {}): Promise<Result> {
     let step = call.next();
-    for (let deadlineMs = wholeMs; !step.done; deadlineMs = endsAt - this.#clock.now()) {
-      if (deadlineMs <= 0) {
-        const why = "there was no complete answer in time; narrow the filter, or raise deadlineMs";
-        throw new OperationError(true, why, "timeout");
-      }
+    while (!step.done) {
       const question = step.value;
       const result = await new Promise<AnyMessage>((answer, fail) =>
-        this.#open(question, { ...options, deadlineMs }, answer, fail)
+        this.#open(question, options, answer, fail)
       );
       step = call.next(result);
     }

@@ -4,21 +4,19 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { Box } from "../box/box.ts";
 import type { Protocol } from "../core/contract/agent.ts";
 import { article, articles } from "../tests/rigs/articles.ts";
-import { systemClock } from "../transport/clock.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import type { AgentOrProtocol } from "../core/messages/client_types.ts";
 import { AgentClient, type EntityList, type ListOptions, OperationError } from "./mod.ts";
 
 async function open<A extends AgentOrProtocol = typeof article>(
   stack: AsyncDisposableStack,
-  clock = systemClock,
 ) {
   const transport = new MemoryNetwork();
   stack.adopt(await Box.start({ agents: { article }, transport }), (box) => box.close());
   const options = { agent: "article", boxes: ["127.0.0.1:1"], deadlineMs: 600_000, transport };
   await using writer = new AgentClient<typeof article>(options);
   for (const each of articles) await writer.ask({ type: "put", ...each });
-  return stack.use(new AgentClient<A>({ ...options, clock }));
+  return stack.use(new AgentClient<A>(options));
 }
 
 const keysOf = ({ entities }: EntityList<unknown>) => entities.map(({ key }) => key).join("");
@@ -62,16 +60,10 @@ Deno.test("client.list() refuses fields and values that the definition does not 
   assertEquals(await client.count({ where: { at: { startsWith: "1" } } }), 0);
 });
 
-Deno.test("a deadline and a signal cover all steps of a list", async () => {
+Deno.test("a signal ends a list of several steps", async () => {
   await using stack = new AsyncDisposableStack();
-  let now = 0;
-  const client = await open(stack, { ...systemClock, now: () => now });
+  const client = await open(stack);
   await client.count();
-  // The offset takes a step of its own.
-  const late = client.list({ offset: 1 });
-  now += 600_000;
-  const { code, certain } = await assertRejects(() => late, OperationError);
-  assertEquals([code, certain], ["timeout", true]);
   const stop = new AbortController();
   const stopped = client.list({ offset: 1 }, { signal: stop.signal });
   stop.abort(new Error("Enough"));
