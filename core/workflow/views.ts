@@ -1,7 +1,6 @@
 // What operators, checks and activities can learn of a run from its state.
 
 import type { Json } from "../data/data.ts";
-import { fieldsOf } from "../data/record.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
 import { Execution, nameOfStep } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
@@ -108,7 +107,8 @@ export function historyOf(state: unknown): RunHistory {
 
 /** @throws {TypeError} if the state is not that of a run. */
 export function asRun(state: unknown): Run {
-  const run = fieldsOf(state);
+  // As a workflow's `upgrade`, this must pass the state to no function, or lists would wait after each new version.
+  const run = (state ?? {}) as Partial<Run>;
   if (Array.isArray(run.history) && Array.isArray(run.steps) && typeof run.handled === "number") {
     return state as Run;
   }

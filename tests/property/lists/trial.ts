@@ -137,7 +137,8 @@ export class Trial {
       assert(steps <= 2 * this.#keys.length, "the page ends");
       if (steps > 0 && !query.offset) this.reached.add("a page of several steps");
       const result = this.#ask(progress.question);
-      if (progress.offset === 0) keys.push(...result.items.map(({ key }) => key));
+      const found = result.packed === undefined ? result.items : JSON.parse(result.packed);
+      if (progress.offset === 0) keys.push(...found.map(({ key }) => key));
       advanceList(progress, result);
     }
     const { items, failed = [], next } = progress.page;
