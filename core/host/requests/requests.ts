@@ -171,13 +171,15 @@ function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefin
     takeReport(step, slot, report);
     return false;
   }
-  if (answerAgain(step, caller, slot, tag)) return false;
+  // Most idempotency keys are new, and so take one read of the store.
+  const isNewKey = slot[0] === "keys" && step.instance.data?.ledger.findKey(slot[1]) === undefined;
+  if (!isNewKey && answerAgain(step, caller, slot, tag)) return false;
   const session = table && slot[0] !== "keys" ? findSession(table, slot) : undefined;
   if (session !== undefined && tag !== undefined) {
     askForReport(step, caller, slot, session);
     if (holdsBack(step, slot, session, tag)) return false;
   }
-  const refusal = tag && refusalOf(step, table, slot, tag);
+  const refusal = tag && refusalOf(step, table, slot, tag, isNewKey);
   if (refusal === undefined) return true;
   const [code, why] = refusal;
   step.note("request.refused", { from: caller.agent, code });

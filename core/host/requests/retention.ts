@@ -52,8 +52,9 @@ export function refusalOf(
   table: AnswerTable | undefined,
   slot: Slot,
   [number, at]: RequestTag,
+  isNewKey: boolean,
 ): Refusal | undefined {
-  if (slot[0] === "keys") return table && refusalOfKey(step, table, slot[1], at);
+  if (slot[0] === "keys") return table && refusalOfKey(step, table, at, isNewKey);
   const session = table && findSession(table, slot);
   if (session !== undefined && isFinished(session, number)) return tooOld;
   if (slot[0] === "peers") return undefined;
@@ -73,14 +74,14 @@ export function refusalOf(
 function refusalOfKey(
   step: Step,
   { keys: { since } }: AnswerTable,
-  name: string,
   at: number,
+  isNew: boolean,
 ): Refusal | undefined {
   const { wallNow } = step;
   const { keepMs, aheadMs } = requestLimits;
   // Whatever the clock shows now, all forgotten keys are a generation older than `since`.
   if (since !== null && at <= Math.min(wallNow, since + aheadMs) - keepMs) return tooOld;
-  if (step.instance.data?.ledger.findKey(name) !== undefined) {
+  if (!isNew) {
     return ["keyReused", "the idempotency key was used for a different request"];
   }
 }

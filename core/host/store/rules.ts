@@ -26,7 +26,7 @@ export interface StoreLimits {
 
 export const storeLimits: StoreLimits = {
   entities: Infinity,
-  rows: 4096,
+  rows: 8192,
   recordsLength: 6_000_000,
 };
 
