@@ -305,7 +305,12 @@ function leadingByVersion(step: Step): Omit<GroupMessage<"leading">, "type"> {
   if (groupVersion(step) === codeVersion(machine)) {
     const hasAsked = ctx.now >= (versions.ledAt ?? ctx.now) + ctx.attrs.viewChangeMs ||
       othersOf(step).length === 0;
-    return { leads: hasAsked && successorOf(step) === undefined };
+    // A leader that is cut off cannot know whether the others are sound, and its term would begin once they are back.
+    const heard = othersOf(step).filter((agent) =>
+      ctx.now < (versions.codes.get(agent)?.heardAt ?? -Infinity) + ctx.attrs.viewChangeMs
+    );
+    const mayBeAlone = step.store?.data.damage !== undefined && heard.length + 1 < quorumOf(step);
+    return { leads: hasAsked && !mayBeAlone && successorOf(step) === undefined };
   }
   if (commonVersion(step) === codeVersion(machine)) return { leads };
   const since = ctx.now - 2 * ctx.attrs.viewChangeMs;

@@ -109,26 +109,26 @@ function rememberProxy(step: ExecutorStep, from: AgentId, proxy: AgentId): void 
 export function stepAgent(step: ExecutorStep, mail?: Mail): void {
   const { state, ctx } = step;
   if (state.phase.status !== "acting" || !hasData(step, mail)) return;
-  const { host, overlay } = state.phase;
-  const damage = overlay?.base.damage;
+  const { host } = state.phase;
   const to = ctx.attrs.name;
   const envelope = mail && { from: mail.from, to, message: mail.message };
   state.wallNow = ctx.wallNow;
   const batch = envelope === undefined
     ? host.step(ctx.now, [])
     : host.deliver(ctx.now, { kind: "mail", envelope });
-  // Another box has a whole store. If none can lead, this one goes on, and only the damaged entities fail.
-  if (damage === undefined && overlay?.base.damage !== undefined) giveUp(step, mail);
-  else holdUntilCommitted(step, batch, mail);
+  if (hasData(step, mail)) holdUntilCommitted(step, batch, mail);
 }
 
-/** Whether the agent still has its data. If the replica's store has diverged or stopped, the executor resigns. */
+/**
+ * Whether the agent still has its data. If the replica's store has diverged, stopped or shown damage, the executor resigns.
+ * This is asked after each step too: one that has met damage must not be committed, even if it has caught the error.
+ */
 export function hasData(step: ExecutorStep, mail?: Mail): boolean {
   const overlay = "overlay" in step.state.phase ? step.state.phase.overlay : undefined;
   if (overlay === undefined) return true;
-  if (!overlay.isOver && !overlay.base.isStopped && storeOf(step)?.data === overlay.base) {
-    return true;
-  }
+  const { base } = overlay;
+  const isUsable = base.damage === undefined || (step.state.acceptsDamage && !base.isStopped);
+  if (!overlay.isOver && isUsable && storeOf(step)?.data === base) return true;
   giveUp(step, mail);
   return false;
 }
@@ -162,7 +162,8 @@ export function onAttemptEvent(step: ExecutorStep, event: ActivityEvent): void {
     agent: ctx.attrs.name,
     event: { device: "activity", event },
   } as const;
-  holdUntilCommitted(step, state.phase.host.step(ctx.now, [input]), undefined, true);
+  const batch = state.phase.host.step(ctx.now, [input]);
+  if (hasData(step)) holdUntilCommitted(step, batch, undefined, true);
   // Another handler of that step may have thrown first.
   if (state.phase.status !== "acting") keepAttemptEnd(step, event);
 }

@@ -153,6 +153,8 @@ export interface Executor {
   followsFormer?: boolean;
   /** Until when another executor counts as busy. No takeover begins before. */
   waitsUntil: number;
+  /** Whether the term began on a damaged store, because no sound replica could lead. */
+  acceptsDamage?: boolean;
   /** When this executor started, or last asked for the lead as the preferred one. */
   ledAt: number;
   /** Whether entities are in stores, or the replica has said that entities or a ledger can move there. */

@@ -108,6 +108,7 @@ export function takeOver(step: ExecutorStep): void {
   const { state, ctx } = step;
   assert(state.phase.status === "idle", "a term begins without an agent");
   state.phase = { status: "taking" };
+  state.acceptsDamage = storeOf(step)?.data.damage !== undefined;
   const storesLedger = state.stores === "possible" && step.inner.keyedBy === undefined;
   const take = {
     kind: "take",

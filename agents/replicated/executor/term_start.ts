@@ -5,7 +5,7 @@ import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
 import { groupOf, proxyOn, roleOf } from "../../../core/grid/parts.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { cancelAttempts, inheritAttempts } from "./attempts.ts";
-import { holdUntilCommitted, onAttemptEvent, resign, stepAgent } from "./execution.ts";
+import { hasData, holdUntilCommitted, onAttemptEvent, resign, stepAgent } from "./execution.ts";
 import { type BuiltAgent, type ExecutorStep, tellReplicas } from "./executor_state.ts";
 import { followHandover, incoming } from "./handing_over.ts";
 
@@ -28,7 +28,8 @@ export function startAgent(step: ExecutorStep, { host, overlay }: BuiltAgent): v
   state.wallNow = ctx.wallNow;
   announceTerm(step, "ovid.acting");
   const ended = inheritAttempts(step);
-  holdUntilCommitted(step, host.boot(ctx.now));
+  const batch = host.boot(ctx.now);
+  if (hasData(step)) holdUntilCommitted(step, batch);
   for (const event of ended) onAttemptEvent(step, event);
   if (incoming(step) === undefined) followHandover(step);
   else ctx.setTimer("look", settleMs);

@@ -98,7 +98,9 @@ export class KeyedData {
   constructor(store: Store, meta: Meta | undefined, code: EntityCode, options: KeyedDataOptions) {
     const { version } = code.definition;
     const { cacheMb, limits, rules } = this.options = options;
-    const rows = this.rows = new Rows(store);
+    const rows = this.rows = new Rows(store, (error) => {
+      if (this.group !== undefined && isStoreError(error)) this.#damage = messageOf(error);
+    });
     this.store = store;
     this.group = meta?.group && new GroupVersion(rows, meta.group);
     const hasDigests = this.group !== undefined;

@@ -15,6 +15,7 @@ const rowsOfWork = 3;
 
 export class Rows implements StoreReader {
   readonly #store: StoreReader;
+  readonly #onError: ((error: unknown) => void) | undefined;
   /** The changes for the next flush, and those of the flush that is under way. */
   #next: Changes = new Map();
   #flushing: Changes | undefined;
@@ -27,7 +28,9 @@ export class Rows implements StoreReader {
   #length = 0;
   #reads = 0;
 
-  constructor(store: StoreReader) {
+  /** @param onError Is told of each read that fails, whatever its caller makes of the error. */
+  constructor(store: StoreReader, onError?: (error: unknown) => void) {
+    this.#onError = onError;
     this.#store = store;
   }
 
@@ -51,13 +54,28 @@ export class Rows implements StoreReader {
     const changed = this.#changed(table, key);
     if (changed !== undefined) return changed ?? undefined;
     this.#reads++;
-    return this.#store.get(table, key);
+    try {
+      return this.#store.get(table, key);
+    } catch (error) {
+      this.#onError?.(error);
+      throw error;
+    }
+  }
+
+  #storedKeys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
+    this.#reads++;
+    try {
+      return this.#store.keys(table, from, limit, range);
+    } catch (error) {
+      this.#onError?.(error);
+      throw error;
+    }
   }
 
   keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
     if (table === "work" || table === "queue") this.#insertDeferred();
     const sources: KeySource[] = [
-      (from, limit, range) => (this.#reads++, this.#store.keys(table, from, limit, range)),
+      (from, limit, range) => this.#storedKeys(table, from, limit, range),
       (from, limit, range) => this.#flushing?.get(table)?.keys(from, limit, range) ?? [],
       (from, limit, range) => this.#next.get(table)?.keys(from, limit, range) ?? [],
     ];
