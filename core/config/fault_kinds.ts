@@ -24,6 +24,7 @@ export const faultKinds = {
   ambush: "a box goes down at a chosen moment, as just before a sync",
   fullDisk: "a disk is full, and its box goes down with the next write",
   lostDisk: "a box comes back with an empty disk in the place of its own",
+  damagedStore: "the store of a replica loses, garbles or reverts a row",
   drift: "clocks are too fast or too slow",
   jump: "a clock goes forward at once",
   snapshot: "the durable state of an agent is replaced by its own snapshot",

@@ -12,6 +12,7 @@ import {
   type Groups,
   type WrongFile,
 } from "./schedule.ts";
+import { type DamageAct, damageSomeRow, isDamageElsewhere } from "./store_damage.ts";
 import { Stragglers } from "./stragglers.ts";
 import { WrongClocks } from "./wrong_clocks.ts";
 import type { World } from "../world/world.ts";
@@ -154,6 +155,8 @@ export class Injector {
         return this.#crash(step, act.kind, act.box);
       case "lostDisk":
         return this.#loseDisk(step, act.box);
+      case "damagedStore":
+        return this.#damage(step, act);
       case "editedFile":
       case "editedFileNoDisk":
       case "olderFile":
@@ -234,9 +237,18 @@ export class Injector {
 
   /** A grid can seldom spare a disk while other faults strike, so the loss waits for the first moment at which it can. */
   #loseDisk(step: FaultStep, box: string): void {
-    const mayLose = step.byHand || (this.#world.isUp(box) && this.#play.mayLose?.(box) !== false);
+    const mayLose = step.byHand ||
+      (this.#world.isUp(box) && !isDamageElsewhere(this.#world, box) &&
+        this.#play.mayLose?.(box) !== false);
     if (mayLose) this.#crash(step, "lostDisk", box);
     else this.#at(this.#world.nowUs + retryUs, () => this.#loseDisk(step, box));
+  }
+
+  /** Waits until the box has a row, and its groups could do without its disk. */
+  #damage(step: FaultStep, act: DamageAct): void {
+    const canSpare = step.byHand ? undefined : () => this.#play.mayLose?.(act.box) !== false;
+    if (damageSomeRow(this.#world, act, canSpare)) this.#count("fault.damagedStore");
+    else this.#at(this.#world.nowUs + 5 * retryUs, () => this.#damage(step, act));
   }
 
   #crash(step: FaultStep, kind: FaultKind, box: string): void {

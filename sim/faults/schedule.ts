@@ -19,6 +19,7 @@ import { type Delay, drawDelay, drawSome } from "../world/chance.ts";
 import { formatMs } from "../world/event.ts";
 import type { DiskOptions } from "../world/disk.ts";
 import type { Late, NetworkOptions } from "../world/network.ts";
+import type { DamageAct } from "./store_damage.ts";
 
 /** The permanent disturbances of a run, and the kinds of faults that may happen in it. */
 export interface Weather {
@@ -55,6 +56,7 @@ export function faultRandom(seed: bigint, kind: FaultKind): Random {
 const shares: { readonly [K in FaultKind]?: number } = {
   straggler: 1 / 4,
   coldStart: 1 / 4,
+  damagedStore: 1 / 4,
   wrongClock: 1 / 4,
   outage: 3 / 4,
 };
@@ -63,6 +65,7 @@ const shares: { readonly [K in FaultKind]?: number } = {
 const specialCases: { readonly [K in FaultKind]?: readonly FaultKind[] } = {
   straggler: ["delay", "reorder"],
   coldStart: ["kill", "slow"],
+  damagedStore: ["lostDisk"],
   slowReceiver: ["pause"],
   busyCrash: ["kill"],
   alarmRace: ["idle"],
@@ -171,6 +174,7 @@ export interface AimedAct {
 export type FaultAct =
   | WrongFile
   | AimedAct
+  | DamageAct
   /** A crash, with a restart at the end of the step. */
   | { readonly kind: "kill" | "powerCut" | "lostDisk"; readonly box: string }
   /** The length of the step begins once the box is down. */
@@ -265,6 +269,8 @@ export interface Groups {
   readonly boxes: readonly string[];
   /** The notes that a replica makes when it has been elected. */
   readonly elected: readonly string[];
+  /** Whether the replicas may have stores; default false. */
+  readonly hasStores?: boolean;
 }
 
 /** Where and when faults may happen. */
@@ -351,6 +357,12 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
   olderFileNoDisk: (random, scene) =>
     at(random, scene, (box) => ({ kind: "olderFileNoDisk", box })),
   snapshot: (random, scene) => at(random, scene, (box) => ({ kind: "snapshot", box })),
+  damagedStore: (random, scene) =>
+    at(
+      random,
+      scene,
+      (box) => ({ kind: "damagedStore", box, seed: randomInteger(random, 0, 1e9) }),
+    ),
   idle: (random) => ({ kind: "idle", beforeUs: randomInteger(random, 0, 100_000) }),
   retryWork: () => ({ kind: "retryWork" }),
   holdWork: () => ({ kind: "holdWork" }),
@@ -381,6 +393,7 @@ const numberedLast: readonly (readonly string[])[] = [
   ["wrongClock"],
   workFaults,
   aimedFaults,
+  ["damagedStore"],
 ];
 
 /** The schedule that a seed draws for its weather, in the order of the steps' numbers. */
@@ -390,7 +403,9 @@ export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene):
   for (const kind of weather.faults) {
     const random = faultRandom(seed, kind);
     const draw = drawActs[kind];
-    const most = random() < 0.25 || frequent.includes(kind) ? stormyStepsMax : stepsMax;
+    const most = random() < 0.25 || frequent.includes(kind) || kind === "damagedStore"
+      ? stormyStepsMax
+      : stepsMax;
     const count = draw === undefined ? 0 : randomInteger(random, 1, most);
     for (let step = 0; step < count; step++) {
       const act = draw?.(random, scene);
@@ -490,7 +505,9 @@ export function boxesOf(act: FaultAct): readonly string[] {
 
 export function formatStep({ id, atUs, forUs, act }: FaultStep): string {
   const isInstant =
-    ["jump", "snapshot", "call", "idle", ...fileFaults, ...workFaults].includes(act.kind) &&
+    ["jump", "snapshot", "call", "idle", "damagedStore", ...fileFaults, ...workFaults].includes(
+      act.kind,
+    ) &&
     act.kind !== "holdWork";
   const hasLength = forUs < Infinity && !isInstant;
   return `${String(id).padStart(3)}  ${formatMs(atUs).padStart(10)} ms  ${describeAct(act)}${
@@ -509,6 +526,8 @@ export function describeAct(act: FaultAct): string {
       return `${act.box} loses its power`;
     case "lostDisk":
       return `${act.box} loses its disk`;
+    case "damagedStore":
+      return `a row of a store on ${act.box} is damaged`;
     case "editedFile":
       return `${act.box} restarts from the new grid file`;
     case "editedFileNoDisk":

@@ -39,19 +39,28 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
       assert(atUs >= (isAimed(act) ? 0 : scene.fromUs) && atUs <= scene.untilUs && forUs >= 1000);
     }
     const byTime = steps.toSorted((a, b) => a.atUs - b.atUs);
-    const { early = [], last = [], idle = [], wrongClock = [], work = [] } = Object.groupBy(
-      byTime.filter(({ act }) => !isAimed(act)),
-      ({ act }) =>
-        act.kind === "idle" || act.kind === "wrongClock"
-          ? act.kind
-          : act.kind.endsWith("Work")
-          ? "work"
-          : act.kind === "snapshot"
-          ? "last"
-          : "early",
-    );
+    const { early = [], last = [], idle = [], wrongClock = [], work = [], damagedStore = [] } =
+      Object.groupBy(
+        byTime.filter(({ act }) => !isAimed(act)),
+        ({ act }) =>
+          ["idle", "wrongClock", "damagedStore"].includes(act.kind)
+            ? act.kind
+            : act.kind.endsWith("Work")
+            ? "work"
+            : act.kind === "snapshot"
+            ? "last"
+            : "early",
+      );
     const aimed = byTime.filter(({ act }) => isAimed(act));
-    assertEquals(steps, [...early, ...last, ...idle, ...wrongClock, ...work, ...aimed]);
+    assertEquals(steps, [
+      ...early,
+      ...last,
+      ...idle,
+      ...wrongClock,
+      ...work,
+      ...aimed,
+      ...damagedStore,
+    ]);
   }
 });
 
@@ -108,7 +117,7 @@ const seeds = Array.from({ length: 400 }, (_, index) => BigInt(index));
 Deno.test("drawWeather(): each kind of fault is there in about half of the seeds, or in its own share", () => {
   for (const kind of faultNames) {
     const count = seeds.filter((seed) => drawWeather(seed).faults.includes(kind)).length;
-    const expected = ["straggler", "coldStart", "wrongClock"].includes(kind)
+    const expected = ["straggler", "coldStart", "wrongClock", "damagedStore"].includes(kind)
       ? 100
       : kind === "outage"
       ? 300

@@ -10,7 +10,7 @@ export type ScriptStep = Omit<FaultStep, "id">;
 const boxActs = ["kill", "stop", "powerCut", "lostDisk", "pause", "call"] as const;
 
 /** What a script can do, for errors and help. */
-export const scriptActs: readonly string[] = [...boxActs, "cut", "delay", "jump"];
+export const scriptActs: readonly string[] = [...boxActs, "cut", "delay", "jump", "damagedStore"];
 
 /** @throws {RangeError} if the text is not a script. */
 export function parseScript(text: string): ScriptStep[] {
@@ -20,7 +20,9 @@ export function parseScript(text: string): ScriptStep[] {
       /^(\w+)@(\d{1,9}(?:\.\d{1,3})?)(?:\+(\d{1,9}(?:\.\d{1,3})?))?=([^~]+)(?:~(.+))?$/
         .exec(part) ?? [];
     const forUs = length === undefined ? Infinity : toUs(length);
-    const act = actOf(kind, forUs, box, other);
+    const act = kind === "damagedStore" && other === undefined && length === undefined
+      ? { kind, box, seed: toUs(at ?? "") } as const
+      : actOf(kind, forUs, box, other);
     if (act === undefined) {
       throw new RangeError(
         `Cannot use ${JSON.stringify(part)} in a script, expected ACT@MS=BOX, ACT@MS+MS=BOX, ` +

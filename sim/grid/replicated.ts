@@ -276,6 +276,7 @@ export function groupsIn(grid: Grid): Groups | undefined {
     replicas: homes.map(({ boxes }) => [...boxes.keys()]),
     boxes: [...new Set(homes.flatMap(({ boxes }) => [...boxes.values()]))],
     elected: ["vr.view_change.completed", "paxos.leads"],
+    hasStores: true,
   };
 }
 

@@ -40,7 +40,7 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
 /** A fault that is aimed at some work says "AGENT: ... of KEY ...". It belongs to the step that has begun that work. */
 function addRemark(log: Log, box: string, text: string): void {
   const [agent = ""] = text.split(": ", 1);
-  // The other remarks are on wrong clocks.
+  // The other remarks are on wrong clocks and damaged stores.
   if (/\s/.test(agent)) return void log.add("fault", `${box}: ${text}`, { isUnusual: true });
   const words = text.slice(agent.length + 2);
   const cause = log.entries.findLast(({ kind, changes, entity }) =>

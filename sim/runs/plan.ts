@@ -170,6 +170,10 @@ export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
       ...scenario.spares ?? [],
       ...spares,
       ...groups === undefined ? ["straggler", "coldStart"] as const : [],
+      // In a rehearsal, the only sound replicas may be those that cannot run the agent.
+      ...groups?.hasStores && (scenario.old ?? scenario.course) === undefined
+        ? []
+        : ["damagedStore"] as const,
       ...handsOver(scenario, sizes) ? [] : ["stop"] as const,
       ...scenario.standIns === undefined ? activityFaults : [],
       ...scenario.course === undefined ? fileFaults : aimedFaults,

@@ -48,6 +48,9 @@ export function inHandlers<T>(act: () => T): T {
 /** Calls `act` between two handlers, without their guards. */
 export const outsideHandlers = <T>(act: () => T): T => handling(false, act);
 
+/** Whether a box is running, and not the test around it. */
+export const isInHandlers = (): boolean => isHandling;
+
 function handling<T>(value: boolean, act: () => T): T {
   const before = isHandling;
   isHandling = value;

@@ -20,6 +20,7 @@ import type { StoreRules } from "../../core/host/store/rules.ts";
 import type { Change, Store } from "../../core/store.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { type Delay, drawDelay, requireDelay } from "./chance.ts";
+import { SimulatedStore, type StoreChecks } from "./simulated_store.ts";
 
 /** See {@linkcode DiskOptions.compactBytes}. */
 export const compactBytesDefault = 16 * 1024;
@@ -53,7 +54,7 @@ export interface DiskOptions {
    *
    * @internal
    */
-  readonly storeRules?: Partial<StoreRules>;
+  readonly storeRules?: Partial<StoreRules> & StoreChecks;
 }
 
 /** What a disk has done. */
@@ -84,7 +85,7 @@ export class Disk {
   /** How many times longer than normal each sync takes. */
   slowness = 1;
   /** Those of its agents with `keyedBy`. */
-  stores = new MapStores();
+  stores: MapStores = this.#newStores();
   /** The stores that the snapshot names, and those that the one being written does. */
   #named: ReadonlySet<string> = new Set();
   #naming: ReadonlySet<string> = new Set();
@@ -263,7 +264,7 @@ export class Disk {
     this.#waiting = [];
     this.#syncing = false;
     this.#snapshot = undefined;
-    [this.stores, this.#named] = [new MapStores(), new Set()];
+    [this.stores, this.#named] = [this.#newStores(), new Set()];
     this.#earlier = [];
     this.#generation = 1;
     this.#sequence = 1;
@@ -314,6 +315,10 @@ export class Disk {
   timeOf(bytes: number): number {
     const writeUs = Math.round(1000 * bytes / this.#options.bytesPerMs);
     return this.slowness * (drawDelay(this.#random, this.#options.sync) + writeUs);
+  }
+
+  #newStores(): MapStores {
+    return new MapStores((name) => new SimulatedStore(name, this.#options.storeRules));
   }
 
   #keptBytes(length: number): number {

@@ -15,6 +15,12 @@ export interface HandlerObserver {
 /** @internal */
 export class Handlers {
   readonly #observers: HandlerObserver[] = [];
+  #isNotifying = false;
+
+  /** Whether an observer is running. */
+  get isNotifying(): boolean {
+    return this.#isNotifying;
+  }
 
   observe(observer: HandlerObserver): void {
     this.#observers.push(observer);
@@ -31,17 +37,21 @@ export class Handlers {
     const started = new Set<AgentId>();
     let actingAgent: AgentId;
     return {
-      begin(agent) {
+      begin: (agent) => {
         also?.begin(agent);
         actingAgent = agent;
         if (observers.length === 0 || started.has(agent)) return;
         started.add(agent);
+        this.#isNotifying = true;
         for (const observer of observers) observer.starting?.(box, agent);
+        this.#isNotifying = false;
       },
-      end() {
+      end: () => {
         also?.end();
         if (observers.length === 0 || !isWhole()) return;
+        this.#isNotifying = true;
         for (const observer of observers) observer.ended(box, actingAgent);
+        this.#isNotifying = false;
       },
       inner: () => this.actingOn(box, isWhole),
     };

@@ -18,6 +18,7 @@ export class Transcript {
   #events = 0;
   /** Where in the ring the next event goes. */
   #next = 0;
+  #notifying = 0;
 
   /**
    * Makes an empty transcript, which keeps this many events.
@@ -37,7 +38,21 @@ export class Transcript {
     this.#next = this.#next + 1 === this.#linesMax ? 0 : this.#next + 1;
     this.#events++;
     hashEvent(this.#hash, event);
-    for (const observer of this.#observers) observer(event);
+    this.#notifying++;
+    try {
+      for (const observer of this.#observers) observer(event);
+    } finally {
+      this.#notifying--;
+    }
+  }
+
+  /**
+   * Whether an observer is running.
+   *
+   * @internal
+   */
+  get isNotifying(): boolean {
+    return this.#notifying > 0;
   }
 
   /** Calls the observer for each later event. */

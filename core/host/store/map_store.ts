@@ -40,11 +40,21 @@ export class MapStore implements Store {
 
 /** @internal */
 export class MapStores implements Stores {
-  readonly #stores = new Map<string, MapStore>();
+  readonly #stores = new Map<string, Store>();
+  readonly #newStore: (name: string) => Store;
   #count = 0;
 
+  constructor(newStore = (name: string): Store => new MapStore(name)) {
+    this.#newStore = newStore;
+  }
+
+  /** Oldest first. */
+  get all(): Store[] {
+    return [...this.#stores.values()];
+  }
+
   create(agent: AgentId): Store {
-    const store = new MapStore(`${agent} ${++this.#count}`);
+    const store = this.#newStore(`${agent} ${++this.#count}`);
     this.#stores.set(store.name, store);
     return store;
   }
