@@ -2,6 +2,7 @@
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import { lengths } from "../../data/lengths.ts";
+import { formatCursor } from "../../messages/cursor.ts";
 import {
   type EntitySummary,
   type Inspections,
@@ -20,7 +21,8 @@ import {
   guarded,
   type Handler,
 } from "../requests/requests.ts";
-import type { Step } from "../step.ts";
+import { dataOf, type Step } from "../step.ts";
+import { recentIndexOf } from "../store/recent_index.ts";
 import { actOnWork } from "./actions.ts";
 import { countEntities } from "./counts.ts";
 import { listEntities } from "./lists.ts";
@@ -30,6 +32,9 @@ import { listFailing, viewOfEntity } from "./views.ts";
 import { findWork } from "../work/work.ts";
 
 type Question = { [T in InspectionType]: { readonly type: T } & Inspections[T] }[InspectionType];
+
+/** How many recently changed entities one step indexes. */
+const indexedMax = 1024;
 
 /** For a message that `validateInspection` accepts. */
 export const takeInspection: Handler = (state, received, context) => {
@@ -72,6 +77,14 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
     throw new Refusal("the agent has no keyedBy, and so no entities");
   }
   if (question.type === "ovid.entity") return viewOfEntity(step, question.key);
+  if (question.type !== "ovid.failing" && !catchUp(step)) {
+    // The caller asks again from the same place.
+    if (question.type !== "ovid.count") {
+      return { items: [], next: question.after ?? formatCursor("", question.orderBy) };
+    }
+    const { resume = { shard: 0, shards: relay?.shards ?? 1, from: "" } } = question;
+    return { count: 0, counts: [], resume };
+  }
   if (question.type === "ovid.count") {
     const { problems, ...counted } = countEntities(step, question, relay);
     if (!isLast && counted.resume === undefined) return forward({ ...counted, problems });
@@ -94,4 +107,9 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
   const page = { ...pageOf(found, question.orderBy), ...isPacked && { items: [], packed } };
   if (question.type !== "ovid.entities" || !question.withSortable) return page;
   return { ...page, sortable: [...step.instance.definition.sortable ?? []] };
+}
+
+/** After many writes, the first list or count takes several steps to index them. Returns whether that is done. */
+function catchUp(step: Step): boolean {
+  return recentIndexOf(dataOf(step).entities).update(step.instance.definition, indexedMax);
 }

@@ -9,7 +9,7 @@ import { endOf, fieldPrefix, fieldsPrefix, parseFields } from "../store/index_ro
 import { compareEntity, sampleIndex, sweepIndex } from "../store/index_sweep.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { baseOf } from "../store/overlay.ts";
-import { presentFields, RecentIndex } from "../store/recent_index.ts";
+import { presentFields, type RecentIndex, recentIndexOf } from "../store/recent_index.ts";
 import { type KeySource, mergeKeys } from "../store/rows.ts";
 import type { Condition } from "./conditions.ts";
 import type { Order } from "./order.ts";
@@ -27,7 +27,7 @@ export class IndexReader {
     // The first batch spares a small store the wait.
     if (step.scope?.isQuery && this.#base.index.count === 0) sweepIndex(this.#base);
     sampleIndex(this.#base);
-    this.#recent = data.entities.observer.recentIndex ??= new RecentIndex(data.entities);
+    this.#recent = recentIndexOf(data.entities);
     this.#recent.update(step.instance.definition);
   }
 

@@ -165,6 +165,28 @@ Deno.test("a list indexes only the entities that have changed since the list bef
   assert(calls <= 3 * 200, `${calls} calls`);
 });
 
+Deno.test("the first list after many writes indexes them in steps, and ends though writes go on", () => {
+  const agent = filled(0, indexes[0]);
+  let key = 0;
+  const sizes = [2100, 1100, 1100].map((writes) => {
+    while (writes-- > 0) agent.act(`${key++}`, "note:x");
+    return agent.inspect("list", { where: { last: "x" } }).items.length;
+  });
+  assertEquals(sizes, [0, 0, 100]);
+});
+
+Deno.test("lists wait only for the entities that have changed while their replica's code was too old", () => {
+  const agent = filled(2000, indexes[0]);
+  for (let key = 1850; key < 2050; key++) agent.act(`${1e5 + key}`, "note:new");
+  agent.data.entities.setOutdated(true);
+  agent.checkpoint();
+  agent.restart(accountOf({ index: indexes[0], version: 2, upgrade: (old) => old }));
+  const where = { last: "new" };
+  assertEquals(agent.inspect("list", { where }).code, "indexing");
+  agent.advance(60);
+  assertEquals([listAll(agent, { where }).length, agent.data.index.isBuilding], [200, true]);
+});
+
 Deno.test("an ordered page, and a narrow range in another order, read few rows", () => {
   const index = ({ notes: [at = 0] }) => ({ at: Number(at), owner: `o${at % 100}` });
   const agent = new Accounts(accountOf({ index, sortable: ["at"] }));

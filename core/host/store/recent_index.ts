@@ -9,6 +9,7 @@ import { SortedMap } from "./sorted_map.ts";
 
 /** The entities as handlers see them. */
 interface Entities {
+  readonly observer: { recentIndex?: RecentIndex };
   readonly unwrittenKeys: readonly string[];
   isUnwritten(key: string): boolean;
   peek(key: string): unknown;
@@ -18,6 +19,8 @@ export class RecentIndex {
   readonly #entities: Entities;
   /** The keys of the unwritten entities that have changed since {@linkcode update}. */
   readonly #changed: Set<string>;
+  /** How many of those the last update has left. */
+  #backlog = 0;
   /** The `fields` rows by the row keys of their entities; null for a deleted entity. */
   readonly #texts = new Map<string, string | null>();
   /** The keys of all rows. Here each entity that exists has a `fields` row. */
@@ -35,13 +38,22 @@ export class RecentIndex {
     this.#replace(rowKeyOf(key), undefined);
   }
 
-  /** Must be called before the index is read. */
-  update(definition: AgentDefinition): void {
+  /**
+   * Returns whether the index is up to date, which it must be before it is read.
+   *
+   * @param most How many entities it indexes, beside those that have changed since an unfinished update. So writes cannot
+   * keep it from finishing.
+   */
+  update(definition: AgentDefinition, most = Infinity): boolean {
+    const backlog = Math.min(this.#backlog || Infinity, this.#changed.size);
+    this.#backlog = Math.max(0, backlog - most);
     for (const key of this.#changed) {
+      if (this.#changed.size <= this.#backlog) return false;
       const fields = presentFields(this.#entities, definition, key);
       this.#replace(rowKeyOf(key), fields ? formatFields(fields, definition.sortable) : null);
       this.#changed.delete(key);
     }
+    return true;
   }
 
   /** The `fields` row of an entity; null if it is deleted, and undefined if the store's index has it as it is. */
@@ -64,6 +76,11 @@ export class RecentIndex {
     if (text === undefined) this.#texts.delete(rowKey);
     else this.#texts.set(rowKey, text);
   }
+}
+
+/** The recent index of some entities, which is made at its first use. */
+export function recentIndexOf(entities: Entities): RecentIndex {
+  return entities.observer.recentIndex ??= new RecentIndex(entities);
 }
 
 /** What `index` returns for an entity; undefined if that does not exist. An entity that the code cannot use has no fields. */
