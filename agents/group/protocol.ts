@@ -190,6 +190,8 @@ export const memberReport = z.object({
   unfit: z.boolean().optional(),
   /** It could, but its store is damaged or full. */
   impaired: z.boolean().optional(),
+  /** Its disk is slow or stalled. */
+  slowDisk: z.boolean().optional(),
   /** How many records its store has. The leader keeps the later ones, so that a short absence needs no copy. */
   records: count.optional(),
   /** It could keep the entities or the ledger of its agent in a store, which the group does not do yet. */

@@ -149,6 +149,9 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   /** Only at a replica that hands over, as its box stops: agents that wait for replies, to be told who leads. */
   toRedirect: Set<AgentId> | undefined;
 
+  /** Only at a leader with a slow disk: the members that say that theirs is not, since when, and when they last did. */
+  quickerMembers?: Map<AgentId, { readonly since: number; readonly heardAt: number }> | undefined;
+
   /** While the group changes its boxes: the next epoch, who leads until then, and who from then on. See learner.ts. */
   succession:
     | { readonly epoch: number; readonly leader: AgentId; readonly successor: AgentId }

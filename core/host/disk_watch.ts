@@ -70,7 +70,7 @@ export class DiskWatch {
   /** From now on, tests the disk whenever the journal has been idle for a while. */
   startProbes(): void {
     this.#duties.after(diskLimits.probeMs, () => {
-      if (!this.#wasUsed) this.#probe();
+      if (!this.#wasUsed) this.probe();
       this.#wasUsed = false;
       this.startProbes();
     });
@@ -91,7 +91,8 @@ export class DiskWatch {
     };
   }
 
-  #probe(): void {
+  /** Tests the disk, unless a sync is running. */
+  probe(): void {
     if (!this.#running.get("the journal")?.count) this.#duties.probe(this.begin("the journal"));
   }
 
@@ -126,7 +127,7 @@ export class DiskWatch {
       this.#report("stalled", `a write to ${file} has taken ${seconds} s`);
     } else if (this.#syncedAt >= this.#troubledAt + diskLimits.calmMs) this.#recover();
     const isInDoubt = this.#verdict !== undefined || this.#run.count > 0;
-    if (isInDoubt && this.#now >= this.#syncedAt + diskLimits.doubtProbeMs) this.#probe();
+    if (isInDoubt && this.#now >= this.#syncedAt + diskLimits.doubtProbeMs) this.probe();
     if (isInDoubt || this.#running.values().some(({ count }) => count > 0)) this.#tickSoon();
   }
 
