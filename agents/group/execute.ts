@@ -186,8 +186,10 @@ export function reply(
 /**
  * Makes a checkpoint if enough was executed since the last one, so that the log need not be kept for ever; or if an audit
  * or the end of an upgrade wants one.
+ *
+ * @param isForced Makes one to cut the log, even if nothing was executed since the last.
  */
-export function checkpointIfDue(step: Step): void {
+export function checkpointIfDue(step: Step, isForced = false): void {
   const { state: { supply, audit: { own }, durable }, ctx, rules, consensus } = step;
   const executed = consensus.position(step);
   const operations = consensus.uncovered(step);
@@ -199,10 +201,10 @@ export function checkpointIfDue(step: Step): void {
     supply.uncoveredLength / checkpointLength,
   );
   const isWanted = executed >= audited || step.state.versions.conversion === "executed";
-  if (operations === 0 || (excess < 1 && !isWanted)) return;
+  if (!isForced && (operations === 0 || (excess < 1 && !isWanted))) return;
   const from = consensus.checkpointOf(step).position;
   let to = Math.min(executed, audited);
-  if (to <= from) return;
+  if (to < from || (to === from && !isForced)) return;
   releaseSupply(supply, ctx.now);
   if (!rules.mayCheckpoint(supply)) return;
   if (excess > excessMax && supply.uncoveredLength > excessMax * checkpointLength) {

@@ -9,6 +9,7 @@
 // date. versions.ts changes the rules of a running group, and audit.ts notices replicas whose states differ.
 // The files store_*.ts are for the replicas of an agent with `keyedBy`, which keep its entities in stores.
 
+import type { CompactionPass } from "../../core/contract/compaction.ts";
 import { type AgentStatus, awaitsField, type Done } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
@@ -17,6 +18,7 @@ import { internalsOf } from "../../core/host/context.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { advanceAudit, auditStatus } from "./audit.ts";
+import { onCompact } from "./compaction.ts";
 import { isSlow, noteEntries } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
@@ -160,6 +162,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
     asMember,
     alone,
     onStop: alone(onStop),
+    onCompact: (state: S, ctx: C, pass: CompactionPass): Done => open(onCompact)(state, pass, ctx),
     onStoreTimer: (state: S, ctx: C, key?: string): Done => open(onStoreTimer)(state, key, ctx),
     /** Refuses data that the code cannot read, and copies the checkpoint, before a replica starts. */
     *prepare(

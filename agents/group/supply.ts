@@ -33,6 +33,8 @@ export interface Supply {
   caughtUpAt?: number;
   /** Counts in place of {@linkcode keptLengthMax}. */
   keptLength?: number;
+  /** Set by a compaction: entries up to this position stay in the log only for readers. */
+  unwantedTo?: number;
 }
 
 /** The text of a checkpoint, as far as it is encoded. */
@@ -152,6 +154,7 @@ function heldLengthMax({ offer }: Supply): number {
  */
 export function entriesToKeep(supply: Supply, op: number, most: number, later = 0): number {
   const { lengths, readers, keptLength = keptLengthMax } = supply;
+  if (supply.unwantedTo !== undefined) most = Math.min(most, op - supply.unwantedTo);
   const needs = [...readers.values()].map((reader) => op - reader.op);
   const lengthMax = heldLengthMax(supply);
   let length = 0;

@@ -144,6 +144,7 @@ export function makeRoles(options: ReplicaSetup<PaxosRules>) {
     stepOf,
     onClient,
     onStop: handlers.onStop,
+    onCompact: handlers.onCompact,
     status: handlers.status,
     durable(attrs: PaxosAttrs) {
       const machine = machineOf(attrs.machine);
@@ -209,6 +210,7 @@ export function definePaxosMember(options: ReplicaSetup<PaxosRules>): AgentDefin
     on: { ...roles.onClient, ...roles.onMember },
     onTimer: roles.onTimer,
     ...followsGrid<Step["state"]>((state, ms) => state.backOffMs = ms),
+    ...{ "~compact": roles.onCompact } as object,
     onStop: roles.onStop,
     status: roles.status,
     check: checkMember,

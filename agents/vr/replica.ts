@@ -1,6 +1,7 @@
 // Viewstamped Replication as the protocol of a group. Begin to read here, with agents/group/replica.ts and the paper:
 // the files beside this one follow it section by section.
 
+import type { CompactionPass } from "../../core/contract/compaction.ts";
 import { requestTypes } from "../group/protocol.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
@@ -101,6 +102,22 @@ const vr: Consensus<Step> = {
   },
 };
 
+/** Adds to a compaction the entries that an abandoned transfer has staged. */
+function compactsBy(
+  onCompact: (state: Step["state"], ctx: Step["ctx"], pass: CompactionPass) => void,
+): object {
+  return {
+    "~compact"(state: Step["state"], ctx: Step["ctx"], pass: CompactionPass): void {
+      if (
+        state.status === "normal" && state.transfer === undefined && state.durable.staged?.length
+      ) {
+        ctx.append({ kind: "stage", offset: 0, entries: [] });
+      }
+      onCompact(state, ctx, pass);
+    },
+  };
+}
+
 /** The agent type `vr_replica` for the given machines. */
 export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition {
   const { rules = vrRules, machines } = options;
@@ -158,6 +175,7 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
       fetch: alone(onFetch),
       store: handlers.onStoreTimer,
     },
+    ...compactsBy(handlers.onCompact),
     ...followsGrid(),
     onStop,
     status,

@@ -15,7 +15,7 @@ import { isDamage } from "./sqlite.ts";
 export interface RewriteOptions {
   readonly signal?: AbortSignal;
   /** Called after each slice, and while a reader delays the end. If it throws, the store keeps its file. */
-  readonly onProgress?: (progress: Readonly<DraftProgress>) => void;
+  readonly onProgress?: (progress: Readonly<DraftProgress>) => void | Promise<void>;
 }
 
 /** What a rewrite needs of a store that is in use. */
@@ -68,7 +68,7 @@ export async function rewrite(
   try {
     for (let attempts = 0; attempts < retries.countMax;) {
       const progress = await ask({ kind: "slice" });
-      onProgress?.(progress);
+      await onProgress?.(progress);
       if (!progress.isComplete) continue;
       if (!store.isViewed()) {
         using old = await store.withoutWriter(swap);

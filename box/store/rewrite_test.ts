@@ -102,7 +102,7 @@ Deno.test("rewrite() never makes damage look sound", async () => {
 Deno.test("rewrite() ends when its store closes, and leaves no draft", async () => {
   await using rig = await filled();
   let closed: Promise<unknown> | undefined;
-  const onProgress = () => closed ??= rig.stores.closeAllBut(new Set());
+  const onProgress = () => void (closed ??= rig.stores.closeAllBut(new Set()));
   await assertRejects(() => rig.stores.rewrite(rig.store.name, { onProgress }), Error, "no longer");
   await closed;
   assert(!rig.hasDraft());

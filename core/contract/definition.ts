@@ -1,5 +1,6 @@
 // The definition of an agent as hosts and tools see it, with its types erased.
 
+import type { CompactionPass } from "./compaction.ts";
 import type { ActivityDeclarations, ActivityEvent, ActivityResult } from "./activity.ts";
 import type { Agent, AgentStatus, AnyMessage, Done, Protocol, StartReason } from "./agent.ts";
 import type { Json } from "../data/data.ts";
@@ -198,6 +199,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~leave"?: (state: object, ctx: unknown) => Done;
+  /**
+   * Runs in each pass of `ovid compact`.
+   *
+   * @internal
+   */
+  readonly "~compact"?: (state: object, ctx: unknown, pass: CompactionPass) => Done;
   /**
    * The attrs that a change of the grid can set without a restart. `~regrid` then runs with the new ones.
    *

@@ -139,6 +139,31 @@ function rotateIfDue(step: Step, kind: Rotated, tag: RequestTag | undefined): vo
   setAge(step, kind, since, 0);
 }
 
+/**
+ * Drops the generations that have expired. Otherwise only requests do that, so an idle agent would keep them for ever.
+ *
+ * @param at The time of day on another machine.
+ */
+export function expireAnswers(step: Step, at: number): void {
+  const { keepMs } = requestLimits;
+  const table = step.instance.ledger?.answers;
+  const confirmed = confirmedBy(at, Math.floor(step.wallNow));
+  if (table === undefined || confirmed === undefined) return;
+  for (const kind of rotated) {
+    redate(step, table, kind, confirmed);
+    const before = table[kind].since;
+    const ageMs = before === null ? 0 : ageOf(step, kind, before, confirmed);
+    if (ageMs < keepMs) continue;
+    // A generation takes entries for `keepMs`, and the next one counts from then. After twice that, it has expired too.
+    const areBothOver = ageMs >= 2 * keepMs;
+    const nextAgeMs = areBothOver ? 0 : ageMs - keepMs;
+    const since = Math.ceil(confirmed - nextAgeMs);
+    step.appendToLedger(["rotate", kind, since]);
+    if (areBothOver) step.appendToLedger(["rotate", kind, since]);
+    setAge(step, kind, since, nextAgeMs);
+  }
+}
+
 export function recordRequest(
   step: Step,
   slot: Slot,
