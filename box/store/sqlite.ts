@@ -47,8 +47,13 @@ export function loadModules(): Modules {
 export function openToWrite(modules: Modules, path: string, names: readonly string[]): Database {
   const database = new modules.DatabaseSync(path);
   try {
+    // Only a new file can get this setting, which shrink.ts needs.
+    database.exec("pragma busy_timeout = 60000");
+    if (database.prepare("select 1 from sqlite_schema").get() === undefined) {
+      database.exec("pragma auto_vacuum = incremental");
+    }
     database.exec(`
-      pragma busy_timeout = 60000; pragma journal_mode = wal; pragma synchronous = full;
+      pragma journal_mode = wal; pragma synchronous = full;
       pragma cache_size = -16000; pragma wal_autocheckpoint = 0; pragma journal_size_limit = 67108864`);
     // SQLite advises a table without row ids only for short rows.
     const create = (name: string) =>

@@ -2,6 +2,7 @@
 
 import { type Change, tables } from "../../core/store.ts";
 import { commitTo, type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
+import { shrinkingBy, shrinkStore } from "./shrink.ts";
 
 /** Without changes, the store is closed. */
 interface Request {
@@ -14,6 +15,8 @@ interface Parts {
   readonly openToWrite: typeof openToWrite;
   readonly commitTo: typeof commitTo;
   readonly restartLog: typeof restartLog;
+  readonly shrinkStore: typeof shrinkStore;
+  readonly shrinkingBy: typeof shrinkingBy;
   readonly tables: readonly string[];
 }
 
@@ -21,6 +24,7 @@ interface Parts {
 function serve(parts: Parts): void {
   const modules = parts.loadModules();
   const open = new Map<string, Database>();
+  const shrinkLater = parts.shrinkingBy(parts.shrinkStore, open);
   addEventListener("message", (event) => {
     const { path, changes } = (event as MessageEvent<Request>).data;
     let answer: string | null = null;
@@ -41,6 +45,9 @@ function serve(parts: Parts): void {
     const database = open.get(path);
     if (database === undefined) return;
     parts.restartLog(database);
+    // A transaction that did not fit has left its pages in the log.
+    if (answer !== null) parts.shrinkStore(database, true);
+    shrinkLater(path);
     // Each has a cache of its own.
     if (open.size > 2) database.exec("pragma shrink_memory");
   });
@@ -54,6 +61,7 @@ export class Writer {
 
   constructor() {
     const source = `(${serve})({ loadModules: ${loadModules}, openToWrite: ${openToWrite}, ` +
+      `shrinkStore: ${shrinkStore}, shrinkingBy: ${shrinkingBy}, ` +
       `commitTo: ${commitTo}, restartLog: ${restartLog}, tables: ${JSON.stringify(tables)} })`;
     this.#worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
       type: "module",

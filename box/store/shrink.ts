@@ -1,0 +1,57 @@
+// Gives the room of deleted rows back to the disk. These functions run in the writer's thread, as text, and so use nothing
+// outside of themselves.
+
+import type { Database } from "./sqlite.ts";
+
+/**
+ * Cuts some free pages off the file of a store, and empties SQLite's log. Returns whether to go on `now`, to try again
+ * `later`, or that it is `done`.
+ *
+ * @param isIdle A store in use keeps its log and a few free pages, since it would soon need them again.
+ */
+export function shrinkStore(database: Database, isIdle: boolean): "now" | "later" | "done" {
+  const pragma = (name: string): number =>
+    Number(Object.values(database.prepare(`pragma ${name}`).get() ?? {})[0]);
+  try {
+    database.exec("pragma busy_timeout = 20");
+    const sparePages = isIdle ? 0 : Math.min(16_384, 64 + pragma("page_count") / 64);
+    // A file that release 0.1.0 has made cannot shrink.
+    const mayShrink = pragma("auto_vacuum") === 2 && pragma("freelist_count") > sparePages;
+    if (!mayShrink && !isIdle) return "later";
+    // While a backup reads, each page that moves would only add to the log.
+    if (pragma("wal_checkpoint(truncate)") !== 0) return "later";
+    if (!mayShrink) return "done";
+    try {
+      database.exec("pragma incremental_vacuum(512)");
+    } catch {
+      // The disk may have no room for so many pages in the log.
+      database.exec("pragma incremental_vacuum(16)");
+    }
+    return "now";
+  } catch {
+    // The next transaction says what is wrong with the disk.
+    return "later";
+  } finally {
+    database.exec("pragma busy_timeout = 60000");
+  }
+}
+
+/** Returns a function to call after each transaction. The store then shrinks in short steps between later transactions. */
+export function shrinkingBy(
+  shrink: typeof shrinkStore,
+  open: ReadonlyMap<string, Database>,
+): (path: string) => void {
+  const laterMs = 1000;
+  const writtenAt = new Map<string, number>();
+  const step = (path: string): void => {
+    const database = open.get(path);
+    const isIdle = performance.now() - (writtenAt.get(path) ?? 0) > 1.5 * laterMs;
+    const next = database === undefined ? "done" : shrink(database, isIdle);
+    if (next === "done") writtenAt.delete(path);
+    else setTimeout(() => step(path), next === "now" ? 5 : laterMs);
+  };
+  return (path) => {
+    if (!writtenAt.has(path)) setTimeout(() => step(path), laterMs);
+    writtenAt.set(path, performance.now());
+  };
+}
