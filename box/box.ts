@@ -22,6 +22,7 @@ import { Clients } from "./clients.ts";
 import { Lineage } from "./lineage.ts";
 import { BoxLogger, silent } from "./logger.ts";
 import { Devices, standardOutput } from "./devices/devices.ts";
+import { DiskRoom } from "./disk_room.ts";
 import { Driver } from "./driver.ts";
 import { Garbage } from "./garbage.ts";
 import { GracefulStop } from "./graceful_stop.ts";
@@ -83,6 +84,7 @@ export class Box {
   /** Why agents were stopped, for the status. */
   readonly #failures = new Map<AgentId, string>();
   readonly #driver: Driver;
+  readonly #room: DiskRoom;
   readonly #mesh: Mesh;
   readonly #peers: Peers;
   readonly #devices: Devices;
@@ -165,6 +167,7 @@ export class Box {
       grid: hostGridOf(box, options),
       isInProcess: (agent) => this.#clientTable.inProcess.has(agent),
       ...this.#time.hostOptions,
+      room: () => this.#room.level,
       storage: journal.stores && { stores: journal.stores },
     });
     const parts = { host: this.host, mesh: this.#mesh, clientTable, clock, deliver };
@@ -175,6 +178,7 @@ export class Box {
     });
     this.#post = new Post({ ...options, ...parts, lineage: this.#lineage, dropped, failed }, whole);
     this.#devices = this.#createDevices(network);
+    this.#room = this.#createRoom();
     this.#driver = this.#createDriver();
     this.#stop = new GracefulStop({ ...parts, activities: this.#devices.activities, log });
     if (masterPort !== undefined) {
@@ -212,6 +216,7 @@ export class Box {
       sandboxes,
       read: (agent) => this.#journal.read(agent),
       isDiskBehind: () => this.#driver.isDiskBehind("agents"),
+      room: () => this.#room.level,
       carry: (batch) => this.#driver.carry(batch),
       said: (agent, text) => this.#log.info(`agent ${agent} says: ${text}`),
     });
@@ -238,12 +243,24 @@ export class Box {
     });
   }
 
+  #createRoom(): DiskRoom {
+    return new DiskRoom({
+      opened: this.#options.journal ?? { journal: this.#journal },
+      clock: this.#clock,
+      log: this.#log,
+      disk: this.host.disk,
+      stored: () => this.host.stored.keys(),
+      compact: () => this.#driver.compact(),
+    });
+  }
+
   #createDriver(): Driver {
     const { box, telemetry } = this.#options;
     return new Driver({
       ...this.#driverEvents(),
       host: this.host,
       journal: this.#journal,
+      room: this.#room,
       send: (outgoing) => this.#post.send(outgoing),
       isCongested: (receiver) => this.#post.isCongested(receiver),
       output: ({ agent, output }) => {
@@ -300,6 +317,7 @@ export class Box {
     // Before the others can reach this box, since large states take long.
     await this.#driver.build(this.#images);
     if (this.host.agents.every((agent) => !this.host.inspect(agent)?.tainted)) await enrol?.();
+    await this.#room.measure();
     stageDriver?.start(this);
     await this.#mesh.start();
     await this.#masterPort?.start();
@@ -448,6 +466,7 @@ export class Box {
       driver: this.#driver,
       mesh: this.#mesh,
       journal: this.#journal,
+      room: this.#room,
       heard: this.#lineage.heard.names,
       founders: this.#lineage.founders.names,
       objections: [...this.#lineage.objections.values(), ...this.#lineage.outdated.objections],
@@ -478,7 +497,12 @@ export class Box {
     this.#clients.close();
     this.#stop.close();
     const { stageDriver } = this.#options;
-    await Promise.all([this.#driver.close(), this.#sandboxes?.close(), stageDriver?.close()]);
+    await Promise.all([
+      this.#room.close(),
+      this.#driver.close(),
+      this.#sandboxes?.close(),
+      stageDriver?.close(),
+    ]);
     // A terminal that has stopped reading must not keep the box from closing.
     await this.#devices.flush(lastOutputMs);
     await Promise.all([this.#masterPort?.close(), this.#mesh.close(), this.#devices.close()]);
@@ -507,6 +531,7 @@ export class Box {
     const nextAt = this.#peers.tick();
     this.#clients.tick();
     this.#post.tick();
+    this.#room.tick();
     this.#time.tick(this.#mesh);
     this.#garbage.tick(this.#clock.now());
     const waitMs = Math.max(1, nextAt - this.#time.machineNow);

@@ -27,6 +27,10 @@ import type { Clock, ClockTimer } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 import { socketsCaughtUp } from "../transport/socket_events.ts";
 import { earlyMsMax } from "../transport/timer.ts";
+import { compactBytesFor, flushLoadFor } from "../core/host/room.ts";
+import type { Change, Store } from "../core/store.ts";
+import type { DiskRoom } from "./disk_room.ts";
+import type { JournalStores } from "./journal/contract.ts";
 import type { Journal } from "./journal/journal.ts";
 import { isDiskFull } from "./journal/files.ts";
 import { DiskMonitor } from "./disk_monitor.ts";
@@ -48,6 +52,8 @@ export interface DriverOptions
   readonly stepped?: ((begunAt: number, endedAt: number) => void) | undefined;
   /** See `Backpressure.isCongested`; default: no link is. */
   readonly isCongested?: (receiver: AgentId) => boolean;
+  /** Default: the disk never fills. */
+  readonly room?: DiskRoom;
   /** Default: `host` runs all agents of the journal. */
   readonly elsewhere?: Elsewhere;
 }
@@ -138,9 +144,11 @@ export class Driver {
       ...stores && {
         flushing: {
           stored: () => host.stored,
+          dueLoad: () => flushLoadFor(options.room?.freeBytes ?? Infinity),
           write: (store, changes, done) =>
             void this.#guard(
-              () => this.#monitor.time("a store", stores.write(store, changes)).catch(refusalIn),
+              () =>
+                this.#monitor.time("a store", this.#flush(stores, store, changes)).catch(refusalIn),
               (why) => this.#closed || done(why ?? undefined),
             ),
           after: (ms, act) => this.#after(ms, act),
@@ -151,7 +159,11 @@ export class Driver {
       reaches: (ms) => ms,
       setWakeUp: (at) => this.#setWakeUp(at),
       earlyMax: earlyMsMax,
-      append: (records) => journal.append(records),
+      compactBytesMax: () => compactBytesFor(options.room?.freeBytes ?? Infinity),
+      append: (records) => {
+        journal.append(records);
+        options.room?.count(records);
+      },
       sync: (length) => {
         const begunAt = this.#syncingSince = clock.now();
         const ended = this.#monitor.watch.begin("the journal", length);
@@ -368,6 +380,11 @@ export class Driver {
       guarded();
     });
     this.#flushTimers.add(timer);
+  }
+
+  #flush(stores: JournalStores, store: Store, changes: readonly Change[]): Promise<void> {
+    const write = () => stores.write(store, changes);
+    return this.#options.room?.flush(changes, write) ?? write();
   }
 
   /** Runs a disk operation, then its continuation. Any failure ends the box. */

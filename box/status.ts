@@ -12,6 +12,7 @@ import { agentOfGroup, groupOf, roleOf } from "../core/grid/parts.ts";
 import type { Infer } from "../core/schemas/schema.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { BoxOptions } from "./box_options.ts";
+import type { DiskRoom } from "./disk_room.ts";
 import type { Driver } from "./driver.ts";
 import { gridStatusOf, makeGridSchema } from "./grid_status.ts";
 import { storeFaultField } from "../core/host/status.ts";
@@ -53,6 +54,9 @@ export function makeStatusSchema() {
     disk: z.string().optional(),
     /** What a restart would read from the disk. */
     journalBytes: count,
+    /** The size of its stores, and the free room on their disk; missing if that is unknown. */
+    storeBytes: count.optional(),
+    freeBytes: count.optional(),
     /** The replicas on other boxes that have written to those of this box. */
     heard: z.array(z.string()).readonly().default([]),
     /** The founders of its groups that it knows to have begun. */
@@ -92,6 +96,7 @@ interface BoxParts {
   readonly driver: Pick<Driver, "held" | "syncMs">;
   readonly mesh: Pick<Mesh, "links">;
   readonly journal: Pick<Journal, "bytesSinceSnapshot" | "snapshotBytes">;
+  readonly room: Pick<DiskRoom, "level" | "description" | "freeBytes" | "storeBytes">;
   readonly heard: readonly AgentId[];
   readonly founders: readonly AgentId[];
   readonly objections: readonly string[];
@@ -120,6 +125,7 @@ export function statusOf(
   const { box, grid, definitions, version = "" } = options;
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
   const objections = [...parts.objections, ...options.stageDriver?.objections ?? []];
+  const { level, description, freeBytes, storeBytes } = parts.room;
   const conditions = host.statuses(now).map((each): AgentCondition => {
     const { [storeFaultField]: storeFault, ...said } = each.says;
     if (storeFault !== undefined) {
@@ -179,10 +185,12 @@ export function statusOf(
     syncMs: driver.syncMs ?? null,
     ...troubles[0] && { disk: troubles[0].name },
     journalBytes: bytesSinceSnapshot + snapshotBytes,
+    ...freeBytes < Infinity && { storeBytes, freeBytes },
     heard,
     founders,
     objections,
     remarks: [
+      ...level === "low" ? [`has a disk that ${description}`] : [],
       ...options.stageDriver?.remarks ?? [],
       ...options.holdWork ? [describeHold(options)] : [],
     ],

@@ -8,6 +8,7 @@
  * - `invalid`: the agent's schema refuses the message.
  * - `indexing`: the index of the agent is being built, so it cannot list yet, or check a `unique` field.
  * - `taken`: another entity has the value of the unique `field`.
+ * - `diskFull`: the disk of the agent's box is full, and the request would add data.
  * - `forbidden`: the client lacks the right.
  * - `tooOld`: the agent can no longer tell whether the request has taken effect.
  * - `keyReused`: the idempotency key was used for a different request.
@@ -23,6 +24,7 @@ export type OperationErrorCode =
   | "invalid"
   | "indexing"
   | "taken"
+  | "diskFull"
   | "forbidden"
   | "tooOld"
   | "keyReused"

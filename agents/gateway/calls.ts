@@ -47,6 +47,7 @@ const statuses: Readonly<Record<FailureCode, number>> = {
   indexing: 503,
   forbidden: 403,
   keysFull: 503,
+  diskFull: 507,
   clockAhead: 503,
   overloaded: 503,
   tooOld: 503,

@@ -51,6 +51,7 @@ const errors = {
   422: "The idempotency key was used for a different request",
   500: "The handler threw an error, or its answer is too large",
   503: "The agent is overloaded, there was no answer in time, or no room for the request",
+  507: "The disk is full, and the request would add data",
 };
 
 const idempotencyKey = {

@@ -13,6 +13,7 @@ import { readFounders } from "../journal/founders.ts";
 import { readGridRecord } from "../journal/grid_record.ts";
 import { readHeard } from "../journal/heard.ts";
 import { type OpenedJournal, openJournal } from "../journal/journal.ts";
+import { Reserve } from "../journal/reserve.ts";
 import { readEntered } from "../journal/version.ts";
 import { silent } from "../logger.ts";
 import { linksOf } from "../network.ts";
@@ -253,7 +254,12 @@ function namesNoReplica(journal: string): boolean {
 
 /** Opens the journal in a data folder, and warns of what was wrong with it. */
 async function openData(folder: string, log: BoxLog): Promise<OpenedJournal> {
-  const journal = await openJournal(join(folder, "journal"), { streams: true });
+  const reserve = new Reserve(folder);
+  await reserve.awaitRoom((text) => log.warn(text));
+  const journal = await openJournal(join(folder, "journal"), {
+    streams: true,
+    files: reserve.protect(),
+  });
   if (journal.repaired !== undefined) {
     log.warn(`cut a torn tail off the journal: ${JSON.stringify(journal.repaired)}`);
   }
@@ -263,5 +269,5 @@ async function openData(folder: string, log: BoxLog): Promise<OpenedJournal> {
   for (const place of journal.mended ?? []) {
     log.warn(`put a wrong bit right in ${place}: the disk may be failing`);
   }
-  return journal;
+  return { ...journal, reserve };
 }

@@ -4,6 +4,7 @@ import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import type { Snapshot, SnapshotParts } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Change, Store, Stores } from "../../core/store.ts";
+import type { Reserve } from "./reserve.ts";
 
 /** A journal's counters since it was opened. */
 export interface JournalStats {
@@ -90,6 +91,8 @@ export interface OpenedJournal {
    * removed afterwards, so it must open and lock those that it wants to read later. Absent if the journal is in memory.
    */
   readonly freeze?: (act: (files: readonly SyncedFile[]) => Promise<void>) => Promise<void>;
+  /** The room that the box has set aside for a full disk. @internal */
+  readonly reserve?: Reserve;
   /** Where single-bit errors were corrected: the disk may be failing. */
   readonly mended?: readonly string[];
   /** False if the file system cannot sync folders: a loss of power may undo the latest change of a file's name. */

@@ -2,6 +2,7 @@
 // requests become batches of its box. If the sandbox ends, for any reason, that counts as a fault of the agent, which
 // restarts in a new sandbox from its data on disk.
 
+import type { Room } from "../../core/host/room.ts";
 import type { Carried } from "../../core/host/commit.ts";
 import type { DurableImage, Fault, Input, Note } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
@@ -36,6 +37,8 @@ export interface SandboxAgentOptions extends SandboxOptions {
   readonly note: (note: Note) => void;
   /** Whether the agent must take no step until the disk has synced. */
   readonly isDiskBehind: () => boolean;
+  /** See `HostOptions.room`. */
+  readonly room: () => Room;
   /** The agent wrote to its console. */
   readonly said: (text: string) => void;
   readonly revived: () => void;
@@ -303,7 +306,10 @@ export class SandboxAgent {
     const { untyped } = surroundings();
     const now = clock.now();
     const batch = batchOf(
-      await sandbox.ask({ do: "step", now, inputs, untyped }, limits.stepMs),
+      await sandbox.ask(
+        { do: "step", now, inputs, untyped, room: this.#options.room() },
+        limits.stepMs,
+      ),
     );
     this.#inputs.stepped(inputs, batch.taken);
     if (clock.now() - now >= this.#handlerMs) {

@@ -49,6 +49,8 @@ const timeOfDay = Date.now;
 const post: (text: string) => void = Reflect.get(globalThis, "postMessage").bind(globalThis);
 
 let said: string[] = [];
+/** The room on the disk of the box, as of the last step. */
+let diskRoom: StepRequest["room"] = "enough";
 let running:
   | { readonly host: Host; readonly agent: AgentId; readonly untyped: Set<BoxId> }
   | undefined;
@@ -205,6 +207,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
     holdsWork: request.holdsWork,
     queueMax,
     wallNow: timeOfDay,
+    room: () => diskRoom,
     stepMailMax: handlersMax,
     seed: BigInt(seed),
     grid: { file: "", agents, boxes: [], plugins: new Map() },
@@ -220,9 +223,10 @@ function start(definition: AgentDefinition, request: StartRequest): object {
   return merge([batch], 0);
 }
 
-function step({ now, inputs, untyped }: StepRequest): object {
+function step({ now, inputs, untyped, room }: StepRequest): object {
   if (running === undefined) throw new Error("Cannot step before the start");
   const { host } = running;
+  diskRoom = room;
   running.untyped.clear();
   for (const box of untyped) running.untyped.add(box);
   const batches: Batch[] = [];

@@ -51,7 +51,8 @@ if too few boxes are up for a group, --ready says so and exits with 0, so that t
 With --wait, a script can restart one box after another.
 
 To find out why a grid is slow, add --watch. A box is too busy if messages are QUEUED for its agents. Its disk is slow
-if batches of records are UNSYNCED, or if its last SYNC took long. PING is the longest round trip to another box.`,
+if batches of records are UNSYNCED, or if its last SYNC took long. PING is the longest round trip to another box.
+JOURNAL and STORES are the sizes of its data, and FREE is the room that is left on their disk.`,
   operands: [1, 2],
   alternatives: [["live", "ready", "json"], ["live", "ready", "watch"]],
   flags: {
@@ -252,6 +253,9 @@ export function asText(
     `${status.queued}`,
     `${status.held}`,
     formatBytes(status.journalBytes),
+    ...[status.storeBytes, status.freeBytes].map((bytes) =>
+      bytes === undefined ? "-" : formatBytes(bytes)
+    ),
     status.disk === "stalled" ? status.disk : inMs(status.syncMs),
     `${status.links.filter((link) => link.up).length}/${status.links.length}`,
     inMs(slowest(status.links)),
@@ -280,7 +284,9 @@ export function asText(
     ...listPending(statuses.map((each) => ({ ...each, agent: whole.reword(each.agent) }))),
     ...pointToWork(statuses.map((each) => ({ ...each, agent: names.nameOf(each.agent) })), lineOf),
   ];
-  const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL SYNC LINKS PING".split(" ");
+  const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL STORES FREE SYNC LINKS PING".split(
+    " ",
+  );
   return [
     ...inColumns(boxes.length === 0 ? [] : [columns, ...boxes]),
     ...agents.length === 0 ? [] : ["", ...inColumns([["AGENT", "BOX", "STATUS"], ...agents])],

@@ -53,6 +53,8 @@ export interface CommitDuties extends WakeUpClock {
    * Then {@linkcode CommitPath.compacted}.
    */
   compact(): void;
+  /** The most that `compactBytes` may be with the room that the disk has left; default: no limit. */
+  compactBytesMax?(): number;
   /** How long the journal and its last snapshot are. */
   readonly journal: { readonly bytesSinceSnapshot: number; readonly snapshotBytes: number };
 }
@@ -348,7 +350,10 @@ export class CommitPath {
     // A journal ends with the running sync; later records belong to the next journal.
     if (this.#written > this.#syncing) return false;
     const { patience = 1 } = this.#options;
-    let { compactBytes } = this.#options;
+    let compactBytes = Math.min(
+      this.#options.compactBytes,
+      this.#duties.compactBytesMax?.() ?? Infinity,
+    );
     let { bytesSinceSnapshot, snapshotBytes } = this.#duties.journal;
     const stored = this.#duties.flushing?.stored();
     for (const data of stored === undefined || stored.size === 0 ? none : stored.keys()) {

@@ -356,6 +356,10 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.disk;
   }
 
+  get room(): Effects["room"] {
+    return this.#effects.room;
+  }
+
   get holdsWork(): boolean {
     return this.#effects.holdsWork;
   }

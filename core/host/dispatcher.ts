@@ -7,14 +7,13 @@ import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "./context.ts";
 import type { Effects, HostCounters } from "./effects.ts";
 import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "./limited_handlers.ts";
-import { takeFault, takeRefusal } from "./faults.ts";
+import { isRefusal, takeFault, takeRefusal } from "./faults.ts";
 import type { AgentInstance } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
 import { isRelay, type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "./queue.ts";
 import type { Refusals } from "./refusals.ts";
 import type { Timer } from "./timers.ts";
-import { ClaimRefusal } from "./unique.ts";
 import type { WaitingMail } from "./waiting_mail.ts";
 import { resumeAttempts } from "./work/activities.ts";
 import { takeAttemptEvent } from "./work/attempt_calls.ts";
@@ -275,7 +274,7 @@ export class Dispatcher {
     } catch (error) {
       this.#effects.rollBack();
       this.#queue.truncate(queued);
-      if (error instanceof ClaimRefusal) refuse = takeRefusal(context, error);
+      if (isRefusal(error)) refuse = takeRefusal(context, error);
       else takeFault(context, error, this.#effects, this.#options());
     } finally {
       context.close();

@@ -37,6 +37,7 @@ import { isArriving } from "./records/row_records.ts";
 import type { Budget } from "./budget.ts";
 import { DiskCondition } from "./disk_condition.ts";
 import { UnsyncedMail } from "./unsynced_mail.ts";
+import type { Room } from "./room.ts";
 import type { Router } from "./router.ts";
 import type { Timers } from "./timers.ts";
 import type { HostOptions } from "./options.ts";
@@ -83,6 +84,7 @@ export interface EffectsOptions {
   readonly checks: boolean;
   readonly needsCopies: boolean;
   readonly holdsWork: boolean;
+  readonly room: HostOptions["room"];
   readonly monitor: HostOptions["monitor"];
   readonly acting: HostOptions["acting"];
   readonly reuseBatch: boolean;
@@ -124,6 +126,7 @@ export function settingsOf(
     needsCopies: options.needsCopies ?? false,
     holdsWork: options.holdsWork ?? false,
     monitor: options.monitor,
+    room: options.room,
     acting: options.acting,
     reuseBatch: options.reuseBatch ?? false,
     format: options.format,
@@ -254,6 +257,10 @@ export class Effects {
 
   get acting(): HostOptions["acting"] {
     return this.#options.acting;
+  }
+
+  get room(): Room {
+    return this.#options.room?.() ?? "enough";
   }
 
   get holdsWork(): boolean {

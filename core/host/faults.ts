@@ -10,7 +10,8 @@ import { AgentFailure } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
 import { failureTo } from "./requests/requests.ts";
 import type { Handler } from "./step.ts";
-import { answerRefusal, type ClaimRefusal } from "./unique.ts";
+import { answerRefusal, ClaimRefusal } from "./unique.ts";
+import { answerNoRoom, RoomRefusal } from "./new_data.ts";
 import { postponement } from "./work/work.ts";
 import { assert, messageOf } from "../error.ts";
 
@@ -20,16 +21,29 @@ export const faultsMax = 5;
 /** See {@linkcode faultsMax}. */
 export const faultWindowMs = 10_000;
 
-/** Takes back a step that `unique` refuses. Returns the handler of the next step, which tells the caller. */
-export function takeRefusal(context: RecordingContext, refusal: ClaimRefusal): Handler {
+/** Whether an error refuses a step, for a `unique` value or a full disk. */
+export function isRefusal(error: unknown): error is ClaimRefusal | RoomRefusal {
+  return error instanceof ClaimRefusal || error instanceof RoomRefusal;
+}
+
+/** Takes back a refused step. Returns the handler of the next step, which tells the caller. */
+export function takeRefusal(
+  context: RecordingContext,
+  refusal: ClaimRefusal | RoomRefusal,
+): Handler {
   const { instance, asked, completed, scope } = context;
-  assert(scope?.claims !== undefined && scope.key !== undefined, "a refused step has claims");
+  const { key, claims } = scope ?? {};
+  assert(key === undefined || claims !== undefined, "the refused step of an entity has claims");
   instance.durable.rollBack(refusal);
   // The record of the attrs may have been among those that were taken back.
   instance.recordedAttrs.isCurrent = false;
-  for (const undo of scope.claims.undoes.toReversed()) undo();
-  if (!scope.claims.restoreVolatile()) context.restartEntity(scope.key);
-  return () => answerRefusal(Object.assign(context, { asked, completed, scope }), refusal);
+  for (const undo of claims?.undoes.toReversed() ?? []) undo();
+  if (key !== undefined && !claims?.restoreVolatile()) context.restartEntity(key);
+  return () => {
+    Object.assign(context, { asked, completed, scope });
+    if (refusal instanceof ClaimRefusal) answerRefusal(context, refusal);
+    else answerNoRoom(context);
+  };
 }
 
 /**

@@ -15,6 +15,8 @@ export interface HostingContext {
   readonly checks: boolean;
   /** See `HostOptions.holdsWork`. */
   readonly holdsWork: boolean;
+  /** See `HostOptions.room`. */
+  readonly room: Effects["room"];
   readonly monitor: Monitor | undefined;
   /** See `HostOptions.acting`. */
   readonly acting: Effects["acting"];

@@ -18,6 +18,7 @@ import {
   requestTagOf,
   withoutTags,
 } from "../contract/tags.ts";
+import { withinRoom } from "./new_data.ts";
 import { takeSubscription } from "./subscriber_table.ts";
 import { guarded, type Handler } from "./requests/requests.ts";
 import { isInspection, validateInspection } from "../messages/inspection.ts";
@@ -83,8 +84,10 @@ export class Intakes {
     const rules = { unknownFields, "~quick": this.#quick };
     const spared = keyedBy === undefined ? ownFields : [...ownFields, keyedBy];
     const warns = unknownFields === undefined && warnsOfUnknownFields(definition);
-    const guard = (handler: Handler): Handler =>
-      guarded(definition, type, warns ? noting(handler, spared) : handler);
+    const guard = (handler: Handler): Handler => {
+      const admitted = withinRoom(definition, type, handler);
+      return guarded(definition, type, warns ? noting(admitted, spared) : admitted);
+    };
     const handler = guard(own);
     const read = (message: AnyMessage): Handler | string => {
       const isTagged = message[requestField] !== undefined;

@@ -7,6 +7,7 @@ import type { AgentId, BoxId } from "../id.ts";
 import type { Random } from "../random.ts";
 import type { Published, SubscriberTable } from "./subscriber_table.ts";
 import type { Storage } from "./store/storage.ts";
+import type { Room } from "./room.ts";
 import type { Budget } from "./budget.ts";
 import type { Attempts } from "./step.ts";
 import type { Monitor } from "../definitions/monitor.ts";
@@ -83,6 +84,12 @@ export interface HostOptions {
   readonly published?: (published: Published) => void;
   /** Whether no alarm fires, no activity starts and no durable question is sent, until an operator retries it; default false. */
   readonly holdsWork?: boolean | undefined;
+  /**
+   * The room on the box's disk; default: enough.
+   *
+   * @internal
+   */
+  readonly room?: (() => Room) | undefined;
   /** The time of day in milliseconds; default: the monotonic time of the step. */
   readonly wallNow?: () => number;
   /**

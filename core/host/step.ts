@@ -17,6 +17,7 @@ import type {
   Origin,
   Work,
 } from "./records/ledger.ts";
+import type { Room } from "./room.ts";
 import type { AgentData } from "./store/overlay.ts";
 
 export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
@@ -30,7 +31,7 @@ export interface Intake {
   readonly read: (message: AnyMessage) => Handler | string;
 }
 
-/** What a step needs if its agent has `unique`: see unique.ts. */
+/** What a step needs if it may be refused: see unique.ts and new_data.ts. */
 export interface Claims {
   /** For each unique field, the values that the entity had before the step. */
   readonly held: readonly ReadonlySet<unknown>[];
@@ -109,6 +110,8 @@ export interface Step {
     readonly intakes: { of(type: string): Intake | undefined };
     /** Throws if a message is not in the agent's protocol. */
     requireOwn(message: AnyMessage): void;
+    /** A record as its schema gives it to `apply`. */
+    readRecord(record: unknown): unknown;
     hasNotedUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;
@@ -122,6 +125,7 @@ export interface Step {
   /** See the options of the same names in `HostOptions`. */
   readonly holdsWork: boolean;
   readonly checks: boolean;
+  readonly room: Room;
   readonly attempts: Attempts;
   asked: number | undefined;
   /** See `Context.completed`. */
@@ -129,6 +133,8 @@ export interface Step {
   scope: Scope | undefined;
   /** Lets the handler that runs serve another agent. */
   open(from: AgentId): void;
+  /** Lets it act for an entity, and returns the state of that one. */
+  enterEntity(key: string): object;
   /** See `HostingContext.declaredBy`. */
   declaredBy(agent: AgentId): AgentDefinition | undefined;
   isClient(agent: AgentId): boolean;

@@ -27,7 +27,7 @@ export interface Failure {
   readonly why: string;
   /**
    * Why a request was refused, if no handler has thrown for it: `tooOld`, `keyReused`, `keysFull`, `clockAhead`,
-   * `overloaded` or `invalid`. With `tooOld` it may have taken effect. Or why one that has taken effect gets no answer: `later` (a
+   * `diskFull`, `overloaded` or `invalid`. With `tooOld` it may have taken effect. Or why one that has taken effect gets no answer: `later` (a
    * handler has thrown in a later step), `tooLarge` (the answer is) or `deleted` (its entity was).
    */
   readonly code?: string;
@@ -35,6 +35,8 @@ export interface Failure {
   readonly field?: string;
   /** Set if that step was not the request's first, which has taken effect. */
   readonly isLater?: boolean;
+  /** With the code `diskFull`: set if the refusal is recorded, so that no copy of the request can take effect. */
+  readonly isFinal?: boolean;
 }
 
 /** What the handler of a failed question learns beside `why`; undefined if the receiver has thrown. */
@@ -53,6 +55,7 @@ const withoutEffect = {
   indexing: "this",
   forbidden: "this",
   keysFull: "this",
+  diskFull: "this",
   clockAhead: "this",
   // An earlier call with the same idempotency key may have had one, which only the caller can rule out.
   overloaded: "unknown",
@@ -75,14 +78,14 @@ export function readFailure(
     /** How many of the copies were refused as `overloaded`. */
     readonly refused?: number;
   },
-  { why, code: given, isLater }: AnyMessage,
+  { why, code: given, isLater, isFinal }: AnyMessage,
 ): { readonly certain: boolean; readonly why: string; readonly code: FailureCode | undefined } {
   const code = typeof given === "string" && Object.hasOwn(withoutEffect, given)
     ? given as FailureCode
     : undefined;
   const copies = given === undefined ? "this" : code && withoutEffect[code];
   // Only the refusal of a request is remembered.
-  const isWithoutEffect = (copies === "all" && kind !== "plain") ||
+  const isWithoutEffect = ((copies === "all" || isFinal === true) && kind !== "plain") ||
     ((copies === "all" || copies === "this") && sent - refused === 1);
   const certain = kind === "query" || (isLater !== true && isWithoutEffect);
   return { certain, why: `${agent} ${verbOf(given)} ${type}: ${why}`, code };

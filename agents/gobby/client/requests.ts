@@ -4,6 +4,8 @@
 // The master may carry out only the first operations of a request, as when their results get long. Its answer says how
 // many, and stays the same when the request is repeated. So the others can go into a later request.
 
+import { diskFullText } from "../../../core/host/room.ts";
+import { isRefusedPut } from "../full_disk.ts";
 import { assert } from "../../../core/error.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";
@@ -198,6 +200,7 @@ function takeResult(
       failed(false, `it was done, but has ${result.length} characters`),
     );
   }
+  if (isRefusedPut(result)) return finishAsk(step, asked, sent, failed(true, diskFullText));
   if (operation.kind === "acquire") {
     const isWaiting = result.kind === "waiting";
     if (isWaiting && asked.user !== null) return wait(step, asked, operation, result.ticket);

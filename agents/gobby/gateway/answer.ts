@@ -4,6 +4,7 @@ import { retryLine } from "../../../core/contract/http_rules.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { errorAnswer, type GatewayAnswer } from "../../http/answer.ts";
 import type { GobbyEvent } from "../machine/event.ts";
+import { diskFullText } from "../../../core/host/room.ts";
 import { describeRefusal } from "../machine/describe_refusal.ts";
 import type { LimitName } from "../machine/limits.ts";
 import type { Refusal } from "../machine/result.ts";
@@ -40,6 +41,9 @@ export function answerOf(
   outcome: DeepReadonly<AskOutcome>,
   { absent, existing, lock }: Wish = {},
 ): GatewayAnswer {
+  if (outcome.kind === "failed" && outcome.why === diskFullText) {
+    return errorAnswer(507, outcome.why, outcome.certain, { code: "diskFull" });
+  }
   if (outcome.kind === "failed") return errorAnswer(503, outcome.why, outcome.certain);
   const { result } = outcome;
   if (result.kind === "refused") {

@@ -9,6 +9,9 @@
 import { assert } from "../../../core/error.ts";
 import { awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
+import { internalsOf } from "../../../core/host/context.ts";
+import { refusesData } from "../../../core/host/room.ts";
+import { mayPut, refusedPut } from "../full_disk.ts";
 import { jsonLength, type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
 import { checkLease } from "../../lease/invariants.ts";
 import {
@@ -317,6 +320,11 @@ function onRequest(step: ServerStep, message: ServerMessage<"request">): void {
     return refuse(`the request has ${length} characters, expected at most ${step.lengths.answer}`);
   }
   if (!isForClients(operation)) return refuse(`${operation.kind} is for the master alone`);
+  if (refusesData(internalsOf(step.ctx).room)) {
+    // The client sends its further operations again.
+    const admitted = mayPut(operation) ? refusedPut : operation;
+    return letWait(step, client, { request, seat, operation: admitted, more: [], version, length });
+  }
   const { more, moreLength } = moreOf(message, step.lengths.answer - length);
   letWait(step, client, { request, seat, operation, more, version, length: length + moreLength });
 }

@@ -50,6 +50,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     isGuest: (id) => !host.grid.agents.has(id),
     wallNow: () => state.wallNow,
     checks: internalsOf(ctx).checks,
+    room: () => internalsOf(ctx).room,
     monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
     acting: internalsOf(ctx).acting?.inner?.(),

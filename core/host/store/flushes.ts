@@ -25,6 +25,8 @@ export interface FlushDuties {
   write(store: Store, changes: readonly Change[], done: (failure?: string | Error) => void): void;
   /** Calls `act` between two steps, after this time or a little more, unless the box has ended. */
   after(ms: number, act: () => void): void;
+  /** The load at which a flush is due; default 1. */
+  dueLoad?(): number;
   /** Steps the host if mail has waited for a store. */
   resume(): void;
   note(note: Note): void;
@@ -114,7 +116,7 @@ export class Flushes {
     if (this.#duties.stored().size + this.#flushes.size + this.#waiters.length === 0) return;
     for (const [data, agent] of this.#duties.stored()) {
       if (!data.isChanged || this.#flushes.has(data)) continue;
-      if (data.load >= 1) this.#begin(data, agent);
+      if (data.load >= (this.#duties.dueLoad?.() ?? 1)) this.#begin(data, agent);
       else this.#flushLater(data, agent);
     }
     if (this.#flushes.size + this.#waiters.length === 0) return;

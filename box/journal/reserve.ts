@@ -1,0 +1,116 @@
+// What a box does when another program takes the last byte of its disk. It deletes a file that it keeps for this case, which
+// leaves room to finish its writes and to start again. If that is not enough, its journal waits for room.
+
+import { basename, join } from "@std/path";
+import { exhaustedBytes } from "../../core/host/room.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { pause } from "../../transport/pause.ts";
+import { type JournalFiles, realFiles } from "./files.ts";
+
+/** The reserve is a share of the box's data, in whole units. */
+const size = { share: 1 / 16, unitBytes: 1 << 20, unitsMax: 32 } as const;
+
+const retryMs = 100;
+
+/** The room that this user has left on the disk of a folder; Infinity if the system does not say. */
+export async function freeBytesOf(folder: string): Promise<number> {
+  try {
+    // Deno would stop an embedded box to ask for the permission.
+    if (Deno.permissions.querySync({ name: "sys", kind: "statfs" }).state !== "granted") {
+      return Infinity;
+    }
+    const { promises } = Reflect.get(globalThis, "process").getBuiltinModule("node:fs");
+    const found: { blocks: number; bavail: number; bsize: number; frsize?: number } = await promises
+      .statfs(folder);
+    const { blocks, bavail, bsize, frsize } = found;
+    return blocks === 0 ? Infinity : bavail * (frsize || bsize);
+  } catch {
+    return Infinity;
+  }
+}
+
+const isOutOfRoom = (error: unknown): boolean =>
+  ["ENOSPC", "EDQUOT"].includes(String(fieldsOf(error).code));
+
+/** The file `reserve` in the data folder of a box. @internal */
+export class Reserve {
+  /** Whether a write of the journal waits for room. */
+  isAwaited = false;
+  readonly #folder: string;
+  readonly #path: string;
+  /** How large the file is known to be. */
+  #bytes = 0;
+  #isClosed = false;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.#path = join(folder, "reserve");
+  }
+
+  /** Resolves once the disk has room for a start. */
+  async awaitRoom(warn: (text: string) => void): Promise<void> {
+    if (await freeBytesOf(this.#folder) < size.unitBytes) await this.release();
+    for (let tries = 0; await freeBytesOf(this.#folder) < exhaustedBytes / 4; tries++) {
+      if (tries === 0) {
+        warn(`the disk of ${this.#folder} is full: the box starts once there is room`);
+      }
+      await pause(retryMs);
+    }
+  }
+
+  /** Lets the file grow to its size for this much data. A failure leaves it smaller until the next call. */
+  async fill(dataBytes: number): Promise<void> {
+    const { share, unitBytes, unitsMax } = size;
+    const bytes = unitBytes * Math.min(unitsMax, Math.ceil(dataBytes * share / unitBytes));
+    if (this.#bytes >= bytes) return;
+    try {
+      using file = await Deno.open(this.#path, { append: true, create: true });
+      this.#bytes = (await file.stat()).size;
+      // A file system that compresses would keep no room for zeroes.
+      const block = new Uint8Array(65_536);
+      while (this.#bytes < bytes) this.#bytes += await file.write(crypto.getRandomValues(block));
+    } catch {
+      // The box works without a reserve.
+    }
+  }
+
+  /** Gives the room of the file to the disk. */
+  async release(): Promise<void> {
+    this.#bytes = 0;
+    await Deno.remove(this.#path).catch(() => {});
+  }
+
+  /** Makes a write that waits for room fail, so that the box can stop. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** File operations whose writes to a journal wait for room. A snapshot still fails, and gives back what it has taken. */
+  protect(files: JournalFiles = realFiles): JournalFiles {
+    const open: JournalFiles["open"] = async (path, how) => {
+      if (!basename(path).startsWith("journal-")) return await files.open(path, how);
+      const file = await this.#withRoom(() => files.open(path, how));
+      // A sync is never repeated: the system may have dropped the data when it failed.
+      return {
+        ...file,
+        write: (bytes, offset) => this.#withRoom(() => file.write(bytes, offset)),
+        truncate: (bytes) => this.#withRoom(() => file.truncate(bytes)),
+      };
+    };
+    return { ...files, open };
+  }
+
+  async #withRoom<T>(act: () => Promise<T>): Promise<T> {
+    for (let tries = 0;; tries++) {
+      try {
+        const result = await act();
+        this.isAwaited = false;
+        return result;
+      } catch (error) {
+        if (!isOutOfRoom(error) || (this.#isClosed && tries > 0)) throw error;
+        this.isAwaited = true;
+        await (tries === 0 ? this.release() : pause(retryMs));
+      }
+    }
+  }
+}
