@@ -44,6 +44,7 @@ import {
   settleVersion,
   versionStatus,
 } from "./versions.ts";
+import { hasSlowDisk, leaveSlowDisk } from "./slow_disk.ts";
 import { onGetRows, onRows } from "./store_copy.ts";
 import { keepUpStore, onStoreTimer, onUnsettled, storeStatus } from "./store_upkeep.ts";
 
@@ -118,6 +119,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       const step = stepOf(state, ctx);
       handler(step, message);
       settleVersion(step);
+      leaveSlowDisk(step);
       consensus.settle(step);
       advanceAudit(step);
       keepUpStore(step);
@@ -215,9 +217,9 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       look: open<GroupMessage<"look">>(onLook),
       leaseRead: open(onLeaseRead),
       lead: open((step: Step<S, C, R>) => {
-        // With other code than the group's, it would only hand over again. In a slow group, the agent that asks has
+        // With other code than the group's, or a slow disk, it would only hand over again. In a slow group, the agent that asks has
         // probably lost patience too early, and an election would slow the group further.
-        const isWelcome = isFitToLead(step) && !isSlow(step);
+        const isWelcome = isFitToLead(step) && !isSlow(step) && !hasSlowDisk(step);
         if (isWelcome || isMember(step, step.ctx.from)) consensus.lead(step);
       }),
       stepDown: open(onStepDown),

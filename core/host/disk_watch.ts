@@ -79,15 +79,17 @@ export class DiskWatch {
   /** An operation begins that writes `length` characters. Call the result when it ends. */
   begin(file: DiskFile, length = 0): () => void {
     const running = this.#running.getOrInsert(file, { count: 0, progressAt: 0 });
-    if (running.count++ === 0) running.progressAt = this.#now;
+    const [begunAt, isQueued] = [this.#now, running.count++ > 0];
+    if (!isQueued) running.progressAt = begunAt;
     this.#tickSoon();
     return () => {
-      const ms = this.#now - running.progressAt - Math.floor(length / diskLimits.lengthPerMs);
       running.count--;
       running.progressAt = this.#now;
       if (file !== "the journal") return;
       this.#wasUsed ||= length > 0;
-      this.#judgeSync(ms);
+      if (!isQueued) {
+        this.#judgeSync(this.#now - begunAt - Math.floor(length / diskLimits.lengthPerMs));
+      }
     };
   }
 
