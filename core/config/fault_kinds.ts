@@ -25,6 +25,7 @@ export const faultKinds = {
   fullDisk: "a disk is full, and its box goes down with the next write",
   lostDisk: "a box comes back with an empty disk in the place of its own",
   damagedStore: "the store of a replica loses, garbles or reverts a row",
+  hungDisk: "a disk finishes no write for a while",
   drift: "clocks are too fast or too slow",
   jump: "a clock goes forward at once",
   snapshot: "the durable state of an agent is replaced by its own snapshot",

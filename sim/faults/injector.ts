@@ -13,6 +13,7 @@ import {
   type WrongFile,
 } from "./schedule.ts";
 import { type DamageAct, damageSomeRow, isDamageElsewhere } from "./store_damage.ts";
+import { setHanging } from "./hung_disk.ts";
 import { Stragglers } from "./stragglers.ts";
 import { WrongClocks } from "./wrong_clocks.ts";
 import type { World } from "../world/world.ts";
@@ -168,6 +169,8 @@ export class Injector {
       case "ambush":
         (act.chasedFrom === undefined ? this.#ambushes : this.#chases).push({ step, act });
         return;
+      case "hungDisk":
+        return this.#hangDisk(step, act.box);
       case "fullDisk":
         return this.#fillDisk(step, act.box, act.roomBytes);
       case "pause":
@@ -218,6 +221,12 @@ export class Injector {
       this.#world.limitDisk(box, Infinity);
       if (!this.#downFor.has(box)) this.#restart(box);
     });
+  }
+
+  #hangDisk(step: FaultStep, box: string): void {
+    if (!setHanging(this.#world, box, true)) return;
+    this.#count("fault.hungDisk");
+    this.#end(step, () => setHanging(this.#world, box, false));
   }
 
   #aim(step: FaultStep, act: AimedAct): void {
@@ -387,6 +396,7 @@ export class Injector {
     }
     for (const box of core) {
       world.limitDisk(box, Infinity);
+      setHanging(world, box, false);
       world.slow(box, 0);
       if (!world.isUp(box)) world.start(box);
       else if (this.#stopping.has(box)) world.restart(box);

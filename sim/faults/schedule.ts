@@ -57,6 +57,7 @@ const shares: { readonly [K in FaultKind]?: number } = {
   straggler: 1 / 4,
   coldStart: 1 / 4,
   damagedStore: 1 / 4,
+  hungDisk: 1 / 8,
   wrongClock: 1 / 4,
   outage: 3 / 4,
 };
@@ -66,6 +67,7 @@ const specialCases: { readonly [K in FaultKind]?: readonly FaultKind[] } = {
   straggler: ["delay", "reorder"],
   coldStart: ["kill", "slow"],
   damagedStore: ["lostDisk"],
+  hungDisk: ["slowDisk", "pause"],
   slowReceiver: ["pause"],
   busyCrash: ["kill"],
   alarmRace: ["idle"],
@@ -220,7 +222,7 @@ export type FaultAct =
   | { readonly kind: "jump"; readonly box: string; readonly byUs: number }
   /** The time of day alone is set ahead, or behind if negative, and right again at the end of the step. */
   | { readonly kind: "wrongClock"; readonly boxes: readonly string[]; readonly aheadMs: number }
-  | { readonly kind: "snapshot"; readonly box: string }
+  | { readonly kind: "snapshot" | "hungDisk"; readonly box: string }
   /** All clocks go forward to this long before the next alarm. */
   | { readonly kind: "idle"; readonly beforeUs: number }
   /** Holds back this share of the mail between a box and its group, in one direction or both. */
@@ -363,6 +365,7 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
       scene,
       (box) => ({ kind: "damagedStore", box, seed: randomInteger(random, 0, 1e9) }),
     ),
+  hungDisk: (random, scene) => at(random, scene, (box) => ({ kind: "hungDisk", box })),
   idle: (random) => ({ kind: "idle", beforeUs: randomInteger(random, 0, 100_000) }),
   retryWork: () => ({ kind: "retryWork" }),
   holdWork: () => ({ kind: "holdWork" }),
@@ -394,6 +397,7 @@ const numberedLast: readonly (readonly string[])[] = [
   workFaults,
   aimedFaults,
   ["damagedStore"],
+  ["hungDisk"],
 ];
 
 /** The schedule that a seed draws for its weather, in the order of the steps' numbers. */
@@ -552,6 +556,8 @@ export function describeAct(act: FaultAct): string {
             act.boxes.length === 0 ? "" : ` but ${act.boxes.join(", ")}`
           }`
       } ${act.delayUs} us later`;
+    case "hungDisk":
+      return `the disk of ${act.box} hangs`;
     case "fullDisk":
       return `the disk of ${act.box} has room for ${act.roomBytes} bytes`;
     case "pause":

@@ -7,7 +7,7 @@ import { formatMs } from "../world/event.ts";
 /** A step that a seed has not drawn. Without an end it lasts until all faults end. */
 export type ScriptStep = Omit<FaultStep, "id">;
 
-const boxActs = ["kill", "stop", "powerCut", "lostDisk", "pause", "call"] as const;
+const boxActs = ["kill", "stop", "powerCut", "lostDisk", "hungDisk", "pause", "call"] as const;
 
 /** What a script can do, for errors and help. */
 export const scriptActs: readonly string[] = [...boxActs, "cut", "delay", "jump", "damagedStore"];

@@ -173,7 +173,7 @@ export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
       // In a rehearsal, the only sound replicas may be those that cannot run the agent.
       ...groups?.hasStores && (scenario.old ?? scenario.course) === undefined
         ? []
-        : ["damagedStore"] as const,
+        : ["damagedStore", "hungDisk"] as const,
       ...handsOver(scenario, sizes) ? [] : ["stop"] as const,
       ...scenario.standIns === undefined ? activityFaults : [],
       ...scenario.course === undefined ? fileFaults : aimedFaults,

@@ -1,6 +1,7 @@
 // The commands of a golden transcript, carried out in a simulated world. Only the waits that agents draw are random:
 // every message takes the same time, every sync too, and a power cut loses what was not synced.
 
+import { setHanging } from "../faults/hung_disk.ts";
 import { damageNamedRow } from "../faults/store_damage.ts";
 import { oneOf, quote } from "../../core/config/wording.ts";
 import { parseSeed } from "../../core/random.ts";
@@ -278,6 +279,8 @@ const commands: ReadonlyMap<string, Command> = new Map(Object.entries<Command>({
   }),
   "lose-disk": ofBoxes((world, box) => world.loseDisk(box)),
   damage: ["BOX HOW TABLE [KEY]", ({ world }, words) => damageNamedRow(world, words)],
+  "hang-disk": ofBoxes((world, box) => setHanging(world, box, true)),
+  "resume-disk": ofBoxes((world, box) => setHanging(world, box, false)),
   pause: ofBoxes((world, box) => world.pause(box)),
   resume: ofBoxes((world, box) => world.resume(box)),
   cut: ofLinks((world, a, b, oneWay) => world.cut(a, b, oneWay)),

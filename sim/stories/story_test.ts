@@ -52,6 +52,26 @@ Deno.test("Story joins what several do at once, or one does to several", () => {
   ]);
 });
 
+Deno.test("Story: a disk that hangs syncs nothing until it resumes", () => {
+  const wordsAfter = (...commands: string[]) =>
+    tell(
+      started(),
+      "run 50",
+      "hang-disk b2",
+      "client speaker a",
+      "run 50",
+      ...commands,
+      "power-cut",
+      "start",
+      "state keeper",
+    )
+      .at(-1)?.split("durable=")[1];
+  assertEquals([wordsAfter(), wordsAfter("resume-disk b2", "run 50")], [
+    "{words=[]}",
+    "{words=[a]}",
+  ]);
+});
+
 Deno.test("Story: in a power cut what was not synced is lost; a process that dies leaves what it wrote", () => {
   const cut = started();
   assertEquals(tell(cut, "client speaker a", "run 2", "power-cut", "start", "state keeper"), [

@@ -20,6 +20,7 @@ import type { StoreRules } from "../../core/host/store/rules.ts";
 import type { Change, Store } from "../../core/store.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { type Delay, drawDelay, requireDelay } from "./chance.ts";
+import { DiskDelay } from "./disk_delay.ts";
 import { SimulatedStore, type StoreChecks } from "./simulated_store.ts";
 
 /** See {@linkcode DiskOptions.compactBytes}. */
@@ -84,6 +85,8 @@ export class Disk {
   #bytesMax = Infinity;
   /** How many times longer than normal each sync takes. */
   slowness = 1;
+  /** @internal */
+  readonly delay: DiskDelay = new DiskDelay();
   /** Those of its agents with `keyedBy`. */
   stores: MapStores = this.#newStores();
   /** The stores that the snapshot names, and those that the one being written does. */
@@ -243,6 +246,7 @@ export class Disk {
    * its operating system is not.
    */
   crash(kept: "synced" | "written" = "synced"): void {
+    this.delay.detach();
     this.#waiting = [];
     this.#syncing = false;
     // A snapshot gets its name in one step: before that is reported, or never.

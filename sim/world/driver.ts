@@ -44,7 +44,11 @@ export function drive(options: DriverOptions): CommitPath {
       stored: () => host.stored,
       write(store, changes, done) {
         const [durationUs, end] = disk.startTransaction(store, changes);
-        after(durationUs, () => done(end() ? undefined : "the simulated disk has no room"));
+        disk.delay.run(
+          "a store",
+          durationUs,
+          () => done(end() ? undefined : "the simulated disk has no room"),
+        );
       },
       after: (ms, act) => after(Math.max(sliceUs, 1000 * ms), act),
       resume: () => host.queued > 0 && options.wake(),
@@ -61,9 +65,10 @@ export function drive(options: DriverOptions): CommitPath {
     sync() {
       const durationUs = disk.startSync();
       if (durationUs === undefined) return options.full();
-      after(durationUs, () => {
+      disk.delay.run("the journal", durationUs, () => {
         tell({ kind: "sync", records: disk.endSync(), compacted: false });
         commit.synced();
+        disk.delay.synced();
       });
     },
     rebuild: (agent) => after(disk.timeOf(disk.bytesSinceSnapshot), () => revive(agent)),
@@ -83,11 +88,14 @@ export function drive(options: DriverOptions): CommitPath {
   }
 
   function writeSnapshot(): void {
-    if (!disk.writeOn()) return after(disk.timeOf(0), writeSnapshot);
+    if (!disk.writeOn()) return disk.delay.run("a snapshot", disk.timeOf(0), writeSnapshot);
     tell({ kind: "snapshot", bytes: disk.snapshotBytes });
     disk.prune(commit.storesInUse);
     commit.compacted(true);
   }
 
+  // A box that sends before its sync does not hold local mail either.
+  if (options.mayLeave !== undefined) disk.delay.holdsMail = false;
+  disk.delay.attach({ host, commit, after, note: options.note, wake: options.wake });
   return commit;
 }

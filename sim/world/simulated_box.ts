@@ -260,6 +260,7 @@ export class SimulatedBox {
     if (setting !== undefined) staging?.runs(box, setting, atUs, true);
     this.#emitEvent({ kind: "start", records, tornBytes });
     commit.take(batch);
+    this.disk.delay.started();
     if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
   }
 

@@ -436,7 +436,7 @@ export class World {
   }
 
   /** @internal */
-  dataOn(box: string): Pick<SimulatedBox["disk"], "images" | "stores"> {
+  dataOn(box: string): Pick<SimulatedBox["disk"], "images" | "stores" | "delay"> {
     return this.#boxes.get("look at", box).disk;
   }
 
