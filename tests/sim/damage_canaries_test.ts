@@ -1,0 +1,75 @@
+// A store stops comparing some rows with their checksum table, and the fault `damagedStore` must show the harm. With the
+// comparison, the same seeds find nothing.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { faultNames } from "../../core/config/fault_kinds.ts";
+import { damageNamedRow } from "../../sim/faults/store_damage.ts";
+import { runScenario } from "../../sim/runs/run.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { RowDamage } from "../../sim/world/simulated_store.ts";
+import { canarySeeds } from "../rigs/canary_seeds.ts";
+import { searchSize } from "../rigs/search_size.ts";
+import { slow } from "../rigs/slow.ts";
+import { hasDamage, homes, tillScenario } from "./damage_trials.ts";
+
+function firstFailure(scenario: Scenario, seeds: Iterable<bigint>) {
+  for (const seed of seeds) {
+    if (!hasDamage(scenario, seed)) continue;
+    const { failure } = runScenario(scenario, seed, { brief: true });
+    if (failure !== undefined) return { seed, failure };
+  }
+}
+
+const differs = /differs from|different states|have the receipts/;
+
+const canaries = [
+  ['a missing row that reads as "no such entity"', /lose entity/, differs, 31],
+  ["a reverted entity", /revert entity/, differs, 189],
+  ["a lost idempotency key", /lose answer/, differs, 90],
+  ["a lost row of the index", /lose indexed/, /list|count/, 87],
+] as const;
+
+for (const [what, unchecked, failure, recorded] of canaries) {
+  Deno.test(`canary: ${what} is noticed within 200 seeds`, () => {
+    const scenario = tillScenario(homes.vr);
+    const isCompared = ({ how, table }: RowDamage) => !unchecked.test(`${how} ${table}`);
+    const broken = { ...scenario, storeRules: { isCompared } };
+    const caught = firstFailure(broken, canarySeeds(recorded, 200));
+    assert(caught !== undefined, "nothing was noticed");
+    assertMatch(caught.failure, failure);
+    assertEquals(firstFailure(scenario, [caught.seed]), undefined);
+  });
+}
+
+/** A run whose only fault is this damage on the first box, which restarts so that no cache hides it. */
+function runWith(scenario: Scenario, damage: string) {
+  const [box] = homes.vr.boxes;
+  const notes = new Set<string>();
+  const play: Scenario["play"] = (stage) => {
+    const { world } = stage;
+    world.observe((event) => void (event.kind === "note" && notes.add(event.note.event)));
+    world.at(450, () => {
+      world.crash(box, "written");
+      damageNamedRow(world, [box, ...damage.split(" ")]);
+      world.start(box);
+    });
+    return scenario.play(stage);
+  };
+  const changes = { without: faultNames };
+  return { ...runScenario({ ...scenario, play }, 2n, { brief: true, changes }), notes };
+}
+
+Deno.test("canary: lost work is noticed", () => {
+  const scenario = tillScenario(homes.vr);
+  const broken = { ...scenario, storeRules: { isCompared: () => false } };
+  assertMatch(runWith(broken, "lose work").failure ?? "", differs);
+  const { failure, notes } = runWith(scenario, "lose work");
+  assertEquals([failure, notes.has("store.copied")], [undefined, true]);
+});
+
+slow.test("damage to one replica fails no request, and loses or doubles no bill", () => {
+  const seeds = Array.from({ length: searchSize(24, 1000) }, (_, index) => BigInt(index + 1));
+  for (const home of Object.values(homes)) {
+    assertEquals(firstFailure(tillScenario(home), seeds), undefined);
+  }
+});
