@@ -122,6 +122,8 @@ export class Driver {
   #syncMs: number | undefined;
   #reclaim: ClockTimer | undefined;
   readonly #flushTimers = new Set<ClockTimer>();
+  /** Those who wait for a snapshot that has not begun yet. */
+  readonly #snapshotWaiters: ((isDone: boolean) => void)[] = [];
   /** Whether the stores have reached the checkpoints of the snapshot that is being written. */
   #reached: PromiseWithResolvers<boolean> | undefined;
   /** The states in that snapshot. */
@@ -176,8 +178,13 @@ export class Driver {
         });
       },
       rebuild: (agent) => void this.#guard(() => this.#rebuild(agent)),
-      compact: () =>
-        void this.#guard(() => this.#compact(), (isDone) => this.#commit.compacted(isDone)),
+      compact: () => {
+        const waiters = this.#snapshotWaiters.splice(0);
+        void this.#guard(() => this.#compact(), (isDone) => {
+          this.#commit.compacted(isDone);
+          for (const done of waiters) done(isDone);
+        });
+      },
     }, { compactBytes: compactBytesDefault, ...options });
   }
 
@@ -292,8 +299,9 @@ export class Driver {
     this.#step(() => batch);
   }
 
-  /** Compacts the journal soon, however short it is. */
-  compact(): void {
+  /** Compacts the journal soon, however short it is. `done` is told whether that was possible. */
+  compact(done?: (isDone: boolean) => void): void {
+    if (done !== undefined) this.#snapshotWaiters.push(done);
     this.#commit.compact();
   }
 

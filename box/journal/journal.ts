@@ -259,6 +259,7 @@ class FileJournal implements Journal {
         return (this.#filling.synced ??= Promise.withResolvers()).promise;
       },
       watchSnapshots: (watch) => void (this.#watch = watch),
+      rewrite: (name, options) => stores.rewrite(name, options),
       prune: (inUse) => this.#exclusively(() => this.#prune(inUse())),
       stream: async (agent, use) => {
         using open = new DisposableStack();

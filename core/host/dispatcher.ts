@@ -1,5 +1,7 @@
 // Finds the handler for each message, timer and event of a host, and runs it. scheduler.ts decides when.
 
+import { compactAgent } from "./compaction.ts";
+import type { CompactionPass } from "../contract/compaction.ts";
 import { proxyOn } from "../grid/parts.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import type { Envelope, Input } from "../messages/envelope.ts";
@@ -116,6 +118,13 @@ export class Dispatcher {
     const handler = context?.instance.definition[hook] as Handler | undefined;
     if (handler === undefined || context?.instance.status !== "running") return;
     this.#run(context, context.self, handler, context, predecessor);
+  }
+
+  compact(pass: CompactionPass): void {
+    for (const { context } of this.agents.values()) {
+      if (context.instance.status !== "running") continue;
+      this.#run(context, context.self, compactAgent as Handler, context, pass);
+    }
   }
 
   take(item: Item): void {

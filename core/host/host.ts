@@ -1,6 +1,7 @@
 // The host runs all agents of a box, without any I/O. It turns inputs and the passing of time into batches of what to
 // make durable, send and show. A driver (a real box, a test, the simulator) carries them out.
 
+import type { CompactionPass } from "../contract/compaction.ts";
 import type { AgentStatus } from "../contract/agent.ts";
 import { type Capture, finish, type Slicing } from "../data/capture.ts";
 import { AgentInstance } from "./instance.ts";
@@ -220,6 +221,13 @@ export class Host {
       this.#dispatcher.start(this.#add(instance));
     }
     return this.step(now, []);
+  }
+
+  /** Takes a step that begins with a pass of `ovid compact` over the running agents. @internal */
+  compact(now: number, pass: CompactionPass): Batch {
+    this.#begin(now);
+    this.#dispatcher.compact(pass);
+    return this.#scheduler.step([]);
   }
 
   /** Sends mail by another grid from now on, which has the same agents on this box. */

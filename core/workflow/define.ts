@@ -1,6 +1,7 @@
 // Turns a workflow into an agent with one entity for each run. It uses only the public contract, so hosts know nothing
 // of workflows.
 
+import type { CompactionPass } from "../contract/compaction.ts";
 import type { ActivityDeclarations } from "../contract/activity.ts";
 import type { Asks, Nothing, Protocol } from "../contract/agent.ts";
 import type { Indexed } from "../contract/index_types.ts";
@@ -78,6 +79,10 @@ export function defineWorkflow<
   return defineAgent(agentOf(workflow) as never) as never;
 }
 
+function reportRuns(_state: object, { self }: { self: string }, pass: CompactionPass): void {
+  pass.keeps(`${self} keeps the input and results of each run, until retentionMs after its end`);
+}
+
 /** The definition of the agent, whose handlers get the state of one run. */
 export function agentOf(workflow: Workflow): object {
   const { type, version = 1, doc = "", input, output, activities, children = {} } = workflow;
@@ -97,6 +102,7 @@ export function agentOf(workflow: Workflow): object {
     type,
     version,
     doc,
+    "~compact": reportRuns,
     input,
     output,
     ...workflow.unknownFields !== undefined && { unknownFields: workflow.unknownFields },

@@ -1,5 +1,6 @@
 // A host whose driver is the test: it has a journal, a time of day, and clients, and shows all that leaves.
 
+import type { CompactionPass } from "../../core/contract/compaction.ts";
 import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/contract/activity.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -150,6 +151,18 @@ export class Stepper {
       if (next > endsAt) return this.sent.splice(0);
       this.#carryOut(this.host.step(now, []));
     }
+  }
+
+  /** Runs one pass of `ovid compact`. Returns what the agent waits for, and what it keeps until when. */
+  pass(phase: CompactionPass["phase"], at = this.wallNow) {
+    const waits: string[] = [];
+    const kept = new Map<string, number>();
+    this.#carryOut(this.host.compact(this.#now, {
+      ...{ id: "test", phase, at, positions: new Map() },
+      waits: (text) => waits.push(text),
+      keeps: (text, until = Infinity) => kept.set(text, Math.max(until, kept.get(text) ?? 0)),
+    }));
+    return { waits, kept };
   }
 
   #step(input: Input): void {

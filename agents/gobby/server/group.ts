@@ -61,8 +61,38 @@ export function pump(step: ServerStep): void {
           limit: eventsMax,
         });
       }
-      return askBatch(step);
+      return state.compaction?.wantsDrop ? dropHistory(step) : askBatch(step);
   }
+}
+
+/**
+ * Skips one revision, which makes every release forget all events. That has a batch of its own, so the master knows that
+ * it has missed none, and watches that are up to date go on.
+ */
+function dropHistory(step: ServerStep): void {
+  const { term, revision, compaction } = step.state;
+  const calls = [{ kind: "own", operation: { kind: "raise", revision: revision + 1 } }] as const;
+  // If it fails, the next pass asks again. Clients have their turn in between.
+  if (compaction !== undefined) compaction.wantsDrop = false;
+  askGroup(step, { kind: "dropHistory", compaction: compaction?.ids[0] }, {
+    kind: "batch",
+    term,
+    calls,
+  });
+}
+
+function takeDrop(
+  { state }: ServerStep,
+  id: string | undefined,
+  { before, after }: ServiceOutcome<"batch">,
+): void {
+  // An earlier batch that got no answer was carried out after all.
+  if (before !== state.revision) return void (state.behind = true);
+  state.revision = after;
+  const { compaction } = state;
+  if (compaction === undefined || compaction.ids[0] !== id) return;
+  compaction.hasDropped = after > before;
+  compaction.wantsDrop = false;
 }
 
 function beginTerm(step: ServerStep): void {
@@ -282,6 +312,9 @@ function takeGroupResult(step: ServerStep, asked: Asked, result: ServiceResult):
     if (result.kind === "events") return takeEvents(step, result);
     // The events that it has missed are no longer kept, so it reads the current state.
     if (result.kind === "refused") return readAnew(step);
+  }
+  if (asked.kind === "dropHistory" && result.kind === "batch") {
+    return takeDrop(step, asked.compaction, result);
   }
   if (asked.kind === "batch" && result.kind === "batch") {
     return takeBatch(step, asked, result);

@@ -6,6 +6,7 @@
 // owns the lease by its own clock, so that at any true time one server answers. And each batch names its term, so that
 // the group refuses it once another master has begun, regardless of clocks.
 
+import type { CompactionPass } from "../../../core/contract/compaction.ts";
 import { assert } from "../../../core/error.ts";
 import { awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
@@ -55,6 +56,7 @@ import {
   onOtherMaster,
   passBack,
 } from "./forward.ts";
+import { onCompact, onCompactionResult } from "./compaction.ts";
 import { onResult, onSilence, pump, tellsTimeAt, wantLeader } from "./group.ts";
 import { askForReplicaStatus, onReplicaStatus } from "./lost_disk.ts";
 import {
@@ -144,7 +146,11 @@ export function makeGobbyServer(
       rollCall: onLease,
       present: onLease,
       result(state, message, ctx) {
-        if (ctx.from === ctx.attrs.group) step(state, ctx, (taken) => onResult(taken, message));
+        if (ctx.from !== ctx.attrs.group) return;
+        step(state, ctx, (taken) => {
+          onCompactionResult(taken, message);
+          onResult(taken, message);
+        });
       },
       checkMaster: taking((taken, { client }) => {
         const isLost = client !== undefined && !isMaster(taken);
@@ -201,6 +207,8 @@ export function makeGobbyServer(
     },
     ...{
       "~liveAttrs": ["servers", "electorates", "era", "hasNewDisk"],
+      "~compact": (state: ServerState, ctx: ServerContext, pass: CompactionPass) =>
+        step(state, ctx, (taken) => onCompact(taken, pass)),
       "~regrid"(state: ServerState, ctx: ServerContext) {
         followNodes(leaseOf(state, ctx, rules));
         step(state, ctx, () => {});

@@ -155,6 +155,7 @@ export type Asked =
   | { readonly kind: "beginTerm" }
   | { readonly kind: "deadlines"; readonly skip: number }
   | { readonly kind: "events" }
+  | { readonly kind: "dropHistory"; readonly compaction: string | undefined }
   | { readonly kind: "batch"; readonly parts: readonly Part[]; readonly isUnwatched?: true };
 
 export interface ServerState {
@@ -224,6 +225,17 @@ export interface ServerState {
   readonly watchesOf: Map<string, number>;
   /** Watches that need past events from the history. */
   readonly late: Set<string>;
+  /** The latest compaction: see server/compaction.ts. */
+  compaction?: {
+    /** The commands that it serves, the latest first. */
+    readonly ids: readonly string[];
+    /** Whether this server is to drop the history as the master, and whether it has. */
+    wantsDrop?: boolean;
+    hasDropped?: boolean;
+    /** The number of the question that replaces the group's last answer to this server. */
+    question?: number;
+    isAnswered?: boolean;
+  };
 }
 
 /** What a server forgets when it is no longer the master. */

@@ -1,6 +1,7 @@
 // An executor of an agent that lives on several boxes. There is one on each of them, and the one beside the group's leader
 // runs the agent. This file is the wiring: takeover.ts says how an executor begins, and execution.ts how it runs the agent.
 
+import type { CompactionPass } from "../../../core/contract/compaction.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import { type AgentStatus, awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
@@ -10,6 +11,8 @@ import { isPartOf, partType, proxyOn } from "../../../core/grid/parts.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
 import {
   confirmByClient,
+  hasData,
+  holdUntilCommitted,
   onAttemptEvent,
   onCommitResult,
   onGatheringEnd,
@@ -114,6 +117,8 @@ export function executorOf(
       "~liveAttrs": ["former", "replica", "formerReplica", "preferred"],
       "~withInner": (change: (inner: AgentDefinition) => AgentDefinition) =>
         executorOf(change(inner), grid, definitions, rules),
+      "~compact": (state: Executor, ctx: ExecutorContext, pass: CompactionPass) =>
+        onCompact(stepOf(state, ctx), pass),
       "~regrid"(state: Executor, ctx: ExecutorContext) {
         tellReplicas(ctx, "follow");
         if ("host" in state.phase) rerouteAgent(stepOf(state, ctx), state.phase.host);
@@ -185,6 +190,16 @@ const awaitedIn: { readonly [status in Executor["phase"]["status"]]?: string } =
   faulted: "to start again",
   failing: "to start again on another box",
 };
+
+/** Lets the agent drop its expired answers, if this executor runs it. */
+function onCompact(step: ExecutorStep, pass: CompactionPass): void {
+  const { state, ctx } = step;
+  if (pass.phase !== "expire") return;
+  if (state.phase.status in awaitedIn) return pass.waits(`${ctx.attrs.name} waits for its start`);
+  if (state.phase.status !== "acting" || !hasData(step)) return;
+  state.wallNow = ctx.wallNow;
+  holdUntilCommitted(step, state.phase.host.compact(ctx.now, pass));
+}
 
 /** What the agent says of itself, if this executor runs it; or why no executor runs it yet. */
 function statusOfAgent({ phase, waitsUntil }: Executor, now: number): AgentStatus {

@@ -45,6 +45,30 @@ for (const place of ["in memory", "in a store"]) {
     return { agent, ask, serveOthers, restart };
   };
 
+  Deno.test(`${place}: a compaction drops answers at the time that it has named, and no earlier`, () => {
+    for (const looksEarly of [false, true]) {
+      const { agent, ask, serveOthers, restart } = start();
+      const until = agent.wallNow + 2 * day;
+      const times = (at?: number) => [...agent.pass("expire", at).kept.values()];
+      serveOthers();
+      agent.advance(day - 1);
+      const sent = { at: agent.wallNow };
+      const repeat = () => [ask("ann", sent), ask("key", { ...sent, key: "k" })];
+      assertEquals([repeat(), times()], [[1, 1], [until, until]]);
+      agent.advance(day);
+      if (looksEarly) assertEquals([times(), repeat()], [[until, until], [1, 1]]);
+      agent.advance(1);
+      restart();
+      assertEquals(times(agent.wallNow - day).length, 2, "the operator's clock disagrees");
+      assertEquals(times(), []);
+      agent.advance(1000);
+      assertEquals(agent.pass("truncate").waits, []);
+      for (const { rows } of agent.host.stored.keys()) assertEquals(rows.keys("answer", "", 1), []);
+      assertEquals(repeat(), ["tooOld", "tooOld"]);
+      serveOthers();
+    }
+  });
+
   Deno.test(`${place}: keys and sessions expire, and new callers are served, after a clock was ahead`, () => {
     for (const daysAhead of [0, 1, 3]) {
       const { agent, ask, serveOthers, restart } = start();
