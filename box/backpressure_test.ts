@@ -131,6 +131,22 @@ for (const { name, home, slow, max } of cases) {
   );
 }
 
+virtualTimeTest("a refusal for overload does not wait for a disk that hangs", async (clock) => {
+  await using stack = new AsyncDisposableStack();
+  const { running: [{ disk }], client } = await start(stack, clock, { box: boxes[0] });
+  disk.stall = clock.sleep(8000);
+  const writes = [];
+  while (disk.appendedLength < unsyncedLengthMax.agents) {
+    writes.push(client.ask({ type: "write" }));
+    await clock.sleep(1);
+  }
+  // Only a long queue refuses requests before their deadline.
+  const read = () => client.ask({ type: "read" }, { deadlineMs: 2000 }).catch(({ code }) => code);
+  const [code] = await Promise.all(Array.from({ length: 40 }, read));
+  await Promise.all(writes);
+  assertEquals(code, "overloaded");
+});
+
 for (const home of [{ box: boxes[0] }, { boxes }]) {
   virtualTimeTest(
     `with ${

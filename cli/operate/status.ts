@@ -256,7 +256,7 @@ export function asText(
     ...[status.storeBytes, status.freeBytes].map((bytes) =>
       bytes === undefined ? "-" : formatBytes(bytes)
     ),
-    status.disk === "stalled" ? status.disk : inMs(status.syncMs),
+    status.disk === "stalled" || status.disk === "slow" ? status.disk : inMs(status.syncMs),
     `${status.links.filter((link) => link.up).length}/${status.links.length}`,
     inMs(slowest(status.links)),
   ]);

@@ -304,6 +304,7 @@ export class CommitPath {
     // Drops mail, as a network may.
     if (isFull) {
       this.#duties.note({ agent: undefined, event: "mail.overflow", detail: sends.length });
+      if (outputs.length + endings.length === 0) return;
     }
     // Queries append nothing, and yet their answers pile up behind a slow sync.
     if (this.#held.length >= uncountedMax) {
