@@ -17,6 +17,7 @@ import type { AgentId } from "../../core/id.ts";
 import { checkpointIfDue } from "./execute.ts";
 import type { AuditCall, Report } from "./protocol.ts";
 import { type Audit, isMember, othersOf, quorumOf, type Step, storedPosition } from "./step.ts";
+import { shortageOf, takeRoomReport } from "./full_disk.ts";
 import { hasSlowDisk, takeDiskReport } from "./slow_disk.ts";
 import { codeReport, takeCodeReport } from "./versions.ts";
 import { beginCopy } from "./store_copy.ts";
@@ -89,6 +90,7 @@ export function reportStamp(step: Step): { readonly report?: Report } {
   const { audit: { own, wasAsked }, durable } = step.state;
   let report = codeReport(step);
   if (hasSlowDisk(step)) report = { ...report, slowDisk: true };
+  if (shortageOf(step) > 0) report = { ...report, shortage: shortageOf(step) };
   if (step.store?.position) report = { ...report, records: step.store.position };
   const isRestarted = !wasAsked && durable.starts > 1 && !step.consensus.isBehind(step);
   if (isRestarted) report = { ...report, restarted: true };
@@ -104,6 +106,7 @@ export function takeReport(step: Step, report: Report | undefined): void {
   const { state: { audit }, ctx } = step;
   takeCodeReport(step, report);
   takeDiskReport(step, report);
+  takeRoomReport(step, report);
   if (report?.records !== undefined) {
     step.store?.data.log?.pin(`member ${ctx.from}`, report.records);
   }

@@ -13,6 +13,7 @@ import type { z } from "zod";
 import { internalsOf } from "../../core/host/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { auditStamp } from "./audit.ts";
+import { roomStamp } from "./full_disk.ts";
 import { isIdle } from "./idle.ts";
 import { leaseStamp } from "./lease.ts";
 import type { idleBeat, Report } from "./protocol.ts";
@@ -26,7 +27,9 @@ const leaseKeptMs = 2000;
 type Idle = Readonly<z.infer<z.ZodObject<typeof idleBeat>>>;
 
 /** What a heartbeat carries, whatever the protocol. */
-type Stamp = ReturnType<typeof leaseStamp> & ReturnType<typeof auditStamp> & Idle;
+type Stamp = ReturnType<typeof leaseStamp> & ReturnType<typeof auditStamp> & Idle & {
+  readonly noRoom?: true;
+};
 
 /** Milliseconds until the next multiple of `everyMs`. Timers of a box that are set like this go off together. */
 export function untilTick(now: number, everyMs: number): number {
@@ -37,7 +40,7 @@ export function untilTick(now: number, everyMs: number): number {
 /** Has `send` send a heartbeat to each other member. Returns the milliseconds until the next one. */
 export function sendHeartbeats(step: Step, send: (to: AgentId, stamp: Stamp) => void): number {
   const { state, ctx: { now, attrs } } = step;
-  const audit = auditStamp(step);
+  const audit = { ...auditStamp(step), ...roomStamp(step) };
   noteChange(step);
   const others = othersOf(step);
   state.rests = false;

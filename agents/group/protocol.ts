@@ -192,6 +192,8 @@ export const memberReport = z.object({
   impaired: z.boolean().optional(),
   /** Its disk is slow or stalled. */
   slowDisk: z.boolean().optional(),
+  /** How short of room its disk is: see full_disk.ts. */
+  shortage: count.optional(),
   /** How many records its store has. The leader keeps the later ones, so that a short absence needs no copy. */
   records: count.optional(),
   /** It could keep the entities or the ledger of its agent in a store, which the group does not do yet. */

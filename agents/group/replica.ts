@@ -19,6 +19,7 @@ import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { advanceAudit, auditStatus } from "./audit.ts";
 import { onCompact } from "./compaction.ts";
+import { settleRoom, shortageOf } from "./full_disk.ts";
 import { isSlow, noteEntries } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
@@ -119,6 +120,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       const step = stepOf(state, ctx);
       handler(step, message);
       settleVersion(step);
+      settleRoom(step);
       leaveSlowDisk(step);
       consensus.settle(step);
       advanceAudit(step);
@@ -219,7 +221,8 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       lead: open((step: Step<S, C, R>) => {
         // With other code than the group's, or a slow disk, it would only hand over again. In a slow group, the agent that asks has
         // probably lost patience too early, and an election would slow the group further.
-        const isWelcome = isFitToLead(step) && !isSlow(step) && !hasSlowDisk(step);
+        const isWelcome = isFitToLead(step) && !isSlow(step) && !hasSlowDisk(step) &&
+          shortageOf(step) === 0;
         if (isWelcome || isMember(step, step.ctx.from)) consensus.lead(step);
       }),
       stepDown: open(onStepDown),

@@ -2,6 +2,7 @@
 // election would only add syncs. A leader whose journal hangs cannot say so: it falls silent, and is replaced for that.
 
 import { internalsOf } from "../../core/host/context.ts";
+import { shortageOf } from "./full_disk.ts";
 import type { Report } from "./protocol.ts";
 import { isMember, type Step } from "./step.ts";
 
@@ -16,8 +17,9 @@ export function takeDiskReport(step: Step, report: Report | undefined): void {
   const { state, ctx: { from, now }, machine } = step;
   const { slowDisk, unfit, impaired, version = 1 } = report ?? {};
   const hasOtherCode = machine.journal !== undefined && version !== (machine.version ?? 1);
+  const lacksRoom = (report?.shortage ?? 0) > shortageOf(step);
   const members = state.quickerMembers ??= new Map();
-  if (slowDisk || unfit || impaired || hasOtherCode) members.delete(from);
+  if (slowDisk || unfit || impaired || hasOtherCode || lacksRoom) members.delete(from);
   else members.set(from, { since: members.get(from)?.since ?? now, heardAt: now });
 }
 

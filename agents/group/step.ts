@@ -152,6 +152,16 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   /** Only at a leader with a slow disk: the members that say that theirs is not, since when, and when they last did. */
   quickerMembers?: Map<AgentId, { readonly since: number; readonly heardAt: number }> | undefined;
 
+  /** Only at a leader, while it or the member is short of room: what each has reported last. See full_disk.ts. */
+  memberRooms?: Map<
+    AgentId,
+    {
+      readonly shortage: number;
+      readonly roomierSince: number | undefined;
+      readonly heardAt: number;
+    }
+  >;
+
   /** While the group changes its boxes: the next epoch, who leads until then, and who from then on. See learner.ts. */
   succession:
     | { readonly epoch: number; readonly leader: AgentId; readonly successor: AgentId }

@@ -2,6 +2,7 @@
 // once a quorum misses the leader: agents/group/leader.ts.
 
 import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
+import { takeRoomStamp } from "../group/full_disk.ts";
 import { coldStamp, noteCold } from "../group/delay.ts";
 import {
   endsPatienceWithin,
@@ -68,6 +69,7 @@ export function onPing(step: Step, message: Paxos<"ping">): void {
   if (!isAcceptor(step)) return;
   const isLatest = isSameBallot(ballot, state.ballot);
   if (isLatest) takeAudit(step, message.audit);
+  if (isLatest) takeRoomStamp(step, message.noRoom);
   if (isLatest && takeIdleBeat(step, message)) onPatience(step);
   const report = reportStamp(step);
   // A leader that was pre-empted must hear so.

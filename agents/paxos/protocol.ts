@@ -71,7 +71,15 @@ export const paxosProtocol = {
   p2b: z.object({ ...stamp, ...asked, ...lease, slot: count }),
 
   /** Section 3: a leader shows that it is alive. Every ping repeats `decided`, since messages can be lost. */
-  ping: z.object({ ...stamp, ...decided, ...lease, ...idleBeat, audit: auditCall.optional() }),
+  ping: z.object({
+    ...stamp,
+    ...decided,
+    ...lease,
+    ...idleBeat,
+    audit: auditCall.optional(),
+    /** Set while the group refuses new data: see ../group/full_disk.ts. */
+    noRoom: z.boolean().optional(),
+  }),
   pong: z.object({ ...stamp, ...decided, ...lease, ...patient, report: memberReport.optional() }),
 
   /** Asks whether others miss the leader too: `granted` if so. They last heard it `silentMs` ago. */

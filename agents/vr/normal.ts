@@ -3,6 +3,7 @@
 import { assert } from "../../core/error.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
 import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
+import { takeRoomStamp } from "../group/full_disk.ts";
 import { noteBeat } from "../group/delay.ts";
 import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
 import {
@@ -71,6 +72,7 @@ export function onCommit(step: Step, message: Vr<"commit">): void {
   // The paper's primary sends PREPARE again; ours says where its log ends, and the backup asks for what it lacks.
   if (message.op > opNumber(state.durable)) fetchMissing(step, ctx.from);
   takeAudit(step, message.audit);
+  takeRoomStamp(step, message.noRoom);
   const report = reportStamp(step);
   if (isAnswered(message, report)) {
     acknowledgePrepare(step, message, { ...report, ...patientStamp(message) });

@@ -70,6 +70,8 @@ export const vrProtocol = {
     ...lease,
     ...idleBeat,
     audit: auditCall.optional(),
+    /** Set while the group refuses new data: see ../group/full_disk.ts. */
+    noRoom: z.boolean().optional(),
   }),
 
   /** Asks whether others miss the primary of the view too: `granted` if so. They last heard it `silentMs` ago. */

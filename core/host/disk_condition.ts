@@ -1,5 +1,8 @@
 // What is wrong with the disk of a box. Its driver finds that out. The status, the gateways and the replicas read it.
 
+import type { AgentId } from "../id.ts";
+import type { Room } from "./room.ts";
+
 /** One thing that is wrong with a disk. @internal */
 export interface DiskTrouble {
   /** An adjective, such as "slow". `/health` shows it to callers without a token. */
@@ -15,6 +18,8 @@ export type DiskAspect = "speed" | "room";
 
 /** The present troubles of a disk. @internal */
 export class DiskCondition {
+  /** By the replicas of this box, the room of their groups, where that counts in place of the box's own. */
+  readonly roomOfGroups: Map<AgentId, Room> = new Map();
   readonly #troubles: Record<DiskAspect, DiskTrouble | undefined> = {
     speed: undefined,
     room: undefined,

@@ -10,7 +10,7 @@ import type { CompactionPass } from "../../../core/contract/compaction.ts";
 import { assert } from "../../../core/error.ts";
 import { awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
-import { internalsOf } from "../../../core/host/context.ts";
+import { roomThrough } from "../../group/full_disk.ts";
 import { refusesData } from "../../../core/host/room.ts";
 import { mayPut, refusedPut } from "../full_disk.ts";
 import { jsonLength, type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
@@ -328,7 +328,7 @@ function onRequest(step: ServerStep, message: ServerMessage<"request">): void {
     return refuse(`the request has ${length} characters, expected at most ${step.lengths.answer}`);
   }
   if (!isForClients(operation)) return refuse(`${operation.kind} is for the master alone`);
-  if (refusesData(internalsOf(step.ctx).room)) {
+  if (refusesData(roomThrough(step.ctx, step.ctx.attrs.replica))) {
     // The client sends its further operations again.
     const admitted = mayPut(operation) ? refusedPut : operation;
     return letWait(step, client, { request, seat, operation: admitted, more: [], version, length });

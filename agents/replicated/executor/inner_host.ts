@@ -9,7 +9,8 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import { groupOf, roleOf, shardIn, wholeType } from "../../../core/grid/parts.ts";
 import { shardOf } from "../../../core/grid/shard.ts";
 import { askingShardOf } from "../../../core/contract/tags.ts";
-import type { ExecutorStep } from "./executor_state.ts";
+import { roomThrough } from "../../group/full_disk.ts";
+import { type ExecutorStep, replicaOf } from "./executor_state.ts";
 
 const here = "here" as BoxId;
 const elsewhere = "elsewhere" as BoxId;
@@ -50,7 +51,8 @@ export function newInnerHost(step: ExecutorStep): Host {
     isGuest: (id) => !host.grid.agents.has(id),
     wallNow: () => state.wallNow,
     checks: internalsOf(ctx).checks,
-    room: () => internalsOf(ctx).room,
+    room: () =>
+      roomThrough(ctx, internalsOf(ctx).disk.roomOfGroups.size > 0 ? replicaOf(step) : undefined),
     monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
     acting: internalsOf(ctx).acting?.inner?.(),
