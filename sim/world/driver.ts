@@ -5,6 +5,7 @@ import { finish } from "../../core/data/capture.ts";
 import { type CommitDuties, type CommitOptions, CommitPath } from "../../core/host/commit.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
+import type { Capacity } from "./capacity.ts";
 import type { Clock } from "./clock.ts";
 import type { Disk } from "./disk.ts";
 import type { BoxEvent } from "./event.ts";
@@ -20,6 +21,8 @@ export interface DriverOptions
   readonly host: Host;
   readonly clock: Clock;
   readonly disk: Disk;
+  /** Undefined for a disk without a limit. */
+  readonly capacity: Capacity | undefined;
   readonly time: { readonly nowUs: number };
   /** Calls `act` at that time, unless the box has gone down since. `act` returns false if it had no effect. */
   at(atUs: number, act: () => boolean | void): void;
@@ -37,6 +40,8 @@ const sliceUs = 10;
 export function drive(options: DriverOptions): CommitPath {
   const { host, clock, disk, time, at, tell } = options;
   const after = (durationUs: number, act: () => void) => at(time.nowUs + durationUs, act);
+  const measure = () => options.capacity?.measure(host.stored.keys());
+  measure();
   const commit: CommitPath = new CommitPath({
     ...options,
     journal: disk,
@@ -51,7 +56,10 @@ export function drive(options: DriverOptions): CommitPath {
         );
       },
       after: (ms, act) => after(Math.max(sliceUs, 1000 * ms), act),
-      resume: () => host.queued > 0 && options.wake(),
+      resume() {
+        measure();
+        if (host.queued > 0) options.wake();
+      },
     },
     // A refusal changes nothing that an agent could see.
     note: (note) => note.event === "store.refused" || options.note(note),
@@ -64,7 +72,7 @@ export function drive(options: DriverOptions): CommitPath {
     },
     sync() {
       const durationUs = disk.startSync();
-      if (durationUs === undefined) return options.full();
+      if (durationUs === undefined || (options.capacity?.freeBytes ?? 0) < 0) return options.full();
       disk.delay.run("the journal", durationUs, () => {
         tell({ kind: "sync", records: disk.endSync(), compacted: false });
         commit.synced();

@@ -40,6 +40,17 @@ export interface WorldOptions {
   readonly network?: NetworkOptions;
   /** How fast disks are, and what a crash leaves of unsynced data. */
   readonly disk?: DiskOptions;
+  /**
+   * The present size of the disk of a box, in bytes; default: no limit. As a real box does, it refuses new data when about
+   * 4 MiB are left.
+   */
+  readonly diskBytes?: (box: string) => number;
+  /**
+   * Lets boxes take new data however full their disks are, to see which checks notice.
+   *
+   * @internal
+   */
+  readonly ignoresRoom?: boolean;
   /** The probability that any message is lost, even within a box, as with `--loss` of a box; default 0. */
   readonly loss?: number;
   /** Whether each agent's `check` runs after every handler; default true. */
@@ -98,6 +109,8 @@ export function optionsOfBox(box: BoxId, options: WorldOptions) {
     checks,
     loss,
     disk,
+    diskBytes: options.diskBytes,
+    ignoresRoom: options.ignoresRoom ?? false,
     sendBeforeSync,
     holdsWork,
     monitor,

@@ -20,6 +20,7 @@ import { type StoreLimits, type StoreRules, storeRules } from "../../core/host/s
 import { resultNote } from "../../core/host/work_rules.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
+import { Capacity } from "./capacity.ts";
 import { Clock, firstWallMs, skewUsMax, standstillPpm } from "./clock.ts";
 import { compactBytesDefault, Disk, type DiskOptions } from "./disk.ts";
 import { drive, type Happening } from "./driver.ts";
@@ -68,6 +69,8 @@ export interface SimulatedBoxOptions
   readonly handlers: Handlers;
   readonly loss: number;
   readonly disk: DiskOptions;
+  readonly diskBytes: ((box: string) => number) | undefined;
+  readonly ignoresRoom: boolean;
   readonly sendBeforeSync: boolean;
   readonly timeline: SimulatedTime;
   readonly network: Network;
@@ -123,6 +126,7 @@ export type CrashReason =
 export class SimulatedBox {
   readonly id: BoxId;
   readonly disk: Disk;
+  #capacity: Capacity | undefined;
   readonly timeOfDay: TimeOfDay = new TimeOfDay({
     now: () => this.#now,
     wallNow: () => this.#clock.wallNow(this.#time.nowUs),
@@ -217,6 +221,8 @@ export class SimulatedBox {
     // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
     // numbers, which the seeds in tests/sim/seeds.txt rely on.
     const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
+    const { diskBytes, ignoresRoom } = this.#options;
+    const capacity = this.#capacity = diskBytes && new Capacity(this.disk, () => diskBytes(box));
     const host = new Host({
       ...this.#options,
       grid,
@@ -224,6 +230,7 @@ export class SimulatedBox {
       loss,
       seed: lifeSeed,
       reuseBatch: true,
+      room: capacity && (() => ignoresRoom ? "enough" : capacity.room),
       storage: {
         stores: this.disk.stores,
         limits: drawStoreLimits(lifeSeed),
@@ -499,6 +506,7 @@ export class SimulatedBox {
     return drive({
       host,
       clock: this.#clock,
+      capacity: this.#capacity,
       disk: this.disk,
       time: this.#time,
       compactBytes,

@@ -10,7 +10,7 @@ import { builtIns } from "../../registry.ts";
 const token = "correct-horse-battery";
 
 /** A world with a gateway on box `b2`, and a way to ask it something and get the answer. */
-function bench(server: { readonly [name: string]: Json } = {}) {
+function bench(server: { readonly [name: string]: Json } = {}, options = {}) {
   const servers = ["s"];
   const replicas = ["r"];
   const grid = plainGrid({
@@ -24,7 +24,7 @@ function bench(server: { readonly [name: string]: Json } = {}) {
     c: { type: "gobby_client", box: "b2", attrs: { servers } },
     g: { type: "gobby_gateway", box: "b2", attrs: { client: "c", port: 8080, token } },
   });
-  const world = new World({ grid, definitions: [...builtIns.values()], seed: 5n });
+  const world = new World({ grid, definitions: [...builtIns.values()], seed: 5n, ...options });
   const http = new SimulatedHttp(world);
   world.start();
   const request = (method: string, target: string, body?: object, more: object = {}) => {
@@ -58,6 +58,18 @@ Deno.test("gobby_gateway stores, compares and finds keys", () => {
   const [, answer] = ask("POST", "/v1/ask", { kind: "get", key: "a/1" });
   assertEquals(answer["entry"], null);
   assertEquals(ask("GET", "/v1/status")[1]["keys"], 0);
+});
+
+Deno.test("gobby_gateway refuses puts while the disk is full, and still deletes", () => {
+  let bytes = 1e9;
+  const { ask } = bench({}, { diskBytes: () => bytes });
+  ask("PUT", "/v1/keys/a", { value: "x" });
+  bytes = 2e6;
+  const [status, { code, certain }] = ask("PUT", "/v1/keys/b", { value: "x" });
+  assertEquals([status, code, certain], [507, "diskFull", true]);
+  assertEquals([ask("GET", "/v1/keys/b")[0], ask("DELETE", "/v1/keys/a")[0]], [404, 200]);
+  bytes = 1e9;
+  assertEquals(ask("PUT", "/v1/keys/b", { value: "x" })[0], 200);
 });
 
 Deno.test("gobby_gateway writes with If-Match: * only if the key exists", () => {
