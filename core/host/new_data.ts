@@ -11,6 +11,7 @@ import { copyJson, encodeData } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import { entityKeyOf } from "../definitions/entities.ts";
 import { isConfigAgent } from "../grid/change.ts";
+import { gatewayType } from "../grid/gateway.ts";
 import { roleOf } from "../grid/parts.ts";
 import { failureOf } from "../messages/failure.ts";
 import { failureTo } from "./requests/requests.ts";
@@ -130,7 +131,8 @@ export function answerNoRoom(step: Step): void {
   // A durable question is pending work of its asker, who repeats it until there is room.
   if (slot?.[0] === "peers") return;
   // A recorded refusal also holds for late copies. But an agent's question, or an idempotency key, must be able to succeed later.
-  const isFinal = slot?.[0] === "sessions" && (slot[1] === from || step.isClient(from)) &&
+  const isOutsider = step.isClient(from) || step.declaredBy(from)?.type === gatewayType;
+  const isFinal = slot?.[0] === "sessions" && isOutsider &&
     step.room !== "exhausted";
   const detail = { code: "diskFull", ...isFinal && { isFinal } };
   step.sendUnchecked(from, failureTo(caller ?? { id: asked }, diskFullText, detail));
