@@ -149,7 +149,7 @@ for (const consensus of ["vr", "paxos"]) {
   });
 }
 
-for (const ms of [Infinity]) {
+for (const ms of [250, Infinity]) {
   Deno.test(`Gobby's master leaves a disk whose syncs take ${ms} ms, and the gateway there serves`, () => {
     const agentsOn = (box: string) => ({
       locks: { type: "gobby", boxes },

@@ -59,6 +59,7 @@ import {
 import { onCompact, onCompactionResult } from "./compaction.ts";
 import { onResult, onSilence, pump, tellsTimeAt, wantLeader } from "./group.ts";
 import { askForReplicaStatus, onReplicaStatus } from "./lost_disk.ts";
+import { checkDisk, restIfDiskIsSlow } from "./slow_disk.ts";
 import {
   batchCallsMax,
   isMaster,
@@ -174,7 +175,10 @@ export function makeGobbyServer(
           onStaleLooked(taken, message);
         });
       },
-      standing: taking(onReplicaStatus),
+      standing: taking((taken, status) => {
+        onReplicaStatus(taken, status);
+        restIfDiskIsSlow(taken, status);
+      }),
       howFar: taking(onHowFar),
       soFar: taking(onSoFar),
       staleRead: taking(onStaleRead),
@@ -282,6 +286,7 @@ function freshen(step: ServerStep): void {
   const { ctx, lease } = step;
   if (ctx.attrs.replica === undefined) return;
   if (isMaster(step)) wantLeader(step);
+  checkDisk(step);
   askHowFar(step, knownOwner(lease).owner);
   ctx.setTimer("fresh", ctx.attrs.freshMs);
 }
