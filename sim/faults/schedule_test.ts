@@ -39,18 +39,25 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
       assert(atUs >= (isAimed(act) ? 0 : scene.fromUs) && atUs <= scene.untilUs && forUs >= 1000);
     }
     const byTime = steps.toSorted((a, b) => a.atUs - b.atUs);
-    const { early = [], last = [], idle = [], wrongClock = [], work = [], damagedStore = [] } =
-      Object.groupBy(
-        byTime.filter(({ act }) => !isAimed(act)),
-        ({ act }) =>
-          ["idle", "wrongClock", "damagedStore"].includes(act.kind)
-            ? act.kind
-            : act.kind.endsWith("Work")
-            ? "work"
-            : act.kind === "snapshot"
-            ? "last"
-            : "early",
-      );
+    const {
+      early = [],
+      last = [],
+      idle = [],
+      wrongClock = [],
+      work = [],
+      damagedStore = [],
+      hungDisk = [],
+    } = Object.groupBy(
+      byTime.filter(({ act }) => !isAimed(act)),
+      ({ act }) =>
+        ["idle", "wrongClock", "damagedStore", "hungDisk"].includes(act.kind)
+          ? act.kind
+          : act.kind.endsWith("Work")
+          ? "work"
+          : act.kind === "snapshot"
+          ? "last"
+          : "early",
+    );
     const aimed = byTime.filter(({ act }) => isAimed(act));
     assertEquals(steps, [
       ...early,
@@ -60,6 +67,7 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
       ...work,
       ...aimed,
       ...damagedStore,
+      ...hungDisk,
     ]);
   }
 });
@@ -121,6 +129,8 @@ Deno.test("drawWeather(): each kind of fault is there in about half of the seeds
       ? 100
       : kind === "outage"
       ? 300
+      : kind === "hungDisk"
+      ? 50
       : 200;
     assertGreater(count, expected - 50, kind);
     assertLess(count, expected + 50, kind);
