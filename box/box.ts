@@ -261,6 +261,8 @@ export class Box {
       host: this.host,
       journal: this.#journal,
       room: this.#room,
+      dropLost: this.#options.dropLost,
+      nameOption: this.#options.nameOption,
       send: (outgoing) => this.#post.send(outgoing),
       isCongested: (receiver) => this.#post.isCongested(receiver),
       output: ({ agent, output }) => {
@@ -469,7 +471,11 @@ export class Box {
       room: this.#room,
       heard: this.#lineage.heard.names,
       founders: this.#lineage.founders.names,
-      objections: [...this.#lineage.objections.values(), ...this.#lineage.outdated.objections],
+      objections: [
+        ...this.#lineage.objections.values(),
+        ...this.#lineage.outdated.objections,
+        ...this.#driver.upkeep?.objections ?? [],
+      ],
       failures: this.#failures,
       overloadedSandboxes: this.#sandboxes?.overloaded(this.#clock.now()) ?? [],
       clock: this.#time.offset,
@@ -519,6 +525,11 @@ export class Box {
     const agent = input.kind === "mail" ? input.envelope.to : input.agent;
     if (this.#sandboxes?.has(agent)) this.#sandboxes.take(agent, input);
     else this.#driver.take(input);
+  }
+
+  /** Checks all stores now, without the pauses of the background check. @internal */
+  async scrub(): Promise<void> {
+    await this.#driver.upkeep?.scrub();
   }
 
   #revived(agent: AgentId): void {

@@ -46,6 +46,8 @@ export interface BoxOptions {
   readonly activities?: ActivitiesByAgent | undefined;
   /** Runs no activity, alarm or durable question until an operator retries it, as for trying out a backup. Default false. */
   readonly holdWork?: boolean | undefined;
+  /** Deletes what damaged stores have lost, at the start. The box's status gives the id of each loss. Default: none. */
+  readonly dropLost?: readonly string[] | undefined;
   /** The sources of plugin types, so that errors name the author's own file, line and column. */
   readonly sources?: ReadonlyMap<string, PluginSource>;
   /** The plugins whose agents run in sandboxes. Default: none. */

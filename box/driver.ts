@@ -34,12 +34,14 @@ import type { JournalStores } from "./journal/contract.ts";
 import type { Journal } from "./journal/journal.ts";
 import { isDiskFull } from "./journal/files.ts";
 import { DiskMonitor } from "./disk_monitor.ts";
+import { StoreUpkeep, type UpkeepOptions } from "./store/upkeep.ts";
 import { inTurns, stretchMs, turn } from "./turns.ts";
 
 /** The host that a driver runs, and where its effects go. */
 export interface DriverOptions
   extends
     Partial<CommitOptions>,
+    Pick<UpkeepOptions, "dropLost" | "nameOption">,
     Pick<CommitDuties, "note" | "fault" | "send" | "output" | "ended"> {
   readonly host: Host;
   readonly journal: Journal;
@@ -99,6 +101,7 @@ function isIdleConfigAgent(host: Host, agent: AgentId): boolean {
  * @internal
  */
 export class Driver {
+  readonly upkeep: StoreUpkeep | undefined;
   readonly #options: DriverOptions;
   readonly #commit: CommitPath;
   readonly #budget: Budget;
@@ -141,6 +144,11 @@ export class Driver {
         isCongested: (receiver) => this.#recheckIf(options.isCongested?.(receiver) ?? false),
       }),
     );
+    this.upkeep = stores?.folder && new StoreUpkeep(stores.folder, {
+      ...options,
+      restart: (agent, why) => this.#step(() => host.restart(clock.now(), agent, why)),
+      failed: (error) => this.#fail(error),
+    });
     this.#commit = new CommitPath({
       ...options,
       ...stores && {
@@ -153,6 +161,7 @@ export class Driver {
                 this.#monitor.time("a store", this.#flush(stores, store, changes)).catch(refusalIn),
               (why) => this.#closed || done(why ?? undefined),
             ),
+          abandoned: () => this.#reached?.resolve(false),
           after: (ms, act) => this.#after(ms, act),
           resume: () => host.queued > 0 && this.#stepInputs(),
         },
@@ -190,13 +199,19 @@ export class Driver {
 
   /** Builds the states of all agents, and drops the text of each from `images` then. */
   async build(images: Map<AgentId, DurableImage>): Promise<void> {
-    const { host, clock } = this.#options;
+    const { host } = this.#options;
     await this.#guard(async () => {
       for (const agent of host.agents) {
-        await inTurns(this.#withProgress(agent, host.rebuild(agent, images.get(agent))), clock);
+        await this.#read(agent, images.get(agent));
         images.delete(agent);
       }
     });
+  }
+
+  #read(agent: AgentId, image?: DurableImage): Promise<void> {
+    const { host, clock } = this.#options;
+    const read = () => inTurns(this.#withProgress(agent, host.rebuild(agent, image)), clock);
+    return this.upkeep?.build(agent, image, read) ?? read();
   }
 
   *#withProgress(agent: AgentId, work: Generator<void, void>): Generator<void, void> {
@@ -223,6 +238,7 @@ export class Driver {
       if (!host.agents.includes(agent) && !elsewhere?.has(agent)) this.#kept.add(agent);
     }
     if (this.#options.journal.stores?.probe) this.#monitor.watch.startProbes();
+    this.upkeep?.start();
     this.#step(() => host.boot(clock.now(), images));
   }
 
@@ -367,6 +383,7 @@ export class Driver {
     this.#closed = true;
     this.#monitor.close();
     this.#renewal?.stop();
+    this.upkeep?.stop();
     this.#timer?.stop();
     this.#reclaim?.stop();
     for (const timer of this.#flushTimers) timer.stop();
@@ -450,7 +467,7 @@ export class Driver {
     const name = host.instanceOf(agent)?.diskName ?? agent;
     // The old state and the new one may not fit in memory together.
     while (this.#captured?.get(name)?.durable.holdsData) await pause(1);
-    const rebuild = (image?: DurableImage) => inTurns(host.rebuild(agent, image), clock);
+    const rebuild = (image?: DurableImage) => this.#read(agent, image);
     // The step that has thrown must end first.
     if (host.instanceOf(agent)?.hasSavepoint) await pause(0).then(() => rebuild());
     else await (stores?.stream(name, rebuild) ?? rebuild(await journal.read(name)));

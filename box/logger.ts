@@ -54,8 +54,16 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   ],
   [
     "store.damaged",
-    "a replica fetches a copy from the others. On a single box, what needs that row is not done",
+    "a replica fetches a copy from the others. A single box salvages the store, and only what is lost fails",
   ],
+  ["store.salvaging", "the box copies the sound rows of a damaged store"],
+  ["store.salvaged", "a sound file has replaced the damaged store. Check the disk"],
+  [
+    "store.unsalvaged",
+    "the box tries again. Until then, what needs the damaged rows fails or waits",
+  ],
+  ["store.lost", "these fail until you restore a backup or drop them, as ovid status says"],
+  ["store.dropped", "these were lost, and are deleted now"],
   [
     "activity.set_aside",
     "it may be what ends the box, as by a lack of memory. It waits, and the other work goes on",

@@ -40,6 +40,8 @@ export type KeyRange = { readonly below: string; readonly isDescending?: boolean
 export interface Store extends StoreReader {
   /** A snapshot refers to it by this name. */
   readonly name: string;
+  /** Whether it is damaged, and its agent will restart from a salvaged copy. Undefined if it cannot be salvaged. */
+  readonly awaitsSalvage?: boolean;
   /** Makes all changes durable, or none. This blocks, so only a start uses it; later a driver writes. */
   commit(changes: readonly Change[]): void;
 }
@@ -79,6 +81,12 @@ export function storeError(place: string, why: string, cause?: unknown): OvidErr
 
 export const isStoreError = (error: unknown): boolean =>
   error instanceof OvidError && error.code === "store.corrupt";
+
+/** The cause of the error for a row that a salvage has marked as lost. The rest of its store is sound. */
+export const lostCause = "the row is lost";
+
+export const isLostRow = (error: unknown): boolean =>
+  error instanceof OvidError && error.cause === lostCause;
 
 // deno-lint-ignore no-control-regex -- They are what it looks for.
 const special = /[\0-\x1f\\\ud800-\udfff]/;

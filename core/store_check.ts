@@ -2,7 +2,10 @@
 // table has a checksum table, with the key and the checksum of each row. The two share no page and change in the same
 // transaction, and each read compares them.
 
-import { storeError, type Table } from "./store.ts";
+import { lostCause, storeError, type Table } from "./store.ts";
+
+/** Marks a row as lost, in both tables. It is above every real checksum, by more than one bit. */
+export const lostChecksum = 0x55_0000_0000;
 
 /** What a read has found for one key. */
 export interface FoundRow {
@@ -28,6 +31,9 @@ export function checkedValue(
   if (value === null && checksum === null) {
     if (expected === null) return undefined;
     throw rowError(store, table, key, "is missing");
+  }
+  if (checksum === lostChecksum && expected === lostChecksum) {
+    throw rowError(store, table, key, "was damaged, and is lost", lostCause);
   }
   if (typeof value !== "string" || checksumOf(key, value) !== checksum) {
     throw rowError(store, table, key, "has a wrong checksum");
@@ -57,9 +63,10 @@ export function checkedKeys(
 
 const unlisted = "is not in its checksum table";
 
-function rowError(store: string, table: Table, key: string, what: string): Error {
+function rowError(store: string, table: Table, key: string, what: string, cause?: string): Error {
   return storeError(
     store,
     `the row ${JSON.stringify(key.slice(0, 1000))} of table ${table} ${what}`,
+    cause,
   );
 }

@@ -39,6 +39,7 @@ export interface StartBoxOptions extends
     | "acting"
     | "activities"
     | "debug"
+    | "dropLost"
     | "holdWork"
     | "interactive"
     | "log"

@@ -6,6 +6,7 @@ import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import type { Snapshot, SnapshotParts } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Change, Store, Stores } from "../../core/store.ts";
+import type { StoreFolder } from "../store/folder.ts";
 import type { Reserve } from "./reserve.ts";
 
 /** A journal's counters since it was opened. */
@@ -123,6 +124,8 @@ export interface Checkpoints {
  * @internal
  */
 export interface JournalStores extends Stores {
+  /** Set if the stores are files, which can be damaged. */
+  readonly folder?: StoreFolder;
   /** The stores that the snapshot names. That does not change while the journal is frozen. */
   readonly named: ReadonlySet<string>;
   /**

@@ -248,6 +248,7 @@ class FileJournal implements Journal {
       get named() {
         return named();
       },
+      folder: stores,
       create: (agent) => stores.create(agent),
       open: (name) => stores.open(name),
       view: (name) => stores.view(name),

@@ -2,9 +2,12 @@
 
 import { join } from "@std/path";
 import { messageOf, OvidError } from "../../core/error.ts";
+import { metaKey } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   type Change,
+  isLostRow,
+  isStoreError,
   type KeyRange,
   type Store,
   storeError,
@@ -24,6 +27,9 @@ import {
 } from "./sqlite.ts";
 import type { DraftProgress } from "./draft.ts";
 import { draftOf, rewrite, type RewriteOptions } from "./rewrite.ts";
+import type { SalvageOptions } from "./salvage.ts";
+import { draftSalvaged, installSalvaged } from "./salvaged_file.ts";
+import type { ScrubCursor } from "./scrub.ts";
 import { Writer } from "./writer.ts";
 
 /** The name of the file of a store. */
@@ -65,6 +71,10 @@ export class FileStore implements Store {
   readonly path: string;
   /** Called after each transaction while the file is being rewritten. */
   observer: ((changes: readonly Change[]) => Promise<unknown>) | undefined;
+  /** Called for each read or write that finds new damage. */
+  onDamage: ((error: unknown) => void) | undefined;
+  awaitsSalvage = false;
+  #meta: string | undefined;
   #hasFile = false;
   #reader: SqliteReader | undefined;
   /** For {@linkcode commit}. */
@@ -78,14 +88,40 @@ export class FileStore implements Store {
   }
 
   get(table: Table, key: string): string | undefined {
-    return this.#openReader()?.get(table, key);
+    try {
+      const value = this.#openReader()?.get(table, key);
+      if (table === "meta" && key === metaKey) this.#meta = value;
+      return value;
+    } catch (error) {
+      throw this.reported(error);
+    }
   }
 
   keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
-    return this.#openReader()?.keys(table, from, limit, range) ?? [];
+    try {
+      return this.#openReader()?.keys(table, from, limit, range) ?? [];
+    } catch (error) {
+      throw this.reported(error);
+    }
+  }
+
+  /** The metadata as they were last read or written, for a salvage. */
+  get meta(): string | undefined {
+    return this.#meta;
+  }
+
+  get hasFile(): boolean {
+    return this.#hasFile;
+  }
+
+  /** Returns the error, after {@linkcode onDamage} has had it. */
+  reported(error: unknown): unknown {
+    if (isStoreError(error) && !isLostRow(error)) this.onDamage?.(error);
+    return error;
   }
 
   commit(changes: readonly Change[]): void {
+    if (this.awaitsSalvage) throw storeError(this.path, "it is being salvaged");
     const modules = loadModules();
     try {
       const database = this.#database ??= openToWrite(modules, this.path, tables);
@@ -93,17 +129,29 @@ export class FileStore implements Store {
       commitTo(modules, database, changes);
       restartLog(database);
     } catch (error) {
-      throw writeError(this.path, messageOf(error));
+      throw this.reported(writeError(this.path, messageOf(error)));
     }
     void this.observer?.(changes);
-    this.written();
+    this.written(changes);
   }
 
   /** Its file has a transaction. */
-  written(): void {
+  written(changes: readonly Change[] = []): void {
+    const meta = changes.find((change) => change[0] === "meta" && change[1] === metaKey);
+    this.#meta = meta?.[2] ?? this.#meta;
     this.#reader?.refresh();
     this.#hasFile = true;
-    this.#openReader();
+    try {
+      this.#openReader();
+    } catch (error) {
+      throw this.reported(error);
+    }
+  }
+
+  /** Closes the file until the next read. */
+  release(): void {
+    this.close();
+    this.#hasFile = true;
   }
 
   #openReader(): SqliteReader | undefined {
@@ -136,6 +184,10 @@ export class FileStore implements Store {
 
 /** The stores of a box that runs. */
 export class StoreFolder implements Stores {
+  /** Called for each read or write that finds new damage. */
+  onDamage: ((store: string, error: unknown) => void) | undefined;
+  /** The stores that take no transaction, since their drafts would lack it. */
+  readonly #salvaging = new Set<string>();
   readonly #folder: string;
   readonly #open = new Map<string, FileStore>();
   /** The names of the stores that views read, once for each. */
@@ -152,12 +204,21 @@ export class StoreFolder implements Stores {
   }
 
   create(agent: AgentId): Store {
-    const name = drawStoreName(agent);
-    return this.#open.getOrInsert(name, new FileStore(this.#folder, name, true));
+    return this.#add(drawStoreName(agent));
   }
 
   open(name: string): FileStore {
-    return this.#open.getOrInsertComputed(name, () => new FileStore(this.#folder, name, false));
+    const known = this.#open.get(name);
+    if (known !== undefined) return known;
+    const store = this.#add(name);
+    store.written();
+    return store;
+  }
+
+  #add(name: string): FileStore {
+    const store = new FileStore(this.#folder, name, true);
+    store.onDamage = (error) => this.onDamage?.(name, error);
+    return this.#open.getOrInsert(name, store);
   }
 
   view(name: string): StoreView {
@@ -184,11 +245,12 @@ export class StoreFolder implements Stores {
     if (store === undefined || this.#isClosed) {
       throw new Error(`Cannot write to "${name}": it is closed`);
     }
+    if (this.#salvaging.has(name)) throw storeError(store.path, "it is being salvaged");
     store.endCommits();
     const why = await (this.#writer ??= new Writer()).ask({ path: store.path, changes });
-    if (why !== null) throw writeError(store.path, why);
+    if (why !== null) throw store.reported(writeError(store.path, why));
     const copied = store.observer?.(changes);
-    store.written();
+    store.written(changes);
     await copied;
   }
 
@@ -217,6 +279,50 @@ export class StoreFolder implements Stores {
     return await done;
   }
 
+  /**
+   * Checks the next slice of a store in the writer's thread. Resolves to null after the last one.
+   *
+   * @throws {OvidError} `store.corrupt`
+   */
+  async scrub(name: string, scrub: ScrubCursor): Promise<ScrubCursor | null> {
+    while (this.#paused.has(name)) await this.#paused.get(name);
+    const store = this.#open.get(name);
+    if (!store?.hasFile || store.awaitsSalvage || this.#isClosed) return null;
+    const answer = await (this.#writer ??= new Writer()).ask({ path: store.path, scrub });
+    const result = JSON.parse(answer ?? "null");
+    if (typeof result === "string") throw storeError(store.path, result);
+    return result;
+  }
+
+  /**
+   * Copies what is sound of a store into its draft. It can be read, but not written, until {@linkcode endSalvage}.
+   *
+   * @throws {Error} that says why that is not possible.
+   */
+  async salvage(name: string, options: SalvageOptions): Promise<void> {
+    for (let running; (running = this.#rewrites.get(name)); await running.ended) {
+      running.stop.abort(new Error("the store is damaged"));
+    }
+    const store = this.#open.get(name);
+    if (store === undefined || this.#isClosed) return;
+    const stop = new AbortController();
+    const signal = AbortSignal.any([stop.signal, options.signal]);
+    this.#salvaging.add(name);
+    const done = this.#withoutWriter(store, () => Promise.resolve(store.release()))
+      .then(() => draftSalvaged(store.path, store.meta, { ...options, signal }))
+      .finally(() => this.#rewrites.delete(name));
+    this.#rewrites.set(name, { stop, ended: done.catch(() => this.#salvaging.delete(name)) });
+    await done;
+  }
+
+  /** Replaces a store by its salvaged draft, if it has one. Returns the path of the damaged file, if that is kept. */
+  endSalvage(name: string): string | undefined {
+    const [store, hasDraft] = [this.#open.get(name), this.#salvaging.delete(name)];
+    if (store === undefined) return undefined;
+    store.awaitsSalvage = false;
+    return hasDraft ? store.whileClosed(() => installSalvaged(store.path)) : undefined;
+  }
+
   #withoutWriter<T>({ name, path }: FileStore, act: () => Promise<T>): Promise<T> {
     // The thread answers in order, so the observer has had all earlier transactions when `act` begins.
     const done = Promise.resolve(this.#writer?.ask({ path })).then(act)
@@ -233,7 +339,7 @@ export class StoreFolder implements Stores {
     }
     return (name) =>
       kept.has(name) || this.#open.has(name) ||
-      this.#rewrites.keys().some((each) => draftOf(each) === name);
+      [...this.#rewrites.keys(), ...this.#salvaging].some((each) => draftOf(each) === name);
   }
 
   async close(): Promise<void> {

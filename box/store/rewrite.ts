@@ -113,7 +113,7 @@ async function free(file: Deno.FsFile): Promise<void> {
   for (let left = size - freedBytes; left > 0; left -= freedBytes) await file.truncate(left);
 }
 
-function removeDraft(path: string): void {
+export function removeDraft(path: string): void {
   for (const suffix of ["-wal", "-shm", "-journal", ""]) {
     ifThere(() => Deno.removeSync(draftOf(path) + suffix));
   }

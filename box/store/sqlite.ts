@@ -145,7 +145,9 @@ export function restartLog(database: Database): void {
 
 /** Whether an error of SQLite says that the file is damaged. `node:sqlite` of Deno gives only its text. */
 export const isDamage = (message: string): boolean =>
-  /malformed|not a database|no such (table|column)/.test(message);
+  /malformed|not a database|no such (table|column)/.test(message) ||
+  // A wrong bit in the file's header or schema gives these.
+  /file format|readonly database|constraint|columns but|datatype mismatch/.test(message);
 
 function openToView({ DatabaseSync }: Modules, path: string): Database {
   const options = { readOnly: true };

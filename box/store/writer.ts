@@ -3,14 +3,20 @@
 import { type Change, tables } from "../../core/store.ts";
 import { commitTo, type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
 import { shrinkingBy, shrinkStore } from "./shrink.ts";
+import { lostChecksum } from "../../core/store_check.ts";
+import { type ScrubCursor, scrubSlice } from "./scrub.ts";
 
-/** Without changes, the store is closed. */
+/** With only a path, the store is closed. */
 interface Request {
   readonly path: string;
+  /** Asks for the result of {@linkcode scrubSlice}, as JSON. */
+  readonly scrub?: ScrubCursor;
   readonly changes?: readonly Change[];
 }
 
 interface Parts {
+  readonly scrubSlice: typeof scrubSlice;
+  readonly lostChecksum: number;
   readonly loadModules: typeof loadModules;
   readonly openToWrite: typeof openToWrite;
   readonly commitTo: typeof commitTo;
@@ -26,7 +32,11 @@ function serve(parts: Parts): void {
   const open = new Map<string, Database>();
   const shrinkLater = parts.shrinkingBy(parts.shrinkStore, open);
   addEventListener("message", (event) => {
-    const { path, changes } = (event as MessageEvent<Request>).data;
+    const { path, changes, scrub } = (event as MessageEvent<Request>).data;
+    if (scrub !== undefined) {
+      const result = parts.scrubSlice(modules, path, scrub, parts.lostChecksum);
+      return Reflect.get(globalThis, "postMessage")(JSON.stringify(result));
+    }
     let answer: string | null = null;
     try {
       if (changes === undefined) {
@@ -62,6 +72,7 @@ export class Writer {
   constructor() {
     const source = `(${serve})({ loadModules: ${loadModules}, openToWrite: ${openToWrite}, ` +
       `shrinkStore: ${shrinkStore}, shrinkingBy: ${shrinkingBy}, ` +
+      `scrubSlice: ${scrubSlice}, lostChecksum: ${lostChecksum}, ` +
       `commitTo: ${commitTo}, restartLog: ${restartLog}, tables: ${JSON.stringify(tables)} })`;
     this.#worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
       type: "module",

@@ -39,6 +39,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--seed N": "Seed for dropped messages and the agents' random numbers; default: random",
     "--new": "Start replicas with an empty disk; only for the very first start of their group",
     "--join": "Run no agent until ovid apply adds this box to a running grid",
+    "--drop-lost ID,...": "Delete what a damaged store has lost; ovid status gives the id",
     "--hold-work": "Run no activity, alarm or durable question, as for trying out a backup",
     "--debug": "Log the agents' debug notes",
     "--log FILE": "Log to this file as well",

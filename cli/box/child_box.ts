@@ -125,7 +125,15 @@ export function passOn(
     readonly switches?: readonly string[];
   },
 ): string[] {
-  const valued = ["port-offset", "at", "gateway-host", "plugins", "log-format", ...values];
+  const valued = [
+    "port-offset",
+    "at",
+    "gateway-host",
+    "plugins",
+    "drop-lost",
+    "log-format",
+    ...values,
+  ];
   const plain = ["debug", "hold-work", "insecure", "watch", ...switches];
   return [
     ...valued.flatMap((flag) => {

@@ -103,6 +103,7 @@ export async function runOneBox(
     loadRemotely: hasAllPermissions() ? remote.load : undefined,
     gatewayHost: call.value("gateway-host"),
     isNew: call.has("new"),
+    dropLost: call.value("drop-lost")?.split(","),
     holdWork: call.has("hold-work"),
     // A master starts all boxes from the same file, and each of its scripts with empty disks.
     join: call.has("join") || (supervised && flags.masterPort !== undefined ? false : undefined),

@@ -9,6 +9,7 @@ const flags: Readonly<Record<OptionName, string>> = {
   deleteData: "--delete-data",
   fromSurvivor: "--from-survivor",
   gatewayHost: "--gateway-host",
+  dropLost: "--drop-lost",
   holdWork: "--hold-work",
   identity: "--identity",
   insecure: "--insecure",

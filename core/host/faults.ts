@@ -6,7 +6,8 @@ import { roleOf } from "../grid/parts.ts";
 import type { RecordingContext } from "./context.ts";
 import { ownFailure } from "./work/durable_questions.ts";
 import type { Effects } from "./effects.ts";
-import { AgentFailure } from "./instance.ts";
+import { isStoreError } from "../store.ts";
+import { AgentFailure, type AgentInstance } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
 import { failureTo } from "./requests/requests.ts";
 import type { Handler } from "./step.ts";
@@ -46,6 +47,16 @@ export function takeRefusal(
   };
 }
 
+/** Has an agent rebuilt from its store and its journal. That does not count against it. */
+export function restartFromDisk(instance: AgentInstance, error: unknown, effects: Effects): void {
+  const agent = instance.entry.id;
+  instance.abandon();
+  effects.fault({ agent, error, then: "rebuild" });
+  effects.timers.clearAll(agent);
+  instance.faultedAt = effects.now;
+  if (instance.status === "running") instance.status = "faulted";
+}
+
 /**
  * A message fails alone. Otherwise any sender could stop an agent by repeating it. The context says whom the agent
  * served: for the answer to a question, that is whom it served when it asked.
@@ -60,6 +71,12 @@ export function takeFault(
   const { durable, definition } = instance;
   // The note of an unknown field may be among those of the handler, which are taken back.
   instance.hasNotedUnknownField = false;
+  const isOwnWork = scope?.work !== undefined || from === instance.entry.id;
+  if (isOwnWork && instance.ownData?.store.awaitsSalvage && isStoreError(error)) {
+    // Nobody would repeat this step, so the agent waits for the salvage.
+    durable.rollBack(error);
+    return restartFromDisk(instance, error, effects);
+  }
   const isInterrupted = error instanceof Interruption;
   const isDeferred = isInterrupted && !error.isFinal;
   if (isInterrupted) effects.timers.repair();

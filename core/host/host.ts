@@ -9,6 +9,7 @@ import type { RecordingContext } from "./context.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
 import { Effects, type HostCounters, settingsOf } from "./effects.ts";
 import type { Budget } from "./budget.ts";
+import { restartFromDisk } from "./faults.ts";
 import { Dispatcher, type HostParts, type Item } from "./dispatcher.ts";
 import { Scheduler } from "./scheduler.ts";
 import { Queue } from "./queue.ts";
@@ -228,6 +229,15 @@ export class Host {
     this.#begin(now);
     this.#dispatcher.compact(pass);
     return this.#scheduler.step([]);
+  }
+
+  /** Makes an agent wait for {@linkcode rebuild}, as after a fault. @internal */
+  restart(now: number, agent: AgentId, why: Error): Batch {
+    const instance = this.instanceOf(agent);
+    assert(instance !== undefined && !instance.tainted, `agent ${agent} has its state`);
+    this.#effects.now = now;
+    restartFromDisk(instance, why, this.#effects);
+    return this.step(now, []);
   }
 
   /** Sends mail by another grid from now on, which has the same agents on this box. */

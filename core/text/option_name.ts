@@ -8,6 +8,7 @@ export type OptionName =
   | "deleteData"
   | "fromSurvivor"
   | "gatewayHost"
+  | "dropLost"
   | "holdWork"
   | "identity"
   | "insecure"

@@ -160,7 +160,8 @@ Deno.test("a damaged row costs its entity, a damaged file the start, and a backu
     tabs.ovid(3, "check", tabs.grid, "--data", gridFolder(tabs.grid), "--run-plugins");
   assertStringIncludes(await check(), 'the row "k77" of table entity has a wrong checksum');
   const damaged = await tabs.start();
-  await assertRejects(() => tabs.add("k77"), Error, "has a wrong checksum");
+  await eventually("the scrub finds it", () => damaged.stderr.includes("entity k77"), 60_000);
+  await assertRejects(() => tabs.add("k77"), Error, "was damaged, and is lost");
   assertEquals((await tabs.client.ask({ type: "get", key: "k78" })).count, 1);
   assertStringIncludes(
     await tabs.ovid(1, "status", tabs.grid),
@@ -168,11 +169,17 @@ Deno.test("a damaged row costs its entity, a damaged file the start, and a backu
   );
   assertStringIncludes(
     await tabs.ovid(1, "backup", tabs.grid, tabs.workspace.file("second")),
-    "wrong checksum",
+    "is lost",
   );
+  const [drop = ""] = /--drop-lost \w+/.exec(await tabs.ovid(1, "status", tabs.grid)) ?? [];
   await stop(damaged);
+  const dropping = tabs.run("box", tabs.grid, tabs.boxes[0], ...drop.split(" "));
+  await dropping.up();
+  assertEquals((await tabs.client.ask({ type: "get", key: "k77" })).count, 0);
+  await tabs.ovid(0, "backup", tabs.grid, tabs.workspace.file("third"));
+  await stop(dropping);
 
-  Deno.truncateSync(path, 100_000);
+  Deno.truncateSync(path, 10_000);
   assertStringIncludes(await check(), "malformed");
   const refused = tabs.run("box", tabs.grid, tabs.boxes[0]);
   await refused.process.status;
@@ -180,7 +187,7 @@ Deno.test("a damaged row costs its entity, a damaged file the start, and a backu
     (await refused.end(), refused.stderr),
     /Cannot start agent tabs: Cannot read the store .*malformed.*docs\/recovery/,
   );
-  assertEquals(Deno.statSync(path).size, 100_000);
+  assertEquals(Deno.statSync(path).size, 10_000);
   Deno.removeSync(gridFolder(tabs.grid), { recursive: true });
   await tabs.ovid(0, "restore", tabs.grid, tabs.workspace.file("backup"));
   await tabs.disconnect();

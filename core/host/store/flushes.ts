@@ -9,6 +9,7 @@
 //   3. The agent appends two other records as 9 and 10. The next start skips them, since the store seems to have them.
 
 import type { Note } from "../../messages/envelope.ts";
+import { messageOf } from "../../error.ts";
 import type { AgentId } from "../../id.ts";
 import { type Change, isStoreError, type Store } from "../../store.ts";
 import type { KeyedData } from "./keyed_data.ts";
@@ -27,6 +28,8 @@ export interface FlushDuties {
   after(ms: number, act: () => void): void;
   /** The load at which a flush is due; default 1. */
   dueLoad?(): number;
+  /** A store will never get the changes of its flush, so a snapshot that waits for them must fail. */
+  abandoned?(): void;
   /** Steps the host if mail has waited for a store. */
   resume(): void;
   note(note: Note): void;
@@ -63,6 +66,9 @@ const idleLength = 1_000_000;
 
 /** How often a change waits for a pause in the records. */
 const idleWaitsMax = 10;
+
+/** How often a flush that has met damage looks whether its agent has restarted. */
+const salvagePollMs = 20;
 
 interface Flush {
   readonly agent: AgentId;
@@ -188,7 +194,9 @@ export class Flushes {
     const [first, ...rest] = transactions;
     if (first === undefined || data.isStopped) return this.#end(data, flush);
     this.#duties.write(data.store, first, (why) => {
-      if (why instanceof Error) return this.#fail(data, flush, why);
+      if (why instanceof Error) {
+        return this.#fail(data, flush, why, () => this.#write(data, flush, transactions));
+      }
       if (why !== undefined && why !== data.refusal) {
         this.#duties.note({ agent: flush.agent, event: "store.refused", detail: why });
       }
@@ -198,11 +206,28 @@ export class Flushes {
     });
   }
 
-  /** A replica repairs its store from the others. Any other damage ends the box. */
-  #fail(data: KeyedData, flush: Flush, error: unknown): void {
+  /** A replica repairs its store from the others. Any other store is salvaged, or else ends the box. */
+  #fail(data: KeyedData, flush: Flush, error: unknown, retry?: () => void): void {
+    if (!data.group && data.store.awaitsSalvage !== undefined && isStoreError(error)) {
+      data.noteWrite(messageOf(error));
+      return this.#awaitRestart(data, flush, retry);
+    }
     if (data.group === undefined || !isStoreError(error)) throw error;
     data.stop(error);
     this.#end(data, flush);
+  }
+
+  /** The running agent still reads the changes of the flush. Once it restarts, it takes them from the journal. */
+  #awaitRestart(data: KeyedData, flush: Flush, retry?: () => void, waitedMs = 0): void {
+    if (!this.#duties.stored().has(data)) {
+      data.entities.forgetObserver();
+      data.stop(data.refusal);
+      this.#duties.abandoned?.();
+      return this.#end(data, flush);
+    }
+    if (retry !== undefined && waitedMs >= this.#options.retryMs) return retry();
+    const again = () => this.#awaitRestart(data, flush, retry, waitedMs + salvagePollMs);
+    this.#duties.after(salvagePollMs, again);
   }
 
   #end(data: KeyedData, { length }: Flush): void {

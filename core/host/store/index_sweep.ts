@@ -2,7 +2,7 @@
 // in the background.
 
 import type { IndexedFields } from "../../contract/index_fields.ts";
-import { isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
+import { isLostRow, isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { differingFields, endOf, parseFields } from "./index_rows.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { presentFields } from "./recent_index.ts";
@@ -59,9 +59,15 @@ export function compareEntity(
   { index, entities }: KeyedData,
   rowKey: string,
 ): IndexedFields | undefined {
-  const fields = presentFields(entities, entities.code.definition, textOfRowKey(rowKey));
-  index.markStale(differingFields(parseFields(index.textOf(rowKey))[1], fields ?? {}));
-  return fields;
+  const [, indexed] = parseFields(index.textOf(rowKey));
+  try {
+    const fields = presentFields(entities, entities.code.definition, textOfRowKey(rowKey));
+    index.markStale(differingFields(indexed, fields ?? {}));
+    return fields;
+  } catch (error) {
+    if (!isLostRow(error)) throw error;
+    return indexed;
+  }
 }
 
 function* sampledKeys({ rows }: KeyedData): Generator<string, void> {

@@ -8,7 +8,7 @@ import { encodeData } from "../../data/data.ts";
 import { firstStringOf, readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
-import { type Change, isStoreError, type Store } from "../../store.ts";
+import { type Change, isLostRow, isStoreError, type Store } from "../../store.ts";
 import { deletionOf, type EntityCode, versionOfRow } from "../records/entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../records/ledger.ts";
 import { attrsInRecord, isAttrsRecord } from "../records/recorded_attrs.ts";
@@ -118,7 +118,11 @@ export class KeyedData {
     index.recode(code.definition, this.entities.size === 0);
     this.ledger = new StoredLedger(rows, meta, {
       undo: (act) => this.#undo?.push(act),
-      damaged: (error) => this.damaged(error),
+      damaged: (error) => {
+        // The salvage may save this work, so a handler must not take it for ended.
+        if (store.awaitsSalvage && this.#undo !== undefined && !isLostRow(error)) throw error;
+        this.damaged(error);
+      },
     });
     this.#versions = meta?.versions ?? { oldest: version, newest: version, sweptTo: "" };
     this.#position = meta?.position ?? 0;
@@ -352,6 +356,7 @@ export class KeyedData {
       try {
         this.#replayToEntity(text);
       } catch (error) {
+        if (!this.group && isLostRow(error)) return this.count(text);
         // A replica keeps its other entities current. Another replica may need them for its own repair.
         if (!this.group || !isStoreError(error) || !entities.lose(firstStringOf(text))) throw error;
         this.#damage = this.#loss = messageOf(error);

@@ -14,7 +14,7 @@ import { fieldsOf } from "../../data/record.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentId } from "../../id.ts";
-import { isStoreError, storeError, type StoreReader, type Stores } from "../../store.ts";
+import { isLostRow, isStoreError, storeError, type StoreReader, type Stores } from "../../store.ts";
 import { importRows } from "../legacy/format3_snapshot.ts";
 import {
   type EntityCode,
@@ -195,6 +195,7 @@ export function requireFit(
       hasFit = true;
       if (wanted === "any") return;
     } catch (error) {
+      if (isLostRow(error)) continue;
       if (wanted === "each" && !(error instanceof ShapeError)) throw error;
       misfit ??= { error };
     }

@@ -12,6 +12,7 @@ import {
   type KeptAnswer,
   type Session,
 } from "../records/answer_table.ts";
+import { valueUnlessLost } from "./lost_rows.ts";
 import type { Rows } from "./rows.ts";
 
 type Kind = "sessions" | "peers";
@@ -26,6 +27,8 @@ export class StoredSessions {
   readonly changed = { sessions: new Set<string>(), peers: new Set<string>() };
   readonly #rows: Rows;
   readonly #written = { sessions: new Map<string, Written>(), peers: new Map<string, Written>() };
+  /** The peers whose rows are lost, and must stay so. */
+  readonly #lostPeers = new Set<string>();
   #lastAnswer = 0;
 
   constructor(rows: Rows) {
@@ -35,7 +38,16 @@ export class StoredSessions {
   /** Reads all sessions into an empty answer table. */
   read(table: AnswerTable, recent: number): void {
     for (const rowKey of keysIn(this.#rows, "session")) {
-      const row = readJson(this.#rows.get("session", rowKey) ?? "");
+      const text = valueUnlessLost(this.#rows, "session", rowKey);
+      if (text === null) {
+        // Any question of that peer may have taken effect, so all are refused.
+        const name = textOfRowKey(rowKey.slice("peers ".length));
+        const floor = Number.MAX_SAFE_INTEGER;
+        table.peers.set(name, { floor, highest: floor, horizon: 0, answers: new Map() });
+        this.#lostPeers.add(name);
+        continue;
+      }
+      const row = readJson(text ?? "");
       if (rowKey.startsWith("~")) {
         const [kind, name, number, answer] = row as AnswerRow;
         findSession(table, [kind, name, number])?.answers.set(number, answer);
@@ -61,6 +73,7 @@ export class StoredSessions {
   write(table: AnswerTable, recent: number): void {
     for (const kind of ["sessions", "peers"] as const) {
       for (const name of this.changed[kind]) {
+        if (kind === "peers" && this.#lostPeers.has(name)) continue;
         const { answers, ...session } = findSession(table, [kind, name, 0]) ?? {};
         const generation = kind === "sessions" && !table.sessions.recent.has(name)
           ? recent - 1

@@ -1,0 +1,130 @@
+// Damage that the seeded soak of tests/e2e/damage_soak_test.ts rarely or never draws.
+
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { encodeData } from "../../../core/data/data.ts";
+import { isFinished } from "../../../core/host/records/answer_table.ts";
+import { newLedger } from "../../../core/host/records/ledger.ts";
+import { lostRowsIn, valueUnlessLost } from "../../../core/host/store/lost_rows.ts";
+import { blankMeta, readMeta } from "../../../core/host/store/meta.ts";
+import { Rows } from "../../../core/host/store/rows.ts";
+import { StoredSessions } from "../../../core/host/store/stored_sessions.ts";
+import { agentId } from "../../../core/id.ts";
+import { type Change, tables } from "../../../core/store.ts";
+import { temporary } from "../../../tests/rigs/embedded.ts";
+import { StoreFolder } from "../folder.ts";
+import type { ScrubCursor } from "../scrub.ts";
+import { loadModules } from "../sqlite.ts";
+
+const keys = Array.from({ length: 2500 }, (_, at) => `k${at}`);
+const valueOf = (key: string) => `é ${key}`.repeat(key === "k1" ? 3000 : 2);
+
+function filled(...more: Change[]) {
+  const folder = temporary();
+  const stores = new StoreFolder(folder.file());
+  const store = stores.open(stores.create(agentId("a")).name);
+  const { name, path } = store;
+  const ledger = newLedger();
+  ledger.answers.sessions.latest = [900, 0, 0];
+  store.commit([
+    ["meta", "state", encodeData({ ...blankMeta(1), name, entities: keys.length, ledger })],
+    ...keys.map((key): Change => ["entity", key, valueOf(key)]),
+    ...more,
+  ]);
+  store.release();
+  const run = (sql: string) => {
+    const database = new (loadModules().DatabaseSync)(path);
+    const row = database.prepare(sql).get();
+    database.close();
+    return Number(Object.values(row ?? {})[0]);
+  };
+  const scrub = async () => {
+    for (let at: ScrubCursor | null = { tables, from: "" }; at;) at = await stores.scrub(name, at);
+  };
+  return {
+    store,
+    run,
+    zeroRoot(tree: string) {
+      const page = run(`select rootpage from sqlite_schema where name = '${tree}'`) || 1;
+      Deno.writeFileSync(path, Deno.readFileSync(path).fill(0, (page - 1) * 4096, page * 4096));
+    },
+    /** Resolves to the keys of the lost rows. */
+    async salvage() {
+      await assertRejects(scrub, Error, "Cannot read the store");
+      await stores.salvage(name, { signal: new AbortController().signal, onProgress() {} });
+      stores.endSalvage(name);
+      await scrub();
+      const lost = lostRowsIn(store).map(([, key]) => key);
+      for (const key of keys) {
+        assertEquals(
+          valueUnlessLost(store, "entity", key),
+          lost.includes(key) ? null : valueOf(key),
+        );
+      }
+      return lost;
+    },
+    [Symbol.asyncDispose]: () => stores.close().finally(folder[Symbol.dispose]),
+  };
+}
+
+for (
+  const tree of ["sqlite_schema", "meta", "entity", "entity_checksums", "sqlite_autoindex_entity_1"]
+) {
+  Deno.test(`a salvage loses nothing with the root page of ${tree}`, async () => {
+    await using rig = filled();
+    rig.zeroRoot(tree);
+    assertEquals(await rig.salvage(), []);
+  });
+}
+
+Deno.test("a salvage loses nothing by one wrong copy of a key or a checksum", async () => {
+  await using rig = filled();
+  rig.run("update entity set key = 'j5' where key = 'k5'");
+  rig.run("update entity set checksum = 7 where key = 'k6'");
+  rig.run("update entity_checksums set key = 'j7' where key = 'k7'");
+  rig.run(
+    "update entity_checksums set checksum = checksum + 1 - 2 * (checksum % 2) where key = 'k8'",
+  );
+  assertEquals(await rig.salvage(), []);
+});
+
+Deno.test("a reverted row is lost, and stays so in the next salvage", async () => {
+  await using rig = filled();
+  const { crc32 } = loadModules();
+  const value = valueOf("k998");
+  rig.run(
+    `update entity set value = '${value}', checksum = ${
+      crc32(value, crc32("k999"))
+    } where key = 'k999'`,
+  );
+  assertEquals(await rig.salvage(), ["k999"]);
+  rig.store.release();
+  rig.zeroRoot("entity_checksums");
+  assertEquals(await rig.salvage(), ["k999"]);
+});
+
+Deno.test("a store without checksum tables loses only its damaged entity", async () => {
+  await using rig = filled();
+  rig.run("delete from checked");
+  rig.run("update entity set value = 'x' where key = 'k5'");
+  assertEquals(await rig.salvage(), ["k5"]);
+});
+
+Deno.test("a salvage refuses if it cannot tell which keys are lost, and changes nothing", async () => {
+  await using rig = filled(["answer", "1 a", "[1,null]"]);
+  rig.zeroRoot("answer");
+  rig.zeroRoot("answer_checksums");
+  const before = Deno.readFileSync(rig.store.path);
+  await assertRejects(rig.salvage, Error, "keys are unknown");
+  assertEquals(Deno.readFileSync(rig.store.path), before);
+});
+
+Deno.test("after the loss of sessions, no earlier request can run again", async () => {
+  await using rig = filled(["session", "peers p", "{}"], ["session", "sessions c", "{}"]);
+  rig.zeroRoot("session");
+  assertEquals(await rig.salvage(), ["peers p"]);
+  const { answers } = readMeta(rig.store, rig.store.name).ledger ?? newLedger();
+  assertEquals(answers.sessions.latest, [900, 0, 900]);
+  new StoredSessions(new Rows(rig.store)).read(answers, 1);
+  const peer = answers.peers.get("p");
+  assert(peer !== undefined && isFinished(peer, 12345));
+});

@@ -1,0 +1,280 @@
+// Scrubs the stores of a box, and repairs those that have no replicas. A replica only has to learn of its damage.
+//
+//   damage -> flushes wait, and the agent goes on -> salvage into a draft -> the agent restarts from the draft and the journal
+//
+// The agent has to restart, since its cache, its index and its cursors in the queues follow from rows that may be gone.
+
+import { finish } from "../../core/data/capture.ts";
+import { digestOf } from "../../core/data/digest.ts";
+import { messageOf } from "../../core/error.ts";
+import type { Host } from "../../core/host/host.ts";
+import { checkpointOf } from "../../core/host/records/image.ts";
+import type { KeyedData } from "../../core/host/store/keyed_data.ts";
+import { dropLost, type LostRow, lostRowsIn } from "../../core/host/store/lost_rows.ts";
+import { readMeta } from "../../core/host/store/meta.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { DurableImage, Note } from "../../core/messages/envelope.ts";
+import { isStoreError, tables, textOfRowKey } from "../../core/store.ts";
+import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
+import type { Clock } from "../../transport/clock.ts";
+import { pause } from "../../transport/pause.ts";
+import { inTurns } from "../turns.ts";
+import type { StoreFolder } from "./folder.ts";
+import type { ScrubCursor } from "./scrub.ts";
+
+/** The time before the first scrub, and the least between two. */
+const scrubMs = { first: 1000, between: 10_000 };
+
+/** After a slice, and after a whole scrub, the box waits so many times as long as that has taken. */
+const restFactors = { slice: 30, scrub: 3 };
+
+/** The time after a salvage that has failed, which doubles. */
+const retryMs = { least: 2000, most: 300_000 };
+
+/** How often one start reads an agent's data. */
+const readingsMax = 4;
+
+/** How many lost rows the status names, and one line of the log. */
+const namedMax = { status: 5, line: 50 };
+
+export interface UpkeepOptions {
+  readonly host: Host;
+  readonly clock: Clock;
+  /** See `BoxOptions.dropLost`. */
+  readonly dropLost?: readonly string[] | undefined;
+  readonly nameOption?: OptionNamer | undefined;
+  note(note: Note): void;
+  /** Has an agent rebuilt from the disk. */
+  restart(agent: AgentId, why: Error): void;
+  failed(error: unknown): void;
+}
+
+interface Repair {
+  readonly store: string;
+  /** Resolves once the agent can restart. */
+  readonly prepared: Promise<void>;
+}
+
+/** @internal */
+export class StoreUpkeep {
+  readonly #folder: StoreFolder;
+  readonly #options: UpkeepOptions;
+  readonly #repairs = new Map<AgentId, Repair>();
+  /** The agents without replicas that are reading their data, by the names of their stores. */
+  readonly #reading = new Map<string, AgentId>();
+  readonly #troubles = new Map<AgentId, string>();
+  readonly #stop = new AbortController();
+  #isStarted = false;
+
+  constructor(folder: StoreFolder, options: UpkeepOptions) {
+    this.#folder = folder;
+    this.#options = options;
+    folder.onDamage = (store, error) => this.#takeDamage(store, error);
+  }
+
+  /** For the status of the box. */
+  get objections(): string[] {
+    return [...this.#troubles].filter(([agent]) => this.#options.host.instanceOf(agent))
+      .map(([agent, why]) => `has trouble with the store of agent ${agent}. ${why}`);
+  }
+
+  /** The box has built its agents. */
+  start(): void {
+    this.#isStarted = true;
+    this.#inBackground(this.#scrubForEver());
+  }
+
+  stop(): void {
+    this.#stop.abort(new Error("the box has ended"));
+  }
+
+  /** Builds an agent from its image by `read`, and again if that has met damage. */
+  async build(
+    agent: AgentId,
+    image: DurableImage | undefined,
+    read: () => Promise<void>,
+  ): Promise<void> {
+    const instance = this.#options.host.instanceOf(agent);
+    // After a throw, an agent without `keyedBy` still has its ledger.
+    if (!instance || instance.definition.replica || instance.data) return await read();
+    const store = checkpointOf(image)?.name;
+    using reading = new DisposableStack();
+    if (store !== undefined) {
+      this.#reading.set(store, agent);
+      reading.defer(() => this.#reading.delete(store));
+    }
+    for (let count = 1;; count++) {
+      await this.#endRepair(agent);
+      try {
+        await read();
+        const isChanged = instance.ownData && await this.#reportLost(agent, instance.ownData);
+        if (!isChanged && !this.#repairs.has(agent)) return;
+      } catch (error) {
+        if (!this.#repairs.has(agent)) throw error;
+      }
+      if (count === readingsMax) {
+        throw new Error(`Cannot start agent ${agent}: its disk damages each new copy of its store`);
+      }
+      instance.abandon();
+    }
+  }
+
+  /** Checks all rows of all stores once. */
+  async scrub(restFactor = 0): Promise<void> {
+    const { host, clock } = this.#options;
+    for (const [data, agent] of host.stored) {
+      const isDue = () =>
+        host.stored.has(data) && !this.#repairs.has(agent) && !(data.group && data.damage);
+      try {
+        for (let at: ScrubCursor | null = { tables, from: "" }; at !== null && isDue();) {
+          const begunAt = clock.now();
+          at = await this.#folder.scrub(data.store.name, at);
+          // A slice may have waited for a long flush.
+          const restMs = Math.min(2000, restFactor * (clock.now() - begunAt));
+          if (restFactor > 0) await this.#wait(restMs);
+        }
+      } catch (error) {
+        if (!isStoreError(error)) throw error;
+        if (data.group === undefined) this.#takeDamage(data.store.name, error);
+        else data.damaged(error);
+      }
+    }
+  }
+
+  async #scrubForEver(): Promise<void> {
+    const { clock } = this.#options;
+    for (let waitMs = scrubMs.first;;) {
+      await this.#wait(waitMs);
+      const begunAt = clock.now();
+      await this.scrub(restFactors.slice);
+      waitMs = Math.max(scrubMs.between, restFactors.scrub * (clock.now() - begunAt));
+    }
+  }
+
+  /** A handler may be running. */
+  #takeDamage(store: string, error: unknown): void {
+    const { host, note } = this.#options;
+    const [data, agent = this.#reading.get(store)] =
+      host.stored.entries().find(([data]) => data.store.name === store) ?? [];
+    if (agent === undefined || data?.group !== undefined || this.#repairs.has(agent)) return;
+    const why = messageOf(error);
+    this.#folder.open(store).awaitsSalvage = true;
+    note({ agent, event: "store.damaged", detail: why });
+    this.#troubles.set(agent, why);
+    // Until a snapshot names a store, the journal has all of its data.
+    const prepared = data?.snapshot.isNamed === false
+      ? pause(0)
+      : pause(0).then(() => this.#salvage(agent, store, why));
+    const repair = { store, prepared };
+    this.#repairs.set(agent, repair);
+    this.#inBackground(this.#restartAfter(agent, repair));
+  }
+
+  async #salvage(agent: AgentId, store: string, damage: string): Promise<void> {
+    const { note, clock } = this.#options;
+    const { signal } = this.#stop;
+    for (let waitMs = retryMs.least;; waitMs = Math.min(2 * waitMs, retryMs.most)) {
+      let toldAt = clock.now();
+      const onProgress = (detail: string) => {
+        if (clock.now() < toldAt + 5000) return;
+        toldAt = clock.now();
+        note({ agent, event: "store.salvaging", detail });
+      };
+      try {
+        return await this.#folder.salvage(store, { signal, onProgress });
+      } catch (error) {
+        signal.throwIfAborted();
+        const why = `${damage}. It cannot be salvaged: ${messageOf(error)}`;
+        if (!this.#isStarted) throw new Error(`Cannot start agent ${agent}: ${why}`);
+        this.#troubles.set(agent, why);
+        note({ agent, event: "store.unsalvaged", detail: why });
+      }
+      await this.#wait(waitMs);
+    }
+  }
+
+  async #restartAfter(agent: AgentId, repair: Repair): Promise<void> {
+    const { host, restart } = this.#options;
+    await repair.prepared;
+    while (this.#repairs.get(agent) === repair && !this.#stop.signal.aborted) {
+      const instance = host.instanceOf(agent);
+      const isBuilding = instance?.tainted || this.#reading.has(repair.store) || !this.#isStarted;
+      if (isBuilding) await pause(5);
+      else if (instance?.ownData?.store.name !== repair.store) return await this.#endRepair(agent);
+      else {
+        const why = "its store was damaged, and it starts again from a sound one";
+        return restart(agent, Object.assign(new Error(why), { stack: why }));
+      }
+    }
+  }
+
+  /** No agent may run on the store. */
+  async #endRepair(agent: AgentId): Promise<void> {
+    const repair = this.#repairs.get(agent);
+    if (repair === undefined) return;
+    await repair.prepared;
+    this.#stop.signal.throwIfAborted();
+    const kept = this.#folder.endSalvage(repair.store);
+    this.#repairs.delete(agent);
+    const detail = { store: repair.store, ...kept && { damagedFile: kept } };
+    this.#options.note({ agent, event: "store.salvaged", detail });
+    this.#troubles.delete(agent);
+  }
+
+  /** Names the lost rows, or drops them if the operator has said so. Returns whether the store has changed. */
+  async #reportLost(agent: AgentId, data: KeyedData): Promise<boolean> {
+    const { note, clock, dropLost: ids = [], nameOption = asInCode } = this.#options;
+    const { store } = data;
+    const lost = this.#repairs.has(agent) ? [] : lostRowsIn(store);
+    if (lost.length === 0) return false;
+    // An option that stays in a script must not drop later losses.
+    const id = digestOf([store.name, lost.flat()]).toString(16);
+    const isDropped = !this.#isStarted && ids.includes(id);
+    for (let at = 0; at < lost.length; at += namedMax.line) {
+      const detail = lost.slice(at, at + namedMax.line).map(describeLost);
+      note({ agent, event: isDropped ? "store.dropped" : "store.lost", detail });
+    }
+    if (isDropped) {
+      // Without this flush, a start would apply the last records of a dropped entity to a new one.
+      store.commit(finish(data.beginFlush()));
+      data.endFlush();
+      store.commit(await inTurns(dropLost(store, readMeta(store, store.name)), clock));
+      return true;
+    }
+    const named = lost.slice(0, namedMax.status).map((row) => JSON.stringify(describeLost(row)));
+    const more = lost.length - named.length;
+    this.#troubles.set(
+      agent,
+      `It has lost ${named.join(", ")}${
+        more > 0 ? `, and ${more} more that the log names` : ""
+      }. ` +
+        `Restore a backup, or delete what is lost by a start with ${nameOption("dropLost")} ${id}`,
+    );
+    return false;
+  }
+
+  /** Rejects once the box ends. */
+  #wait(ms: number): Promise<void> {
+    const { signal } = this.#stop;
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
+      const abort = () => (timer.stop(), reject(signal.reason));
+      const timer = this.#options.clock.startTimer(ms, () => {
+        signal.removeEventListener("abort", abort);
+        resolve();
+      });
+      signal.addEventListener("abort", abort);
+    });
+  }
+
+  #inBackground(work: Promise<void>): void {
+    work.catch((error) => this.#stop.signal.aborted || this.#options.failed(error));
+  }
+}
+
+function describeLost([table, rowKey]: LostRow): string {
+  const key = textOfRowKey(rowKey).slice(0, 1000);
+  if (table === "entity" || table === "work") return `${table} ${key}`;
+  const kind = table === "answer" ? "idempotency key" : "durable questions of";
+  return `${kind} ${key.slice(key.indexOf(" ") + 1)}`;
+}

@@ -1,0 +1,146 @@
+// The rows that a salvage could not save. Each stays in its table, and fails when it is read, until an operator drops it.
+// `meta` lists them as `lost TABLE KEY`. These functions make the other rows and the metadata fit, while no agent runs on
+// the store. They pause often, and return one transaction.
+
+import { encodeData } from "../../data/data.ts";
+import { readJson } from "../../data/json.ts";
+import {
+  type Change,
+  isLostRow,
+  keysIn,
+  rowKeyOf,
+  type StoreReader,
+  type Table,
+  textOfRowKey,
+} from "../../store.ts";
+import type { Session } from "../records/answer_table.ts";
+import type { Work } from "../records/ledger.ts";
+import { changeRows, fieldsPrefix, noFields } from "./index_rows.ts";
+import { type Meta, metaKey } from "./meta.ts";
+import {
+  countersOf,
+  entityOrderOf,
+  failingPrefix,
+  ownedPrefix,
+  parseQueueKey,
+  placeKeyOf,
+  queueKeyOf,
+  queueOf,
+} from "./queues.ts";
+
+export const lostPrefix = "lost ";
+
+export type LostRow = readonly [table: Table, key: string];
+
+/** The value of a row; null if it is lost. */
+export function valueUnlessLost(
+  store: StoreReader,
+  table: Table,
+  key: string,
+): string | undefined | null {
+  try {
+    return store.get(table, key);
+  } catch (error) {
+    if (isLostRow(error)) return null;
+    throw error;
+  }
+}
+
+/** The rows that are still lost. An idempotency key may have expired since, or an alarm may have been set again. */
+export function lostRowsIn(store: StoreReader): LostRow[] {
+  return Array.from(keysIn(store, "meta", lostPrefix), (note): LostRow => {
+    const space = note.indexOf(" ", lostPrefix.length);
+    return [note.slice(lostPrefix.length, space) as Table, note.slice(space + 1)];
+  }).filter((row) => valueUnlessLost(store, ...row) === null);
+}
+
+/** Completes a salvage, which has left some tables empty. */
+export function* fitToLoss(
+  store: StoreReader,
+  meta: Meta,
+  emptied: readonly Table[],
+): Generator<void, Change[]> {
+  const changes: Change[] = [];
+  const lost = new Set([...emptied, ...lostRowsIn(store).map(([table]) => table)]);
+  if (lost.has("indexed")) meta = { ...meta, index: { fingerprint: 0, from: "" } };
+  if (lost.has("work") || lost.has("queue")) {
+    meta = { ...meta, queues: yield* rebuildQueues(store, changes) };
+  }
+  if (lost.has("session")) yield* closeSessions(store, meta, changes);
+  return [...changes, ["meta", metaKey, encodeData(meta)]];
+}
+
+/** Deletes all lost rows, and the index rows and the pending work of lost entities. */
+export function* dropLost(store: StoreReader, meta: Meta): Generator<void, Change[]> {
+  const changes: Change[] = [];
+  const owners = new Set<string>();
+  for (const note of keysIn(store, "meta", lostPrefix)) changes.push(["meta", note, null]);
+  for (const [table, key] of lostRowsIn(store)) {
+    changes.push([table, key, null]);
+    if (table !== "entity") continue;
+    owners.add(textOfRowKey(key));
+    const fields = store.get("indexed", fieldsPrefix + key) ?? noFields;
+    changeRows(key, [fields, noFields], (row, value) => changes.push(["indexed", row, value]));
+    changes.push(["indexed", fieldsPrefix + key, null]);
+  }
+  const queues = yield* rebuildQueues(store, changes, owners);
+  const entities = meta.entities - owners.size;
+  return [...changes, ["meta", metaKey, encodeData({ ...meta, entities, queues })]];
+}
+
+/** Deletes the work of the entities in `dropped`, and gives the queues exactly the other sound work. Returns their sizes. */
+function* rebuildQueues(
+  store: StoreReader,
+  changes: Change[],
+  dropped: ReadonlySet<string | undefined> = new Set(),
+): Generator<void, Map<string, number>> {
+  const [sizes, gone] = [new Map<string, number>(), new Set<string>()];
+  for (const key of keysIn(store, "work")) {
+    yield;
+    const [id, text] = [textOfRowKey(key), valueUnlessLost(store, "work", key)];
+    const work = text ? readJson(text) as Work : undefined;
+    if (work === undefined || dropped.has(work.origin.entity)) {
+      gone.add(key);
+      if (work !== undefined) changes.push(["work", key, null]);
+      continue;
+    }
+    for (const name of [queueOf(work), ...countersOf(work)]) {
+      sizes.set(name, (sizes.get(name) ?? 0) + 1);
+    }
+    const order = entityOrderOf(work.origin.entity, id);
+    const failing = work.error === undefined ? undefined : failingPrefix + order;
+    for (const row of [queueKeyOf(id, work), placeKeyOf(id, work), ownedPrefix + order, failing]) {
+      if (row && store.get("queue", row) === undefined) changes.push(["queue", row, ""]);
+    }
+  }
+  for (const row of keysIn(store, "queue")) {
+    yield;
+    const at = row.lastIndexOf("\x02");
+    const key = at < 0 ? rowKeyOf(parseQueueKey(row).id) : row.slice(at + 1);
+    if (gone.has(key)) changes.push(["queue", row, null]);
+  }
+  return sizes;
+}
+
+/**
+ * A lost answer may be that of any earlier request, which must not run twice. So all sessions refuse the earlier requests
+ * that they have no answer to, as if those had expired. Durable questions have no time, so a lost peer stays lost.
+ */
+function* closeSessions(store: StoreReader, meta: Meta, changes: Change[]): Generator<void, void> {
+  const latest = meta.ledger?.answers.sessions.latest ?? [0, 0, 0];
+  const horizon = latest[2] = Math.max(...latest);
+  const lacksAnswer = lostRowsIn(store).some(([table, key]) =>
+    table === "session" && key[0] === "~"
+  );
+  for (const key of keysIn(store, "session")) {
+    yield;
+    const [text, isPeer] = [valueUnlessLost(store, "session", key), key.startsWith("peers ")];
+    if (text === null && !isPeer) {
+      changes.push(["session", key, null], ["meta", `${lostPrefix}session ${key}`, null]);
+    } else if (text && lacksAnswer && key[0] !== "~") {
+      const session = readJson(text) as Session;
+      const closed = isPeer ? { floor: Math.max(session.floor, session.highest) } : { horizon };
+      changes.push(["session", key, JSON.stringify({ ...session, ...closed })]);
+    }
+  }
+}
