@@ -174,6 +174,7 @@ export class Box {
     this.#clients = new Clients({
       ...parts,
       options: () => this.#options,
+      driver: () => this.#driver,
       status: () => this.status(),
     });
     this.#post = new Post({ ...options, ...parts, lineage: this.#lineage, dropped, failed }, whole);

@@ -1,5 +1,5 @@
 // The programs that have linked to a box: whether each is let in, and who gets its mail. Most talk to its agents.
-// Others ask the box itself for its status, a trace or a backup, or apply a change of its grid.
+// Others ask the box itself for its status, a trace, a backup or a compaction, or apply a change of its grid.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { configAgentOn, gridTextLengthMax } from "../core/grid/change.ts";
@@ -14,6 +14,8 @@ import type { Mesh } from "../transport/mesh.ts";
 import type { ClientCaller } from "../transport/mesh_options.ts";
 import { Backups } from "./backup.ts";
 import type { BoxOptions } from "./box_options.ts";
+import { Compactions } from "./compaction/compactions.ts";
+import type { Driver } from "./driver.ts";
 import { Follower, welcomeFollower } from "./followers.ts";
 import { withAgents } from "./grid_status.ts";
 import type { ClientTable } from "./client_table.ts";
@@ -32,6 +34,7 @@ export interface ClientsParts {
   /** With the grid that the box runs at the time of the call. */
   readonly options: () => BoxOptions;
   readonly host: Host;
+  readonly driver: () => Driver;
   readonly mesh: Mesh;
   readonly clientTable: ClientTable;
   readonly clock: Clock;
@@ -44,6 +47,7 @@ export class Clients {
   readonly #parts: ClientsParts;
   readonly #tracing: Tracing;
   readonly #backups: Backups;
+  readonly #compactions: Compactions;
   readonly #followers = new Map<AgentId, Follower>();
   /** Those that may apply changes. */
   readonly #appliers = new Set<AgentId>();
@@ -64,6 +68,7 @@ export class Clients {
       grid,
       watch: (saw) => host.observer = saw,
     });
+    this.#compactions = new Compactions(parts, send);
     this.#backups = new Backups(journal, send, { stageDriver, clock });
   }
 
@@ -78,7 +83,7 @@ export class Clients {
     }, caller);
     if (taken !== undefined) return taken;
     const problem = this.#admitApplier(to, caller) ?? this.#tracing.admit(to, caller) ??
-      this.#backups.admit(to, caller);
+      this.#backups.admit(to, caller) ?? this.#compactions.admit(to, caller);
     if (problem !== undefined) {
       this.leave(to);
       return problem;
@@ -108,7 +113,7 @@ export class Clients {
   /** What the hello to a client that is let in says besides. */
   welcome(hello: Json | undefined): { readonly [key: string]: Json } {
     const options = this.#parts.options();
-    const { steward: configAgent, describes, backup, starts, client } = fieldsOf(hello);
+    const { steward: configAgent, describes, backup, compact, starts, client } = fieldsOf(hello);
     const { box, grid: { boxes }, stageDriver, addressOf = (id) => id } = options;
     const isMember = stageDriver?.standsBy === false;
     return {
@@ -119,6 +124,7 @@ export class Clients {
         running: stageDriver.running.version,
         addresses: Object.fromEntries(boxes.map((each) => [each, addressOf(each)])),
       },
+      ...compact === true && { compacts: boxes },
       ...backup === true && isMember &&
         { boxes, changes: stageDriver.progress?.change.number ?? 0 },
       ...typeof starts === "string" && isMember && {
@@ -129,7 +135,7 @@ export class Clients {
   }
 
   hear(client: AgentId, envelope: Envelope): void {
-    if (this.#backups.hear(client)) return;
+    if (this.#backups.hear(client) || this.#compactions.hear(client, envelope.message)) return;
     const { options, clientTable, deliver } = this.#parts;
     if (!this.#appliers.has(client)) return clientTable.hear(envelope);
     const { box, stageDriver } = options();
@@ -146,6 +152,7 @@ export class Clients {
     this.#boxes.delete(client);
     this.#tracing.remove(client);
     this.#backups.remove(client);
+    this.#compactions.remove(client);
   }
 
   /** The box runs another grid now. */
@@ -164,6 +171,7 @@ export class Clients {
 
   close(): void {
     this.#backups.close();
+    this.#compactions.close();
   }
 
   /** Sends a message of the box itself to a client. */

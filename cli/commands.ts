@@ -90,6 +90,10 @@ const groups: Readonly<Record<string, Group>> = {
       "Write the data of a grid's boxes from a backup",
       () => import("./operate/restore.ts"),
     ],
+    compact: [
+      "Remove deleted and overwritten data from the files of a running grid",
+      () => import("./operate/compact.ts"),
+    ],
     keys: [
       "Write certificates for the boxes and clients of a grid",
       () => import("./operate/keys.ts"),

@@ -1,0 +1,64 @@
+// `ovid compact`: removes deleted and overwritten text from the files of a running grid.
+
+import { addressesOf } from "../../box/admin/addresses.ts";
+import { compactBoxes } from "../../box/admin/compact.ts";
+import { checkGridFile } from "../../box/admin/load.ts";
+import { withGridSecret } from "../../box/admin/secret.ts";
+import { openAsClient } from "../../box/admin/security.ts";
+import { clientFlags, readReach } from "../grid/addresses.ts";
+import { gridFlags, readGridOptions } from "../grid/file.ts";
+import { type Command, exitCodes } from "../shell/command.ts";
+import { print, printError } from "../shell/output.ts";
+
+const sizeOf = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
+
+export const command: Command = {
+  name: "compact",
+  synopsis: "GRID",
+  doc:
+    `Removes all that was deleted or overwritten before the call from the journals, snapshots, logs and stores of all boxes,
+and gives the room back. The service goes on meanwhile. A box needs room for a copy of its largest store. Gobby drops its
+history of events. The command lists what has to stay, such as remembered answers and pending work. It exits with 1 if it
+could not compact something, such as a box that is down. You can interrupt it, and run it again, at any time.
+With certificates, the client must have the right to control.`,
+  operands: [1, 1],
+  flags: { ...clientFlags, ...gridFlags },
+  examples: {
+    "ovid compact examples/gobby/grid.json": {
+      doc: "Removes deleted keys and old values from three boxes",
+      beside: ["ovid box examples/gobby/grid.json --new"],
+    },
+  },
+  async run(call) {
+    const checked = await checkGridFile("compact", call.operands[0] ?? "", readGridOptions(call));
+    const reach = readReach(call, checked.grid);
+    const addresses = addressesOf(checked, reach);
+    const plain = await openAsClient(checked.grid, call.value("identity"), checked.nameOption);
+    const { boxes, kept } = await compactBoxes([...addresses.keys()], {
+      transport: (reach.useSecret ?? !checked.insecure)
+        ? withGridSecret(plain, checked.grid)
+        : plain,
+      addressOf: (box) => addresses.get(box) ?? reach.addressOfNew?.(box) ?? box,
+      onProgress: printError,
+    });
+    for (const { box, bytes, missed } of boxes) {
+      if (bytes === undefined) continue;
+      const verdict = missed.size === 0 ? "compacted" : "partly compacted";
+      print(`${box}: ${verdict}, from ${sizeOf(bytes.before)} to ${sizeOf(bytes.after)}`);
+    }
+    if (boxes.some(({ bytes }) => bytes !== undefined)) {
+      print("Deleted text may remain here:");
+      for (const text of [...kept.keys()].sort()) {
+        const until = kept.get(text);
+        print(
+          `  ${text}${until ? ` until ${new Date(until).toISOString()}; compact again then` : ""}`,
+        );
+      }
+      print("  earlier backups and exports, and what the boxes have printed");
+    }
+    for (const { box, missed } of boxes) {
+      for (const text of missed) printError(`Cannot compact ${box}: ${text}`);
+    }
+    return boxes.some(({ missed }) => missed.size > 0) ? exitCodes.failure : exitCodes.fine;
+  },
+};

@@ -1,0 +1,122 @@
+// What `ovid compact` costs a service: the longest wait of a request beside it, and the memory of each box. Linux only.
+// A tenth of the entities are deleted first, and their text must be gone afterwards.
+//
+// `deno run -A tests/bench/compact.ts [--entities 1000000] [--boxes 1] [--writes 200]`
+
+import { parseArgs } from "node:util";
+import { AgentClient } from "../../client/agent_client.ts";
+import { seededRandom } from "../../core/random.ts";
+import { freePorts, ovidCommand, Running, Workspace } from "../e2e/support.ts";
+import { round } from "./support.ts";
+
+const { values: flags } = parseArgs({
+  args: Deno.args,
+  options: {
+    entities: { type: "string", default: "1000000" },
+    boxes: { type: "string", default: "1" },
+    writes: { type: "string", default: "200" },
+  },
+});
+const numbers = [flags.entities, flags.boxes, flags.writes].map(Number);
+const [size, boxCount, writesPerSecond] = numbers;
+if (!numbers.every((each) => Number.isInteger(each) && each > 0)) {
+  console.error("Expected whole numbers from 1 in --entities, --boxes and --writes");
+  Deno.exit(2);
+}
+
+const wanted = { waitMs: 2000, megabytes: 700 };
+const secret = "TEXT-TO-ERASE";
+
+const code = `
+import { defineAgent } from "ovid";
+import { z } from "zod";
+const [person, note] = [z.string(), z.string()];
+export default defineAgent({
+  type: "person",
+  keyedBy: "person",
+  protocol: { set: z.object({ person, note }), erase: z.object({ person }), done: z.object({}) },
+  requests: { set: "done", erase: "done" },
+  durable: z.object({ note: note.default("") }),
+  index: ({ note }) => ({ start: note.slice(0, 16) }),
+  on: {
+    set(_, { note }, ctx) {
+      ctx.update({ note });
+      ctx.answer({ type: "done" });
+    },
+    erase(_, __, ctx) {
+      ctx.delete();
+      ctx.answer({ type: "done" });
+    },
+  },
+});`;
+
+async function repeat(what: string, count: number, call: (at: number) => Promise<unknown>) {
+  let next = 0;
+  const timer = setInterval(() => console.log(`  ${what}: ${next} of ${count}`), 10_000);
+  await Promise.all(Array.from({ length: 512 }, async () => {
+    while (next < count) await call(next++);
+  })).finally(() => clearInterval(timer));
+}
+
+function megabytesOf({ process: { pid } }: Running): number {
+  return Number(/VmRSS:\s*(\d+)/.exec(Deno.readTextFileSync(`/proc/${pid}/status`))?.[1]) * 1024 /
+    1e6;
+}
+
+await using stack = new AsyncDisposableStack();
+const workspace = stack.use(new Workspace());
+const grid = workspace.file("bench.json");
+const boxes = freePorts(boxCount).map((port) => `127.0.0.1:${port}`);
+const place = boxCount === 1 ? { box: boxes[0] } : { boxes };
+Deno.writeTextFileSync(workspace.file("person.js"), code);
+Deno.writeTextFileSync(grid, JSON.stringify({ people: { type: "./person.js", ...place } }));
+const running = boxes.map((box) =>
+  stack.use(new Running(["box", grid, box, "--new", "--supervised"]))
+);
+const client = stack.use(new AgentClient({ agent: "people", boxes, deadlineMs: 60_000 }));
+const set = (at: number, note: string) =>
+  client.ask({ type: "set", person: `p${at}`, note: note.padEnd(200, "x") });
+await repeat("filling", size, (at) => set(at, at % 10 === 0 ? secret : "kept"));
+await repeat(
+  "deleting",
+  Math.ceil(size / 10),
+  (at) => client.ask({ type: "erase", person: `p${10 * at}` }),
+);
+
+const random = seededRandom(1n);
+const megabytesBefore = Math.max(...running.map(megabytesOf));
+let megabytes = megabytesBefore;
+const startedAt = performance.now();
+const waits: Promise<number>[] = [];
+// Writes begin at a fixed rate, however long each of them waits.
+const timer = setInterval(() => {
+  const sentAt = performance.now();
+  while (waits.length < (sentAt - startedAt) * writesPerSecond / 1000) {
+    waits.push(set(Math.floor(random() * size), "changed").then(() => performance.now() - sentAt));
+  }
+  megabytes = Math.max(megabytes, ...running.map(megabytesOf));
+}, 10);
+const { command, args } = ovidCommand(["compact", grid]);
+const { success } = await new Deno.Command(command, { args: [...args] }).spawn().status;
+clearInterval(timer);
+const seconds = (performance.now() - startedAt) / 1000;
+const waitMs = (await Promise.all(waits)).reduce((a, b) => Math.max(a, b), 0);
+const search = await new Deno.Command("grep", { args: ["-rla", secret, workspace.path] }).spawn()
+  .status;
+const isGone = search.code === 1;
+console.log(
+  `${size} entities compacted in ${seconds.toFixed(1)} s; the deleted text is ${
+    isGone ? "gone" : "not gone"
+  }`,
+);
+console.log(
+  `the longest of ${waits.length} writes took ${round(waitMs)} ms (limit ${wanted.waitMs})`,
+);
+console.log(
+  `a box took at most ${round(megabytes)} MB (limit ${wanted.megabytes}), and ${
+    round(megabytesBefore)
+  } MB before`,
+);
+if (!success || !isGone || waitMs > wanted.waitMs || megabytes > wanted.megabytes) {
+  Deno.exitCode = 1;
+}
