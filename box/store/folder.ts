@@ -30,6 +30,7 @@ import { draftOf, rewrite, type RewriteOptions } from "./rewrite.ts";
 import type { SalvageOptions } from "./salvage.ts";
 import { draftSalvaged, installSalvaged } from "./salvaged_file.ts";
 import type { ScrubCursor } from "./scrub.ts";
+import { shrinkStore } from "./shrink.ts";
 import { Writer } from "./writer.ts";
 
 /** The name of the file of a store. */
@@ -129,10 +130,16 @@ export class FileStore implements Store {
       commitTo(modules, database, changes);
       restartLog(database);
     } catch (error) {
+      // A transaction that did not fit has left its pages in the log.
+      if (this.#database && !isDamage(messageOf(error))) shrinkStore(this.#database, true);
       throw this.reported(writeError(this.path, messageOf(error)));
     }
     void this.observer?.(changes);
     this.written(changes);
+  }
+
+  get mayShrink(): boolean {
+    return this.#reader?.mayShrink ?? false;
   }
 
   /** Its file has a transaction. */
@@ -212,6 +219,8 @@ export class StoreFolder implements Stores {
     if (known !== undefined) return known;
     const store = this.#add(name);
     store.written();
+    // The box has ended before the store had shrunk. An empty transaction resumes that, and the next flush reports any error.
+    if (store.mayShrink) this.write(store, []).catch(() => {});
     return store;
   }
 

@@ -22,10 +22,11 @@ export function shrinkStore(database: Database, isIdle: boolean): "now" | "later
     if (pragma("wal_checkpoint(truncate)") !== 0) return "later";
     if (!mayShrink) return "done";
     try {
-      database.exec("pragma incremental_vacuum(512)");
+      // With `exec`, Deno would stop after the first page.
+      database.prepare("pragma incremental_vacuum(256)").all();
     } catch {
       // The disk may have no room for so many pages in the log.
-      database.exec("pragma incremental_vacuum(16)");
+      database.prepare("pragma incremental_vacuum(16)").all();
     }
     return "now";
   } catch {

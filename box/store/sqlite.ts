@@ -242,6 +242,13 @@ export class SqliteReader implements StoreView {
     if (verdict !== "ok") throw storeError(this.#path, String(verdict).replaceAll("\n", " "));
   }
 
+  /** Whether the file has more than a mebibyte that it could give back. */
+  get mayShrink(): boolean {
+    const sql =
+      "select 1 from pragma_auto_vacuum, pragma_freelist_count where auto_vacuum = 2 and freelist_count > 256";
+    return this.#reading(() => this.#database.prepare(sql).get()) !== undefined;
+  }
+
   /** Later reads see the latest transaction. */
   refresh(): void {
     if (!this.#isReading) return;

@@ -56,7 +56,7 @@ function serve(parts: Parts): void {
     if (database === undefined) return;
     parts.restartLog(database);
     // A transaction that did not fit has left its pages in the log.
-    if (answer !== null) parts.shrinkStore(database, true);
+    if (answer?.endsWith("disk is full")) parts.shrinkStore(database, true);
     shrinkLater(path);
     // Each has a cache of its own.
     if (open.size > 2) database.exec("pragma shrink_memory");
