@@ -42,7 +42,7 @@ export function withinRoom(definition: AgentDefinition, type: string, handler: H
   };
 }
 
-/** A plain message of an agent has nobody to hear the refusal. `ovid apply` must be able to move data off a full disk. */
+/** An agent would not learn that its plain message was refused. `ovid apply` must be able to move data off a full disk. */
 function isRefusable(step: Step): boolean {
   return (step.scope?.caller?.slot !== undefined || step.isClient(step.from)) &&
     !isConfigAgent(step.self);

@@ -6,6 +6,8 @@ import { vrClient } from "../../agents/group/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
+import { OvidError } from "../../core/error.ts";
+import { MapStore } from "../../core/host/store/map_store.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { World } from "../../sim/world/world.ts";
 import { a, b, c, written } from "../rigs/change.ts";
@@ -136,6 +138,28 @@ for (const consensus of ["vr", "paxos"]) {
     }
   });
 }
+
+Deno.test("a box starts although its store has no room for the records of its journal", () => {
+  const { world, ask } = started({ notes: { type: "./keyed.ts", box: a } });
+  const { commit } = MapStore.prototype;
+  const keys = Array.from({ length: 30 }, (_, index) => `k${index}`);
+  let refusals = 0;
+  for (let length = 1; length <= 6; length++) {
+    for (const key of keys) ask("put", { key, text: "x".repeat(length) });
+    world.crash(a);
+    MapStore.prototype.commit = () => {
+      refusals++;
+      throw new OvidError("store.refused", "database or disk is full");
+    };
+    try {
+      world.restart(a);
+    } finally {
+      MapStore.prototype.commit = commit;
+    }
+    for (const key of keys) assertEquals(ask("get", { key }).length, length);
+  }
+  assert(refusals > 0);
+});
 
 /** Writes more than a disk holds, deletes it, and writes again. */
 function overfill(options = {}): void {

@@ -121,6 +121,7 @@ export class Flushes {
   advance(): void {
     if (this.#duties.stored().size + this.#flushes.size + this.#waiters.length === 0) return;
     for (const [data, agent] of this.#duties.stored()) {
+      if (data.unwritten !== undefined) this.#adopt(data, agent);
       if (!data.isChanged || this.#flushes.has(data)) continue;
       if (data.load >= (this.#duties.dueLoad?.() ?? 1)) this.#begin(data, agent);
       else this.#flushLater(data, agent);
@@ -148,14 +149,23 @@ export class Flushes {
     if (idleMs === Infinity || this.#timed.has(data)) return;
     this.#timed.add(data);
     const { begun, position } = data;
-    this.#duties.after(idleMs * (1 + (this.#lengths.get(data) ?? 0) / idleLength), () => {
+    const factor = 1 + (this.#lengths.get(data) ?? 0) / idleLength;
+    // Only the first wait is longer, so that a pause is noticed soon, and deletes free their room.
+    this.#duties.after(idleMs * (waits === 1 ? factor : 1), () => {
       this.#timed.delete(data);
       if (data.begun === begun && this.#duties.stored().has(data)) {
-        if (data.position === position || waits === idleWaitsMax) this.#begin(data, agent);
-        else this.#flushLater(data, agent, waits + 1);
+        if (data.position === position || waits > (idleWaitsMax - 1) * factor) {
+          this.#begin(data, agent);
+        } else this.#flushLater(data, agent, waits + 1);
       }
       this.advance();
     });
+  }
+
+  /** Goes on with a flush that the store has refused during the start. Its records are synced. */
+  #adopt(data: KeyedData, agent: AgentId): void {
+    this.#flushes.set(data, { agent, writes: 0, transaction: data.unwritten, length: 0 });
+    data.unwritten = undefined;
   }
 
   #begin(data: KeyedData, agent: AgentId): void {

@@ -78,6 +78,8 @@ export class KeyedData {
   #begun = 0;
   #flushed = 0;
   #damage: string | undefined;
+  /** The transaction of a flush that the store has refused during a start. flushes.ts takes it over. */
+  unwritten: readonly Change[] | undefined;
   #damages = 0;
   #isStopped = false;
   #refusal: string | undefined;

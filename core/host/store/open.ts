@@ -7,6 +7,7 @@
 //
 // A new store counts only once a snapshot names it. So a crash on the way leaves the old data as they were.
 
+import { OvidError } from "../../error.ts";
 import { finish } from "../../data/capture.ts";
 import type { Data } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
@@ -123,11 +124,21 @@ export function requireInStep(image: DurableImage, store: StoreReader, name?: st
   countStored(checkpoint, position, group === undefined ? countForStore(image) : Infinity);
 }
 
-/** Flushes synchronously, during a start: the journal is synced, and the box does not serve yet. */
+/**
+ * Flushes synchronously, during a start: the journal is synced, and the box does not serve yet. If the disk is full, the
+ * changes stay in memory, and the running box writes them once there is room.
+ */
 export function flushIfDue(data: KeyedData): void {
-  if (data.load < 1) return;
-  data.store.commit(finish(data.beginFlush()));
-  data.endFlush();
+  if (data.load < 1 || data.unwritten !== undefined) return;
+  const transaction = finish(data.beginFlush());
+  try {
+    data.store.commit(transaction);
+    data.endFlush();
+  } catch (error) {
+    const isRefused = error instanceof OvidError && error.code === "store.refused";
+    if (!isRefused || !error.message.endsWith("disk is full")) throw error;
+    data.unwritten = transaction;
+  }
 }
 
 function* importBase(data: KeyedData, image: DurableImage | undefined): Generator<void, void> {
