@@ -285,7 +285,7 @@ export class StoreFolder implements Stores {
       }, { ...options, signal })
     ).finally(() => this.#rewrites.delete(name));
     this.#rewrites.set(name, { stop, ended: done.catch(() => {}) });
-    return await done;
+    return await done.catch((error) => Promise.reject(store.reported(error)));
   }
 
   /**

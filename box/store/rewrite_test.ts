@@ -94,7 +94,10 @@ Deno.test("rewrite() never makes damage look sound", async () => {
   assertEquals((await stores.rewrite(store.name)).damaged, 1);
   assertThrows(() => store.get("entity", "k2"), Error, "wrong checksum");
   damage("delete from entity where key = 'k98'");
+  const reported: string[] = [];
+  stores.onDamage = (name) => reported.push(name);
   await assertRejects(() => stores.rewrite(store.name), Error, "differs from its checksum table");
+  assertEquals(reported, [store.name]);
   assertThrows(() => store.get("entity", "k98"), Error, "is missing");
   assert(!rig.hasDraft());
 });
