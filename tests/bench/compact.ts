@@ -3,6 +3,7 @@
 //
 // `deno run -A tests/bench/compact.ts [--entities 1000000] [--boxes 1] [--writes 200]`
 
+import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { AgentClient } from "../../client/agent_client.ts";
 import { seededRandom } from "../../core/random.ts";
@@ -84,39 +85,42 @@ await repeat(
 );
 
 const random = seededRandom(1n);
-const megabytesBefore = Math.max(...running.map(megabytesOf));
-let megabytes = megabytesBefore;
-const startedAt = performance.now();
-const waits: Promise<number>[] = [];
-// Writes begin at a fixed rate, however long each of them waits.
-const timer = setInterval(() => {
-  const sentAt = performance.now();
-  while (waits.length < (sentAt - startedAt) * writesPerSecond / 1000) {
-    waits.push(set(Math.floor(random() * size), "changed").then(() => performance.now() - sentAt));
-  }
-  megabytes = Math.max(megabytes, ...running.map(megabytesOf));
-}, 10);
+
+/** Writes begin at a fixed rate while `work` runs, however long each of them waits. */
+async function besideWrites<T>(what: string, work: Promise<T>) {
+  const startedAt = performance.now();
+  const waits: Promise<number>[] = [];
+  let megabytes = 0;
+  const timer = setInterval(() => {
+    const sentAt = performance.now();
+    while (waits.length < (sentAt - startedAt) * writesPerSecond / 1000) {
+      waits.push(
+        set(Math.floor(random() * size), "changed").then(() => performance.now() - sentAt),
+      );
+    }
+    megabytes = Math.max(megabytes, ...running.map(megabytesOf));
+  }, 10);
+  const result = await work.finally(() => clearInterval(timer));
+  const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
+  const waitMs = (await Promise.all(waits)).reduce((a, b) => Math.max(a, b), 0);
+  console.log(
+    `${what}, ${seconds} s: a write waited at most ${round(waitMs)} ms, and a box took ${
+      round(megabytes)
+    } MB`,
+  );
+  return { result, waitMs, megabytes };
+}
+
+await besideWrites("without a compaction", delay(10_000));
 const { command, args } = ovidCommand(["compact", grid]);
-const { success } = await new Deno.Command(command, { args: [...args] }).spawn().status;
-clearInterval(timer);
-const seconds = (performance.now() - startedAt) / 1000;
-const waitMs = (await Promise.all(waits)).reduce((a, b) => Math.max(a, b), 0);
+const { result: { success }, waitMs, megabytes } = await besideWrites(
+  `compacting ${size} entities`,
+  new Deno.Command(command, { args: [...args] }).spawn().status,
+);
 const search = await new Deno.Command("grep", { args: ["-rla", secret, workspace.path] }).spawn()
   .status;
 const isGone = search.code === 1;
-console.log(
-  `${size} entities compacted in ${seconds.toFixed(1)} s; the deleted text is ${
-    isGone ? "gone" : "not gone"
-  }`,
-);
-console.log(
-  `the longest of ${waits.length} writes took ${round(waitMs)} ms (limit ${wanted.waitMs})`,
-);
-console.log(
-  `a box took at most ${round(megabytes)} MB (limit ${wanted.megabytes}), and ${
-    round(megabytesBefore)
-  } MB before`,
-);
+console.log(`the deleted text is ${isGone ? "gone" : "not gone"}`);
 if (!success || !isGone || waitMs > wanted.waitMs || megabytes > wanted.megabytes) {
   Deno.exitCode = 1;
 }
