@@ -30,7 +30,11 @@ const flushFactor = 3;
 /** On a full disk, snapshots free the room of deleted data. They are this far apart, and further if they are large. */
 const reclaim = { leastMs: 2000, bytesPerMs: 10_000 } as const;
 
-/** What a {@linkcode DiskRoom} needs of its box. @internal */
+/**
+ * What a {@linkcode DiskRoom} needs of its box.
+ *
+ * @internal
+ */
 export interface DiskRoomOptions {
   readonly opened: Pick<OpenedJournal, "journal" | "folder" | "reserve">;
   readonly clock: Pick<Clock, "now">;
@@ -43,7 +47,11 @@ export interface DiskRoomOptions {
 
 const inMegabytes = (bytes: number): string => `${(Math.max(0, bytes) / 1e6).toFixed(1)} MB`;
 
-/** The room on the disk of a running box. @internal */
+/**
+ * The room on the disk of a running box.
+ *
+ * @internal
+ */
 export class DiskRoom {
   level: Room = "enough";
   /** As last measured; Infinity if it is unknown. */

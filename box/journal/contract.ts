@@ -94,7 +94,11 @@ export interface OpenedJournal {
    * removed afterwards, so it must open and lock those that it wants to read later. Absent if the journal is in memory.
    */
   readonly freeze?: (act: (files: readonly SyncedFile[]) => Promise<void>) => Promise<void>;
-  /** The room that the box has set aside for a full disk. @internal */
+  /**
+   * The room that the box has set aside for a full disk.
+   *
+   * @internal
+   */
   readonly reserve?: Reserve;
   /** Where single-bit errors were corrected: the disk may be failing. */
   readonly mended?: readonly string[];

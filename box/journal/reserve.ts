@@ -32,7 +32,11 @@ export async function freeBytesOf(folder: string): Promise<number> {
 const isOutOfRoom = (error: unknown): boolean =>
   ["ENOSPC", "EDQUOT"].includes(String(fieldsOf(error).code));
 
-/** The file `reserve` in the data folder of a box. @internal */
+/**
+ * The file `reserve` in the data folder of a box.
+ *
+ * @internal
+ */
 export class Reserve {
   /** Whether a write of the journal waits for room. */
   isAwaited = false;

@@ -3,7 +3,11 @@
 import type { AgentId } from "../id.ts";
 import type { Room } from "./room.ts";
 
-/** One thing that is wrong with a disk. @internal */
+/**
+ * One thing that is wrong with a disk.
+ *
+ * @internal
+ */
 export interface DiskTrouble {
   /** An adjective, such as "slow". `/health` shows it to callers without a token. */
   readonly name: string;
@@ -13,10 +17,18 @@ export interface DiskTrouble {
   readonly isGrave: boolean;
 }
 
-/** A disk has at most one trouble of each aspect. @internal */
+/**
+ * A disk has at most one trouble of each aspect.
+ *
+ * @internal
+ */
 export type DiskAspect = "speed" | "room";
 
-/** The present troubles of a disk. @internal */
+/**
+ * The present troubles of a disk.
+ *
+ * @internal
+ */
 export class DiskCondition {
   /** By the replicas of this box, the room of their groups, where that counts in place of the box's own. */
   readonly roomOfGroups: Map<AgentId, Room> = new Map();

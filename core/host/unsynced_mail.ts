@@ -24,7 +24,11 @@ interface Held {
   readonly length: number;
 }
 
-/** The mail for the relays of one host. @internal */
+/**
+ * The mail for the relays of one host.
+ *
+ * @internal
+ */
 export class UnsyncedMail {
   /** How many writes are on disk. Infinite, so that no mail waits, until the driver reports a number. */
   synced = Infinity;
