@@ -107,7 +107,8 @@ function serve({ tables, paths, ...parts }: Parts): void {
     const from = store ??= new modules.DatabaseSync(paths.store, { readOnly: true });
     const to = draft ??= parts.openToWrite(modules, paths.draft, tables);
     from.exec("pragma busy_timeout = 5000; begin");
-    to.exec("begin");
+    // Rows come in the order of their keys, so a small cache is enough.
+    to.exec("pragma cache_size = -2000; begin");
     copiers ??= tables.map((table) => parts.copierOf(from, to, table));
     const counts = tables.map((table) => `(select count(*) from ${table}_checksums)`).join("+");
     progress.total ||= (from.prepare(`select ${counts} as total`).get() as { total: number }).total;
