@@ -6,6 +6,7 @@ import { readMeta } from "../../core/host/store/meta.ts";
 import { tables } from "../../core/store.ts";
 import { exists, ifThere } from "../if_there.ts";
 import { syncFolderOf } from "../journal/replace_file.ts";
+import { freeBytesOf } from "../journal/reserve.ts";
 import { inTurns } from "../turns.ts";
 import { draftOf, removeDraft } from "./rewrite.ts";
 import { salvage, type SalvageOptions } from "./salvage.ts";
@@ -23,6 +24,10 @@ export async function draftSalvaged(
   const draft = draftOf(path);
   removeDraft(path);
   if (!exists(path)) throw new Error("it has no file");
+  const { size } = Deno.statSync(path);
+  const free = await freeBytesOf(dirname(path));
+  // A draft that fills the disk would take the journal's room.
+  if (free < size) throw new Error(`a copy needs ${size} bytes, and the disk has ${free} free`);
   using onError = new DisposableStack();
   onError.defer(() => removeDraft(path));
   const { entities, emptied } = await salvage({ path, draft, meta }, options);
@@ -41,32 +46,28 @@ export async function draftSalvaged(
   }
   if (exists(`${draft}-wal`)) throw new Error("the disk has not taken all of the new file");
   onError.move();
+  keepDamaged(path, free >= 2 * size + spareBytes);
 }
 
 /** Gives the draft the name of its closed store. Returns the path of the damaged file, if that is kept. */
 export function installSalvaged(path: string): string | undefined {
   // The salvage has emptied SQLite's log. A backup that still reads the old file must not share it with the new one.
   for (const suffix of ["-wal", "-shm"]) ifThere(() => Deno.removeSync(path + suffix));
-  const { mode, size } = Deno.statSync(path);
+  const { mode } = Deno.statSync(path);
   if (Deno.build.os !== "windows" && mode !== null) Deno.chmodSync(draftOf(path), mode & 0o777);
-  const kept = keepDamaged(path, size);
   syncFolderOf(path);
   Deno.renameSync(draftOf(path), path);
   syncFolderOf(path);
-  return kept;
+  return exists(damagedFileOf(path)) ? damagedFileOf(path) : undefined;
 }
 
-function keepDamaged(path: string, size: number): string | undefined {
-  const kept = `${path}.damaged`;
+const damagedFileOf = (path: string): string => `${path}.damaged`;
+
+function keepDamaged(path: string, hasRoom: boolean): void {
+  ifThere(() => Deno.removeSync(damagedFileOf(path)));
   try {
-    ifThere(() => Deno.removeSync(kept));
-    const files = Reflect.get(globalThis, "process").getBuiltinModule("node:fs");
-    const { bavail, bsize } = files.statfsSync(dirname(path));
-    if (bavail * bsize < size + spareBytes) return undefined;
-    files.linkSync(path, kept);
-    return kept;
+    if (hasRoom) Deno.linkSync(path, damagedFileOf(path));
   } catch {
     // The file system may have no hard links.
-    return undefined;
   }
 }

@@ -73,7 +73,7 @@ export function takeFault(
   instance.hasNotedUnknownField = false;
   const isOwnWork = scope?.work !== undefined || from === instance.entry.id;
   if (isOwnWork && instance.ownData?.store.awaitsSalvage && isStoreError(error)) {
-    // Nobody would repeat this step, so the agent waits for the salvage.
+    // No sender would repeat this step, so the agent waits for the salvage.
     durable.rollBack(error);
     return restartFromDisk(instance, error, effects);
   }

@@ -155,7 +155,7 @@ export class Bank {
     await this.until("a store", () => this.box(at).host.stored.size > 0);
     const { snapshot, store } = this.data(at);
     snapshot.request();
-    await this.client.ask({ type: "get", name: "nobody" });
+    await this.client.ask({ type: "get", name: "unused" });
     await this.until("a snapshot", () => snapshot.requested === "none");
     // The writer's thread has moved SQLite's log into the file once it has answered this.
     await this.box(at).scrub();
