@@ -6,6 +6,7 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
+import { optionsOf } from "../contract/tags.ts";
 import { Interruption } from "../contract/time_limit.ts";
 import { copyJson, encodeData } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
@@ -129,7 +130,7 @@ export function answerNoRoom(step: Step): void {
   const slot = caller?.slot;
   step.note("step.refused", { code: "diskFull" });
   // A durable question is pending work of its asker, who repeats it until there is room.
-  if (slot?.[0] === "peers") return;
+  if (optionsOf(tag)?.durable) return;
   // A recorded refusal also holds for late copies. But an agent's question, or an idempotency key, must be able to succeed later.
   const isOutsider = step.isClient(from) || step.declaredBy(from)?.type === gatewayType;
   const isFinal = slot?.[0] === "sessions" && isOutsider &&

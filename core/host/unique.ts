@@ -4,7 +4,9 @@
 // answer, it waits for all earlier records, and so for the claim that has caused it.
 
 import { type IndexedFields, indexFieldsOf, valuesOf } from "../contract/index_fields.ts";
+import { optionsOf } from "../contract/tags.ts";
 import { assert } from "../error.ts";
+import { indexingOnce } from "../messages/failure.ts";
 import { findHolder } from "./inspect/holders.ts";
 import { Refusal } from "./inspect/refusal.ts";
 import { failCaller, failureTo, isWaiting } from "./requests/requests.ts";
@@ -66,9 +68,10 @@ export function answerRefusal(step: Step, { code, field, message: why }: ClaimRe
   step.note("step.refused", { code, field });
   if (caller?.slot !== undefined && scope.answer !== undefined) {
     // An agent's question, or an idempotency key, must be able to succeed once the index is built.
-    const isFinal = code === "taken" || (caller.slot[0] === "sessions" && step.isClient(from));
+    const isOfClient = step.isClient(from) && !optionsOf(tag)?.durable;
+    const isFinal = code === "taken" || (caller.slot[0] === "sessions" && isOfClient);
     scope.answer = null;
-    failCaller(step, caller, code, why, { field });
+    failCaller(step, caller, isOfClient && !isFinal ? indexingOnce : code, why, { field });
     if (isFinal) recordRequest(step, caller.slot, tag, scope.answer);
     return;
   }
@@ -86,8 +89,10 @@ export function answerRefusal(step: Step, { code, field, message: why }: ClaimRe
       step.note(resultNote, { name: ended.name, id, shard: 0 });
     }
   }
-  if (waiting !== undefined) return failCaller(step, waiting, code, why, { field, isLater: true });
+  // The code `indexing` would invite the caller to repeat a request whose first step has taken effect.
+  const later = { code: code === "indexing" ? "later" : code, field, isLater: true };
+  if (waiting !== undefined) return failCaller(step, waiting, later.code, why, later);
   if (caller?.slot !== undefined || (asked === undefined && !step.isClient(from))) return;
-  const detail = { code, field, ...step.completed !== undefined && { isLater: true } };
+  const detail = step.completed === undefined ? { code, field } : later;
   step.sendUnchecked(from, failureTo(caller ?? { id: asked }, why, detail));
 }

@@ -4,9 +4,9 @@ import { readFailure } from "../messages/failure.ts";
 
 const index = ({ notes }) => ({ names: notes.filter((note) => note !== "-"), none: null });
 const named = (more = {}) => accountOf({ index, unique: ["names", "none"], ...more });
-const outcome = ([{ code = "ok" }]) => code;
-const isCertain = (failure) =>
-  readFailure("a", { type: "act", kind: "request", sent: 2 }, failure).certain;
+const read = (failure) => readFailure("a", { type: "act", kind: "request", sent: 2 }, failure);
+const outcome = ([reply]) => read(reply).code ?? "ok";
+const isCertain = (failure) => read(failure).certain;
 const taken = { code: "taken", field: "names", why: "names is taken by another entity" };
 
 Deno.test("unique refuses each element that another entity has, until that is deleted", () => {
@@ -58,12 +58,18 @@ Deno.test("a refused step leaves volatile state and timers as they were", () => 
   assertEquals(agent.advance(1).map(({ notes }) => notes), [["y"], ["y"]]);
 });
 
-Deno.test("no value is claimed while its field is built, and an old duplicate can be updated", () => {
+/** An agent that has begun to build the index of its unique field. */
+function building(): Accounts {
   const agent = new Accounts();
   for (const key of ["a", "b"]) agent.act(key, "note:x");
   for (let key = 0; key < 600; key++) agent.act(`${key}`, "note:-");
   agent.checkpoint();
   agent.restart(named());
+  return agent;
+}
+
+Deno.test("no value is claimed while its field is built, and an old duplicate can be updated", () => {
+  const agent = building();
   const tries = () =>
     [agent.once("1", "c", "note:x"), agent.once("2", "d", "note:y"), agent.act("b", "note:-")].map(
       outcome,
@@ -71,6 +77,25 @@ Deno.test("no value is claimed while its field is built, and an old duplicate ca
   assertEquals(tries(), ["indexing", "indexing", "ok"]);
   agent.advance(1000);
   assertEquals(tries(), ["taken", "ok", "ok"]);
+});
+
+// A client of 0.1.0 reads the code `indexing` as "no copy has had an effect, or will".
+Deno.test("a client is sent indexing only if its request can never take effect", () => {
+  const agent = building();
+  assertEquals(agent.act("c", "note:y")[0].code, "indexing");
+  const [withKey] = agent.once("1", "c", "note:y");
+  assertEquals([withKey.code, isCertain(withKey)], ["indexingOnce", false]);
+  const [{ id }] = agent.act("d", "ask:once", "wait");
+  assertEquals(agent.deliver("peer", { type: "pong", id })[0].code, "later");
+});
+
+Deno.test("the durable question of an agent that is not known yet succeeds after the build", () => {
+  const agent = building();
+  const claim = () =>
+    agent.request("new", 1, { type: "act", key: "c", acts: ["note:y"] }, { durable: true });
+  assertEquals(outcome(claim()), "indexing");
+  agent.advance(1000);
+  assertEquals(outcome(claim()), "ok");
 });
 
 Deno.test("a refused alarm shows as failing work, and takes effect once the value is free", () => {

@@ -46,6 +46,12 @@ export function causeOfFailure(
   return code === undefined ? undefined : { code, ...field !== undefined && { field } };
 }
 
+/**
+ * How `indexing` is sent to a client if another copy of its request may still take effect. A client of 0.1.0 reads
+ * `indexing` as certain for all copies, and an unknown code as uncertain.
+ */
+export const indexingOnce = "indexingOnce";
+
 /** For each code of a failure: whether no copy of the request has had an effect, only this one, or it is unknown. */
 const withoutEffect = {
   // During an upgrade, another copy may meet another schema.
@@ -78,8 +84,9 @@ export function readFailure(
     /** How many of the copies were refused as `overloaded`. */
     readonly refused?: number;
   },
-  { why, code: given, isLater, isFinal }: AnyMessage,
+  { why, code: sentCode, isLater, isFinal }: AnyMessage,
 ): { readonly certain: boolean; readonly why: string; readonly code: FailureCode | undefined } {
+  const given = sentCode === indexingOnce ? "indexing" : sentCode;
   const code = typeof given === "string" && Object.hasOwn(withoutEffect, given)
     ? given as FailureCode
     : undefined;
