@@ -48,6 +48,7 @@ const functions = {
   candidatesIn,
   copyTables,
   emptyLog,
+  pageReaderOf,
 };
 const constants = { tables, lostChecksum, lostPrefix, metaKey };
 
@@ -133,6 +134,28 @@ function emptyLog({ DatabaseSync }: Modules, files: Files, path: string): void {
   if (hasLog()) throw new Error("a backup or another process is reading it");
 }
 
+/** Reads pages of an open file. A bad sector counts as a page of zeros. */
+export function pageReaderOf(files: Pick<Files, "readSync">, file: number, size: number) {
+  const unreadable = new Set<number>();
+  const tryRead = (number: number): Uint8Array | undefined => {
+    const bytes = new Uint8Array(size);
+    try {
+      files.readSync(file, bytes, 0, size, (number - 1) * size);
+      return bytes;
+    } catch {
+      unreadable.add(number);
+      return undefined;
+    }
+  };
+  return {
+    read: (number: number): Uint8Array => tryRead(number) ?? new Uint8Array(size),
+    /** Throws if a page that has failed can be read now. Its rows must not count as lost. */
+    confirmBadPages(): void {
+      if (unreadable.values().some(tryRead)) throw new Error("some reads have failed for a while");
+    },
+  };
+}
+
 /** Answers with the result, or with the message of an error. `stop` has 1 once the box ends. */
 function serve(parts: Parts, stop: Int32Array): Salvaged | string {
   const files: Files = Reflect.get(globalThis, "process").getBuiltinModule("node:fs");
@@ -146,24 +169,20 @@ function serve(parts: Parts, stop: Int32Array): Salvaged | string {
     closers.push(() => draft.close());
     const { page_size: size } = draft.prepare("pragma page_size").get() as { page_size: number };
     const pageCount = Math.ceil(files.statSync(parts.path).size / size);
+    const reader = parts.pageReaderOf(files, file, size);
     let count = 0;
     const page = (number: number) => {
       if (Atomics.load(stop, 0) === 1) throw new Error("the box has ended");
       if (++count % 1024 === 0) Reflect.get(globalThis, "postMessage")(count * size);
-      const bytes = new Uint8Array(size);
-      if (!(number >= 1 && number <= pageCount)) return bytes;
-      try {
-        files.readSync(file, bytes, 0, size, (number - 1) * size);
-      } catch {
-        // A bad sector counts as a page of zeros.
-      }
-      return bytes;
+      return number >= 1 && number <= pageCount ? reader.read(number) : new Uint8Array(size);
     };
     const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
     // A write-ahead log would take as much room as the draft.
     draft.exec("pragma journal_mode = delete; begin");
     const salvaged = parts.copyTables(parts, { ...parts, decoder, pageCount, page }, draft);
     draft.exec("commit; pragma journal_mode = wal");
+    // The disk has just taken the draft, so it works now.
+    reader.confirmBadPages();
     return salvaged;
   } catch (error) {
     return error instanceof Error ? error.message : String(error);

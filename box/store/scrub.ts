@@ -39,6 +39,8 @@ export function scrubSlice(
     }
     const isChecked = first("select 1 from sqlite_schema where name = 'checked'") &&
       first("select 1 from checked");
+    // Flushes wait for the slice, and on a cold disk each row takes a read of its own.
+    const endsAt = performance.now() + 100;
     for (const [index, table] of tables.entries()) {
       const scan = (columns: string) =>
         query(`select ${columns} where key >= ? order by key limit ${left.rows + 1}`)(from);
@@ -56,7 +58,10 @@ export function scrubSlice(
           return wrong("disagrees with its checksum table");
         }
         from = key;
-        if (left.rows-- === 0 || left.length < 0) return { tables: tables.slice(index), from };
+        const isLate = at > 0 && at % 64 === 0 && performance.now() > endsAt;
+        if (left.rows-- === 0 || left.length < 0 || isLate) {
+          return { tables: tables.slice(index), from };
+        }
         if (checksum === lostChecksum) continue;
         if (typeof value !== "string" || crc32(value, crc32(key)) !== checksum) {
           return wrong("has a wrong checksum");

@@ -1,6 +1,6 @@
 // Damage that the seeded soak of tests/e2e/damage_soak_test.ts rarely or never draws.
 
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { encodeData } from "../../../core/data/data.ts";
 import { isFinished } from "../../../core/host/records/answer_table.ts";
 import { newLedger } from "../../../core/host/records/ledger.ts";
@@ -12,7 +12,8 @@ import { agentId } from "../../../core/id.ts";
 import { type Change, tables } from "../../../core/store.ts";
 import { temporary } from "../../../tests/rigs/embedded.ts";
 import { StoreFolder } from "../folder.ts";
-import type { ScrubCursor } from "../scrub.ts";
+import { pageReaderOf } from "../salvage.ts";
+import { type ScrubCursor, scrubSlice } from "../scrub.ts";
 import { loadModules } from "../sqlite.ts";
 
 const keys = Array.from({ length: 2500 }, (_, at) => `k${at}`);
@@ -127,4 +128,28 @@ Deno.test("after the loss of sessions, no earlier request can run again", async 
   new StoredSessions(new Rows(rig.store)).read(answers, 1);
   const peer = answers.peers.get("p");
   assert(peer !== undefined && isFinished(peer, 12345));
+});
+
+Deno.test("a salvage gives up a page only if it stays unreadable", () => {
+  let isFailing = true;
+  const readSync = () => {
+    if (isFailing) throw new Error("EIO");
+    return 8;
+  };
+  const reader = pageReaderOf({ readSync }, 0, 8);
+  assertEquals(reader.read(2), new Uint8Array(8));
+  reader.confirmBadPages();
+  isFailing = false;
+  assertThrows(reader.confirmBadPages, Error, "failed for a while");
+});
+
+Deno.test("a slice of the scrub ends early if its rows are slow to read", async () => {
+  await using rig = filled();
+  const modules = loadModules();
+  const crc32 = (text: string, before?: number) => {
+    if (text === "k0") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);
+    return modules.crc32(text, before);
+  };
+  const next = scrubSlice({ ...modules, crc32 }, rig.store.path, { tables, from: "" }, -1);
+  assertEquals(next, { tables: tables.slice(1), from: keys.toSorted()[64] });
 });
