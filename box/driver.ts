@@ -199,8 +199,12 @@ export class Driver {
 
   /** Builds the states of all agents, and drops the text of each from `images` then. */
   async build(images: Map<AgentId, DurableImage>): Promise<void> {
-    const { host } = this.#options;
+    const { host, journal: { stores }, note } = this.#options;
     await this.#guard(async () => {
+      for (const name of stores?.named ?? []) {
+        const announce = () => note({ agent: undefined, event: "store.upgrading", detail: name });
+        await stores?.folder?.buildChecksumTables(name, announce);
+      }
       for (const agent of host.agents) {
         await this.#read(agent, images.get(agent));
         images.delete(agent);

@@ -60,6 +60,18 @@ export function viewStore(folder: string, name: string): SqliteReader {
   return new SqliteReader(pathOf(folder, name), "view");
 }
 
+/** False if the store cannot be read. */
+function lacksChecksumTables(folder: string, name: string): boolean {
+  try {
+    const reader = new SqliteReader(pathOf(folder, name), "live");
+    reader.close();
+    return !reader.hasChecksumTables;
+  } catch (error) {
+    if (!isStoreError(error)) throw error;
+    return false;
+  }
+}
+
 /** The error for a transaction that SQLite has not written. */
 function writeError(path: string, why: string): OvidError {
   if (isDamage(why)) return storeError(path, why);
@@ -203,6 +215,8 @@ export class StoreFolder implements Stores {
   readonly #rewrites = new Map<string, { stop: AbortController; ended: Promise<unknown> }>();
   /** The stores whose transactions wait, since their files are being replaced. */
   readonly #paused = new Map<string, Promise<unknown>>();
+  /** The latest {@linkcode buildChecksumTables}. */
+  #building: Promise<unknown> | undefined;
   #writer: Writer | undefined;
   #isClosed = false;
 
@@ -231,7 +245,7 @@ export class StoreFolder implements Stores {
   }
 
   view(name: string): StoreView {
-    const reader = viewStore(this.#folder, name);
+    const reader = new SqliteReader(pathOf(this.#folder, name), "ownView");
     this.#viewed.push(name);
     return {
       get: (table, key) => reader.get(table, key),
@@ -261,6 +275,18 @@ export class StoreFolder implements Stores {
     const copied = store.observer?.(changes);
     store.written(changes);
     await copied;
+  }
+
+  /**
+   * Gives a store of release 0.1.0 its checksum tables, before its agent opens it. In a flush, that would make requests
+   * wait, and count as a stalled disk. If it fails, the first read or flush meets the same error, and reports it.
+   */
+  async buildChecksumTables(name: string, onBegin: () => void): Promise<void> {
+    if (this.#isClosed || !lacksChecksumTables(this.#folder, name)) return;
+    onBegin();
+    const [path, writer] = [pathOf(this.#folder, name), this.#writer ??= new Writer()];
+    this.#building = Promise.allSettled([writer.ask({ path, changes: [] }), writer.ask({ path })]);
+    await this.#building;
   }
 
   /**
@@ -354,6 +380,7 @@ export class StoreFolder implements Stores {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const store of [...this.#open.values()]) await this.#close(store);
+    await this.#building;
     this.#writer?.end();
   }
 

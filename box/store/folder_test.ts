@@ -116,3 +116,14 @@ Deno.test("storeOfFile() knows the files that SQLite keeps beside a store", () =
     undefined,
   ]);
 });
+
+Deno.test("StoreFolder: a view keeps its moment, also if the file was closed when it began", async () => {
+  await using place = open();
+  const store = place.stores.open(place.stores.create(agent).name);
+  store.commit([["entity", "a", "1"]]);
+  store.release();
+  const view = place.stores.view(store.name);
+  store.commit([["entity", "a", "2"]]);
+  assertEquals(view.get("entity", "a"), "1");
+  view.close();
+});

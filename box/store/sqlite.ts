@@ -74,6 +74,14 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
     database.exec("commit");
     return database;
   } catch (error) {
+    // Checksum tables that did not fit have left their pages in the log, and the journal needs that room.
+    for (const sql of ["rollback", "pragma busy_timeout = 100; pragma wal_checkpoint(truncate)"]) {
+      try {
+        database.exec(sql);
+      } catch {
+        // The first error says what is wrong.
+      }
+    }
     database.close();
     throw error;
   }
@@ -149,9 +157,9 @@ export const isDamage = (message: string): boolean =>
   // A wrong bit in the file's header or schema gives these.
   /file format|readonly database|constraint|columns but|datatype mismatch/.test(message);
 
-function openToView({ DatabaseSync }: Modules, path: string): Database {
+function openToView({ DatabaseSync }: Modules, path: string, mayChange: boolean): Database {
   const options = { readOnly: true };
-  if (exists(`${path}-wal`)) return new DatabaseSync(path, options);
+  if (mayChange || exists(`${path}-wal`)) return new DatabaseSync(path, options);
   try {
     // Without a write-ahead log no process has it open. SQLite would make one, and leave it behind.
     return new DatabaseSync(`${toFileUrl(resolve(path)).href}?immutable=1`, options);
@@ -176,14 +184,17 @@ export class SqliteReader implements StoreView {
 
   /**
    * @param how `live`: reads see all transactions before the last {@linkcode refresh}. `view`: all see the same, and no file is changed.
+   * `ownView`: a view by the store's own box, which may write to it even if it has closed the file for now.
    * @throws {OvidError} `store.corrupt`
    */
-  constructor(path: string, how: "live" | "view") {
+  constructor(path: string, how: "live" | "view" | "ownView") {
     this.#path = path;
-    this.#isView = how === "view";
+    this.#isView = how !== "live";
     if (!exists(path)) throw storeError(path, "it is missing");
     this.#database = this.#reading(() =>
-      how === "view" ? openToView(this.#modules, path) : new this.#modules.DatabaseSync(path)
+      this.#isView
+        ? openToView(this.#modules, path, how === "ownView")
+        : new this.#modules.DatabaseSync(path)
     );
     try {
       this.#reading(() => {
@@ -240,6 +251,10 @@ export class SqliteReader implements StoreView {
     const row = this.#reading(() => this.#database.prepare("pragma integrity_check(1)").get());
     const [verdict] = Object.values(row ?? {});
     if (verdict !== "ok") throw storeError(this.#path, String(verdict).replaceAll("\n", " "));
+  }
+
+  get hasChecksumTables(): boolean {
+    return this.#isChecked;
   }
 
   /** Whether the file has more than a mebibyte that it could give back. */

@@ -103,3 +103,25 @@ Deno.test("after a wrong bit, or a page that is zeroed or out of date, each read
   }
   assert(errors > 0);
 });
+
+Deno.test("checksum tables that do not fit on the disk give its room back", () => {
+  using store = storeWith(
+    Array.from({ length: 500 }, (_, at) => ["entity", `${at}`.padEnd(500), "1"]),
+  );
+  store.exec("delete from checked; drop table entity_checksums; vacuum");
+  const limit = `pragma max_page_count = ${Deno.statSync(store.path).size / 4096 + 40}`;
+  function DatabaseSync(path) {
+    const database = new modules.DatabaseSync(path);
+    return {
+      exec: (sql) => database.exec(`${limit}; pragma cache_size = 1; ${sql}`),
+      prepare: (sql) => database.prepare(sql),
+      close: () => database.close(),
+    };
+  }
+  const reader = new SqliteReader(store.path, "live");
+  reader.refresh();
+  assertThrows(() => openToWrite({ ...modules, DatabaseSync }, store.path, tables), Error, "full");
+  assertEquals(Deno.statSync(`${store.path}-wal`).size, 0);
+  assertEquals(reader.keys("entity", "", 999).length, 500);
+  reader.close();
+});
