@@ -130,8 +130,7 @@ async function checkSingle(bank: Bank, rounds: Rounds, isKeyed: boolean): Promis
   await forEach(names, (name) => bank.checkBalance(name).catch(ifLost(name)));
   const gone = names.filter((name) => lost.includes(`entity ${name}`));
   await bank.until("the index", () => !bank.data(0).index.isBuilding);
-  // A lost entity keeps the fields that the store last had.
-  if (isKeyed && gone.length === 0) await bank.checkList();
+  if (isKeyed) await bank.checkList();
   if (lost === "") assertEquals(bank.objections(0), "");
   else {
     rounds.count("with a loss");

@@ -13,7 +13,7 @@ import {
   indexCodeOf,
 } from "../../definitions/index_code.ts";
 import { assert } from "../../error.ts";
-import { keyAfter } from "../../store.ts";
+import { keyAfter, rowKeyOf } from "../../store.ts";
 import { changeRows, endOf, fieldsPrefix, noFields, skippedPrefix } from "./index_rows.ts";
 import type { Rows } from "./rows.ts";
 
@@ -159,6 +159,12 @@ export class EntityIndex {
     if (before === after) return;
     changeRows(rowKey, [before, after], (key, value) => this.#set(key, value, isFlushing));
     this.#set(fieldsPrefix + rowKey, after === noFields ? null : after, isFlushing);
+  }
+
+  /** Removes a lost entity that has changed since it was indexed, so that no list shows its former fields. */
+  remove(key: string): void {
+    const rowKey = rowKeyOf(key);
+    this.replace(rowKey, this.textOf(rowKey), noFields, false);
   }
 
   /** Leaves an entity to newer code, which indexes it before any other. */

@@ -358,7 +358,10 @@ export class KeyedData {
       try {
         this.#replayToEntity(text);
       } catch (error) {
-        if (!this.group && isLostRow(error)) return this.count(text);
+        if (!this.group && isLostRow(error)) {
+          this.index.remove(firstStringOf(text));
+          return this.count(text);
+        }
         // A replica keeps its other entities current. Another replica may need them for its own repair.
         if (!this.group || !isStoreError(error) || !entities.lose(firstStringOf(text))) throw error;
         this.#damage = this.#loss = messageOf(error);
