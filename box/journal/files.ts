@@ -12,8 +12,12 @@ export interface JournalFile {
   write(bytes: Uint8Array<ArrayBuffer>, offset: number): Promise<number>;
   /** Cuts or extends the file to this length. What is new reads as zeroes. */
   truncate(bytes: number): Promise<void>;
-  /** Resolves once the written data and the file's length would survive a loss of power. */
-  sync(): Promise<void>;
+  /**
+   * Resolves once the written data and the file's length would survive a loss of power.
+   *
+   * @param isShort A hint that earlier releases gave. Ovid neither passes nor reads it.
+   */
+  sync(isShort?: boolean): Promise<void>;
   /** Closes the file without a sync. */
   close(): void;
 }
