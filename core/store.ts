@@ -142,3 +142,17 @@ export function* rowsIn(view: StoreReader): Generator<Change, void> {
     for (const key of keysIn(view, table)) yield [table, key, view.get(table, key) ?? null];
   }
 }
+
+/** The value of a row; null if it is lost. */
+export function valueUnlessLost(
+  store: StoreReader,
+  table: Table,
+  key: string,
+): string | undefined | null {
+  try {
+    return store.get(table, key);
+  } catch (error) {
+    if (isLostRow(error)) return null;
+    throw error;
+  }
+}

@@ -15,7 +15,7 @@ const inNode20 = /^(?:String#(?:is|to)WellFormed|PromiseWithResolvers#\w+)$/;
 /** Classes that only the disks and sockets of a box need, which Node refuses anyway. */
 const forBoxes = /^(?:Async)?DisposableStack(?:#\w+)?$/;
 const ofBoxes =
-  /^box\/(?:backup|store\/rewrite|admin\/(?:backup|image_store|start|write_images)|journal\/(?:journal|reading))\.ts$/;
+  /^box\/(?:backup|store\/\w+|admin\/(?:backup|image_store|start|write_images)|journal\/(?:journal|reading))\.ts$/;
 
 export const PONYFILLS = "tools/npm/node/ponyfills.ts";
 

@@ -6,12 +6,12 @@ import { encodeData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import {
   type Change,
-  isLostRow,
   keysIn,
   rowKeyOf,
   type StoreReader,
   type Table,
   textOfRowKey,
+  valueUnlessLost,
 } from "../../store.ts";
 import type { Session } from "../records/answer_table.ts";
 import type { Work } from "../records/ledger.ts";
@@ -31,20 +31,6 @@ import {
 export const lostPrefix = "lost ";
 
 export type LostRow = readonly [table: Table, key: string];
-
-/** The value of a row; null if it is lost. */
-export function valueUnlessLost(
-  store: StoreReader,
-  table: Table,
-  key: string,
-): string | undefined | null {
-  try {
-    return store.get(table, key);
-  } catch (error) {
-    if (isLostRow(error)) return null;
-    throw error;
-  }
-}
 
 /** The rows that are still lost. An idempotency key may have expired since, or an alarm may have been set again. */
 export function lostRowsIn(store: StoreReader): LostRow[] {

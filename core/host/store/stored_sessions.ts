@@ -5,14 +5,13 @@
 //   ~NUMBER                     an answer, with its session and its number; numbered in the order in which they came
 
 import { readJson } from "../../data/json.ts";
-import { keysIn, rowKeyOf, sortable, textOfRowKey } from "../../store.ts";
+import { keysIn, rowKeyOf, sortable, textOfRowKey, valueUnlessLost } from "../../store.ts";
 import {
   type AnswerTable,
   findSession,
   type KeptAnswer,
   type Session,
 } from "../records/answer_table.ts";
-import { valueUnlessLost } from "./lost_rows.ts";
 import type { Rows } from "./rows.ts";
 
 type Kind = "sessions" | "peers";
