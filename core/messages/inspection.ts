@@ -52,7 +52,7 @@ export type ListOptions<Index = IndexFields> = Paging & {
 export type EntityList<Index = IndexFields> = {
   /** The key of each, and what `index` has returned for it. */
   readonly entities: readonly { readonly key: string; readonly index: Index }[];
-  /** The entities of this page that are too large for a message; usually undefined. */
+  /** The entities of this page that are too large for a message, or that a damaged store has lost; usually undefined. */
   readonly failed?: readonly FailedEntity[] | undefined;
   /** The `after` for the next page; undefined at the end. */
   readonly next?: string | undefined;
@@ -121,7 +121,9 @@ export type Page<Item> = {
   readonly next?: string;
   /** The JSON of the items, in their place. Hosts and proxies pass one string on much faster than many objects. */
   readonly packed?: string;
-  /** Set by list_steps.ts, from the items that have an `error`. */
+  /** Entities whose place in the list is unknown. They do not count towards its limit. */
+  readonly lost?: readonly FailedEntity[];
+  /** Set by list_steps.ts, from `lost` and the items that have an `error`. */
   readonly failed?: readonly FailedEntity[];
 };
 

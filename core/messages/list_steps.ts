@@ -58,6 +58,8 @@ export function advanceList<Query extends ListQuery, Item>(
   }
   const isComplete = next === undefined || missingIn(progress) <= 0;
   progress.question = isComplete ? undefined : questionOf(progress, next);
+  if (!isComplete || result.lost === undefined) return;
+  progress.page = { ...progress.page, failed: [...progress.page.failed ?? [], ...result.lost] };
 }
 
 /** Moves the entities with an error, and those that lack their answer, to `failed`. */

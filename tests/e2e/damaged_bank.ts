@@ -129,12 +129,10 @@ export class Bank {
   }
 
   async checkList(): Promise<void> {
-    const { entities } = await this.client.list({ where: { parity: 1 }, limit: 100 });
+    const { entities, failed = [] } = await this.client.list({ where: { parity: 1 }, limit: 100 });
     const odd = names.filter((name) => (this.cents.get(name) ?? 0) % 2 === 1);
     const keys = entities.map(({ key }) => key);
-    // A filter may leave out an entity that the log names as lost, but must not find it by its former fields.
-    const lost = this.log.filter((line) => line.includes("store.lost")).join();
-    const isDue = (name: string) => keys.includes(name) || !lost.includes(`entity ${name}`);
+    const isDue = (name: string) => !failed.some(({ key }) => key === name);
     assertEquals(keys, odd.filter(isDue).sort());
   }
 

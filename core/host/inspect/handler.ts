@@ -26,6 +26,7 @@ import { recentIndexOf } from "../store/recent_index.ts";
 import { actOnWork } from "./actions.ts";
 import { countEntities } from "./counts.ts";
 import { listEntities } from "./lists.ts";
+import { lostEntitiesOf } from "./lost.ts";
 import { type Found, mergeFound, pageOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
 import { listFailing, viewOfEntity } from "./views.ts";
@@ -104,7 +105,13 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
   const packed = question.mayPack ? `[${texts.join()}]` : undefined;
   // Escapes can double the length of packed items.
   const isPacked = packed !== undefined && packed.length < lengths.part / 2;
-  const page = { ...pageOf(found, question.orderBy), ...isPacked && { items: [], packed } };
+  const usesFields = question.orderBy !== undefined || Object.keys(question.where ?? {}).length > 0;
+  const lost = usesFields ? lostEntitiesOf(step) : [];
+  const page = {
+    ...pageOf(found, question.orderBy),
+    ...isPacked && { items: [], packed },
+    ...lost.length > 0 && { lost },
+  };
   if (question.type !== "ovid.entities" || !question.withSortable) return page;
   return { ...page, sortable: [...step.instance.definition.sortable ?? []] };
 }

@@ -187,6 +187,16 @@ Deno.test("lists wait only for the entities that have changed while their replic
   assertEquals([listAll(agent, { where }).length, agent.data.index.isBuilding], [200, true]);
 });
 
+Deno.test("a filtered list names an entity whose fields were lost, beside a full page", () => {
+  const agent = filled(4, indexes[0]);
+  agent.data.index.remove("100000");
+  agent.data.rows.set("meta", "lost entity 100000", "");
+  const progress = beginList({ where: { count: 1 }, limit: 2 });
+  advanceList(progress, agent.inspect("list", progress.question));
+  const { items, failed } = progress.page;
+  assertEquals([keysOf(items), keysOf(failed)], [["100001", "100002"], ["100000"]]);
+});
+
 Deno.test("an ordered page, and a narrow range in another order, read few rows", () => {
   const index = ({ notes: [at = 0] }) => ({ at: Number(at), owner: `o${at % 100}` });
   const agent = new Accounts(accountOf({ index, sortable: ["at"] }));
