@@ -1,6 +1,6 @@
 // Damages real stores again and again, at seeded places, while their boxes run and while they are stopped.
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { OperationError } from "ovid/client";
 import { seededRandom } from "../../core/random.ts";
 import { searchSize } from "../rigs/search_size.ts";
@@ -152,3 +152,13 @@ async function checkSingle(bank: Bank, rounds: Rounds, isKeyed: boolean): Promis
   assertEquals(queued.length, 2 * work.length);
   assertEquals(bank.data(0).ledger.queues.get("alarm set") ?? 0, work.length);
 }
+
+Deno.test("a single box whose metadata are lost refuses to start, and says so", async () => {
+  await using bank = new Bank(1);
+  await bank.open();
+  const path = await bank.snapshot(0);
+  await bank.stop(0);
+  // The table `meta` begins on the third page.
+  Deno.writeFileSync(path, Deno.readFileSync(path).fill(0, 2 * 4096, 3 * 4096));
+  await assertRejects(() => bank.start(0), Error, "cannot be salvaged: its metadata are lost");
+});

@@ -99,12 +99,19 @@ export class Bank {
 
   async start(at: number, options: { isNew?: boolean; dropLost?: string[] } = {}): Promise<void> {
     const say = (text: string) => void this.log.push(`${at}: ${text}`);
-    this.running[at] = await startBox(await this.#grid, this.#boxes[at] ?? "", {
-      ...options,
-      join: false,
-      dataFolder: this.folder.file(String(at)),
-      log: { debug() {}, info: say, warn: say, error: say },
-    });
+    const { box, ended } = this.running[at] = await startBox(
+      await this.#grid,
+      this.#boxes[at] ?? "",
+      {
+        ...options,
+        join: false,
+        dataFolder: this.folder.file(String(at)),
+        log: { debug() {}, info: say, warn: say, error: say },
+      },
+    );
+    if (this.#boxes.length > 1 || !box.host.inspect("bank")?.tainted) return;
+    // A box that cannot build an agent reports that by its end.
+    throw (await ended).error;
   }
 
   async stop(at: number): Promise<void> {
