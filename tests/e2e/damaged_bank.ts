@@ -99,7 +99,7 @@ export class Bank {
 
   async start(at: number, options: { isNew?: boolean; dropLost?: string[] } = {}): Promise<void> {
     const say = (text: string) => void this.log.push(`${at}: ${text}`);
-    const { box, ended } = this.running[at] = await startBox(
+    const { box } = this.running[at] = await startBox(
       await this.#grid,
       this.#boxes[at] ?? "",
       {
@@ -109,9 +109,9 @@ export class Bank {
         log: { debug() {}, info: say, warn: say, error: say },
       },
     );
-    if (this.#boxes.length > 1 || !box.host.inspect("bank")?.tainted) return;
     // A box that cannot build an agent reports that by its end.
-    throw (await ended).error;
+    const end = await Promise.race([box.ended, pause(0)]);
+    if (end?.why === "failed") throw end.error;
   }
 
   async stop(at: number): Promise<void> {
