@@ -125,7 +125,7 @@ export class Driver {
   #syncMs: number | undefined;
   #reclaim: ClockTimer | undefined;
   readonly #flushTimers = new Set<ClockTimer>();
-  /** Those who wait for a snapshot that has not begun yet. */
+  /** The callbacks for a snapshot that has not begun yet. */
   readonly #snapshotWaiters: ((isDone: boolean) => void)[] = [];
   /** Whether the stores have reached the checkpoints of the snapshot that is being written. */
   #reached: PromiseWithResolvers<boolean> | undefined;

@@ -15,7 +15,7 @@ export const compactionPhases = ["expire", "mark", "catchUp", "truncate"] as con
  * @internal
  */
 export interface CompactionPass {
-  /** The same in all passes of one command. */
+  /** The id of one `ovid compact`, which all of its passes share. */
   readonly id: string;
   readonly phase: typeof compactionPhases[number];
   /** The operator's time of day. No answer expires by the clock of a box alone. */
