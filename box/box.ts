@@ -469,6 +469,7 @@ export class Box {
       driver: this.#driver,
       mesh: this.#mesh,
       journal: this.#journal,
+      backup: this.#clients.lastPoint.age,
       room: this.#room,
       heard: this.#lineage.heard.names,
       founders: this.#lineage.founders.names,
@@ -506,6 +507,7 @@ export class Box {
     const { stageDriver } = this.#options;
     await Promise.all([
       this.#room.close(),
+      this.#clients.lastPoint.close(),
       this.#driver.close(),
       this.#sandboxes?.close(),
       stageDriver?.close(),

@@ -13,6 +13,7 @@ import { validateBox, validateOperator } from "../transport/identity.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { ClientCaller } from "../transport/mesh_options.ts";
 import { Backups } from "./backup.ts";
+import { LastPoint } from "./backup/last_point.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { Compactions } from "./compaction/compactions.ts";
 import type { Driver } from "./driver.ts";
@@ -44,6 +45,7 @@ export interface ClientsParts {
 
 /** The clients of one box. */
 export class Clients {
+  readonly lastPoint: LastPoint;
   readonly #parts: ClientsParts;
   readonly #tracing: Tracing;
   readonly #backups: Backups;
@@ -59,6 +61,7 @@ export class Clients {
     const { telemetry, journal, grid, stageDriver } = options();
     const send = (to: AgentId, message: AnyMessage) => this.#tell(to, message);
     this.#parts = parts;
+    this.lastPoint = new LastPoint(journal?.folder, clock);
     this.#tracing = new Tracing({
       queued: (tracer) => mesh.queuedForClient(tracer),
       send,
@@ -167,6 +170,7 @@ export class Clients {
 
   tick(): void {
     this.#tracing.tick();
+    void this.lastPoint.tick();
   }
 
   close(): void {

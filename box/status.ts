@@ -57,6 +57,8 @@ export function makeStatusSchema() {
     /** The size of its stores, and the free room on their disk; missing if that is unknown. */
     storeBytes: count.optional(),
     freeBytes: count.optional(),
+    /** The last point of a backup that it knows of. Only a continuous backup has `everyMs`. */
+    backup: z.object({ ageMs: count, everyMs: count.optional() }).optional(),
     /** The replicas on other boxes that have written to those of this box. */
     heard: z.array(z.string()).readonly().default([]),
     /** The founders of its groups that it knows to have begun. */
@@ -97,6 +99,7 @@ interface BoxParts {
   readonly mesh: Pick<Mesh, "links">;
   readonly journal: Pick<Journal, "bytesSinceSnapshot" | "snapshotBytes">;
   readonly room: Pick<DiskRoom, "level" | "description" | "freeBytes" | "storeBytes">;
+  readonly backup: BoxStatus["backup"];
   readonly heard: readonly AgentId[];
   readonly founders: readonly AgentId[];
   readonly objections: readonly string[];
@@ -186,6 +189,7 @@ export function statusOf(
     ...troubles[0] && { disk: troubles[0].name },
     journalBytes: bytesSinceSnapshot + snapshotBytes,
     ...freeBytes < Infinity && { storeBytes, freeBytes },
+    ...parts.backup && { backup: parts.backup },
     heard,
     founders,
     objections,

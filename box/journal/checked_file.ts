@@ -62,7 +62,8 @@ export function readContent<T>(path: string, decoder: Decoder<T>): Content<T> | 
   throw damaged(path, advice);
 }
 
-function withHeader(format: FormatName, body: string): string {
+/** The text of a file: a line with its marker and checksum, and then `body`. */
+export function withHeader(format: FormatName, body: string): string {
   const marker = markerOf(format);
   return `${marker} ${checksumOf(`${marker}\n${body}`)}\n${body}`;
 }

@@ -12,6 +12,7 @@ export const formatVersions = {
   version: 1,
   grid: 1,
   owner: 1,
+  point: 1,
   sum: 1,
   backup: 1,
   gobby: 1,

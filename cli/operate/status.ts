@@ -22,6 +22,7 @@ import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
 import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
+import { describeBackup, lastBackupIn } from "./last_backup.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { type Reported, WholeStatus } from "./whole_status.ts";
 import { countPending, inSeconds, listPending, pointToWork } from "./pending.ts";
@@ -43,7 +44,8 @@ replicas it shows the leader, and how many operations each is behind. It names t
 exits with 1 if the states of two replicas differ. It counts the activities, durable questions and alarms that each agent
 has pending, and lists the oldest with their last errors. ovid work lists all that fail.
 It shows the version of the grid that runs, or the change that is under way and what that waits for. It asks the boxes
-of that version, and says so if the file GRID differs from it.
+of that version, and says so if the file GRID differs from it. It shows the age of the last point of a backup, and says
+so if a continuous backup is overdue, which does not change the exit code.
 --live and --ready are for supervisors, such as Kubernetes, and look at BOX alone. A box is ready once it has linked to
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
 state. It is not ready if one of its agents has failed for good, or its disk is stalled. They never wait for a quorum:
@@ -227,12 +229,14 @@ function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents"> | undefi
 const upgradeSchema = z.object({ to: z.number(), waitsFor: z.array(z.string()) });
 
 function asJson(answers: readonly StatusAnswer[], grid: Pick<Grid, "agents">): string {
+  const backup = lastBackupIn(answers);
   return answers.map((answer) => {
     const troubles = troublesAt(answer);
     if ("fault" in answer) return JSON.stringify({ ...answer, troubles });
     const { type: _, ...status } = answer.status;
     if (status.grid !== undefined) status.grid = { ...status.grid, agents: undefined };
-    return JSON.stringify({ ...status, troubles, upgrades: upgradesAt(answer.status, grid) });
+    const upgrades = upgradesAt(answer.status, grid);
+    return JSON.stringify({ ...status, backup, troubles, upgrades });
   }).join("\n");
 }
 
@@ -274,8 +278,10 @@ export function asText(
       phrasesOf(status).join(", ") || (status.says.ready ? "ready" : "running"),
     ]),
   ];
+  const backup = lastBackupIn(answers);
   const remarks = [
     ...ofVersion,
+    ...backup ? [describeBackup(backup)] : [],
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
     ...troublesOf(answers).map((trouble) => `! ${trouble}`),
   ].map((remark) => whole.reword(remark));

@@ -194,3 +194,21 @@ Deno.test("ovid status names the fields that wait for an index build", () => {
     "(64 of 90; no list waits)",
   ]);
 });
+
+Deno.test("ovid status shows the newest point of a backup, and says if the next is overdue", () => {
+  const linesOf = (...points: BoxStatus["backup"][]) =>
+    asText(points.map((backup) => {
+      const told = answer("a", {});
+      told.status.backup = backup;
+      return told;
+    })).split("\n").filter((line) => line.includes("backup"));
+  const old = { ageMs: 81_000, everyMs: 10_000 };
+  assertEquals(linesOf(undefined), []);
+  assertEquals(linesOf(old, undefined, { ...old, ageMs: 80_000 }), [
+    "the last backup point was 1m 20s ago",
+  ]);
+  assertEquals(linesOf({ ageMs: 86_400_000 }), ["the last backup point was 1d ago"]);
+  assertEquals(linesOf(old), [
+    "the last backup point was 1m 21s ago, and the next is overdue: check that ovid backup still makes one every 10s",
+  ]);
+});

@@ -42,6 +42,7 @@ export function formatBlocks(): Record<string, string> {
       ["`version`", `${formatVersions.version}`, "its first line, `ovid version N`"],
       ["`grid`", `${formatVersions.grid}`, "its first line, `ovid grid N`"],
       ["`owner`", `${formatVersions.owner}`, "its first line, `ovid owner N`"],
+      ["`last-point`", `${formatVersions.point}`, "its first line, `ovid point N`"],
       ["`restored.sum`, `secret.sum`", `${formatVersions.sum}`, "its first line, `ovid sum N`"],
       ["backup", `${formatVersions.backup}`, "its file `FORMAT`, `ovid backup N`"],
       ["snapshot file of Gobby", `${formatVersions.gobby}`, "the field `gobby` of its first line"],
