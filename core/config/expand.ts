@@ -13,6 +13,7 @@ import {
   replicaName,
   shardName,
 } from "../grid/parts.ts";
+import { inLeaderOrder } from "../grid/shard.ts";
 import { groupClientTimesOf, replicaTimesOf } from "../grid/timing.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { gridLimits } from "./form.ts";
@@ -118,9 +119,7 @@ function replicate(
     ? {}
     : { activities, ...entry.activitiesInBox && { activitiesInBox: true } };
   const names = boxes.map((_, index) => replicaName({ group, consensus, index, founders: count }));
-  // The first replica leads at first.
-  const turn = (first ?? 0) % count;
-  const founders = [...names.slice(turn, count), ...names.slice(0, turn)];
+  const founders = inLeaderOrder(names.slice(0, count), first);
   const replicas = [...founders, ...names.slice(count)];
   const id = formerOf(name);
   const old: DraftEntry[] = former === undefined

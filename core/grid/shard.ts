@@ -22,3 +22,9 @@ export function shardOf(value: Json | undefined, into: number): number {
   const text = typeof value === "string" ? value : JSON.stringify(value ?? null);
   return (crc32cOfAscii(text) ?? crc32c(encoder.encode(text))) % into;
 }
+
+/** The founders of a shard's group in the order in which they lead. Each shard begins with another one. */
+export function inLeaderOrder<T>(founders: readonly T[], shard = 0): T[] {
+  const turn = shard % founders.length;
+  return [...founders.slice(turn), ...founders.slice(0, turn)];
+}

@@ -11,7 +11,14 @@ import { checkpointOfReplica } from "../../../core/host/records/image.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../../core/id.ts";
-import { replicaName, type ReplicaPart, replicaPartOf } from "../../../core/grid/parts.ts";
+import {
+  agentOfGroup,
+  replicaName,
+  type ReplicaPart,
+  replicaPartOf,
+  shardIn,
+} from "../../../core/grid/parts.ts";
+import { inLeaderOrder } from "../../../core/grid/shard.ts";
 import { OfflineGroup, type OfflineOptions } from "../../group/offline.ts";
 import {
   foundedOn,
@@ -39,16 +46,35 @@ export interface DonorOptions extends OfflineOptions {
   readonly damaged: Pick<ReadonlySet<AgentId>, "has">;
 }
 
+/** An attr of replicas that agree offline: none may cut entries from its log that the donor still lacks. */
+export const keepOperations = 1_000_000;
+
+/** The logs of a group after its replicas have agreed. */
+export interface AgreedLogs {
+  readonly images: ReadonlyMap<AgentId, DurableImage>;
+  /** The last committed position. */
+  readonly until: number;
+  /** The replicas whose logs reach it. */
+  readonly current: readonly AgentEntry[];
+}
+
+/** @throws {NoMajority} if the replicas cannot agree. */
+export function agreedLogs(options: OfflineOptions): AgreedLogs {
+  const group = new OfflineGroup(options);
+  const positions = group.settle();
+  const until = Math.max(...positions.values());
+  const current = options.replicas.filter(({ id }) => positions.get(id) === until);
+  return { images: group.images(), until, current };
+}
+
 /**
  * A donor with all that the group has committed; undefined if no such replica has an intact store.
  *
  * @throws {NoMajority} if the replicas cannot agree.
  */
 export function agreedDonor(options: DonorOptions): Donor | undefined {
-  const group = new OfflineGroup(options);
-  const positions = group.settle();
-  const [images, until] = [group.images(), Math.max(...positions.values())];
-  for (const entry of options.replicas.filter(({ id }) => positions.get(id) === until)) {
+  const { current, images, until } = agreedLogs(options);
+  for (const entry of current) {
     const donor = donorOf(entry, { ...options, images }, until);
     if (donor !== undefined) return donor;
   }
@@ -165,7 +191,8 @@ export function formerReplicas(
   withData: Iterable<AgentId>,
 ): { founders: AgentId[]; all: AgentId[] } {
   const nameAt = (index = -1) => replicaName({ ...one, index });
-  const founders = Array.from({ length: one.founders }, (_, index) => nameAt(index));
+  const names = Array.from({ length: one.founders }, (_, index) => nameAt(index));
+  const founders = inLeaderOrder(names, shardIn(one.group, agentOfGroup(one.group))?.shard);
   const present = [...withData].filter((id) => id === nameAt(replicaPartOf(id)?.index));
   return { founders, all: [...new Set([...founders, ...present])] };
 }
