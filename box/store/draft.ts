@@ -3,6 +3,7 @@
 
 import { type Table, tables } from "../../core/store.ts";
 import { type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
+import { startThread } from "./thread.ts";
 
 export type DraftRequest =
   /** Copies the next rows. */
@@ -21,14 +22,11 @@ export interface DraftProgress {
   isComplete: boolean;
 }
 
-interface Parts {
-  readonly loadModules: typeof loadModules;
-  readonly openToWrite: typeof openToWrite;
-  readonly restartLog: typeof restartLog;
-  readonly copierOf: typeof copierOf;
-  readonly tables: readonly string[];
+const threadParts = { loadModules, openToWrite, restartLog, copierOf, tables };
+
+type Parts = typeof threadParts & {
   readonly paths: { readonly store: string; readonly draft: string };
-}
+};
 
 type Row = [key: string, checksum: number, value: string];
 
@@ -89,7 +87,7 @@ function serve({ tables, paths, ...parts }: Parts): void {
   function copySlice(): void {
     const rows = copiers?.[next.table]?.slice(next.key) ?? [];
     for (const [key, checksum, value] of rows) {
-      if (modules.crc32(String(value), modules.crc32(key)) !== checksum) progress.damaged++;
+      if (modules.checksumOf(key, String(value)) !== checksum) progress.damaged++;
       next.key = `${key}\x01`;
     }
     if (rows.length === 0) next = { table: next.table + 1, key: "" };
@@ -139,13 +137,7 @@ export class Draft {
 
   /** The store must have its checksum tables, and the draft's file must not exist. */
   constructor(paths: Parts["paths"]) {
-    const source = `(${serve})({ loadModules: ${loadModules}, openToWrite: ${openToWrite}, ` +
-      `restartLog: ${restartLog}, copierOf: ${copierOf}, ...${
-        JSON.stringify({ tables, paths })
-      } })`;
-    this.#worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
-      type: "module",
-    });
+    this.#worker = startThread(serve, { ...threadParts, paths });
     this.#worker.onmessage = ({ data }) => this.#waiting.shift()?.(data);
     this.#worker.onerror = (event) => {
       event.preventDefault();

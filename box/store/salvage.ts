@@ -15,6 +15,7 @@ import {
 } from "./pages.ts";
 import { copySound, settleRest } from "./salvage_table.ts";
 import { type Database, loadModules, type Modules, openToWrite } from "./sqlite.ts";
+import { startThread } from "./thread.ts";
 
 export interface SalvageRequest {
   readonly path: string;
@@ -35,8 +36,8 @@ export interface Salvaged {
   readonly emptied: Table[];
 }
 
-/** The functions of the thread. They run as text, and so get all that they use as their `parts`. */
-const functions = {
+/** All that the thread uses. Its functions run as text, and so reach each other through their `parts`. */
+const threadParts = {
   loadModules,
   openToWrite,
   readVarint,
@@ -49,10 +50,14 @@ const functions = {
   copyTables,
   emptyLog,
   pageReaderOf,
+  writeDraft,
+  tables,
+  lostChecksum,
+  lostPrefix,
+  metaKey,
 };
-const constants = { tables, lostChecksum, lostPrefix, metaKey };
 
-type Parts = typeof functions & typeof constants & SalvageRequest;
+type Parts = typeof threadParts & SalvageRequest;
 
 /** What is used of `node:fs`. */
 interface Files {
@@ -72,7 +77,7 @@ function* candidatesIn(parts: Parts, pages: PageParts, table: Table): Generator<
 }
 
 function copyTables(parts: Parts, pages: PageParts, draft: Database): Salvaged {
-  const { crc32 } = parts.loadModules();
+  const { checksumOf } = parts.loadModules();
   const schema = [...parts.readTree(pages, 1)];
   const roots = new Map(schema.map((row) => [row?.[1], Number(row?.[3])]));
   // Without its schema, the file may still have the layout of a new one. That counts only if all rows then agree.
@@ -92,7 +97,7 @@ function copyTables(parts: Parts, pages: PageParts, draft: Database): Salvaged {
       keys: tree(`sqlite_autoindex_${table}_1`),
       candidates: parts.candidatesIn(parts, pages, table),
       lostChecksum: parts.lostChecksum,
-      checksumOf: (key: string, value: string) => crc32(value, crc32(key)),
+      checksumOf,
     };
     const comparison = parts.copySound(draft, source);
     const { gaps, unmatched } = comparison;
@@ -114,7 +119,7 @@ function copyTables(parts: Parts, pages: PageParts, draft: Database): Salvaged {
       .map((into) => draft.prepare(`insert or ignore into ${into}`));
     for (const { key } of lost) {
       const note = `${parts.lostPrefix}${table} ${key}`;
-      for (const insert of inserts) insert.run(note, source.checksumOf(note, ""));
+      for (const insert of inserts) insert.run(note, checksumOf(note, ""));
     }
   }
   const counted = draft.prepare("select count(*) as entities from entity_checksums").get();
@@ -156,8 +161,8 @@ export function pageReaderOf(files: Pick<Files, "readSync">, file: number, size:
   };
 }
 
-/** Answers with the result, or with the message of an error. `stop` has 1 once the box ends. */
-function serve(parts: Parts, stop: Int32Array): Salvaged | string {
+/** Returns the result, or the message of an error. `stop` has 1 once the box ends. */
+function writeDraft(parts: Parts, stop: Int32Array): Salvaged | string {
   const files: Files = Reflect.get(globalThis, "process").getBuiltinModule("node:fs");
   const modules = parts.loadModules();
   const closers: (() => void)[] = [];
@@ -191,18 +196,20 @@ function serve(parts: Parts, stop: Int32Array): Salvaged | string {
   }
 }
 
+function serve(parts: typeof threadParts): void {
+  addEventListener("message", (event) => {
+    const [request, stop] = (event as MessageEvent<[SalvageRequest, Int32Array]>).data;
+    Reflect.get(globalThis, "postMessage")(parts.writeDraft({ ...parts, ...request }, stop));
+  });
+}
+
 /** @throws {Error} that says why the store cannot be salvaged. */
 export async function salvage(
   request: SalvageRequest,
   { signal, onProgress }: SalvageOptions,
 ): Promise<Salvaged> {
   signal.throwIfAborted();
-  const code = Object.entries(functions).map(([name, text]) => `${name}: ${text}`);
-  const source = `addEventListener("message", ({ data }) =>
-    postMessage((${serve})({ ${code}, ...data.parts }, data.stop)))`;
-  const worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
-    type: "module",
-  });
+  const worker = startThread(serve, threadParts);
   const stop = new Int32Array(new SharedArrayBuffer(4));
   const abort = () => Atomics.store(stop, 0, 1);
   signal.addEventListener("abort", abort);
@@ -212,7 +219,7 @@ export async function salvage(
         ? onProgress(`it has read ${Math.round(data / 1e6)} MB`)
         : resolve(data);
     worker.onerror = (event) => (event.preventDefault(), resolve(event.message));
-    worker.postMessage({ parts: { ...constants, ...request }, stop });
+    worker.postMessage([request, stop]);
   });
   signal.removeEventListener("abort", abort);
   worker.terminate();

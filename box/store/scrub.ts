@@ -14,7 +14,7 @@ export interface ScrubCursor {
  * returns null. It runs in the writer's thread, as text, and so uses nothing outside of itself.
  */
 export function scrubSlice(
-  { DatabaseSync, crc32 }: Modules,
+  { DatabaseSync, checksumOf }: Modules,
   path: string,
   { tables, from }: ScrubCursor,
   lostChecksum: number,
@@ -63,7 +63,7 @@ export function scrubSlice(
           return { tables: tables.slice(index), from };
         }
         if (checksum === lostChecksum) continue;
-        if (typeof value !== "string" || crc32(value, crc32(key)) !== checksum) {
+        if (typeof value !== "string" || checksumOf(key, value) !== checksum) {
           return wrong("has a wrong checksum");
         }
         left.length -= value.length;

@@ -32,6 +32,8 @@ interface Statement {
 
 /** The modules that a store needs. They are loaded with the first one, since most boxes have none. */
 export interface Modules {
+  /** The checksum of a row. */
+  readonly checksumOf: (key: string, value: string) => number;
   readonly DatabaseSync: new (path: string, options?: { readOnly: boolean }) => Database;
   crc32(text: string, before?: number): number;
 }
@@ -40,7 +42,8 @@ export interface Modules {
 export function loadModules(): Modules {
   const load = (name: string) =>
     Reflect.get(globalThis, "process").getBuiltinModule(name) as Modules;
-  return { DatabaseSync: load("node:sqlite").DatabaseSync, crc32: load("node:zlib").crc32 };
+  const [{ DatabaseSync }, { crc32 }] = [load("node:sqlite"), load("node:zlib")];
+  return { DatabaseSync, crc32, checksumOf: (key, value) => crc32(value, crc32(key)) };
 }
 
 /** Opens a store to write to it, and creates it if it is missing. Like {@linkcode loadModules}, it stands alone. */
@@ -113,7 +116,7 @@ export function commitTo(modules: Modules, database: Database, changes: readonly
           deleted.push(key);
           continue;
         }
-        const checksum = modules.crc32(value, modules.crc32(key));
+        const checksum = modules.checksumOf(key, value);
         rows.push(key, checksum, value);
         checksums.push(key, checksum);
       }
@@ -179,8 +182,6 @@ export class SqliteReader implements StoreView {
   #isReading = false;
   /** Whether the checksum tables are complete. Until they are, each transaction looks again. */
   #isChecked = false;
-  readonly #checksumOf = (key: string, value: string): number =>
-    this.#modules.crc32(value, this.#modules.crc32(key));
 
   /**
    * @param how `live`: reads see all transactions before the last {@linkcode refresh}. `view`: all see the same, and no file is changed.
@@ -222,7 +223,8 @@ export class SqliteReader implements StoreView {
         );
       }).get(key);
     }) as unknown[];
-    return checkedValue(this.#path, { table, key, value, checksum, expected }, this.#checksumOf);
+    const row = { table, key, value, checksum, expected };
+    return checkedValue(this.#path, row, this.#modules.checksumOf);
   }
 
   keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {

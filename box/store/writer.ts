@@ -5,6 +5,7 @@ import { commitTo, type Database, loadModules, openToWrite, restartLog } from ".
 import { shrinkingBy, shrinkStore } from "./shrink.ts";
 import { lostChecksum } from "../../core/store_check.ts";
 import { type ScrubCursor, scrubSlice } from "./scrub.ts";
+import { startThread } from "./thread.ts";
 
 /** With only a path, the store is closed. */
 interface Request {
@@ -14,20 +15,20 @@ interface Request {
   readonly changes?: readonly Change[];
 }
 
-interface Parts {
-  readonly scrubSlice: typeof scrubSlice;
-  readonly lostChecksum: number;
-  readonly loadModules: typeof loadModules;
-  readonly openToWrite: typeof openToWrite;
-  readonly commitTo: typeof commitTo;
-  readonly restartLog: typeof restartLog;
-  readonly shrinkStore: typeof shrinkStore;
-  readonly shrinkingBy: typeof shrinkingBy;
-  readonly tables: readonly string[];
-}
+const threadParts = {
+  loadModules,
+  openToWrite,
+  commitTo,
+  restartLog,
+  shrinkStore,
+  shrinkingBy,
+  scrubSlice,
+  lostChecksum,
+  tables,
+};
 
 /** Runs in the thread, as text. It answers each request with the message of its error, or with null. */
-function serve(parts: Parts): void {
+function serve(parts: typeof threadParts): void {
   const modules = parts.loadModules();
   const open = new Map<string, Database>();
   const shrinkLater = parts.shrinkingBy(parts.shrinkStore, open);
@@ -70,13 +71,7 @@ export class Writer {
   #failure: Error | undefined;
 
   constructor() {
-    const source = `(${serve})({ loadModules: ${loadModules}, openToWrite: ${openToWrite}, ` +
-      `shrinkStore: ${shrinkStore}, shrinkingBy: ${shrinkingBy}, ` +
-      `scrubSlice: ${scrubSlice}, lostChecksum: ${lostChecksum}, ` +
-      `commitTo: ${commitTo}, restartLog: ${restartLog}, tables: ${JSON.stringify(tables)} })`;
-    this.#worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
-      type: "module",
-    });
+    this.#worker = startThread(serve, threadParts);
     this.#worker.onmessage = ({ data }) => this.#waiting.shift()?.resolve(data);
     this.#worker.onerror = (event) => {
       event.preventDefault();

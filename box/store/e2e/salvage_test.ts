@@ -146,10 +146,10 @@ Deno.test("a salvage gives up a page only if it stays unreadable", () => {
 Deno.test("a slice of the scrub ends early if its rows are slow to read", async () => {
   await using rig = filled();
   const modules = loadModules();
-  const crc32 = (text: string, before?: number) => {
-    if (text === "k0") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);
-    return modules.crc32(text, before);
+  const checksumOf = (key: string, value: string) => {
+    if (key === "k0") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);
+    return modules.checksumOf(key, value);
   };
-  const next = scrubSlice({ ...modules, crc32 }, rig.store.path, { tables, from: "" }, -1);
+  const next = scrubSlice({ ...modules, checksumOf }, rig.store.path, { tables, from: "" }, -1);
   assertEquals(next, { tables: tables.slice(1), from: keys.toSorted()[64] });
 });
