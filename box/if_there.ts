@@ -8,11 +8,14 @@ export function ifThere<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
-    if (error instanceof Deno.errors.NotFound || error instanceof Deno.errors.NotADirectory) {
-      return undefined;
-    }
-    throw error;
+    return ignoreMissing(error);
   }
+}
+
+/** Throws an error again, unless it says that a file or folder is not there. */
+export function ignoreMissing(error: unknown): undefined {
+  if (error instanceof Deno.errors.NotFound || error instanceof Deno.errors.NotADirectory) return;
+  throw error;
 }
 
 /** The text of a file; undefined if it is not there. */

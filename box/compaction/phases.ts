@@ -10,7 +10,7 @@ import { keptBytesOf } from "../../core/host/room.ts";
 import type { Clock } from "../../transport/clock.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { Driver } from "../driver.ts";
-import { ifThere } from "../if_there.ts";
+import { ignoreMissing } from "../if_there.ts";
 import type { JournalStores } from "../journal/contract.ts";
 import { freeBytesOf } from "../journal/reserve.ts";
 import { storeOfFile } from "../store/folder.ts";
@@ -72,7 +72,7 @@ export async function runPasses(
 /** Replaces the journal by a snapshot, and then the file of each store. */
 export async function rewriteFiles(job: Job): Promise<PhaseReport> {
   const { folder, journal } = job.options().journal ?? {};
-  const before = bytesIn(folder);
+  const before = await bytesIn(folder);
   await writeSnapshot(job);
   const stores = journal?.stores;
   const missed: string[] = [];
@@ -85,27 +85,25 @@ export async function rewriteFiles(job: Job): Promise<PhaseReport> {
         missed.push(`${name}: ${messageOf(error)}`);
       });
     }
-    for (const file of namesIn(folder)) {
+    for (const file of await namesIn(folder)) {
       const store = /^(store-.*\.sqlite)\.damaged/.exec(file)?.[1];
       if (store === undefined) continue;
       // The file from before a salvage may have all that is left of a lost row.
       if (failed.has(store)) missed.push(`it keeps ${file} until its store is sound`);
-      else {await Deno.remove(join(folder, file)).catch((error) => {
-          if (!(error instanceof Deno.errors.NotFound)) throw error;
-        });}
+      else await Deno.remove(join(folder, file)).catch(ignoreMissing);
     }
     // A snapshot deletes the stores that are out of use, unless a backup reads them.
-    const all = namesIn(folder).flatMap((file) => storeOfFile(file) ?? []);
+    const all = (await namesIn(folder)).flatMap((file) => storeOfFile(file) ?? []);
     if (all.some((name) => !stores.named.has(name))) await writeSnapshot(job);
   }
   const { grid, box } = job.options();
   const sandboxed = agentsOf(grid, box).filter(({ id }) => job.host.instanceOf(id) === undefined);
   return {
-    missed: [...missed, ...untouchedData(job, folder)],
+    missed: [...missed, ...await Array.fromAsync(untouchedData(job, folder))],
     kept: sandboxed.map(({ id }) => ({
       text: `${id} runs in a sandbox, and keeps any answers and pending work that it has`,
     })),
-    bytes: { before, after: bytesIn(folder) },
+    bytes: { before, after: await bytesIn(folder) },
   };
 }
 
@@ -147,15 +145,18 @@ async function rewriteStore(
 
 /** The size of a new file is not known beforehand. So a rewrite gives up before the box would have to refuse data. */
 async function requireRoom({ options }: Job, folder: string): Promise<void> {
-  const freeBytes = await freeBytesOf(folder);
+  const [freeBytes, dataBytes] = await Promise.all([freeBytesOf(folder), bytesIn(folder)]);
   const { snapshotBytes = 0, bytesSinceSnapshot = 0 } = options().journal?.journal ?? {};
   const owedBytes = sliceBytesMax + snapshotBytes + bytesSinceSnapshot;
-  if (freeBytes >= keptBytesOf({ freeBytes, dataBytes: bytesIn(folder), owedBytes })) return;
+  if (freeBytes >= keptBytesOf({ freeBytes, dataBytes, owedBytes })) return;
   throw new Error("the disk has too little room for a copy of it; free some room, and try again");
 }
 
 /** Describes the data that the box cannot change, or that only an operator may delete. */
-function* untouchedData({ host, driver }: Job, folder: string | undefined): Generator<string> {
+async function* untouchedData(
+  { host, driver }: Job,
+  folder: string | undefined,
+): AsyncGenerator<string> {
   for (const agent of new Set(driver().kept.values().map(entryOfData))) {
     yield `it keeps the data of ${agent}, which it does not run`;
   }
@@ -171,15 +172,19 @@ function* untouchedData({ host, driver }: Job, folder: string | undefined): Gene
     }
   }
   const aside = folder && join(dirname(folder), "set-aside");
-  if (namesIn(aside).length > 0) yield `it has set data aside in ${aside}; delete them yourself`;
+  if ((await namesIn(aside)).length > 0) {
+    yield `it has set data aside in ${aside}; delete them yourself`;
+  }
 }
 
-function namesIn(folder: string | undefined): string[] {
+async function namesIn(folder: string | undefined): Promise<string[]> {
   if (folder === undefined) return [];
-  return ifThere(() => Array.from(Deno.readDirSync(folder), ({ name }) => name)) ?? [];
+  return await Array.fromAsync(Deno.readDir(folder), ({ name }) => name).catch(ignoreMissing) ?? [];
 }
 
-function bytesIn(folder: string | undefined): number {
-  const sizeOf = (name: string) => ifThere(() => Deno.statSync(join(folder ?? "", name)).size) ?? 0;
-  return namesIn(folder).reduce((sum, name) => sum + sizeOf(name), 0);
+async function bytesIn(folder: string | undefined): Promise<number> {
+  if (folder === undefined) return 0;
+  const stat = (name: string) => Deno.stat(join(folder, name)).catch(ignoreMissing);
+  const files = await Promise.all((await namesIn(folder)).map(stat));
+  return files.reduce((sum, file) => sum + (file?.size ?? 0), 0);
 }
