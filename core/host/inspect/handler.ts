@@ -32,7 +32,9 @@ import { Refusal } from "./refusal.ts";
 import { listFailing, viewOfEntity } from "./views.ts";
 import { findWork } from "../work/work.ts";
 
-type Question = { [T in InspectionType]: { readonly type: T } & Inspections[T] }[InspectionType];
+type Question<Type extends InspectionType = InspectionType> = {
+  [T in Type]: { readonly type: T } & Inspections[T];
+}[Type];
 
 /** How many recently changed entities one step indexes. */
 const indexedMax = 1024;
@@ -63,45 +65,60 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
     throw new Refusal("only an operator may ask that, and no agent");
   }
   const relay = step.shard === undefined ? undefined : question[relayField] as Relay | undefined;
-  const isLast = relay === undefined || relay.shard + 1 >= relay.shards;
-  const forward = (found?: object) => ({
-    [relayField]: {
-      ...question,
-      [relayField]: { ...relay, shard: (relay?.shard ?? 0) + 1, found },
-    },
-  });
   if (question.type === "ovid.work") {
     const result = actOnWork(step, question);
-    return isLast || result.work !== undefined ? result : forward();
+    return isLast(relay) || result.work !== undefined ? result : forward(question, relay);
   }
-  if (question.type !== "ovid.failing" && step.instance.definition.keyedBy === undefined) {
+  if (question.type === "ovid.failing") return failingResult(step, question, relay);
+  if (step.instance.definition.keyedBy === undefined) {
     throw new Refusal("the agent has no keyedBy, and so no entities");
   }
   if (question.type === "ovid.entity") return viewOfEntity(step, question.key);
-  if (question.type !== "ovid.failing" && !catchUp(step)) {
-    // The caller asks again from the same place.
-    if (question.type !== "ovid.count") {
-      return { items: [], next: question.after ?? formatCursor("", question.orderBy) };
-    }
+  if (question.type === "ovid.count") return countResult(step, question, relay);
+  return listResult(step, question, relay);
+}
+
+/** Whether no further shard has to see the question. */
+const isLast = (relay?: Relay): boolean => relay === undefined || relay.shard + 1 >= relay.shards;
+
+/** The result that passes a question on to the next shard, with what has been found so far. */
+function forward(question: Question, relay?: Relay, found?: object): object {
+  const next = { ...relay, shard: (relay?.shard ?? 0) + 1, found };
+  return { [relayField]: { ...question, [relayField]: next } };
+}
+
+function failingResult(step: Step, question: Question<"ovid.failing">, relay?: Relay): object {
+  const earlier = relay?.found as Found<WorkView> | undefined;
+  const { found } = mergeFound(earlier, listFailing(step, question), question, {
+    complete: (work) => work,
+  });
+  return isLast(relay) ? pageOf(found) : forward(question, relay, found);
+}
+
+function countResult(step: Step, question: Question<"ovid.count">, relay?: Relay): object {
+  if (!catchUp(step)) {
     const { resume = { shard: 0, shards: relay?.shards ?? 1, from: "" } } = question;
     return { count: 0, counts: [], resume };
   }
-  if (question.type === "ovid.count") {
-    const { problems, ...counted } = countEntities(step, question, relay);
-    if (!isLast && counted.resume === undefined) return forward({ ...counted, problems });
-    if (problems?.[0] !== undefined) throw new Refusal(problems[0]);
-    return counted;
+  const { problems, ...counted } = countEntities(step, question, relay);
+  if (!isLast(relay) && counted.resume === undefined) {
+    return forward(question, relay, { ...counted, problems });
   }
-  if (question.type === "ovid.failing") {
-    const earlier = relay?.found as Found<WorkView> | undefined;
-    const { found } = mergeFound(earlier, listFailing(step, question), question, {
-      complete: (work) => work,
-    });
-    return isLast ? pageOf(found) : forward(found);
+  if (problems?.[0] !== undefined) throw new Refusal(problems[0]);
+  return counted;
+}
+
+function listResult(
+  step: Step,
+  question: Question<"ovid.list" | "ovid.entities">,
+  relay?: Relay,
+): object {
+  if (!catchUp(step)) {
+    return { items: [], next: question.after ?? formatCursor("", question.orderBy) };
   }
   const earlier = relay?.found as Found<EntitySummary> | undefined;
   const { found, texts } = listEntities(step, question, earlier);
-  if (!isLast) return forward(found);
+  if (!isLast(relay)) return forward(question, relay, found);
   const packed = question.mayPack ? `[${texts.join()}]` : undefined;
   // Escapes can double the length of packed items.
   const isPacked = packed !== undefined && packed.length < lengths.part / 2;
@@ -116,7 +133,10 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
   return { ...page, sortable: [...step.instance.definition.sortable ?? []] };
 }
 
-/** After many writes, the first list or count takes several steps to index them. Returns whether that is done. */
+/**
+ * After many writes, the first list or count takes several steps to index them. Returns whether that is done. Until then,
+ * the caller is told to ask again from the same place.
+ */
 function catchUp(step: Step): boolean {
   return recentIndexOf(dataOf(step).entities).update(step.instance.definition, indexedMax);
 }
