@@ -4,6 +4,7 @@
 import { internalsOf } from "../../core/host/context.ts";
 import { refusesData, type Room } from "../../core/host/room.ts";
 import type { AgentId } from "../../core/id.ts";
+import { couldTakeOver } from "./take_over.ts";
 import type { Report } from "./protocol.ts";
 import { othersOf, quorumOf, type Step } from "./step.ts";
 
@@ -39,12 +40,10 @@ export function takeRoomStamp({ ctx, state }: Step, noRoom: boolean | undefined)
 
 /** The leader notes the room of the sender, if either of them is short of it. */
 export function takeRoomReport(step: Step, report: Report | undefined): void {
-  const { state, ctx: { from, now }, machine } = step;
+  const { state, ctx: { from, now } } = step;
   const [own, shortage] = [shortageOf(step), report?.shortage ?? 0];
   if (own + shortage === 0) return void state.memberRooms?.delete(from);
-  const { slowDisk, unfit, impaired, version = 1 } = report ?? {};
-  const hasOtherCode = machine.journal !== undefined && version !== (machine.version ?? 1);
-  const isRoomier = shortage < own && !(slowDisk || unfit || impaired || hasOtherCode);
+  const isRoomier = shortage < own && couldTakeOver(step, report);
   const rooms = state.memberRooms ??= new Map();
   const roomierSince = isRoomier ? rooms.get(from)?.roomierSince ?? now : undefined;
   rooms.set(from, { shortage, roomierSince, heardAt: now });

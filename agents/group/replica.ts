@@ -45,7 +45,7 @@ import {
   settleVersion,
   versionStatus,
 } from "./versions.ts";
-import { hasSlowDisk, leaveSlowDisk } from "./slow_disk.ts";
+import { hasSlowDisk, isBackingOff, leaveSlowDisk } from "./slow_disk.ts";
 import { onGetRows, onRows } from "./store_copy.ts";
 import { keepUpStore, onStoreTimer, onUnsettled, storeStatus } from "./store_upkeep.ts";
 
@@ -222,7 +222,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         // With other code than the group's, or a slow disk, it would only hand over again. In a slow group, the agent that asks has
         // probably lost patience too early, and an election would slow the group further.
         const isWelcome = isFitToLead(step) && !isSlow(step) && !hasSlowDisk(step) &&
-          shortageOf(step) === 0;
+          !isBackingOff(step) && shortageOf(step) === 0;
         if (isWelcome || isMember(step, step.ctx.from)) consensus.lead(step);
       }),
       stepDown: open(onStepDown),

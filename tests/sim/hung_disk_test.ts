@@ -127,6 +127,26 @@ for (const consensus of ["vr", "paxos"]) {
     assert(site.leaders().includes(first));
   });
 
+  slow.test(`${consensus}: if each leader's disk turns slow, hand-overs become rare, but a stall still causes one`, () => {
+    const site = start(service({ boxes, consensus, electionTimeoutMs: 1000 }));
+    const handOversIn = (seconds: number) => {
+      const before = site.count("replica.leaves_slow_disk");
+      for (let passed = 0; passed < seconds; passed++) {
+        for (const box of boxes) site.delayOf(box).set(site.leaders().includes(box) ? 210 : 0);
+        site.world.runFor(1000);
+      }
+      return site.count("replica.leaves_slow_disk") - before;
+    };
+    const [early, late] = [handOversIn(240), handOversIn(200)];
+    // By then each replica backs off for two minutes or more.
+    assert(early > 3 && late <= 6, `${early} hand-overs, and then ${late}`);
+    const [leader] = site.leaders();
+    site.delayOf(leader).set(Infinity, "a store");
+    for (let key = 0; key < 20; key++) site.add(`key${key}`);
+    site.world.runFor(25_000);
+    assertNotEquals(site.leaders(), [leader]);
+  });
+
   Deno.test(`${consensus}: a leader whose store hangs hands over`, () => {
     const site = start(service({ boxes, consensus }));
     const [leader] = site.leaders();
