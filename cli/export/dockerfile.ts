@@ -3,6 +3,7 @@
 import { join, relative } from "@std/path";
 import { exists, foldersAbove, textIfThere } from "../../box/if_there.ts";
 import { UsageError } from "../shell/command.ts";
+import { backupRules } from "./backup_files.ts";
 import { installerOf, npmInstall } from "./installer.ts";
 
 /** The label that says where an image has its project. A Dockerfile without it may be for anything else. */
@@ -56,7 +57,7 @@ export function dockerFiles(grid: string, command?: string): Map<string, string>
   ];
   return new Map([
     ["Dockerfile", `${steps.join("\n")}\n`],
-    [".dockerignore", `${ignored.join("\n")}\n`],
+    [".dockerignore", `${ignored.join("\n")}\n${backupRules}`],
   ]);
 }
 
@@ -77,7 +78,8 @@ export function writeDockerFiles(gridFile: string): string[] {
   }
   for (const [name, unedited] of dockerFiles("grid.json")) {
     const path = join(folder, name);
-    if (exists(path) && textOf(path) !== unedited) {
+    const released = unedited.replace(backupRules, "");
+    if (exists(path) && ![unedited, released].includes(textOf(path))) {
       throw refuse(`${path} is there already; move it away`);
     }
   }

@@ -8,6 +8,7 @@ import type { ImportGraph } from "../../box/plugins/graph.ts";
 import { isInstalled, isPath, zodVersion } from "../../box/plugins/project.ts";
 import { isRemote, type Resolved } from "../../box/plugins/resolver.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { backupOf, isBackupMarker } from "./backup_files.ts";
 
 const packageName = /^(?:@[\w.-]+\/)?[\w-][\w.-]*$/;
 
@@ -189,7 +190,9 @@ function pathUrl(path: string): string {
 function filesOfPackage(folder: string): string[] {
   return Array.from(Deno.readDirSync(folder)).flatMap(({ name, isDirectory, isFile }) => {
     const path = join(folder, name);
-    return isFile ? [path] : isDirectory && name !== "node_modules" ? filesOfPackage(path) : [];
+    // A package of a workspace is a folder in which its user works.
+    if (isFile) return backupOf(path) !== undefined || isBackupMarker(path) ? [] : [path];
+    return isDirectory && name !== "node_modules" ? filesOfPackage(path) : [];
   });
 }
 

@@ -2,10 +2,12 @@
 // restarts the containers, and never finds an old image under the same name.
 
 import { createHash } from "node:crypto";
-import { globToRegExp, join, normalize, relative } from "@std/path";
+import { join, relative } from "@std/path";
 import { exists, foldersAbove } from "../../box/if_there.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { BadGridError } from "../shell/command.ts";
+import { isBackupMarker } from "./backup_files.ts";
+import { buildContext } from "./build_context.ts";
 import type { ImageProject } from "./deployment.ts";
 import { projectLabel, textOf } from "./dockerfile.ts";
 
@@ -51,6 +53,7 @@ export function taggedImage(
   const hash = createHash("sha256").update(textOf(join(folder, "Dockerfile")));
   for (const file of files) {
     const path = join(folder, file);
+    if (isBackupMarker(path)) continue;
     const bytes = Deno.lstatSync(path).isSymlink
       ? new TextEncoder().encode(Deno.readLinkSync(path))
       : Deno.readFileSync(path);
@@ -63,25 +66,6 @@ export function taggedImage(
 function mayBeExport(bytes: Uint8Array): boolean {
   const head = new TextDecoder().decode(bytes.subarray(0, 32));
   return head === "" || head.startsWith("# Made by `ovid export");
-}
-
-/** The files below `folder` that its .dockerignore leaves, sorted. The last rule that fits a file or its folder decides. */
-export function buildContext(folder: string): string[] {
-  const rules = textOf(join(folder, ".dockerignore")).split("\n").map((line) => line.trim())
-    .filter((line) => line !== "" && !line.startsWith("#")).map((line) => ({
-      keeps: line.startsWith("!"),
-      pattern: globToRegExp(normalize(line.replace(/^!/, "")).replaceAll(/^\/|\/$/g, "")),
-    }));
-  const lastKeeping = rules.findLastIndex(({ keeps }) => keeps);
-  const visit = (below: string, inherited: number): string[] =>
-    Array.from(Deno.readDirSync(join(folder, below))).flatMap((entry) => {
-      const path = join(below, entry.name);
-      const last = Math.max(inherited, rules.findLastIndex(({ pattern }) => pattern.test(path)));
-      const isKept = rules[last]?.keeps ?? true;
-      if (entry.isDirectory) return isKept || last < lastKeeping ? visit(path, last) : [];
-      return isKept && (entry.isFile || entry.isSymlink) ? [path] : [];
-    });
-  return visit(".", -1).sort();
 }
 
 /** A warning if the grid has a token written out, and the image would have the grid or its `copies`. */

@@ -1,8 +1,9 @@
 import { assert, assertEquals, assertMatch, assertNotEquals, assertThrows } from "@std/assert";
 import { parseGrid } from "../../core/config/parse.ts";
 import { Project } from "../../tests/e2e/packages_support.ts";
+import { buildContext } from "./build_context.ts";
 import { dockerFiles, lockWarning, writeDockerFiles } from "./dockerfile.ts";
-import { buildContext, findImageProject, taggedImage, tokenWarning } from "./project_image.ts";
+import { findImageProject, taggedImage, tokenWarning } from "./project_image.ts";
 
 const lock = (resolved: string) => ({
   "package-lock.json": { packages: { "node_modules/ovid": { version: "0.1.0", resolved } } },

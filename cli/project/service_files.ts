@@ -1,6 +1,7 @@
 // The files that `ovid new service` writes: examples/service under another name, and a Node project around it.
 
 import { zodVersion } from "../../box/plugins/project.ts";
+import { backupRules } from "../export/backup_files.ts";
 import { dockerFiles } from "../export/dockerfile.ts";
 import { ARCHIVE } from "./own_package.ts";
 
@@ -29,7 +30,7 @@ export async function serviceFiles(name: string): Promise<Map<string, string>> {
   }
   for (const [file, text] of dockerFiles("grid.json")) files.set(file, text);
   return files.set("agent.test.ts", test).set("vitest.config.ts", testSettings)
-    .set("tsconfig.json", compilerSettings).set(".gitignore", untracked);
+    .set("tsconfig.json", compilerSettings).set(".gitignore", untracked + backupRules);
 }
 
 function manifest(name: string): string {

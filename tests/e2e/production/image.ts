@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { dirname, join, relative } from "@std/path";
-import { buildContext } from "../../../cli/export/project_image.ts";
+import { buildContext } from "../../../cli/export/build_context.ts";
 import { fine, ownFolder, user } from "./processes.ts";
 
 export interface Image {
