@@ -12,7 +12,8 @@ import type { Clock } from "../transport/clock.ts";
 import { validateBox, validateOperator } from "../transport/identity.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { ClientCaller } from "../transport/mesh_options.ts";
-import { Backups } from "./backup.ts";
+import { Backups } from "./backup/backups.ts";
+import { WholeCopies } from "./backup/legacy/whole_copies.ts";
 import { LastPoint } from "./backup/last_point.ts";
 import type { BoxOptions } from "./box_options.ts";
 import { Compactions } from "./compaction/compactions.ts";
@@ -49,6 +50,7 @@ export class Clients {
   readonly #parts: ClientsParts;
   readonly #tracing: Tracing;
   readonly #backups: Backups;
+  readonly #wholeCopies: WholeCopies;
   readonly #compactions: Compactions;
   readonly #followers = new Map<AgentId, Follower>();
   /** Those that may apply changes. */
@@ -72,7 +74,8 @@ export class Clients {
       watch: (saw) => host.observer = saw,
     });
     this.#compactions = new Compactions(parts, send);
-    this.#backups = new Backups(journal, send, { stageDriver, clock });
+    this.#backups = new Backups({ ...parts, lastPoint: this.lastPoint }, send);
+    this.#wholeCopies = new WholeCopies(journal, send, { stageDriver, clock });
   }
 
   /** Lets a client in, and answers it if its hello asks for the status. Returns the reason if it must be refused. */
@@ -86,7 +89,8 @@ export class Clients {
     }, caller);
     if (taken !== undefined) return taken;
     const problem = this.#admitApplier(to, caller) ?? this.#tracing.admit(to, caller) ??
-      this.#backups.admit(to, caller) ?? this.#compactions.admit(to, caller);
+      this.#backups.admit(to, caller) ?? this.#wholeCopies.admit(to, caller) ??
+      this.#compactions.admit(to, caller);
     if (problem !== undefined) {
       this.leave(to);
       return problem;
@@ -116,7 +120,9 @@ export class Clients {
   /** What the hello to a client that is let in says besides. */
   welcome(hello: Json | undefined): { readonly [key: string]: Json } {
     const options = this.#parts.options();
-    const { steward: configAgent, describes, backup, compact, starts, client } = fieldsOf(hello);
+    const { steward: configAgent, describes, backsUp, backup, compact, starts, client } = fieldsOf(
+      hello,
+    );
     const { box, grid: { boxes }, stageDriver, addressOf = (id) => id } = options;
     const isMember = stageDriver?.standsBy === false;
     return {
@@ -128,6 +134,7 @@ export class Clients {
         addresses: Object.fromEntries(boxes.map((each) => [each, addressOf(each)])),
       },
       ...compact === true && { compacts: boxes },
+      ...backsUp === true && { backsUp },
       ...backup === true && isMember &&
         { boxes, changes: stageDriver.progress?.change.number ?? 0 },
       ...typeof starts === "string" && isMember && {
@@ -138,7 +145,8 @@ export class Clients {
   }
 
   hear(client: AgentId, envelope: Envelope): void {
-    if (this.#backups.hear(client) || this.#compactions.hear(client, envelope.message)) return;
+    if (this.#backups.hear(client, envelope.message)) return;
+    if (this.#wholeCopies.hear(client) || this.#compactions.hear(client, envelope.message)) return;
     const { options, clientTable, deliver } = this.#parts;
     if (!this.#appliers.has(client)) return clientTable.hear(envelope);
     const { box, stageDriver } = options();
@@ -155,6 +163,7 @@ export class Clients {
     this.#boxes.delete(client);
     this.#tracing.remove(client);
     this.#backups.remove(client);
+    this.#wholeCopies.remove(client);
     this.#compactions.remove(client);
   }
 
@@ -175,6 +184,7 @@ export class Clients {
 
   close(): void {
     this.#backups.close();
+    this.#wholeCopies.close();
     this.#compactions.close();
   }
 

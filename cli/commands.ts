@@ -83,8 +83,12 @@ const groups: Readonly<Record<string, Group>> = {
       () => import("./operate/grid.ts"),
     ],
     backup: [
-      "Copy the data of a running grid, all of it as of one moment",
+      "Copy the data of a running grid, once or continuously",
       () => import("./operate/backup.ts"),
+    ],
+    points: [
+      "List the times to which a continuous backup can restore",
+      () => import("./operate/points.ts"),
     ],
     restore: [
       "Write the data of a grid's boxes from a backup",

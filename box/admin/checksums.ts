@@ -3,7 +3,7 @@
 import { join } from "@std/path";
 import type { OvidError } from "../../core/error.ts";
 import { exists, ifThere } from "../if_there.ts";
-import { afterMarker, markerOf } from "../journal/markers.ts";
+import { afterMarker, formatVersions } from "../journal/markers.ts";
 import { replaceFile } from "../journal/replace_file.ts";
 import { gridError } from "./error.ts";
 import { describeFileError } from "./files.ts";
@@ -12,6 +12,8 @@ const name = "SHA256SUMS";
 
 /** The file with the version of a backup. */
 export const markerName = "FORMAT";
+
+export const markerText = (version: number): string => `ovid backup ${version}\n`;
 
 /** Writes the checksums of these files, whose paths are relative to the folder. */
 export async function writeSums(folder: string, files: readonly string[]): Promise<void> {
@@ -31,14 +33,7 @@ export async function writeSums(folder: string, files: readonly string[]): Promi
 export async function requireWhole(folder: string): Promise<void> {
   const [marker, list] = [join(folder, markerName), join(folder, name)];
   const [format, text] = [marker, list].map((path) => ifThere(() => Deno.readTextFileSync(path)));
-  const present = `${markerOf("backup")}\n`;
-  if (format !== undefined && format !== present) {
-    // If the list has the checksum of the present version, the file is damaged, and not newer.
-    const sum = (await newHash()).update(present).digest("hex");
-    if (!text?.includes(`${sum}  ${markerName}\n`)) afterMarker("backup", format, marker);
-    const advice = `Copy the backup again, or replace its text with the line "${present.trim()}"`;
-    throw gridError("backup.damaged", `Cannot read "${marker}": it is damaged. ${advice}`);
-  }
+  if (format !== undefined) await requireKnown(marker, format, text);
   if (text === undefined) return;
   const refuse = (path: string, problem: string): OvidError =>
     gridError(
@@ -61,6 +56,22 @@ export async function requireWhole(folder: string): Promise<void> {
   // A list that was cut at the end of a line is well-formed.
   const unlisted = filesOfBackup(folder).find((file) => !lines.some((line) => line[2] === file));
   if (unlisted !== undefined) throw refuse(list, `it has no checksum of ${unlisted}`);
+}
+
+/** @param sums The list of checksums. If it has that of a known version, another text is damage, and no newer version. */
+async function requireKnown(path: string, format: string, sums = ""): Promise<void> {
+  const known = Array.from({ length: formatVersions.backup }, (_, index) => markerText(index + 1));
+  let listed: string | undefined;
+  for (const each of known) {
+    if (sums.includes(`${(await newHash()).update(each).digest("hex")}  ${markerName}\n`)) {
+      listed = each;
+    }
+  }
+  if (listed === undefined ? known.includes(format) : format === listed) return;
+  if (listed === undefined) afterMarker("backup", format, path);
+  const line = (listed ?? markerText(formatVersions.backup)).trim();
+  const advice = `Copy the backup again, or replace its text with the line "${line}"`;
+  throw gridError("backup.damaged", `Cannot read "${path}": it is damaged. ${advice}`);
 }
 
 /** The files in a folder that have the names of those in a backup. */

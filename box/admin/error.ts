@@ -55,6 +55,8 @@ export type GridErrorCode =
   | "backup.damaged"
   /** A backup cannot be read, or does not fit the grid. */
   | "restore.unfit"
+  /** A backup has no point of that time. */
+  | "restore.no_point"
   /** A backup lacks the data of a majority of a group. */
   | "restore.no_majority";
 

@@ -6,7 +6,7 @@ import { checkpointOf } from "../../core/host/records/image.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
 import { isStoreError, storeError, type StoreReader, type Stores } from "../../core/store.ts";
-import { linesOf } from "../store/copy.ts";
+import { linesOf } from "../store/row_lines.ts";
 import { inStretches } from "../turns.ts";
 import { megabytes, type OnProgress, sometimes } from "./progress.ts";
 

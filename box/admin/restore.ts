@@ -1,11 +1,12 @@
 // Writes the data of a grid's boxes from a backup. Data belong to agents by their names, so the boxes may
 // have other addresses than before.
 
-import { join } from "@std/path";
+import { dirname, join } from "@std/path";
 import { fingerprintOf, isConfigAgent, isFinished } from "../../core/grid/change.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import { groupName, groupsOf } from "../groups.ts";
 import { exists, ifThere } from "../if_there.ts";
 import { realFiles } from "../journal/files.ts";
 import { markFounders } from "../journal/founders.ts";
@@ -24,6 +25,8 @@ import { drawRestoreName, markRestored } from "../journal/origin.ts";
 import { readData } from "../journal/recovery.ts";
 import { verifySmallFiles } from "../journal/small_files.ts";
 import { forgetEntered } from "../journal/version.ts";
+import { isStoreOmitted } from "./backup/marker.ts";
+import { openBackup } from "./backup/open.ts";
 import { requireWhole } from "./checksums.ts";
 import { readOwner } from "./data_owner.ts";
 import { inDraft } from "./draft.ts";
@@ -34,7 +37,7 @@ import type { ReadStoreOptions } from "./image_store.ts";
 import { journalsIn, recordsIn } from "./journals.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
 import type { OnProgress } from "./progress.ts";
-import { findDamage, fitGroups, groupName, groupsOf } from "./restore_groups.ts";
+import { findDamage, fitGroups } from "./restore_groups.ts";
 import { readSecret } from "./secret.ts";
 import { drawSeed } from "./seed.ts";
 import { versionOf } from "./versions.ts";
@@ -51,6 +54,8 @@ import {
 export interface RestoreGridOptions {
   /** Goes on without the data of a majority of a group, or from the middle of a change. Acknowledged changes may be lost. */
   readonly fromSurvivor?: boolean | undefined;
+  /** Of a continuous backup, takes the last point that is not later than this. Default: the last of all. */
+  readonly until?: Date | undefined;
   /** Ends the restore, and removes what it has written. */
   readonly signal?: AbortSignal | undefined;
   /** Is told every few seconds how much has been copied. */
@@ -65,6 +70,8 @@ export interface RestoredGrid {
   readonly newGroups: readonly string[];
   /** What may have been lost. */
   readonly warnings: readonly string[];
+  /** The time of the point, if it is one of a continuous backup. */
+  readonly time?: Date;
 }
 
 /**
@@ -86,11 +93,15 @@ export interface RestoredGrid {
 export async function restoreGrid(
   grid: LoadedGrid | string,
   backup: string,
-  { fromSurvivor = false, signal, onProgress }: RestoreGridOptions = {},
+  { fromSurvivor = false, until, signal, onProgress }: RestoreGridOptions = {},
 ): Promise<RestoredGrid> {
   const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
   requireNoData(loaded.path, loaded.grid);
-  const { images, warnings } = await readBackup(backup, loaded, fromSurvivor, {
+  // The disk for the data is more likely to have room than the temporary folder.
+  const dir = dirname(gridFolder(loaded.path));
+  await using opened = await openBackup(backup, { until, dir, signal, onProgress });
+  const { folder, time } = opened;
+  const { images, warnings } = await readBackup({ name: backup, folder }, loaded, fromSurvivor, {
     signal,
     onProgress,
   });
@@ -99,8 +110,13 @@ export async function restoreGrid(
     groupsOf(loaded),
     (group) => group.some(({ id }) => all.has(id)) ? "begun" : "unborn",
   );
-  await writeBoxes(loaded, all, { begun, record: recordAfter(backup, loaded), signal, onProgress });
-  return { agents: [...all.keys()], newGroups: unborn.map(groupName), warnings };
+  await writeBoxes(loaded, all, { begun, record: recordAfter(folder, loaded), signal, onProgress });
+  return {
+    agents: [...all.keys()],
+    newGroups: unborn.map(groupName),
+    warnings,
+    ...time && { time },
+  };
 }
 
 /** The grid keeps its id, so that a box which has no data to restore still belongs to it. */
@@ -176,7 +192,7 @@ function requireNoData(path: string, { boxes }: Grid): void {
 
 /** The data of each agent in a backup, and what may be missing from them. */
 async function readBackup(
-  backup: string,
+  { name: given, folder: backup }: { readonly name: string; readonly folder: string },
   runnable: LoadedGrid,
   goesOn: boolean,
   reading: ReadStoreOptions,
@@ -184,9 +200,10 @@ async function readBackup(
   const { grid, definitions, nameOption } = runnable;
   const images = new Map<AgentId, DurableImage>();
   const writers: [string, Manifest[string]][] = [];
+  const omitted = new Set<AgentId>();
   let cause = "";
   const refuse = (why: string, code: GridErrorCode = "restore.unfit") =>
-    gridError(code, `Cannot restore ${JSON.stringify(backup)}: ${why}${cause}`);
+    gridError(code, `Cannot restore ${JSON.stringify(given)}: ${why}${cause}`);
   const entries = await Array.fromAsync(Deno.readDir(backup)).catch((error) => {
     const target = ifThere(() => Deno.lstatSync(backup).isSymlink && Deno.readLinkSync(backup));
     if (!target) throw refuse(describeFileError(error, "folder"));
@@ -234,6 +251,7 @@ async function readBackup(
       if (behind.includes(stored) && (images.has(id) || !grid.agents.has(id))) continue;
       if (images.has(id)) throw refuse(`two of its boxes have data of agent "${id}"`);
       images.set(id, image);
+      if (isStoreOmitted(stored.journal, id, image)) omitted.add(id);
       if (writer !== undefined) writers.push([id, writer]);
     }
   }
@@ -245,7 +263,11 @@ async function readBackup(
   }
   warnings.push(...fitGroups(runnable, images, {
     goesOn,
-    damaged: await findDamage(images, reading),
+    omitted,
+    damaged: await findDamage(
+      new Map(images.entries().filter(([id]) => !omitted.has(id))),
+      reading,
+    ),
     option: nameOption("fromSurvivor"),
     refuse: (why) => refuse(why, "restore.no_majority"),
   }));

@@ -23,6 +23,7 @@ import {
   wholeType,
 } from "../../core/grid/parts.ts";
 import { isStoreError } from "../../core/store.ts";
+import { groupName, groupsOf } from "../groups.ts";
 import { foundersOf } from "../journal/founders.ts";
 import { drawStoreName } from "../store/folder.ts";
 import { readStore, type ReadStoreOptions, storeInUse } from "./image_store.ts";
@@ -32,29 +33,20 @@ import { drawSeed } from "./seed.ts";
 type Runnable = Pick<RunnableGrid, "grid" | "definitions">;
 type Images = Map<AgentId, DurableImage>;
 
+/** While the replicas agree here, none may cut entries from its log that the donor still lacks. */
+const keepOperations = 1_000_000;
+
 /** What to do about a group that lacks the data of a majority, or has a damaged store. */
 export interface Minority {
   /** The result of {@linkcode findDamage}. */
   readonly damaged: ReadonlyMap<AgentId, string>;
+  /** The replicas whose stores the backup has left out, since it has that of another one. */
+  readonly omitted?: ReadonlySet<AgentId>;
   /** Whether it goes on from the latest replica. */
   readonly goesOn: boolean;
   /** The name of the option that lets it. */
   readonly option: string;
   readonly refuse: (why: string) => Error;
-}
-
-/** The replicas of each group of a grid, spares included. */
-export function groupsOf({ grid, definitions }: Runnable): AgentEntry[][] {
-  const replicas = [...grid.agents.values()].filter(({ type, attrs }) =>
-    definitions.get(type)?.replica !== undefined && attrs["machine"] !== undefined
-  );
-  return [...Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs["replicas"])).values()];
-}
-
-/** What users call a group. */
-export function groupName(replicas: readonly AgentEntry[]): string {
-  const ids = replicas.map(({ id }) => id);
-  return groupOf(ids[0] ?? "") || ids.join(", ");
 }
 
 /** Reads the store of each replica. Returns what is wrong with those that are damaged. */
@@ -83,7 +75,7 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
   const { grid } = runnable;
   const former = formerEntries(runnable, next, images);
   const replicas = (former ?? next).map((entry) => (
-    { ...entry, attrs: { ...entry.attrs, bootstrap: false } }
+    { ...entry, attrs: { ...entry.attrs, bootstrap: false, keepOperations } }
   ));
   const agents = new Map([...next, ...replicas].map((entry) => [entry.id, entry]));
   const definitions = withParts(runnable.definitions, {
@@ -104,6 +96,7 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
   const hasShrunk = !isMinority && roleOf(type) === "replica" &&
     latest?.members.some(({ agent }) => !grid.agents.has(agent));
   const isResized = former !== undefined || hasShrunk;
+  const lacksStore = ({ id }: AgentEntry) => minority.damaged.has(id) || minority.omitted?.has(id);
   const warnings: string[] = [];
   if (latest === undefined) replace(new Map());
   else if (definitions.get(type)?.["~replicaOf"] === undefined) {
@@ -111,7 +104,7 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
       replace(foundedOn(latest, foundersIn(replicas), definitions));
       warnings.push(describeLoss(next, latest));
     }
-  } else if (isMinority || isResized || replicas.some(({ id }) => minority.damaged.has(id))) {
+  } else if (!isWhole || isResized || replicas.some(lacksStore)) {
     const { donor, remarks } = chooseDonor(next, { ...options, ...minority, isMinority });
     replace(refounded(donor, { ...options, replicas: foundersIn(next), nameStore: drawStoreName }));
     warnings.push(...remarks);
@@ -159,8 +152,12 @@ function chooseDonor(
 ) {
   const { replicas, damaged, goesOn, option, refuse } = options;
   const damages = replicas.filter(({ id }) => damaged.has(id));
-  const agreed = options.isMinority ? undefined : agreedDonor(options);
-  const donor = agreed ?? latestDonor(options);
+  const candidates = {
+    ...options,
+    damaged: new Set([...damaged.keys(), ...options.omitted ?? []]),
+  };
+  const agreed = options.isMinority ? undefined : agreedDonor(candidates);
+  const donor = agreed ?? latestDonor(candidates);
   if (donor === undefined || (agreed === undefined && !goesOn)) {
     const lack = `no replica of ${quoted(group)} has an intact store`;
     const why = donor === undefined

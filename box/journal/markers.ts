@@ -14,7 +14,7 @@ export const formatVersions = {
   owner: 1,
   point: 1,
   sum: 1,
-  backup: 1,
+  backup: 2,
   gobby: 1,
 } as const;
 

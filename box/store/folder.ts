@@ -25,6 +25,7 @@ import {
   restartLog,
   SqliteReader,
 } from "./sqlite.ts";
+import { ChangeLogs } from "./change_log.ts";
 import type { DraftProgress } from "./draft.ts";
 import { draftOf, rewrite, type RewriteOptions } from "./rewrite.ts";
 import type { SalvageOptions } from "./salvage.ts";
@@ -86,6 +87,10 @@ export class FileStore implements Store {
   observer: ((changes: readonly Change[]) => Promise<unknown>) | undefined;
   /** Called for each read or write that finds new damage. */
   onDamage: ((error: unknown) => void) | undefined;
+  /** Called after each transaction. */
+  onWritten: ((changes: readonly Change[]) => void) | undefined;
+  /** The latest transaction in the writer's thread. `onWritten` has had it before anything else that awaits this. */
+  writing: Promise<unknown> | undefined;
   awaitsSalvage = false;
   #meta: string | undefined;
   #hasFile = false;
@@ -158,6 +163,7 @@ export class FileStore implements Store {
   written(changes: readonly Change[] = []): void {
     const meta = changes.find((change) => change[0] === "meta" && change[1] === metaKey);
     this.#meta = meta?.[2] ?? this.#meta;
+    this.onWritten?.(changes);
     this.#reader?.refresh();
     this.#hasFile = true;
     try {
@@ -205,6 +211,7 @@ export class FileStore implements Store {
 export class StoreFolder implements Stores {
   /** Called for each read or write that finds new damage. */
   onDamage: ((store: string, error: unknown) => void) | undefined;
+  readonly changeLogs: ChangeLogs = new ChangeLogs();
   /** The stores that take no transaction, since their drafts would lack it. */
   readonly #salvaging = new Set<string>();
   readonly #folder: string;
@@ -241,6 +248,7 @@ export class StoreFolder implements Stores {
   #add(name: string): FileStore {
     const store = new FileStore(this.#folder, name, true);
     store.onDamage = (error) => this.onDamage?.(name, error);
+    store.onWritten = (changes) => this.changeLogs.add(name, changes);
     return this.#open.getOrInsert(name, store);
   }
 
@@ -270,7 +278,8 @@ export class StoreFolder implements Stores {
     }
     if (this.#salvaging.has(name)) throw storeError(store.path, "it is being salvaged");
     store.endCommits();
-    const why = await (this.#writer ??= new Writer()).ask({ path: store.path, changes });
+    const writer = this.#writer ??= new Writer();
+    const why = await (store.writing = writer.ask({ path: store.path, changes }));
     if (why !== null) throw store.reported(writeError(store.path, why));
     const copied = store.observer?.(changes);
     store.written(changes);
@@ -355,6 +364,7 @@ export class StoreFolder implements Stores {
     const [store, hasDraft] = [this.#open.get(name), this.#salvaging.delete(name)];
     if (store === undefined) return undefined;
     store.awaitsSalvage = false;
+    this.changeLogs.drop(name);
     return hasDraft ? store.whileClosed(() => installSalvaged(store.path)) : undefined;
   }
 
@@ -392,5 +402,6 @@ export class StoreFolder implements Stores {
     await this.#writer?.ask({ path: store.path }).catch(() => {});
     store.close();
     this.#open.delete(store.name);
+    this.changeLogs.drop(store.name);
   }
 }

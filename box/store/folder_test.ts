@@ -4,7 +4,8 @@ import { OvidError } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
 import { type Change, rowsIn } from "../../core/store.ts";
 import { testStores } from "../../tests/rigs/store_contract.ts";
-import { linesOf, StoreCopy } from "./copy.ts";
+import { StoreCopy } from "./copy.ts";
+import { linesOf } from "./row_lines.ts";
 import { StoreFolder, storeOfFile, viewStore } from "./folder.ts";
 
 const agent = agentId("orders");

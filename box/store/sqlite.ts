@@ -35,7 +35,7 @@ export interface Modules {
   /** The checksum of a row. */
   readonly checksumOf: (key: string, value: string) => number;
   readonly DatabaseSync: new (path: string, options?: { readOnly: boolean }) => Database;
-  crc32(text: string, before?: number): number;
+  crc32(data: string | Uint8Array, before?: number): number;
 }
 
 /** It runs in the writer's thread too, as text, and so uses nothing outside of itself. */

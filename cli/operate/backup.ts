@@ -5,6 +5,8 @@ import { checkGridFile } from "../../box/admin/load.ts";
 import { clientFlags, readReach } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
+import { readDuration } from "../shell/times.ts";
+import { onStopSignals } from "../shell/signals.ts";
 import { untilStopped } from "../shell/files.ts";
 import { print, printError } from "../shell/output.ts";
 
@@ -12,13 +14,22 @@ export const command: Command = {
   name: "backup",
   synopsis: "GRID FOLDER",
   doc:
-    `Writes the data of every box to the new folder FOLDER. All boxes must be up. They stop writing to their disks for some
-milliseconds, so that the copies are of the same moment, and go on while the data are copied. The backup has everything
-that the grid had acknowledged when you called this, except the files that agents write for people.
+    `Writes the data of the grid, as of one moment, to the new folder FOLDER. It needs a majority of each group, and each box
+with data that have no replicas. They stop writing to their disks for some milliseconds. The backup has everything that
+the grid had acknowledged when you called this, except the files that agents write for people.
+With --every it runs until it is stopped, and adds a point with what is new each time. It waits for boxes that are down,
+and goes on in its FOLDER when you start it again. A TIME is milliseconds, or has a unit, as in 10s, 5m, 12h or 7d.
 ovid restore GRID FOLDER starts from a backup, and ovid check GRID --data FOLDER reads one.
-Without certificates, run this on the machine of the boxes. With them, the client must have the right to control.`,
+With certificates, the client must have the right to control.`,
   operands: [2, 2],
-  flags: { ...clientFlags, ...gridFlags },
+  flags: {
+    "--every TIME": "Make a continuous backup, with a point so often",
+    "--keep TIME": "With --every: drop the points that are older than this; default: keep all",
+    "--wait TIME":
+      "Wait so long for boxes that are needed; default 10s, and 60s once the copy has begun",
+    ...clientFlags,
+    ...gridFlags,
+  },
   examples: {
     "ovid backup examples/gobby/grid.json monday": {
       doc: "Copies the data of three boxes to the folder monday",
@@ -27,12 +38,27 @@ Without certificates, run this on the machine of the boxes. With them, the clien
   },
   async run(call) {
     const [path = "", name = ""] = call.operands;
-    const checked = await checkGridFile("back up", path, readGridOptions(call));
-    const options = { ...readReach(call, checked.grid), identity: call.value("identity") };
-    await untilStopped((signal) =>
-      backupGrid(checked, name, { ...options, signal, onProgress: printError })
+    const [everyMs, keepMs, waitMs] = ["every", "keep", "wait"].map((flag) =>
+      readDuration(call, flag)
     );
-    print(`copied the data of all boxes to ${name}`);
+    const checked = await checkGridFile("back up", path, readGridOptions(call));
+    const options = {
+      ...readReach(call, checked.grid),
+      identity: call.value("identity"),
+      everyMs,
+      keepMs,
+      waitMs,
+      onProgress: printError,
+    };
+    const backUp = (signal: AbortSignal) => backupGrid(checked, name, { ...options, signal });
+    if (everyMs === undefined) {
+      await untilStopped(backUp);
+      print(`copied the data of all boxes to ${name}`);
+    } else {
+      const stopped = new AbortController();
+      using _signals = onStopSignals(() => stopped.abort());
+      await backUp(stopped.signal);
+    }
     return exitCodes.fine;
   },
 };

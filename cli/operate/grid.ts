@@ -7,7 +7,8 @@ import { isFolder } from "../../box/if_there.ts";
 import { nameVersion } from "../../core/grid/change.ts";
 import { clientFlags, readOpenReach } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
-import { type Call, type Command, exitCodes } from "../shell/command.ts";
+import { inBackup, readUntil, untilFlag } from "../grid/until.ts";
+import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
 
 export const command: Command = {
@@ -20,7 +21,7 @@ With FOLDER, it prints the grid of a backup, or of the data of a stopped grid.
 Standard error gets the number and the hash of the version. The text may have secrets, so with certificates the client
 must have the right to control.`,
   operands: [1, 1],
-  flags: { ...clientFlags, ...gridFlags },
+  flags: { ...untilFlag, ...clientFlags, ...gridFlags },
   examples: {
     "ovid grid examples/gobby/grid.json": {
       doc: "The grid that runs, to compare with the file",
@@ -29,8 +30,17 @@ must have the right to control.`,
   },
   async run(call) {
     const [path = ""] = call.operands;
+    const until = readUntil(call);
+    if (until !== undefined && !isFolder(path)) {
+      throw new UsageError(
+        `Cannot use --until with ${JSON.stringify(path)}, expected the folder of a backup`,
+      );
+    }
     const { number, version, where } = isFolder(path)
-      ? { ...await storedGridIn(path), where: `${path} has` }
+      ? {
+        ...await inBackup(path, { until, wants: () => false }, storedGridIn),
+        where: `${path} has`,
+      }
       : await running(path, call);
     printError(`ovid: ${where} ${nameVersion(number, version.fingerprint)}, from ${version.file}`);
     print(version.text.trimEnd());

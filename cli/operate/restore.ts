@@ -3,6 +3,7 @@
 import { restoreGrid } from "../../box/admin/restore.ts";
 import { count } from "../../core/config/wording.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
+import { readUntil, untilFlag } from "../grid/until.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { untilStopped } from "../shell/files.ts";
 import { print, printError } from "../shell/output.ts";
@@ -19,6 +20,7 @@ lock tokens go on above all earlier ones. FOLDER must have the data of a majorit
 Work that was pending runs again. To try out a backup without that, start all boxes with --hold-work.`,
   operands: [2, 2],
   flags: {
+    ...untilFlag,
     "--from-survivor":
       "Go on without a majority of a group, or from the middle of a change; acknowledged changes may be lost",
     ...gridFlags,
@@ -33,12 +35,14 @@ Work that was pending runs again. To try out a backup without that, start all bo
   },
   async run(call) {
     const [path = "", backup = ""] = call.operands;
+    const until = readUntil(call);
     const loaded = await requireGrid(path, call);
     const fromSurvivor = call.has("from-survivor");
-    const { agents, newGroups, warnings } = await untilStopped((signal) =>
-      restoreGrid(loaded, backup, { fromSurvivor, signal, onProgress: printError })
+    const { agents, newGroups, warnings, time } = await untilStopped((signal) =>
+      restoreGrid(loaded, backup, { fromSurvivor, until, signal, onProgress: printError })
     );
-    const restored = `restored the data of ${count(agents.length, "agent")}`;
+    const asOf = time === undefined ? "" : ` as of ${time.toISOString()}`;
+    const restored = `restored the data of ${count(agents.length, "agent")}${asOf}`;
     const how = newGroups.length === 0
       ? "start all boxes, without --new"
       : `start all boxes with --new, this once: the replicas of ${

@@ -15,6 +15,7 @@ import type { SimulationFile } from "../../sim/simulate/simulation_file.ts";
 import { sandboxFlags } from "../grid/sandbox.ts";
 import { warnOfExpiry } from "../grid/security.ts";
 import { checkActivities } from "./check_activities.ts";
+import { inBackup, readUntil, untilFlag } from "../grid/until.ts";
 import type { DataVerdict } from "./check_data.ts";
 import { printable } from "../../core/text/escape.ts";
 import { print, printError } from "../shell/output.ts";
@@ -49,7 +50,8 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
     "--json": "Print the problems as JSON",
     "--expand": "Print the grid with each composite or replicated agent replaced by its parts",
     "--schema": "Print the JSON Schema of grid files, with the attrs of all known types",
-    "--data FOLDER": "Check that the agents can read this data, a copy of .ovid/GRID",
+    "--data FOLDER": "Check that the agents can read this data, a backup or a copy of .ovid/GRID",
+    ...untilFlag,
     "--accept-loss FIELD,...":
       "With --data: let the deploy lose these fields, each PATH or AGENT:PATH",
     "--run-plugins": "Run plugins, and the modules of activities and simulation, without a sandbox",
@@ -67,6 +69,10 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
     const [path] = given.operands;
     const folder = given.value("data");
     const accepted = given.value("accept-loss")?.split(",") ?? [];
+    const until = readUntil(given);
+    if (until !== undefined && folder === undefined) {
+      throw new UsageError("Cannot use --until without --data FOLDER");
+    }
     if (accepted.length > 0 && folder === undefined) {
       throw new UsageError("Cannot use --accept-loss without --data FOLDER");
     }
@@ -105,7 +111,7 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
     const grid = simulation.length + activities.problems.length === 0 ? file.grid : undefined;
     const { data, fields } = grid === undefined || folder === undefined
       ? { data: [], fields: [] }
-      : await readData(grid, file, folder, accepted);
+      : await inBackup(folder, { until }, (opened) => readData(grid, file, opened, accepted));
     if (call.has("json")) {
       const verdicts = data.length === 0 ? {} : { data, fields };
       const found = { runnable: grid !== undefined, problems, ...verdicts };

@@ -23,6 +23,7 @@ import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core
 import type { BoxId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
 import { misread } from "../../core/host/records/stored_state.ts";
+import { isStoreOmitted } from "../../box/admin/backup/marker.ts";
 import { requireWhole } from "../../box/admin/checksums.ts";
 import { readOwner } from "../../box/admin/data_owner.ts";
 import { readSecret } from "../../box/admin/secret.ts";
@@ -92,6 +93,7 @@ export async function checkData(
         const definition = definitions.get(entry.type);
         const image = images.get(entry.id);
         if (definition === undefined || image === undefined) continue;
+        if (isStoreOmitted(journal, entry.id, image)) continue;
         if (unchecked.includes(entry.id)) {
           hasUnchecked = true;
           continue;

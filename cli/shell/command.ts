@@ -145,6 +145,7 @@ const exitCodesOfGrids: Readonly<Record<string, number>> = {
   "keys.unusable": exitCodes.failure,
   "option.invalid": exitCodes.usage,
   "restore.no_majority": exitCodes.usage,
+  "restore.no_point": exitCodes.usage,
   "restore.unfit": exitCodes.usage,
   "start.failed": exitCodes.failure,
   "start.foreign_data": exitCodes.badGrid,

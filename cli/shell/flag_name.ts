@@ -7,6 +7,7 @@ const flags: Readonly<Record<OptionName, string>> = {
   client: "--client",
   config: "--config",
   deleteData: "--delete-data",
+  everyMs: "--every",
   fromSurvivor: "--from-survivor",
   gatewayHost: "--gateway-host",
   dropLost: "--drop-lost",
@@ -14,6 +15,7 @@ const flags: Readonly<Record<OptionName, string>> = {
   identity: "--identity",
   insecure: "--insecure",
   isNew: "--new",
+  keepMs: "--keep",
   lab: "--lab",
   may: "--may",
   model: "--model",
@@ -23,6 +25,7 @@ const flags: Readonly<Record<OptionName, string>> = {
   sandbox: "--sandbox",
   timeoutMs: "--timeout",
   verbose: "--verbose",
+  waitMs: "--wait",
 };
 
 export const asFlag: OptionNamer = (option, value) =>

@@ -6,6 +6,7 @@ export type OptionName =
   | "client"
   | "config"
   | "deleteData"
+  | "everyMs"
   | "fromSurvivor"
   | "gatewayHost"
   | "dropLost"
@@ -13,6 +14,7 @@ export type OptionName =
   | "identity"
   | "insecure"
   | "isNew"
+  | "keepMs"
   | "lab"
   | "may"
   | "model"
@@ -21,7 +23,8 @@ export type OptionName =
   | "renew"
   | "sandbox"
   | "timeoutMs"
-  | "verbose";
+  | "verbose"
+  | "waitMs";
 
 /** Returns the text by which a message names an option, perhaps with a value for it. */
 export type OptionNamer = (option: OptionName, value?: string) => string;

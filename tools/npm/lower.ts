@@ -12,10 +12,11 @@ const newerLibrary = /\/lib\.(?:es202[4-9]|es20[3-9]\d|esnext)[\w.]*\.d\.ts$|\/t
 /** What Node 20 has of these. */
 const inNode20 = /^(?:String#(?:is|to)WellFormed|PromiseWithResolvers#\w+)$/;
 
-/** Classes that only the disks and sockets of a box need, which Node refuses anyway. */
-const forBoxes = /^(?:Async)?DisposableStack(?:#\w+)?$/;
+/** What only the disks and sockets of a box need, which Node refuses anyway. */
+const forBoxes =
+  /^(?:(?:Async)?DisposableStack(?:#\w+)?|Uint8Array\w*#\w+Base64|PromiseConstructor#try)$/;
 const ofBoxes =
-  /^box\/(?:backup|store\/\w+|admin\/(?:backup|image_store|start|write_images)|journal\/(?:journal|reading))\.ts$/;
+  /^box\/(?:(?:admin\/)?backup\/[\w/]+|store\/\w+|admin\/(?:image_store|start|write_images)|journal\/(?:journal|reading))\.ts$/;
 
 export const PONYFILLS = "tools/npm/node/ponyfills.ts";
 

@@ -1,22 +1,22 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { z } from "zod";
-import { realFiles } from "../../journal/files.ts";
-import { openJournal } from "../../journal/journal.ts";
-import { readData } from "../../journal/recovery.ts";
-import { defineAgent } from "../../../core/definitions/define.ts";
-import { agentId, type BoxId } from "../../../core/id.ts";
-import { Grounds } from "../../../tests/rigs/boxes.ts";
-import { boxA, boxB } from "../../../tests/rigs/hosts.ts";
-import { freePorts } from "../../../tests/e2e/support.ts";
-import { pause } from "../../../transport/pause.ts";
-import { tcp } from "../../../transport/tcp.ts";
-import type { Transport } from "../../../transport/transport.ts";
-import { copyGrid } from "../backup.ts";
-import { requireWhole } from "../checksums.ts";
-import { OvidError } from "../../../core/error.ts";
-import { eventually } from "../../../tests/eventually.ts";
-import { fileNameOf } from "../folders.ts";
+import { realFiles } from "../../../journal/files.ts";
+import { openJournal } from "../../../journal/journal.ts";
+import { readData } from "../../../journal/recovery.ts";
+import { defineAgent } from "../../../../core/definitions/define.ts";
+import { agentId, type BoxId } from "../../../../core/id.ts";
+import { Grounds } from "../../../../tests/rigs/boxes.ts";
+import { boxA, boxB } from "../../../../tests/rigs/hosts.ts";
+import { freePorts } from "../../../../tests/e2e/support.ts";
+import { pause } from "../../../../transport/pause.ts";
+import { tcp } from "../../../../transport/tcp.ts";
+import type { Transport } from "../../../../transport/transport.ts";
+import { copyGrid } from "../single.ts";
+import { requireWhole } from "../../checksums.ts";
+import { OvidError } from "../../../../core/error.ts";
+import { eventually } from "../../../../tests/eventually.ts";
+import { fileNameOf } from "../../folders.ts";
 
 /** Two players pass a ball, and each writes down how often it has been passed. */
 const player = defineAgent({
@@ -89,7 +89,11 @@ Deno.test("copyGrid() copies all boxes as of one moment, while they go on", asyn
       await eventually("the ball is passed", () => passes() > before + 20);
       const least = passes();
       const copy = join(folder, `copy${round}`);
-      await copyGrid(lateTo(addressOf(boxB)), addresses, copy);
+      await Deno.mkdir(copy);
+      await copyGrid(
+        { transport: lateTo(addressOf(boxB)), addresses, addressOfNew: addressOf },
+        copy,
+      );
       const latest = async (box: BoxId, id: string) => {
         const images = await readData(realFiles, join(copy, fileNameOf(box), "journal"));
         return Number(JSON.parse(images.get(agentId(id))?.records.at(-1) ?? "{}").passes);
@@ -101,12 +105,12 @@ Deno.test("copyGrid() copies all boxes as of one moment, while they go on", asyn
     }
     const copy = join(folder, "copy0");
     await requireWhole(copy);
-    assertEquals(await Deno.readTextFile(join(copy, "FORMAT")), "ovid backup 1\n");
+    assertEquals(await Deno.readTextFile(join(copy, "FORMAT")), "ovid backup 2\n");
     const newer = join(folder, "copy1");
-    await Deno.writeTextFile(join(newer, "FORMAT"), "ovid backup 2\n");
+    await Deno.writeTextFile(join(newer, "FORMAT"), "ovid backup 3\n");
     await assertRejects(() => requireWhole(newer), Error, 'FORMAT": it is damaged');
     await Deno.remove(join(newer, "SHA256SUMS"));
-    await assertRejects(() => requireWhole(newer), Error, "version 2, expected 1. A newer version");
+    await assertRejects(() => requireWhole(newer), Error, "version 3, expected 2. A newer version");
     const journal = join(copy, fileNameOf(boxA), "journal", "journal-1");
     await Deno.truncate(journal, (await Deno.stat(journal)).size - 1);
     await assertRejects(() => requireWhole(copy), OvidError, "not as ovid backup wrote it");

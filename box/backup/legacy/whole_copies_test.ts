@@ -1,18 +1,18 @@
 import { assertEquals } from "@std/assert";
 import { join } from "@std/path";
-import { agentId } from "../core/id.ts";
-import { type BackupMessage, Backups } from "./backup.ts";
-import { openJournal } from "./journal/journal.ts";
-import { TestClock } from "../tests/rigs/clock.ts";
-import { eventually } from "../tests/eventually.ts";
+import { agentId } from "../../../core/id.ts";
+import { type BackupMessage, WholeCopies } from "./whole_copies.ts";
+import { openJournal } from "../../journal/journal.ts";
+import { TestClock } from "../../../tests/rigs/clock.ts";
+import { eventually } from "../../../tests/eventually.ts";
 
 Deno.test("a box refuses to be copied by a client that may not control it", () => {
   const hello = { backup: true };
   const here = { hello, remote: "127.0.0.1:4000" };
   const far = { hello, remote: "192.0.2.1:4000" };
   const client = agentId("c");
-  const faultOf = (caller: Parameters<Backups["admit"]>[1]) =>
-    new Backups(undefined, () => {}).admit(client, caller);
+  const faultOf = (caller: Parameters<WholeCopies["admit"]>[1]) =>
+    new WholeCopies(undefined, () => {}).admit(client, caller);
   assertEquals(faultOf({ ...here, hello: {} }), undefined);
   assertEquals(faultOf(here), "this box keeps its data in memory");
   assertEquals(faultOf(far), "it is on another machine");
@@ -35,7 +35,7 @@ Deno.test("a journal is copied in parts, whatever its characters; a client that 
     await journal.commit();
     const told: BackupMessage[] = [];
     let next = Promise.withResolvers<void>();
-    const backups = new Backups(opened, (_client, message) => {
+    const backups = new WholeCopies(opened, (_client, message) => {
       told.push(message);
       next.resolve();
     }, { clock: new TestClock() });
@@ -83,7 +83,7 @@ Deno.test("a journal is copied whole, even if a snapshot replaces it meanwhile",
     let bytes = 0;
     const [begun, replaced] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const over = Promise.withResolvers<string>();
-    const backups = new Backups(opened, (_client, message) => {
+    const backups = new WholeCopies(opened, (_client, message) => {
       if (message.type === "backup_held") return queueMicrotask(() => backups.hear(client));
       if (message.type !== "backup_part") return over.resolve(message.type);
       bytes += message.text.length;

@@ -1,26 +1,22 @@
-// Copies the journal of a running box for `ovid backup`. First all boxes of the grid stop writing to their disks, for a
-// few milliseconds. So the copies have what the disks would have after a loss of power at that moment, and every agent
-// can go on from that.
-//
-// The client asks for one part after another. So a slow client costs the box no more than a few open files.
+// Serves `ovid backup` of release 0.1.0 and earlier. That holds the writes of all boxes for a moment, and then asks each
+// for all of its data, one part after another.
 
-import { basename, join } from "@std/path";
 import { z } from "zod";
-import { fieldsOf } from "../core/data/record.ts";
-import { messageOf } from "../core/error.ts";
-import type { AgentId } from "../core/id.ts";
-import type { StoreReader } from "../core/store.ts";
-import type { Infer } from "../core/schemas/schema.ts";
-import { type Clock, systemClock } from "../transport/clock.ts";
-import { validateRight } from "../transport/identity.ts";
-import type { ClientCaller } from "../transport/mesh_options.ts";
-import { ifThere } from "./if_there.ts";
-import { fileName as recordName } from "./journal/grid_record.ts";
-import type { OpenedJournal, SyncedFile } from "./journal/journal.ts";
-import { fileName as manifestName } from "./journal/manifest.ts";
-import type { StageDriver } from "./box_options.ts";
-import { linesOf } from "./store/copy.ts";
-import { validateReader } from "./tracing.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import { messageOf } from "../../../core/error.ts";
+import type { AgentId } from "../../../core/id.ts";
+import type { StoreReader } from "../../../core/store.ts";
+import type { Infer } from "../../../core/schemas/schema.ts";
+import { type Clock, systemClock } from "../../../transport/clock.ts";
+import { validateRight } from "../../../transport/identity.ts";
+import type { ClientCaller } from "../../../transport/mesh_options.ts";
+import { fileName as recordName } from "../../journal/grid_record.ts";
+import type { OpenedJournal } from "../../journal/journal.ts";
+import { fileName as manifestName } from "../../journal/manifest.ts";
+import type { StageDriver } from "../../box_options.ts";
+import { linesOf } from "../../store/row_lines.ts";
+import { validateReader } from "../../tracing.ts";
+import { fileIn, type OpenFile, openHeld } from "../hold.ts";
 
 /** How long a box waits for the others before it writes again. */
 const holdMsMax = 5000;
@@ -36,7 +32,7 @@ export function makeBackupSchema() {
   return z.discriminatedUnion("type", [
     /** The box writes nothing to its disk until the client asks for the first part. */
     z.object({ type: z.literal("backup_held") }),
-    /** The next part of a file. The text of a store is its rows: see store/copy.ts. */
+    /** The next part of a file. The text of a store is its rows: see store/row_lines.ts. */
     z.object({
       type: z.literal("backup_part"),
       file: z.string().regex(/^(agents\.json|grid|(journal|snapshot)-\d+|store-[\w-]+\.sqlite)$/),
@@ -60,21 +56,21 @@ type Copied = Partial<Pick<OpenedJournal, "journal" | "folder" | "freeze">>;
 /** A client that copies the journal. */
 interface Reader {
   readonly id: AgentId;
-  /** No release does. */
+  /** Releases before 0.1.0 do not. */
   readonly takesStores: boolean;
   /** Called with true when it asks for the next part, and with false when it has left. */
   hear: (isHere: boolean) => void;
   isHere: boolean;
 }
 
-export interface BackupsOptions {
+export interface WholeCopiesOptions {
   readonly stageDriver?: Pick<StageDriver, "isChanging" | "standsBy"> | undefined;
   /** Default: real time. */
   readonly clock?: Clock;
 }
 
 /** Serves the clients that copy a box's journal, one at a time. */
-export class Backups {
+export class WholeCopies {
   readonly #journal: Copied | undefined;
   readonly #send: (client: AgentId, message: BackupMessage) => void;
   readonly #stageDriver: Pick<StageDriver, "isChanging" | "standsBy"> | undefined;
@@ -84,7 +80,7 @@ export class Backups {
   constructor(
     journal: Copied | undefined,
     send: (client: AgentId, message: BackupMessage) => void,
-    { stageDriver, clock = systemClock }: BackupsOptions = {},
+    { stageDriver, clock = systemClock }: WholeCopiesOptions = {},
   ) {
     this.#clock = clock;
     this.#stageDriver = stageDriver;
@@ -150,13 +146,8 @@ export class Backups {
     await freeze?.(async (synced) => {
       const objection = this.#objection();
       if (objection !== undefined) throw new Error(objection);
-      files = [...synced, ...smallFiles.flatMap((name) => fileIn(folder, name))].map(
-        ({ path, bytes }) => {
-          const file = open.use(Deno.openSync(path));
-          // The journal cuts a file that it removes, unless somebody else has locked it.
-          file.lockSync(false);
-          return { name: basename(path), bytes, file };
-        },
+      files = [...synced, ...smallFiles.flatMap((name) => fileIn(folder, name))].map((file) =>
+        openHeld(file, open)
       );
       // A store has only what is synced, so the journal goes on from each of these.
       for (const name of stores?.named ?? []) {
@@ -191,19 +182,6 @@ async function nextOf(reader: Reader, ms: number, clock: Clock): Promise<void> {
   const isAsked = await asked.promise;
   timer.stop();
   if (!isAsked) throw new Error(`the backup did not go on within ${ms} ms`);
-}
-
-/** A file that says who wrote the data, if the box has it. */
-function fileIn(folder: string, name: string): SyncedFile[] {
-  const path = join(folder, name);
-  const found = ifThere(() => Deno.statSync(path));
-  return found === undefined ? [] : [{ path, bytes: found.size }];
-}
-
-interface OpenFile {
-  readonly name: string;
-  readonly bytes: number;
-  readonly file: Deno.FsFile;
 }
 
 async function* textsOf({ name, bytes, file }: OpenFile): AsyncGenerator<string> {

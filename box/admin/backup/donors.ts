@@ -1,0 +1,101 @@
+// Chooses the replica of each group whose store a backup copies. Another donor means another scan, so the choice lasts.
+
+import { Unavailable } from "./box_link.ts";
+import type { FoundGroup, FoundStore, Survey } from "./survey.ts";
+
+/** How long a donor may be away or behind before another one is chosen. */
+const patienceMs = 4000;
+
+/** Stands for all replicas of a group, while none of them can be its donor. */
+const everyReplica = Symbol("every replica");
+
+interface Choice {
+  donor: string | typeof everyReplica | undefined;
+  /** Since when the group has kept the backup from a cut. */
+  failingSince: number | undefined;
+  /** How many donors were chosen since the last cut. */
+  attempts: number;
+}
+
+export class Donors {
+  readonly #choices = new Map<string, Choice>();
+  /** The stores that a scan could not read, by their names. */
+  readonly #damaged = new Map<string, Unavailable>();
+  readonly #now: () => number;
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  /** Prefers the replicas whose stores an earlier run has copied. */
+  resume({ groups }: Survey, isCopied: (store: FoundStore) => boolean): void {
+    for (const { name, stores } of groups) {
+      this.#choiceOf(name).donor ??= stores.find(isCopied)?.agent;
+    }
+  }
+
+  markDamaged({ name, owner }: Pick<FoundStore, "name" | "owner">, error: Unavailable): void {
+    this.#damaged.set(name, error);
+    this.#choices.delete(owner);
+  }
+
+  /** A cut has succeeded. */
+  confirm(): void {
+    for (const choice of this.#choices.values()) {
+      Object.assign(choice, { failingSince: undefined, attempts: 0 });
+    }
+  }
+
+  /** Whether a cut needs no other donors. */
+  fit({ groups }: Survey): boolean {
+    return groups.every((group) => this.#fits(group));
+  }
+
+  /**
+   * The stores that a point needs.
+   *
+   * @throws {Unavailable} if it is better to wait for a donor.
+   */
+  choose({ groups, stores }: Survey): FoundStore[] {
+    const [waiting] = groups.filter((group) => !this.#settle(group));
+    if (waiting !== undefined) {
+      throw new Unavailable(waiting.name, "the replica that it copies is down or behind");
+    }
+    return [...stores, ...groups.flatMap((group) => this.#storesOf(group))];
+  }
+
+  #fits({ name, donors, stores }: FoundGroup): boolean {
+    const { donor } = this.#choiceOf(name);
+    return stores.length === 0 || donor === everyReplica || donors.some((id) => id === donor);
+  }
+
+  /** Returns whether the group has a donor now. */
+  #settle(group: FoundGroup): boolean {
+    const choice = this.#choiceOf(group.name);
+    const isDamaged = (id: string) =>
+      group.stores.some(({ agent, name }) => agent === id && this.#damaged.has(name));
+    const best = group.donors.find((id) => !isDamaged(id));
+    // After a cut of all stores, each replica's copy is up to date, so any can become the donor.
+    const isOpen = choice.donor === undefined ||
+      (choice.donor === everyReplica && choice.attempts === 0);
+    if (isOpen && best !== undefined && group.stores.length > 0) choice.donor = best;
+    if (this.#fits(group)) return true;
+    if (this.#now() < (choice.failingSince ??= this.#now()) + patienceMs) return false;
+    choice.failingSince = undefined;
+    choice.donor = ++choice.attempts > 2 ? everyReplica : best ?? everyReplica;
+    return true;
+  }
+
+  #storesOf({ name, stores }: FoundGroup): readonly FoundStore[] {
+    const { donor } = this.#choiceOf(name);
+    return donor === everyReplica ? stores : stores.filter(({ agent }) => agent === donor);
+  }
+
+  #choiceOf(group: string): Choice {
+    return this.#choices.getOrInsert(group, {
+      donor: undefined,
+      failingSince: undefined,
+      attempts: 0,
+    });
+  }
+}

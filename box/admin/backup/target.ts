@@ -1,0 +1,45 @@
+// What a point consists of, and the place to which a backup writes it.
+
+import type { Description } from "../../backup/protocol.ts";
+import type { LogPosition } from "../../store/change_log.ts";
+
+/** A file or a store of a box. */
+export interface Copied {
+  /** Names the copy in its target. */
+  readonly id: number;
+  readonly box: string;
+  readonly name: string;
+}
+
+export interface CopiedFile extends Copied {
+  tag: string;
+  /** How much of it the target has, and the CRC-32 of that. */
+  bytes: number;
+  checksum: number;
+}
+
+export interface CopiedStore extends Copied {
+  readonly owner: string;
+  /** How far the target has its transactions. */
+  position: LogPosition;
+}
+
+/** The data of a grid at one cut. */
+export interface Point {
+  /** By the clock of the backup's machine. It has every write that was acknowledged before, and none that began later. */
+  readonly time: number;
+  readonly grid?: Description["grid"];
+  readonly files: readonly Readonly<CopiedFile>[];
+  readonly stores: readonly Readonly<CopiedStore>[];
+  /** No copy has had this id, or a higher one. */
+  readonly nextId: number;
+}
+
+/** Rows are given as whole lines: see box/store/row_lines.ts. */
+export interface Target {
+  append(file: Copied, bytes: Uint8Array): Promise<void>;
+  /** The rows that this id has now will count only if they are written again before the scan ends. */
+  beginScan(store: Copied): Promise<void>;
+  writeRows(store: Copied, lines: Uint8Array): Promise<void>;
+  endScan(store: Copied): Promise<void>;
+}

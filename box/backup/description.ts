@@ -1,0 +1,82 @@
+// Tells a backup which boxes it needs, and which replica can give it the entities of a group.
+
+import { keepsData } from "../../core/contract/keeps_data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { isConfigAgent } from "../../core/grid/change.ts";
+import { type AgentEntry, agentsOf } from "../../core/grid/grid.ts";
+import { groupName, groupsOf } from "../groups.ts";
+import { roleOf } from "../../core/grid/parts.ts";
+import type { Host } from "../../core/host/host.ts";
+import type { BoxOptions } from "../box_options.ts";
+import { type StoreFolder, storePrefixOf } from "../store/folder.ts";
+import type { Description } from "./protocol.ts";
+
+export function describeGrid(
+  options: BoxOptions,
+): Omit<Description, "origin" | "replicas" | "stores"> {
+  const { box, grid, definitions, stageDriver, addressOf = (id) => id } = options;
+  const groups = groupsOf(options);
+  const replicas = new Set(groups.flat());
+  const hasOwnData = (entry: AgentEntry): boolean => {
+    if (replicas.has(entry) || isConfigAgent(entry.id)) return false;
+    const [role, definition] = [roleOf(entry.type), definitions.get(entry.type)];
+    if (role !== undefined) return role === "former";
+    // The client of a group opens a new session if it has no data.
+    return definition === undefined || (keepsData(definition) && definition.type !== "vr_client");
+  };
+  const isOutside = stageDriver?.standsBy || !grid.boxes.includes(box);
+  const running = isOutside ? undefined : stageDriver?.running;
+  return {
+    grid: running && { id: running.id, foundedAt: running.foundedAt, aliases: running.aliases },
+    version: stageDriver?.progress?.change.number ?? 0,
+    stage: isOutside ? "outside" : stageDriver?.isChanging ? "changing" : "running",
+    boxes: grid.boxes.map((box) => ({
+      box,
+      address: addressOf(box),
+      agents: agentsOf(grid, box).filter(hasOwnData).map(({ id }) => id),
+    })),
+    groups: groups.map((group) => (
+      { name: groupName(group), replicas: group.map(({ id, box }) => ({ id, box })) }
+    )),
+  };
+}
+
+export function describeReplicas(host: Host, now: number): Description["replicas"] {
+  return host.statuses(now).flatMap(({ agent: id, says: { members, epoch = 0, leader } }) => {
+    const instance = host.instanceOf(id);
+    if (instance?.definition.replica === undefined || !Array.isArray(members)) return [];
+    const { base = 0, checkpoint } = fieldsOf(fieldsOf(instance.state).durable);
+    // The names of VR, and of Paxos.
+    const { op, slot } = fieldsOf(checkpoint);
+    const store = instance.replicaStore;
+    const isSound = store === undefined || (store.canServe && store.incoming === undefined &&
+      store.data.damage === undefined && store.data.snapshot.requested === "none");
+    return {
+      id,
+      epoch: Number(epoch),
+      members: members.map(String),
+      leads: leader === id,
+      isSound,
+      base: Number(base),
+      checkpoint: Number(op ?? slot ?? 0),
+    };
+  });
+}
+
+export function describeStores(
+  host: Host,
+  folder: StoreFolder,
+  named: ReadonlySet<string>,
+): Description["stores"] {
+  const inUse = new Map(host.stored.entries().map(([{ store }, agent]) => [store.name, agent]));
+  // The agent of a store may have failed, or have replaced it since the snapshot.
+  const byPrefix = Map.groupBy(host.agents, storePrefixOf);
+  return Array.from(named, (name) => {
+    const [agent, other] = byPrefix.get(name.slice(0, name.lastIndexOf("-") + 1)) ?? [];
+    return {
+      name,
+      agent: inUse.get(name) ?? (other === undefined ? agent : undefined),
+      end: folder.changeLogs.endOf(name),
+    };
+  });
+}

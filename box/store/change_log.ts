@@ -1,0 +1,110 @@
+// The latest transactions of the stores that backups copy. They are only in memory, and within one limit for the whole box,
+// so a backup that has stopped costs little. A reader that falls behind that limit must scan its store again.
+
+import { concat } from "../../core/host/journal/journal_format.ts";
+import type { Change } from "../../core/store.ts";
+import { lineOf } from "./row_lines.ts";
+
+/** A place in the log of a store, in bytes. A log that begins again has another id. */
+export interface LogPosition {
+  readonly log: string;
+  readonly at: number;
+}
+
+interface Log {
+  readonly id: string;
+  /** The transactions from `base` to `end`, each as lines of rows. */
+  readonly transactions: Uint8Array[];
+  base: number;
+  end: number;
+  /** How far each reader has read, and how much of that it has made durable. `saved <= read`. */
+  readonly readers: Map<string, { read: number; saved: number }>;
+}
+
+const encoder = new TextEncoder();
+
+/** @internal */
+export class ChangeLogs {
+  readonly #logs = new Map<string, Log>();
+  readonly #bytesMax: number;
+
+  constructor(bytesMax = 64 * 1024 * 1024) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /** Keeps the later transactions of a store for a reader. Returns where they begin. */
+  subscribe(store: string, reader: string): LogPosition {
+    const log = this.#logs.getOrInsertComputed(
+      store,
+      () => ({ id: crypto.randomUUID(), transactions: [], base: 0, end: 0, readers: new Map() }),
+    );
+    log.readers.set(reader, { read: log.end, saved: log.end });
+    return { log: log.id, at: log.end };
+  }
+
+  /** Undefined if the store has no reader. */
+  endOf(store: string): LogPosition | undefined {
+    const log = this.#logs.get(store);
+    return log && { log: log.id, at: log.end };
+  }
+
+  add(store: string, changes: readonly Change[]): void {
+    const log = this.#logs.get(store);
+    if (log === undefined || changes.length === 0) return;
+    const lines = encoder.encode(changes.map(lineOf).join(""));
+    // Older transactions make room first, so that even the longest one can be read.
+    this.#shrinkTo(Math.max(0, this.#bytesMax - lines.length));
+    log.transactions.push(lines);
+    log.end += lines.length;
+  }
+
+  /** Up to `length` bytes; undefined if the log no longer has them. */
+  read(store: string, reader: string, from: LogPosition, length: number): Uint8Array | undefined {
+    const log = this.#logs.get(store);
+    if (log?.id !== from.log || from.at < log.base || from.at > log.end) return undefined;
+    const to = Math.min(from.at + length, log.end);
+    log.readers.getOrInsert(reader, { read: to, saved: from.at }).read = to;
+    const parts: Uint8Array[] = [];
+    let at = log.base;
+    for (const lines of log.transactions) {
+      if (at >= to) break;
+      if (at + lines.length > from.at) {
+        parts.push(lines.subarray(Math.max(0, from.at - at), to - at));
+      }
+      at += lines.length;
+    }
+    return concat(parts);
+  }
+
+  /** A reader has made these positions durable, and needs no other store any more. */
+  acknowledge(reader: string, positions: readonly LogPosition[]): void {
+    for (const [store, log] of this.#logs) {
+      const at = positions.find((position) => position.log === log.id)?.at;
+      if (at === undefined) log.readers.delete(reader);
+      else log.readers.set(reader, { read: at, saved: at });
+      this.#truncate(store, log, Math.min(...log.readers.values().map(({ saved }) => saved)));
+    }
+  }
+
+  /** Ends the log of a store that has closed, or whose rows have changed without a transaction. */
+  drop(store: string): void {
+    this.#logs.delete(store);
+  }
+
+  #shrinkTo(bytes: number): void {
+    const sizeOf = ([, { base, end }]: [string, Log]) => end - base;
+    while (this.#logs.entries().reduce((sum, each) => sum + sizeOf(each), 0) > bytes) {
+      const [store, log] = this.#logs.entries().reduce((a, b) => sizeOf(a) < sizeOf(b) ? b : a);
+      this.#truncate(store, log, log.base + (log.transactions[0]?.length ?? 0));
+    }
+  }
+
+  #truncate(store: string, log: Log, to: number): void {
+    for (let first; (first = log.transactions[0]) && log.base + first.length <= to;) {
+      log.transactions.shift();
+      log.base += first.length;
+    }
+    for (const [reader, { read }] of log.readers) if (read < log.base) log.readers.delete(reader);
+    if (log.readers.size === 0) this.drop(store);
+  }
+}

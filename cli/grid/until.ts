@@ -1,0 +1,31 @@
+// How the commands that read a backup choose its point.
+
+import type { OpenBackupOptions } from "../../box/admin/backup/open.ts";
+import type { Call, Flags } from "../shell/command.ts";
+import { untilStopped } from "../shell/files.ts";
+import { printError } from "../shell/output.ts";
+import { readMoment } from "../shell/times.ts";
+
+export const untilFlag: Flags = {
+  "--until TIME":
+    "Of a continuous backup, use the last point up to a time such as 2027-01-05T14:30:00Z",
+};
+
+export const readUntil = (call: Call): Date | undefined => readMoment(call, "until");
+
+/** Calls `read` with a folder of boxes. Not even a signal leaves an unpacked point behind. */
+export async function inBackup<T>(
+  backup: string,
+  options: Pick<OpenBackupOptions, "until" | "wants">,
+  read: (folder: string) => Promise<T>,
+): Promise<T> {
+  const { openBackup } = await import("../../box/admin/backup/open.ts");
+  const { isContinuous } = await import("../../box/admin/backup/points.ts");
+  // A handler of signals would have to wait while `read` computes.
+  if (options.until === undefined && !isContinuous(backup)) return await read(backup);
+  return await untilStopped(async (signal) => {
+    await using opened = await openBackup(backup, { ...options, signal, onProgress: printError });
+    if (opened.time) printError(`ovid: using the point of ${opened.time.toISOString()}`);
+    return await read(opened.folder);
+  });
+}

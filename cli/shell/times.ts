@@ -1,0 +1,56 @@
+// Flags whose values are lengths of time, or moments.
+
+import { type Call, UsageError } from "./command.ts";
+
+const unitMs: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+
+/** Milliseconds, or a number with a unit. */
+export function readDuration(call: Pick<Call, "value">, flag: string): number | undefined {
+  const text = call.value(flag);
+  if (text === undefined) return undefined;
+  const [, number, unit = "ms"] = /^(\d+)(ms|[smhd])?$/.exec(text) ?? [];
+  const ms = Number(number) * (unitMs[unit] ?? NaN);
+  if (Number.isSafeInteger(ms)) return ms;
+  throw refuse(flag, text, ", expected milliseconds, or a time such as 10s, 5m, 12h or 7d");
+}
+
+const momentPattern =
+  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/;
+
+/** A date and time as in RFC 3339. It must have a zone: the machines of a grid and its operator may be in different ones. */
+export function readMoment(call: Pick<Call, "value">, flag: string): Date | undefined {
+  const text = call.value(flag);
+  if (text === undefined) return undefined;
+  const [, day, minute = "00:00", second = ":00", fraction = "", zone] =
+    momentPattern.exec(text.trim().toUpperCase()) ?? [];
+  const local = `${day}T${minute}${second}`;
+  const exact = `${local}.${fraction.padEnd(3, "0").slice(0, 3)}`;
+  const offset = zone?.replace("UTC", "Z").replace(
+    /^(.\d\d):?(\d\d)?$/,
+    (_, hours, minutes = "00") => `${hours}:${minutes}`,
+  );
+  const moment = new Date(exact + (offset ?? "Z"));
+  // JavaScript reads February 30 as a day in March.
+  if (Number.isNaN(moment.getTime()) || new Date(`${exact}Z`).toJSON() !== `${exact}Z`) {
+    throw refuse(
+      flag,
+      text,
+      ", expected a date and time with a zone, such as 2027-01-05T14:30:00Z",
+    );
+  }
+  if (zone !== undefined) return moment;
+  throw refuse(
+    flag,
+    text,
+    `: it has no time zone. Write ${local}Z for UTC, or an offset as in ${local}+01:00`,
+  );
+}
+
+const refuse = (flag: string, text: string, rest: string): UsageError =>
+  new UsageError(`Cannot use ${JSON.stringify(text)} for --${flag}${rest}`);
