@@ -5,9 +5,9 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { AgentClient } from "../../client/agent_client.ts";
 import { seededRandom } from "../../core/random.ts";
-import { freePorts, ovidCommand, Running, Workspace } from "../e2e/support.ts";
+import { ovidCommand } from "../e2e/support.ts";
+import { megabytesOf, repeat, startPeople } from "./people.ts";
 import { round } from "./support.ts";
 
 const { values: flags } = parseArgs({
@@ -28,53 +28,8 @@ if (!numbers.every((each) => Number.isInteger(each) && each > 0)) {
 const wanted = { waitMs: 2000, megabytes: 700 };
 const secret = "TEXT-TO-ERASE";
 
-const code = `
-import { defineAgent } from "ovid";
-import { z } from "zod";
-const [person, note] = [z.string(), z.string()];
-export default defineAgent({
-  type: "person",
-  keyedBy: "person",
-  protocol: { set: z.object({ person, note }), erase: z.object({ person }), done: z.object({}) },
-  requests: { set: "done", erase: "done" },
-  durable: z.object({ note: note.default("") }),
-  index: ({ note }) => ({ start: note.slice(0, 16) }),
-  on: {
-    set(_, { note }, ctx) {
-      ctx.update({ note });
-      ctx.answer({ type: "done" });
-    },
-    erase(_, __, ctx) {
-      ctx.delete();
-      ctx.answer({ type: "done" });
-    },
-  },
-});`;
-
-async function repeat(what: string, count: number, call: (at: number) => Promise<unknown>) {
-  let next = 0;
-  const timer = setInterval(() => console.log(`  ${what}: ${next} of ${count}`), 10_000);
-  await Promise.all(Array.from({ length: 512 }, async () => {
-    while (next < count) await call(next++);
-  })).finally(() => clearInterval(timer));
-}
-
-function megabytesOf({ process: { pid } }: Running): number {
-  return Number(/VmRSS:\s*(\d+)/.exec(Deno.readTextFileSync(`/proc/${pid}/status`))?.[1]) * 1024 /
-    1e6;
-}
-
 await using stack = new AsyncDisposableStack();
-const workspace = stack.use(new Workspace());
-const grid = workspace.file("bench.json");
-const boxes = freePorts(boxCount).map((port) => `127.0.0.1:${port}`);
-const place = boxCount === 1 ? { box: boxes[0] } : { boxes };
-Deno.writeTextFileSync(workspace.file("person.js"), code);
-Deno.writeTextFileSync(grid, JSON.stringify({ people: { type: "./person.js", ...place } }));
-const running = boxes.map((box) =>
-  stack.use(new Running(["box", grid, box, "--new", "--supervised"]))
-);
-const client = stack.use(new AgentClient({ agent: "people", boxes, deadlineMs: 60_000 }));
+const { workspace, grid, running, client } = startPeople(stack, boxCount);
 const set = (at: number, note: string) =>
   client.ask({ type: "set", person: `p${at}`, note: note.padEnd(200, "x") });
 await repeat("filling", size, (at) => set(at, at % 10 === 0 ? secret : "kept"));
@@ -98,7 +53,7 @@ async function besideWrites<T>(what: string, work: Promise<T>) {
         set(Math.floor(random() * size), "changed").then(() => performance.now() - sentAt),
       );
     }
-    megabytes = Math.max(megabytes, ...running.map(megabytesOf));
+    megabytes = Math.max(megabytes, ...running.map(({ process }) => megabytesOf(process.pid)));
   }, 10);
   const result = await work.finally(() => clearInterval(timer));
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);

@@ -1,0 +1,148 @@
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { join } from "@std/path";
+import { OvidError } from "../../../core/error.ts";
+import { seededRandom } from "../../../core/random.ts";
+import { rowsIn } from "../../../core/store.ts";
+import { Workspace } from "../../../tests/e2e/support.ts";
+import { viewStore } from "../../store/folder.ts";
+import { lineOf } from "../../store/row_lines.ts";
+import { claimFolder, dropChains, recoverChains } from "./chain_folder.ts";
+import { ChainTarget } from "./chain_target.ts";
+import { listPoints } from "./list.ts";
+import { openBackup } from "./open.ts";
+import { chainsIn, newChain, pathOf, readPiece } from "./pieces.ts";
+
+const store = {
+  id: 1,
+  box: "a:1",
+  name: "store-a.sqlite",
+  owner: "a",
+  position: { log: "", at: 0 },
+};
+const pointAt = (time: number) => ({ time, files: [], stores: [store], nextId: 2 });
+
+function write(target: ChainTarget, rows: Iterable<readonly [string, string | null]>) {
+  const lines = Array.from(rows, ([key, value]) => lineOf(["entity", key, value]));
+  return target.writeRows(store, new TextEncoder().encode(lines.join("")));
+}
+
+async function rowsAt(folder: string, time: number) {
+  await using opened = await openBackup(folder, { until: new Date(time) });
+  using open = new DisposableStack();
+  const view = open.adopt(
+    viewStore(join(opened.folder, "a_1", "journal"), store.name),
+    (view) => view.close(),
+  );
+  return new Map(rowsIn(view).map(([, key, value]) => [key, value]));
+}
+
+/** A chain in which the row `k` has the time of each point. */
+async function chainOf(folder: string, times: number[]) {
+  using target = new ChainTarget(newChain(folder, times[0]), () => {});
+  for (const time of times) {
+    await write(target, [["k", `${time}`]]);
+    await target.commit(pointAt(time));
+  }
+  return target.chain;
+}
+
+Deno.test("each point of a chain has its rows, among scans, missed changes and interruptions", async () => {
+  using workspace = new Workspace();
+  const random = seededRandom(1n);
+  const below = (count: number) => Math.floor(random() * count);
+  const rows = new Map<string, string>();
+  const change = () => {
+    const [key, value] = [`k${below(12)}`, [null, "", "ä", "x".repeat(99) + below(2)][below(4)]];
+    if (value === null) rows.delete(key);
+    else rows.set(key, value);
+    return [key, value] as const;
+  };
+  let target = new ChainTarget(newChain(workspace.path, 0), () => {});
+  const expected = [];
+  for (let time = 0; time < 8; time++) {
+    if (time === 3) {
+      // So long that it reaches the disk, though no point follows.
+      await write(target, [["orphan", "x".repeat(5 << 20)]]);
+      target = await ChainTarget.resume((await recoverChains(workspace.path))[0], () => {});
+    }
+    // The first scan is given up.
+    for (const count of time % 2 === 0 ? [below(12), 12] : []) {
+      Array.from({ length: 6 }, change);
+      await target.beginScan(store);
+      for (let index = 0; index < count; index++) {
+        await write(target, [...rows].filter(([key]) => key === `k${index}`));
+        if (below(3) === 0) await write(target, [change()]);
+      }
+      if (count === 12) await target.endScan(store);
+    }
+    await write(target, [change(), change()]);
+    await target.commit(pointAt(time));
+    expected.push(new Map(rows));
+  }
+  for (const [time, then] of expected.entries()) {
+    assertEquals(await rowsAt(workspace.path, time), then);
+  }
+
+  await target.beginScan(store);
+  await write(target, rows);
+  await target.endScan(store);
+  await target.commit(pointAt(8));
+  assert(rows.size > 0);
+  assertEquals((await readPiece(target.chain, target.chain.pieces.size)).parts, []);
+});
+
+const harms = {
+  missing: (path: string) => Deno.removeSync(path),
+  empty: (path: string) => Deno.truncateSync(path),
+  "without its last byte": (path: string) => Deno.truncateSync(path, Deno.statSync(path).size - 1),
+  "wrong in a bit": (path: string) =>
+    Deno.writeFileSync(
+      path,
+      Deno.readFileSync(path).map((byte, at, all) => at === all.length - 12 ? byte ^ 1 : byte),
+    ),
+  "a copy of another": (path: string, other: string) => Deno.copyFileSync(other, path),
+};
+
+for (const [what, harm] of Object.entries(harms)) {
+  Deno.test(`a piece that is ${what} is named, and the points without it restore`, async () => {
+    using workspace = new Workspace();
+    const { path } = workspace;
+    const chain = await chainOf(path, [10, 20, 30]);
+    await chainOf(path, [40]);
+    harm(pathOf(chain, chain.pieces.get(2)), pathOf(chain, chain.pieces.get(1)));
+    for (const time of [25, 30]) {
+      await assertRejects(() => rowsAt(path, time), OvidError, "00000002");
+    }
+    for (const time of [10, 40]) assertEquals((await rowsAt(path, time)).get("k"), `${time}`);
+    await assertRejects(
+      () => ChainTarget.resume(chainsIn(path)[0], () => {}),
+      OvidError,
+      "00000002",
+    );
+    const { points, faults } = await listPoints(path, { verifies: true });
+    const restorable = points.filter((each) => each.isRestorable).map(({ time }) => time.getTime());
+    assertEquals([restorable, faults.length], [[10, 40], 1]);
+  });
+}
+
+Deno.test("dropChains() keeps the point that a restore to the oldest time needs, and the last chain", async () => {
+  using workspace = new Workspace();
+  const { path } = workspace;
+  const chains = [await chainOf(path, [10, 20]), await chainOf(path, [30])];
+  await dropChains(chains, 29);
+  assertEquals((await rowsAt(path, 29)).get("k"), "20");
+  await dropChains(chains, 1000);
+  await assertRejects(() => rowsAt(path, 29), OvidError, "is before its first point");
+  assertEquals((await rowsAt(path, 1000)).get("k"), "30");
+});
+
+Deno.test("claimFolder() refuses a folder with other files, and one that is in use", async () => {
+  using workspace = new Workspace();
+  const folder = workspace.file("backup");
+  {
+    using _lock = await claimFolder(folder);
+    await assertRejects(() => claimFolder(folder), OvidError, "another backup is writing");
+  }
+  using _again = await claimFolder(folder);
+  await assertRejects(() => claimFolder(workspace.path), OvidError, "is no continuous backup");
+});
