@@ -7,6 +7,7 @@ import { envFileOf } from "../grid/env_file.ts";
 import { ownDataVariable } from "../box/own_data.ts";
 import {
   attachFlag,
+  type BackupPlan,
   changeHint,
   type Deployment,
   gatewayPorts,
@@ -14,6 +15,7 @@ import {
   placesIn,
   portOf,
   reachFlags,
+  shipHint,
   useOf,
 } from "./deployment.ts";
 import { comments, composeYaml, shellLine } from "./escape.ts";
@@ -29,7 +31,7 @@ import { clientDefault } from "../../box/admin/security.ts";
  * @param folder The grid's folder, relative to the compose file.
  */
 export function composeFile(deployment: Deployment, folder: string): string {
-  const { grid, image, project, isNew, terminals, files, volumes, running, cached = [] } =
+  const { grid, image, project, isNew, terminals, files, volumes, running, backup, cached = [] } =
     deployment;
   const names = namesByBox(volumes);
   const inContainer = placesIn(deployment);
@@ -61,18 +63,21 @@ export function composeFile(deployment: Deployment, folder: string): string {
     ...cached.map((path) => readOnly(path, cacheOf(path))),
     ...keysOf(grid, owner, folder, dirname(file)),
   ];
-  const apply = {
-    ...common,
-    // With a profile, `docker compose up` does not start it.
-    profiles: ["apply"],
-    // What follows the service in `docker compose run` is added to this, such as --yes.
-    entrypoint: ["ovid", "apply", file, ...reach],
+  const client = {
     // The client's private key belongs to a user of the host, who goes on using it.
     ...grid.security !== undefined && { user: "0" },
     ...cache && { environment: cache },
     volumes: mountsOf(clientDefault),
     networks: ["grid"],
     init: true,
+  };
+  const apply = {
+    ...common,
+    // With a profile, `docker compose up` does not start it.
+    profiles: ["apply"],
+    // What follows the service in `docker compose run` is added to this, such as --yes.
+    entrypoint: ["ovid", "apply", file, ...reach],
+    ...client,
   };
   const services = grid.boxes.map((box) => {
     const itself = [...reachFlags(grid, [box], addressOf), ...identityOf(box)];
@@ -111,16 +116,40 @@ export function composeFile(deployment: Deployment, folder: string): string {
     }];
   });
   const body = {
-    services: { ...Object.fromEntries(services), ...running && { apply } },
+    services: {
+      ...Object.fromEntries(services),
+      ...running && { apply },
+      ...backup && { backup: backupService(backup, { image, ...client }, file, reach) },
+    },
     // A NATS server is elsewhere.
     networks: {
       grid: grid.links === undefined ? { internal: true } : {},
       ...callers.size > 0 && { outside: {} },
     },
-    volumes: Object.fromEntries(grid.boxes.map((box) => [names.get(box), {}])),
+    volumes: {
+      ...Object.fromEntries(grid.boxes.map((box) => [names.get(box), {}])),
+      ...backup && { backup: {} },
+    },
   };
   return headOf(deployment, folder, file, (box) => [...reach, ...identityOf(box)]) +
     composeYaml(body);
+}
+
+/** The service of the backup. It runs no code of the user's, so it gets no secrets from `.env`. */
+function backupService(
+  { folder, flags }: BackupPlan,
+  client: { readonly image: string; readonly user?: string; readonly volumes: readonly unknown[] },
+  file: string,
+  reach: readonly string[],
+): unknown {
+  return {
+    ...client,
+    command: ["backup", file, folder, ...flags, ...reach],
+    volumes: [...client.volumes, { type: "volume", source: "backup", target: folder }],
+    // Root is needed only for the files of other users.
+    ...client.user !== undefined && { cap_drop: ["ALL"], cap_add: ["DAC_OVERRIDE"] },
+    restart: "unless-stopped",
+  };
 }
 
 /**
@@ -141,7 +170,7 @@ function publishedPorts(grid: Grid): Map<BoxId, string[]> {
 
 /** The comment at the top: what to do before the first start, and how to use the grid. */
 function headOf(
-  { grid, image, project, isNew, volumes, running }: Deployment,
+  { grid, image, project, isNew, volumes, running, backup }: Deployment,
   folder: string,
   file: string,
   flagsOf: (box: BoxId) => string[],
@@ -176,6 +205,11 @@ function headOf(
       "docker compose run --rm apply",
       "When that has succeeded, export without --change, and stop the boxes that have left:",
       "docker compose up --detach --remove-orphans",
+    ],
+    ...backup === undefined ? [] : [
+      "The service backup runs ovid backup. `docker compose down --volumes` deletes its volume, too. Its points:",
+      `docker compose exec backup ovid points ${backup.folder}`,
+      shipHint,
     ],
     `${does}:`,
     `${shellLine(use)}${operands}`,

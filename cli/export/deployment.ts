@@ -14,6 +14,18 @@ export interface ImageProject {
   readonly place: string;
 }
 
+/** Quantities of Kubernetes, such as `20Gi`. */
+export interface VolumeSizes {
+  readonly box: string;
+  readonly backup: string;
+}
+
+/** A continuous backup: where it writes, and the flags of `ovid backup` that set its times. */
+export interface BackupPlan {
+  readonly folder: string;
+  readonly flags: readonly string[];
+}
+
 /** A grid to be run by another system. */
 export interface Deployment {
   readonly grid: Grid;
@@ -32,6 +44,8 @@ export interface Deployment {
    * other boxes join.
    */
   readonly running?: readonly BoxId[] | undefined;
+  readonly backup?: BackupPlan | undefined;
+  readonly sizes?: VolumeSizes;
   /** Whether replicas may start with an empty disk. */
   readonly isNew: boolean;
   /** Whether boxes may have addresses that other machines can reach, without certificates. */
@@ -73,6 +87,10 @@ export function useOf({ agents }: Grid): { does: string; command: string; operan
 /** The line with which an export says how to change the grid. */
 export const changeHint =
   "To change the grid, edit its file, export it with --change, and follow the first lines of that export.";
+
+/** The line with which an export says that its backup is not safe yet. */
+export const shipHint =
+  "Copy the backup to other storage, as docs/production.md shows. That page also says how to restore.";
 
 /** The agent that gets the terminal of a box, if several want it. */
 export function attachFlag({ grid, terminals }: Deployment, box: BoxId): string[] {

@@ -19,6 +19,7 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
+import { backupFlags, readBackupPlan } from "./backup_plan.ts";
 import { attachFlag, type Deployment, deploymentName } from "./deployment.ts";
 import { lockWarning, writeDockerFiles } from "./dockerfile.ts";
 import { envWarning } from "./env_warning.ts";
@@ -29,13 +30,25 @@ import { type GridFiles, isWithin, readGridFiles } from "./files.ts";
 import { writeFolder } from "./folder.ts";
 import { ownModules, placesOfPackages } from "./packages.ts";
 import { podFiles } from "./pod_files.ts";
-import { chooseVolumes, findRunning, recordVolumes } from "./volume_record.ts";
+import { chooseVolumes, findRunning, readEarlier, recordVolumes } from "./volume_record.ts";
+import { chooseSizes } from "./volume_sizes.ts";
+import { hasBackup } from "./volumes.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { print, printError } from "../shell/output.ts";
 
 const systems = ["compose", "kubernetes", "systemd", "folder", "dockerfile"];
+
+/** The flags with a value that only one system has. */
+const ownFlags = {
+  "volume-size": "kubernetes",
+  "backup-size": "kubernetes",
+  "backup-folder": "systemd",
+};
+
+const backupDropped =
+  "the earlier export runs a backup, and this one does not; to keep it, export again with --backup-every";
 
 export const command: Command = {
   name: "export",
@@ -53,6 +66,9 @@ For compose and kubernetes, a file beside the grid, such as grid.volumes, record
 To change such a grid while it runs, edit its file, and export it with --change. That export starts the new boxes, keeps
 the running ones, and has a container for ovid apply. After the change, export without --change.
 
+With --backup-every, one more container or pod runs ovid backup --every, on a volume of its own. Repeat the flags of the
+backup in each export. For systemd, export once for the boxes, and once with --backup-every and --backup-folder.
+
 With that Dockerfile, containers run the project's image, whose tag is a hash of its files. Without it they run Ovid's own
 image, and get the code from mounts or a ConfigMap. Secrets and settings come from .env, which no export copies.`,
   words: systems,
@@ -68,6 +84,9 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     "--packages-in-image":
       "Leave packages out of a Kubernetes manifest; its image has those of ovid export folder in /node_modules",
     "--new": "Start replicas with an empty disk; only for the very first start of their group",
+    "--volume-size SIZE":
+      "Size of each box's volume in Kubernetes; default: as in the earlier export, or 1Gi",
+    ...backupFlags,
     ...gridFlags,
   },
   examples: {
@@ -75,6 +94,8 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
       "Then: docker compose up --detach, docker compose attach box-5000",
     "ovid export kubernetes examples/gobby/grid.json --new":
       "To apply it: ... | kubectl apply -f -",
+    "ovid export kubernetes examples/gobby/grid.json --backup-every 10s --backup-keep 7d":
+      "With a pod that backs the grid up",
     "ovid export folder examples/own_agent/grid.json --out release": "To copy to other machines",
   },
   async run(call) {
@@ -82,13 +103,17 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     requireFlags(what, call);
     const system = what === "compose" || what === "kubernetes" ? what : undefined;
     const out = call.value("out");
+    const backup = readBackupPlan(what, call);
     const loaded = await requireGrid(path, call);
     if (what === "dockerfile") {
       for (const file of writeDockerFiles(loaded.grid.file)) print(`wrote ${printable(file)}`);
       return exitCodes.fine;
     }
     const { definitions, types, serviceFiles = [] } = loaded;
-    const running = system && call.has("change") ? await findRunning(system, call) : undefined;
+    const earlier = system === undefined ? "" : await readEarlier(call);
+    const { sizes, warnings } = chooseSizes(call, earlier, deploymentName(loaded.grid.file));
+    if (backup === undefined && hasBackup(earlier)) warnings.push(backupDropped);
+    const running = system && call.has("change") ? findRunning(system, earlier) : undefined;
     const grid = { ...loaded.grid, boxes: [...new Set([...running ?? [], ...loaded.grid.boxes])] };
     requireModules(loaded);
     const plugins = [
@@ -111,15 +136,19 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
       grid,
       terminals: terminalsOf(grid, definitions),
       ...await codeOf(what, { grid, own, graph }, call),
-      volumes: system === undefined ? new Map() : await chooseVolumes(system, grid, call),
+      volumes: system === undefined ? new Map() : await chooseVolumes(system, grid, call, earlier),
       running,
+      backup,
+      sizes,
       isNew: call.has("new"),
       isInsecure: call.has("insecure"),
     };
     const text = await write(what, deployment, home);
     await printOrWrite(out, text);
     if (system !== undefined) recordVolumes(system, grid, deployment.volumes);
-    printWarnings(what, deployment, out);
+    for (const warning of [...warnings, ...fileWarnings(what, deployment, out)]) {
+      printError(printable(`ovid: warning: ${warning}`));
+    }
     if (!deployment.isNew && running === undefined && strangersIn(grid, definitions).length > 0) {
       printError("ovid: for the very first start of its replicas, export the grid with --new");
     }
@@ -128,12 +157,14 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
 };
 
 /** Names what is wrong with the files that an export relies on. */
-function printWarnings(what: string, { grid, project }: Deployment, out: string | undefined): void {
+function fileWarnings(
+  what: string,
+  { grid, project }: Deployment,
+  out: string | undefined,
+): string[] {
   const copies = what === "kubernetes" && out !== undefined ? [out] : [];
   const ofImage = project ? [lockWarning(project.folder), tokenWarning(grid, project, copies)] : [];
-  for (const warning of [envWarning(what, grid.file), ...ofImage]) {
-    if (warning !== undefined) printError(printable(`ovid: warning: ${warning}`));
-  }
+  return [envWarning(what, grid.file), ...ofImage].filter((warning) => warning !== undefined);
 }
 
 function requireFlags(what: string, call: Call): void {
@@ -153,11 +184,15 @@ function requireFlags(what: string, call: Call): void {
   if (what !== "compose" && what !== "kubernetes" && call.has("change")) {
     throw new UsageError(`Cannot use --change with ${what}, only with compose and kubernetes`);
   }
+  for (const [flag, system] of Object.entries(ownFlags)) {
+    if (what === system || call.value(flag) === undefined) continue;
+    throw new UsageError(`Cannot use --${flag} with ${what}, only with ${system}`);
+  }
   if (what !== "folder" && what !== "dockerfile") return;
   if (what === "folder" && call.value("out") === undefined) {
     throw new UsageError("Cannot export a folder without --out FOLDER");
   }
-  const unused = ["image", "from", ...what === "folder" ? [] : ["out"]];
+  const unused = ["image", "from", "backup-every", ...what === "folder" ? [] : ["out"]];
   const flag = unused.find((name) => call.value(name) !== undefined) ??
     (call.has("new") ? "new" : undefined);
   if (flag !== undefined) {
@@ -201,7 +236,7 @@ function mountedFiles(own: GridFiles, graph: ImportGraph): Pick<Deployment, "fil
 }
 
 async function write(what: string, deployment: Deployment, home: string): Promise<string> {
-  const { grid, files } = deployment;
+  const { grid, files, backup } = deployment;
   const folder = dirname(grid.file);
   const local = grid.links && natsServers(grid.links.nats).find(isHere);
   if (what !== "systemd" && local !== undefined) {
@@ -225,6 +260,9 @@ async function write(what: string, deployment: Deployment, home: string): Promis
       );
     }
     return (await import("./compose.ts")).composeFile(deployment, relative(home, folder));
+  }
+  if (what === "systemd" && backup !== undefined) {
+    return (await import("./systemd.ts")).backupUnit(deployment, backup);
   }
   const crowded = grid.boxes.find((box) => attachFlag(deployment, box).length > 0);
   if (crowded !== undefined) {

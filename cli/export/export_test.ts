@@ -1,10 +1,11 @@
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { dirname, fromFileUrl, join } from "@std/path";
 import { parse } from "@std/yaml";
 import type { StatefulSet } from "kubernetes-types/apps";
 import { parseCall } from "../shell/command.ts";
 import { command } from "./export.ts";
-import { runningIn, type System, volumesIn } from "./volumes.ts";
+import { chooseSizes } from "./volume_sizes.ts";
+import { hasBackup, runningIn, sizesIn, volumesIn } from "./volumes.ts";
 
 /** A folder with the grid `app/g.json`. */
 function project() {
@@ -18,7 +19,7 @@ function project() {
     path,
     write,
     /** Exports a grid to `out`, and returns what was written. */
-    async run(system: System, grid: object, out: string, ...flags: string[]) {
+    async run(system: string, grid: object, out: string, ...flags: string[]) {
       write("app/g.json", JSON.stringify(grid));
       const call = parseCall(command, [system, path("app/g.json"), "--out", path(out), ...flags]);
       assert(call !== undefined);
@@ -199,4 +200,59 @@ Deno.test("ovid export carries the activities with their imports, and lets them 
     Error,
     "there is no code for call",
   );
+});
+
+Deno.test("ovid export kubernetes keeps the sizes of the export that it replaces", async () => {
+  using folder = project();
+  const sizes = async (out: string, ...flags: string[]) =>
+    Object.fromEntries(
+      sizesIn(await folder.run("kubernetes", { locks }, out, "--backup-every=1s", ...flags)),
+    );
+  assertEquals(await sizes("a"), { "g": "1Gi", "g-backup": "10Gi" });
+  const larger = { "g": "20Gi", "g-backup": "1.5Ti" };
+  assertEquals(await sizes("a", "--volume-size=20Gi", "--backup-size=1.5Ti"), larger);
+  assertEquals(await sizes("a"), larger);
+  assertEquals(await sizes("b", "--from", folder.path("a")), larger);
+  const warnings = (size: string) => {
+    const call = parseCall(command, ["kubernetes", "g.json", `--volume-size=${size}`]);
+    assert(call !== undefined);
+    return chooseSizes(call, Deno.readTextFileSync(folder.path("a")), "g").warnings.join();
+  };
+  assertEquals(warnings("20480Mi"), "");
+  assertMatch(warnings("30Gi"), /statefulset g --cascade=orphan.*patch pvc data-g-0/);
+  assertMatch(warnings("20G"), /cannot shrink/);
+});
+
+Deno.test("ovid export does not take the backup of an earlier export for a box", async () => {
+  for (const system of ["compose", "kubernetes"] as const) {
+    using folder = project();
+    const plain = await folder.run(system, { locks }, "a");
+    const backedUp = await folder.run(system, { locks }, "a", "--backup-every=1s");
+    assertEquals([hasBackup(plain), hasBackup(backedUp)], [false, true]);
+    assertEquals(runningIn(system, backedUp), runningIn(system, plain));
+    assertEquals(await folder.run(system, { locks }, "a"), plain);
+  }
+});
+
+Deno.test("ovid export refuses sizes and backups that would not work", async () => {
+  using folder = project();
+  const refuses = (line: string, message: string) => {
+    const [system = "", ...flags] = line.split(" ");
+    return assertRejects(
+      () => folder.run(system, { locks }, "g@.service", ...flags),
+      Error,
+      message,
+    );
+  };
+  for (const size of ["20", "500m", "20GB", "0Gi", "-1Gi", "1Gi\n"]) {
+    await refuses(`kubernetes --volume-size=${size}`, "such as 20Gi");
+  }
+  await refuses("compose --volume-size=1Gi", "only with kubernetes");
+  await refuses("compose --backup-every=1s --backup-folder=a", "only with systemd");
+  await refuses("kubernetes --backup-size=1Gi", "without --backup-every");
+  await refuses("compose --backup-every=soon", "for --backup-every");
+  await refuses("compose --backup-every=1s --backup-keep=7", "7 ms for --backup-keep");
+  await refuses("folder --backup-every=1s", "only copies files");
+  await refuses("systemd --backup-every=1s", "without --backup-folder");
+  await refuses("systemd --backup-every=1s --backup-folder=a", "a unit of its own");
 });

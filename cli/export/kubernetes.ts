@@ -28,6 +28,7 @@ import {
   deploymentName,
   placesIn,
   reachFlags,
+  shipHint,
   useOf,
 } from "./deployment.ts";
 import { shellLiteral } from "../../core/config/wording.ts";
@@ -35,6 +36,7 @@ import { comments, kubernetesWord, shellLine, yaml } from "./escape.ts";
 import { envFileOf } from "../grid/env_file.ts";
 import { imageUser } from "./dockerfile.ts";
 import { type Metadata, publishGateways } from "./gateway_services.ts";
+import { sizesDefault } from "./volume_sizes.ts";
 import { namesByBox, type Volumes } from "./volumes.ts";
 import { isInstalled } from "../../box/plugins/project.ts";
 import { putInImage } from "./pod_files.ts";
@@ -63,7 +65,7 @@ const secretMode = 0o440;
  * @throws {BadGridError} if the grid and its plugins are too long, or if a change brings back a box that has left.
  */
 export function kubernetesManifest(deployment: Deployment): string {
-  const { grid, isNew, volumes } = deployment;
+  const { grid, isNew, volumes, sizes = sizesDefault } = deployment;
   const name = deploymentName(grid.file);
   const labels = { "app.kubernetes.io/name": "ovid", "app.kubernetes.io/instance": name };
   const metadata = { name, labels };
@@ -93,10 +95,11 @@ export function kubernetesManifest(deployment: Deployment): string {
   };
   const podSpec = podSpecOf(deployment, { metadata, file, reach, replicas, sources });
   const partition = partitionOf(deployment);
-  const set = statefulSetOf(metadata, { replicas, partition, digest }, podSpec);
+  const set = statefulSetOf(metadata, { replicas, partition, digest, size: sizes.box }, podSpec);
   const change = partition === undefined
     ? { pods: [], steps: [changeHint] }
     : applyPodOf(deployment, { name, file, reach, sources, digest });
+  const backup = backupSetOf(deployment, { name, file, reach, sources, digest }, sizes.backup);
   const gateways = publishGateways(grid, metadata, { podOf, isChange: partition !== undefined });
   const { does, command, operands } = useOf(grid);
   const pod = grid.boxes.slice(0, 1).map(podOf);
@@ -114,12 +117,15 @@ export function kubernetesManifest(deployment: Deployment): string {
     ...isNew
       ? ["For the first start of its replicas alone: export it again without --new then."]
       : [],
+    ...backup.steps,
     ...change.steps,
     ...gateways.hints,
     `${does}:`,
     `${shellLine(use)}${operands}`,
   ]) +
-    [config, service, ...gateways.objects, budget, set, secret, ...change.pods].map(yaml).join(
+    [config, service, ...gateways.objects, budget, set, secret, ...change.pods, ...backup.sets].map(
+      yaml,
+    ).join(
       "---\n",
     );
 }
@@ -141,22 +147,80 @@ function partitionOf({ grid, volumes, running }: Deployment): number | undefined
   );
 }
 
-/** The pod in which `ovid apply` runs, with the files of the boxes and the client's certificate, and how to use it. */
-function applyPodOf(
+/** What a pod needs to run a command for the grid. */
+interface GridAccess {
+  readonly name: string;
+  readonly file: string;
+  readonly reach: readonly string[];
+  readonly sources: VolumeProjection[];
+  readonly digest: string;
+}
+
+/** A pod with the files of the boxes and the client's certificate, and the step that puts the latter into `secretName`. */
+function clientPodOf(
   deployment: Deployment,
-  { name, file, reach, sources, digest }: {
-    readonly name: string;
-    readonly file: string;
-    readonly reach: readonly string[];
-    readonly sources: VolumeProjection[];
-    readonly digest: string;
-  },
-): { pods: Pod[]; steps: string[] } {
+  { file, sources }: GridAccess,
+  secretName: string,
+  container: Container,
+): { spec: PodSpec; steps: string[] } {
+  const { grid } = deployment;
+  const client = grid.security && securityFiles(grid.file, grid.security, clientDefault);
+  const keys = client && { "ca.crt": client.ca, "box.crt": client.cert, "box.key": client.key };
+  const volumeMounts = [
+    gridMount(deployment, file),
+    ...keys ? [{ name: "keys", mountPath: "/keys", readOnly: true }] : [],
+    ...container.volumeMounts ?? [],
+  ];
+  const volumes = [
+    { name: "grid", projected: { defaultMode: secretMode, sources } },
+    ...keys ? [{ name: "keys", secret: { secretName, defaultMode: secretMode } }] : [],
+  ];
+  return {
+    spec: { securityContext, containers: [{ ...container, volumeMounts }], volumes },
+    steps: keys ? [`And: ${createSecret(secretName, Object.entries(keys))}`] : [],
+  };
+}
+
+/** The backup, if any, and how to use it. As a StatefulSet it never runs twice, and `kubectl delete -f` leaves its volume. */
+function backupSetOf(
+  deployment: Deployment,
+  access: GridAccess,
+  size: string,
+): { sets: StatefulSet[]; steps: string[] } {
+  const { backup, image } = deployment;
+  if (backup === undefined) return { sets: [], steps: [] };
+  const { name, file, reach, digest } = access;
+  const own = `${name}-backup`;
+  const { spec, steps } = clientPodOf(deployment, access, `${own}-keys`, {
+    name: "backup",
+    image,
+    command: ["ovid", "backup", file, backup.folder, ...backup.flags, ...reach].map(kubernetesWord),
+    volumeMounts: [{ name: "data", mountPath: backup.folder }],
+  });
+  const labels = { "app.kubernetes.io/name": "ovid-backup", "app.kubernetes.io/instance": name };
+  return {
+    sets: [statefulSetOf({ name: own, labels }, { replicas: 1, partition: 0, digest, size }, spec)],
+    steps: [
+      ...steps,
+      `The pod ${own}-0 runs ovid backup. Its points: kubectl exec ${own}-0 -c backup -- ovid points ${backup.folder}`,
+      shipHint,
+    ],
+  };
+}
+
+/** The pod in which `ovid apply` runs, and how to use it. */
+function applyPodOf(deployment: Deployment, access: GridAccess): { pods: Pod[]; steps: string[] } {
+  const { name, file, reach, digest } = access;
   const { grid, image } = deployment;
   // A running pod gets a changed Secret only after some time, so each version of the files has a pod of its own.
   const own = `${name}-apply-${digest.slice(0, 8)}`;
-  const client = grid.security && securityFiles(grid.file, grid.security, clientDefault);
   const secretName = `${name}-client`;
+  const client = clientPodOf(deployment, access, secretName, {
+    name: "apply",
+    image,
+    command: ["sh", "-c", idleScript],
+    envFrom: environmentOf(name),
+  });
   const pod: Pod = {
     apiVersion: "v1",
     kind: "Pod",
@@ -165,34 +229,17 @@ function applyPodOf(
       name: own,
       labels: { "app.kubernetes.io/name": "ovid-apply", "app.kubernetes.io/instance": name },
     },
-    spec: {
-      securityContext,
-      containers: [{
-        name: "apply",
-        image,
-        command: ["sh", "-c", idleScript],
-        envFrom: environmentOf(name),
-        volumeMounts: [
-          gridMount(deployment, file),
-          ...client ? [{ name: "keys", mountPath: "/keys", readOnly: true }] : [],
-        ],
-      }],
-      volumes: [
-        { name: "grid", projected: { defaultMode: secretMode, sources } },
-        ...client ? [{ name: "keys", secret: { secretName, defaultMode: secretMode } }] : [],
-      ],
-    },
+    spec: client.spec,
   };
   // A pod lacks the modules of a "simulation".
   const apply = ["ovid", "apply", file, "--rehearse=0", ...reach];
-  const keys = client && { "ca.crt": client.ca, "box.crt": client.cert, "box.key": client.key };
   const steps = [
-    ...keys ? [`And: ${createSecret(secretName, Object.entries(keys))}`] : [],
+    ...client.steps,
     "For a change alone. Apply this file, which starts the new boxes, and change the grid:",
     `kubectl wait --for=condition=Ready --timeout=5m pod/${own}`,
     shellLine(["kubectl", "exec", "-it", own, "--", ...apply]),
     "When that has succeeded, export without --change, apply that file, and clean up:",
-    `kubectl delete pod/${own}${client ? ` secret/${secretName}` : ""}`,
+    `kubectl delete pod/${own}${grid.security ? ` secret/${secretName}` : ""}`,
   ];
   return { pods: [pod], steps };
 }
@@ -269,7 +316,8 @@ function carryFiles(deployment: Deployment, metadata: Metadata): {
 
 function statefulSetOf(
   metadata: Metadata,
-  { replicas, partition, digest }: {
+  { replicas, partition, digest, size }: {
+    readonly size: string;
     readonly replicas: number;
     readonly partition: number | undefined;
     readonly digest: string;
@@ -300,7 +348,7 @@ function statefulSetOf(
       },
       volumeClaimTemplates: [{
         metadata: { name: "data" },
-        spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+        spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: size } } },
       }],
     },
   };

@@ -1,25 +1,19 @@
-// Writes a grid as a systemd unit: a template whose instances are the boxes.
+// Writes a grid as systemd units: a template whose instances are the boxes, and a unit for the backup.
 
-import { type Deployment, deploymentName } from "./deployment.ts";
+import { type BackupPlan, type Deployment, deploymentName, shipHint } from "./deployment.ts";
 import { shellLiteral } from "../../core/config/wording.ts";
 import { systemdInstance, systemdPattern, systemdProgram, systemdWord } from "./escape.ts";
 import { envFileOf } from "../grid/env_file.ts";
 import { BadGridError } from "../shell/command.ts";
 import { selfCommand } from "../shell/self.ts";
 
+const asRoot =
+  "# Or, as root: save it in /etc/systemd/system, add User=NAME below [Service], and leave out --user.";
+
 /** The text of a unit that runs any box of the grid, by this program and its present place. */
 export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
   const name = deploymentName(grid.file);
   const flags = [...isInsecure ? ["--insecure"] : [], ...isNew ? ["--new"] : []];
-  const { command, args } = selfCommand(["box", grid.file]);
-  if (/["'\\\p{Cc}]/u.test(command)) {
-    throw new BadGridError(
-      `Cannot write a systemd file: this program is ${
-        JSON.stringify(command)
-      }, expected a path without quotes, ` +
-        "backslashes and control characters",
-    );
-  }
   const starts = grid.boxes.map((box) =>
     `# systemctl --user enable --now ${shellLiteral(`${name}@${systemdInstance(box)}.service`)}`
   );
@@ -28,7 +22,7 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     `# Save this there as ~/.config/systemd/user/${name}@.service, and start each box on its own machine:`,
     ...starts,
     "# Once, so that they run while you are logged out: loginctl enable-linger",
-    "# Or, as root: save it in /etc/systemd/system, add User=NAME below [Service], and leave out --user.",
+    asRoot,
     "# To change the grid: copy the edited file to each machine, start the new boxes as above, and run ovid apply GRID.",
     "# Only when that has ended, stop the boxes that have left: systemctl --user disable --now UNIT",
     ...isNew ? ["# For the first start of its replicas alone: take --new away afterwards."] : [],
@@ -38,7 +32,7 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     "StartLimitIntervalSec=0",
     "",
     "[Service]",
-    `ExecStart=${[systemdProgram(command), ...args.map(systemdWord), "%I", ...flags].join(" ")}`,
+    [execStart(["box", grid.file]), "%I", ...flags].join(" "),
     `EnvironmentFile=-${systemdPattern(envFileOf(grid.file))}`,
     "Restart=on-failure",
     "RestartSec=1",
@@ -55,4 +49,52 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     "WantedBy=default.target",
     "",
   ].join("\n");
+}
+
+/** The text of a unit that runs the continuous backup. */
+export function backupUnit(
+  { grid, isInsecure }: Deployment,
+  { folder, flags }: BackupPlan,
+): string {
+  const name = deploymentName(grid.file);
+  return [
+    "# Made by `ovid export systemd`: the backup alone. For the unit of the boxes, export without --backup-every.",
+    "# One machine runs it, and needs the program and the grid at the places in ExecStart.",
+    ...grid.security === undefined
+      ? []
+      : ["# That machine also needs the certificate of the client, or of its own box."],
+    `# Save this there as ~/.config/systemd/user/${name}-backup.service, and start it:`,
+    `# systemctl --user enable --now ${name}-backup.service`,
+    "# Once, so that it runs while you are logged out: loginctl enable-linger",
+    asRoot,
+    `# ${shipHint}`,
+    "[Unit]",
+    `Description=Backup of ${name}`,
+    "StartLimitIntervalSec=0",
+    "",
+    "[Service]",
+    execStart(["backup", grid.file, folder, ...flags, ...isInsecure ? ["--insecure"] : []]),
+    // Its temporary files grow with the number of entities, and /tmp may be in memory.
+    "Environment=TMPDIR=/var/tmp",
+    // No exit code is final: the folder's disk may be full, or not mounted yet.
+    "Restart=on-failure",
+    "RestartSec=10",
+    "",
+    "[Install]",
+    "WantedBy=default.target",
+    "",
+  ].join("\n");
+}
+
+function execStart(words: readonly string[]): string {
+  const { command, args } = selfCommand(words);
+  if (/["'\\\p{Cc}]/u.test(command)) {
+    throw new BadGridError(
+      `Cannot write a systemd file: this program is ${
+        JSON.stringify(command)
+      }, expected a path without quotes, ` +
+        "backslashes and control characters",
+    );
+  }
+  return `ExecStart=${[systemdProgram(command), ...args.map(systemdWord)].join(" ")}`;
 }

@@ -23,12 +23,17 @@ import { printError } from "../shell/output.ts";
  *
  * @throws {UsageError} if the last two contradict each other.
  */
-export async function chooseVolumes(system: System, grid: Grid, call: Call): Promise<Volumes> {
+export async function chooseVolumes(
+  system: System,
+  grid: Grid,
+  call: Call,
+  earlier: string,
+): Promise<Volumes> {
   const file = recordFile(grid.file);
   const recorded = parseRecord(await textIfFile("the record of volumes", file), file)[system];
   const [from, out] = [call.value("from"), call.value("out")];
   if (from !== undefined) {
-    const running = volumesIn(system, await readText("--from", from));
+    const running = volumesIn(system, earlier);
     if (running.size === 0) {
       throw new UsageError(
         `Cannot use ${
@@ -38,7 +43,7 @@ export async function chooseVolumes(system: System, grid: Grid, call: Call): Pro
     }
     return assignVolumes(system, grid.boxes, mergeVolumes(running, recorded));
   }
-  const old = volumesIn(system, out === undefined ? "" : await textIfFile("--out", out));
+  const old = volumesIn(system, earlier);
   // The file may have been of another grid.
   const replaced: Volumes = old.values().some((box) => grid.boxes.includes(box)) ? old : new Map();
   const names = namesByBox(recorded);
@@ -61,20 +66,24 @@ export async function chooseVolumes(system: System, grid: Grid, call: Call): Pro
 }
 
 /**
- * The boxes that run before a change: by `--from`, or by the file that `--out` replaces.
+ * The boxes that run before a change, by the text of the `earlier` export.
  *
  * @throws {UsageError} if there is no such export.
  */
-export async function findRunning(system: System, call: Call): Promise<BoxId[]> {
-  const [from, out] = [call.value("from"), call.value("out")];
-  const text = from !== undefined
-    ? await readText("--from", from)
-    : await textIfFile("--out", out ?? "");
-  const running = runningIn(system, text);
+export function findRunning(system: System, earlier: string): BoxId[] {
+  const running = runningIn(system, earlier);
   if (running.length > 0) return running;
   throw new UsageError(
     "Cannot use --change without the export that runs: replace it with --out, or name it with --from",
   );
+}
+
+/** The text of the earlier export: that of `--from`, or of the file that `--out` replaces. Empty without one. */
+export function readEarlier(call: Call): Promise<string> {
+  const from = call.value("from");
+  return from !== undefined
+    ? readText("--from", from)
+    : textIfFile("--out", call.value("out") ?? "");
 }
 
 /** Writes the record. A grid in a folder that cannot be written can still be exported. */

@@ -117,6 +117,25 @@ export function runningIn(system: System, text: string): BoxId[] {
   return [...volumesIn(system, text)].flatMap(([name, box]) => runs(name, box) ? box : []);
 }
 
+/** The size of the volumes of each StatefulSet in such a file, by its name. */
+export function sizesIn(text: string): Map<string, string> {
+  const path = ["spec", "volumeClaimTemplates", 0, "spec", "resources", "requests", "storage"];
+  return new Map(
+    objectsIn(documentsIn(text)).flatMap((set) => {
+      const size = valueAt(set, path);
+      return size === undefined ? [] : [[`${valueAt(set, ["metadata", "name"])}`, `${size}`]];
+    }),
+  );
+}
+
+/** Whether such a file runs a backup. */
+export function hasBackup(text: string): boolean {
+  return objectsIn(documentsIn(text)).some((object) =>
+    valueAt(object, ["services", "backup", "command", 0]) === "backup" ||
+    valueAt(object, ["spec", "template", "spec", "containers", 0, "command", 1]) === "backup"
+  );
+}
+
 function documentsIn(text: string): unknown[] {
   return unlessThrown(() => text.split(/^---\r?$/m).map((document) => parse(document))) ?? [];
 }
@@ -135,9 +154,13 @@ const listOfBoxes = /^set -- ([^;]*);/;
 const scriptOf = (set: unknown): string =>
   `${valueAt(set, ["spec", "template", "spec", "containers", 0, "command", 2])}`;
 
+/** `kubectl get` prints several objects as one list. */
+function objectsIn(documents: readonly unknown[]): unknown[] {
+  return documents.flatMap((document) => fieldsOf(document).items ?? [document]);
+}
+
 function setsIn(documents: readonly unknown[]): unknown[] {
-  return documents.flatMap((document) => fieldsOf(document).items ?? [document])
-    .filter((set) => listOfBoxes.test(scriptOf(set)));
+  return objectsIn(documents).filter((set) => listOfBoxes.test(scriptOf(set)));
 }
 
 function podsIn(documents: readonly unknown[]): [name: string, address: unknown][] {

@@ -2,7 +2,9 @@
 
 import { backupGrid } from "../../box/admin/backup.ts";
 import { checkGridFile } from "../../box/admin/load.ts";
-import { clientFlags, readReach } from "../grid/addresses.ts";
+import { printable } from "../../core/text/escape.ts";
+import { excludeNewBackup } from "../export/exclude_backups.ts";
+import { clientFlags, readReach, withBoxesOfAt } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { readDuration } from "../shell/times.ts";
@@ -41,7 +43,11 @@ With certificates, the client must have the right to control.`,
     const [everyMs, keepMs, waitMs] = ["every", "keep", "wait"].map((flag) =>
       readDuration(call, flag)
     );
-    const checked = await checkGridFile("back up", path, readGridOptions(call));
+    const file = await checkGridFile("back up", path, readGridOptions(call));
+    // A supervisor may restart a continuous backup during a change, when the file lacks the boxes that are to leave.
+    const checked = everyMs === undefined
+      ? file
+      : { ...file, grid: withBoxesOfAt(call, file.grid) };
     const options = {
       ...readReach(call, checked.grid),
       identity: call.value("identity"),
@@ -50,6 +56,7 @@ With certificates, the client must have the right to control.`,
       waitMs,
       onProgress: printError,
     };
+    for (const note of excludeNewBackup(name)) printError(printable(`ovid: ${note}`));
     const backUp = (signal: AbortSignal) => backupGrid(checked, name, { ...options, signal });
     if (everyMs === undefined) {
       await untilStopped(backUp);

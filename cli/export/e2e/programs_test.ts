@@ -5,7 +5,7 @@ import { join } from "@std/path";
 import { findProgram } from "../../../tests/rigs/programs.ts";
 import { deployment } from "../../../tests/rigs/deployment.ts";
 import { composeFile } from "../compose.ts";
-import { systemdUnit } from "../systemd.ts";
+import { backupUnit, systemdUnit } from "../systemd.ts";
 
 /** A test that is skipped without `program`, which must have nothing to say about a file with this text. */
 function testWith(program: string | undefined, claim: string, args: string[], text: string): void {
@@ -25,6 +25,15 @@ function testWith(program: string | undefined, claim: string, args: string[], te
   });
 }
 
+const backup = { folder: "/mnt/100% $safe", flags: ["--every=10s"] };
+
+testWith(
+  findProgram("systemd-analyze"),
+  "backupUnit() is a unit that systemd-analyze takes",
+  ["verify", "FILE"],
+  backupUnit(deployment, backup),
+);
+
 testWith(
   findProgram("systemd-analyze"),
   "systemdUnit() is a unit that systemd-analyze takes",
@@ -36,5 +45,5 @@ testWith(
   findProgram("docker-compose", "/usr/libexec/docker/cli-plugins", "/usr/lib/docker/cli-plugins"),
   "composeFile() is a file that Docker Compose takes",
   ["--file", "FILE", "config", "--quiet"],
-  composeFile(deployment, "./x"),
+  composeFile({ ...deployment, backup }, "./x"),
 );

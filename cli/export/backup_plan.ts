@@ -1,0 +1,60 @@
+// The continuous backup that an export runs beside the boxes, and its flags.
+
+import { resolve } from "@std/path";
+import { backupMsMin } from "../../box/admin/backup.ts";
+import { type Call, type Flags, UsageError } from "../shell/command.ts";
+import { readDuration } from "../shell/times.ts";
+import type { BackupPlan } from "./deployment.ts";
+
+export const backupFlags: Flags = {
+  "--backup-every TIME":
+    "Run a continuous backup, with a point so often, such as 10s; for systemd, write the backup's unit",
+  "--backup-keep TIME": "Drop the points that are older than this, such as 7d; default: keep all",
+  "--backup-folder FOLDER": "Folder of the backup, for systemd",
+  "--backup-size SIZE":
+    "Size of the backup's volume in Kubernetes; default: as in the earlier export, or 10Gi",
+};
+
+/**
+ * Undefined if the export has no backup.
+ *
+ * @throws {UsageError} for a time that `ovid backup` would refuse, and for flags that do not fit together.
+ */
+export function readBackupPlan(system: string, call: Call): BackupPlan | undefined {
+  if (call.value("backup-every") === undefined) {
+    const stray = ["keep", "folder", "size"].find((name) =>
+      call.value(`backup-${name}`) !== undefined
+    );
+    if (stray === undefined) return undefined;
+    throw new UsageError(`Cannot use --backup-${stray} without --backup-every`);
+  }
+  const flags = (["every", "keep"] as const).flatMap((name) => {
+    const [flag, least] = [`backup-${name}`, backupMsMin[`${name}Ms`]];
+    const ms = readDuration(call, flag);
+    if (ms === undefined) return [];
+    if (ms >= least) return `--${name}=${call.value(flag)}`;
+    throw new UsageError(
+      `Cannot use ${ms} ms for --${flag}, expected at least ${least} ms, or a time such as 10s or 7d`,
+    );
+  });
+  // A new volume of Docker gets the owner of the folder that it covers, and in every image /data is the user's.
+  return { flags, folder: system === "systemd" ? folderOfUnit(call) : "/data" };
+}
+
+function folderOfUnit(call: Call): string {
+  const folder = call.value("backup-folder");
+  if (!folder) {
+    throw new UsageError(
+      "Cannot write the backup's unit without --backup-folder FOLDER; name one on another disk than the boxes' data",
+    );
+  }
+  if (call.has("new") || call.value("out")?.endsWith("@.service")) {
+    throw new UsageError(
+      `Cannot use --backup-every with ${
+        call.has("new") ? "--new" : "--out NAME@.service"
+      }, which is for the boxes' unit; ` +
+        "the backup has a unit of its own, so export once for each",
+    );
+  }
+  return resolve(folder);
+}
