@@ -220,7 +220,7 @@ const model: Model<number> = {
   encode: String,
   partition: (operation) => (operation as string[])[1] ?? "",
   isRead: (operation) => (operation as string[])[0] === "total",
-  migration: (operation, total) => ({
+  passage: (operation, total) => ({
     from: { only: `${Number(total) - Number((operation as string[])[0] === "add")}` },
     to: `${total}`,
   }),
