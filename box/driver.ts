@@ -28,7 +28,7 @@ import { pause } from "../transport/pause.ts";
 import { socketsCaughtUp } from "../transport/socket_events.ts";
 import { earlyMsMax } from "../transport/timer.ts";
 import { compactBytesFor, flushLoadFor } from "../core/host/room.ts";
-import type { Change, Store } from "../core/store.ts";
+import { type Change, isStoreError, type Store } from "../core/store.ts";
 import type { DiskRoom } from "./disk_room.ts";
 import type { JournalStores } from "./journal/contract.ts";
 import type { Journal } from "./journal/journal.ts";
@@ -84,7 +84,7 @@ export const readingEvent = "agent.reading";
 
 /** Why a store has refused a transaction that may be tried again, or its damage. Other errors are thrown again. */
 function refusalIn(error: unknown): string | Error {
-  if (error instanceof OvidError && error.code === "store.corrupt") return error;
+  if (error instanceof OvidError && isStoreError(error)) return error;
   if (error instanceof OvidError && error.code === "store.refused") return error.message;
   throw error;
 }

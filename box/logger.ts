@@ -56,6 +56,11 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "store.damaged",
     "a replica fetches a copy from the others. A single box salvages the store, and only what is lost fails",
   ],
+  [
+    "store.unavailable",
+    "a replica fetches a copy from the others. A single box opens the store again until that works",
+  ],
+  ["store.reopened", "the store works again"],
   ["store.salvaging", "the box copies the sound rows of a damaged store"],
   ["store.salvaged", "a sound file has replaced the damaged store. Check the disk"],
   [
@@ -129,6 +134,7 @@ const frequent: ReadonlySet<string> = new Set([
   "entity.unwritable",
   "entity.unindexed",
   "store.damaged",
+  "store.unavailable",
   "workflow.stuck",
   "workflow.notice",
   "queue.no_value",

@@ -40,7 +40,7 @@ export type KeyRange = { readonly below: string; readonly isDescending?: boolean
 export interface Store extends StoreReader {
   /** A snapshot refers to it by this name. */
   readonly name: string;
-  /** Whether it is damaged, and its agent will restart from a salvaged copy. Undefined if it cannot be salvaged. */
+  /** Whether it has failed, and its agent will restart once it is salvaged or reopened. Undefined if it cannot be salvaged. */
   readonly awaitsSalvage?: boolean;
   /** Makes all changes durable, or none. This blocks, so only a start uses it; later a driver writes. */
   commit(changes: readonly Change[]): void;
@@ -79,8 +79,23 @@ export function storeError(place: string, why: string, cause?: unknown): OvidErr
   });
 }
 
+const unavailableStart = "Cannot use the store";
+
+/** The error for a store that may be sound, but that its machine cannot open, read or write now. */
+export function unavailableError(place: string, why: string, cause?: unknown): OvidError {
+  return new OvidError("store.unavailable", `${unavailableStart} "${place}": ${why}`, { cause });
+}
+
+export const isUnavailable = (error: unknown): boolean =>
+  error instanceof OvidError && error.code === "store.unavailable";
+
+/** Whether a store is damaged or unavailable. Either may have interrupted a change, so only their repairs differ. */
 export const isStoreError = (error: unknown): boolean =>
-  error instanceof OvidError && error.code === "store.corrupt";
+  (error instanceof OvidError && error.code === "store.corrupt") || isUnavailable(error);
+
+/** The event under which the message of such an error is logged. */
+export const faultEventOf = (message: string): string =>
+  message.startsWith(unavailableStart) ? "store.unavailable" : "store.damaged";
 
 /** The cause of the error for a row that a salvage has marked as lost. The rest of its store is sound. */
 export const lostCause = "the row is lost";

@@ -6,6 +6,7 @@ import { lengths } from "../../core/data/lengths.ts";
 import { storeFaultField } from "../../core/host/status.ts";
 import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import { Sweep } from "../../core/host/store/sweep.ts";
+import { faultEventOf } from "../../core/store.ts";
 import type { GroupMessage } from "./protocol.ts";
 import { othersOf, type Step, storedPosition } from "./step.ts";
 import { beginCopy, forgetReaders, onCopyTimer, sourcesOf } from "./store_copy.ts";
@@ -31,7 +32,7 @@ export function keepUpStore(step: Step): void {
   store.apply(storedPosition(step) ?? 0, []);
   if (store.isKeyed && store.position > 0) step.state.supply.keptLength = keptLength;
   const { damage, group } = store.data;
-  if (damage !== undefined && upkeep.damage === undefined) ctx.note("store.damaged", damage);
+  if (damage !== undefined && upkeep.damage === undefined) ctx.note(faultEventOf(damage), damage);
   upkeep.damage = damage;
   if (upkeep.copying === undefined && (damage ?? store.incoming) !== undefined) {
     beginCopy(step, damage === undefined ? "behind" : "damaged", sourcesOf(step));

@@ -1,7 +1,7 @@
 // The stores in the folder of a journal: a file `store-AGENT-ID.sqlite` for each, with SQLite's own files beside it.
 
 import { join } from "@std/path";
-import { messageOf, OvidError } from "../../core/error.ts";
+import { messageOf } from "../../core/error.ts";
 import { metaKey } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
@@ -19,7 +19,6 @@ import {
 import {
   commitTo,
   type Database,
-  isDamage,
   loadModules,
   openToWrite,
   restartLog,
@@ -27,6 +26,7 @@ import {
 } from "./sqlite.ts";
 import { ChangeLogs } from "./change_log.ts";
 import type { DraftProgress } from "./draft.ts";
+import { isFileFault, readError, writeError } from "./errors.ts";
 import { draftOf, rewrite, type RewriteOptions } from "./rewrite.ts";
 import type { SalvageOptions } from "./salvage.ts";
 import { draftSalvaged, installSalvaged } from "./salvaged_file.ts";
@@ -71,12 +71,6 @@ function lacksChecksumTables(folder: string, name: string): boolean {
     if (!isStoreError(error)) throw error;
     return false;
   }
-}
-
-/** The error for a transaction that SQLite has not written. */
-function writeError(path: string, why: string): OvidError {
-  if (isDamage(why)) return storeError(path, why);
-  return new OvidError("store.refused", `Cannot write to the store "${path}": ${why}`);
 }
 
 /** A store whose file is made by its first transaction. */
@@ -148,7 +142,7 @@ export class FileStore implements Store {
       restartLog(database);
     } catch (error) {
       // A transaction that did not fit has left its pages in the log.
-      if (this.#database && !isDamage(messageOf(error))) shrinkStore(this.#database, true);
+      if (this.#database && !isFileFault(messageOf(error))) shrinkStore(this.#database, true);
       throw this.reported(writeError(this.path, messageOf(error)));
     }
     void this.observer?.(changes);
@@ -268,7 +262,7 @@ export class StoreFolder implements Stores {
   /**
    * Writes a transaction in another thread.
    *
-   * @throws {OvidError} `store.refused` if it may be tried again, as on a full disk; else `store.corrupt`.
+   * @throws {OvidError} `store.refused` if it may be tried again, as on a full disk; else `store.corrupt` or `store.unavailable`.
    */
   async write({ name }: Store, changes: readonly Change[]): Promise<void> {
     while (this.#paused.has(name)) await this.#paused.get(name);
@@ -334,7 +328,7 @@ export class StoreFolder implements Stores {
     if (!store?.hasFile || store.awaitsSalvage || this.#isClosed) return null;
     const answer = await (this.#writer ??= new Writer()).ask({ path: store.path, scrub });
     const result = JSON.parse(answer ?? "null");
-    if (typeof result === "string") throw storeError(store.path, result);
+    if (typeof result === "string") throw readError(store.path, result);
     return result;
   }
 
@@ -357,6 +351,19 @@ export class StoreFolder implements Stores {
       .finally(() => this.#rewrites.delete(name));
     this.#rewrites.set(name, { stop, ended: done.catch(() => this.#salvaging.delete(name)) });
     await done;
+  }
+
+  /**
+   * Closes a store that was unavailable, and tries a transaction: a connection to a read-only file stays read-only.
+   *
+   * @throws {OvidError} as {@linkcode write} does.
+   */
+  async reopen(name: string): Promise<void> {
+    while (this.#paused.has(name)) await this.#paused.get(name);
+    const store = this.#open.get(name);
+    if (store === undefined || this.#isClosed) return;
+    await this.#withoutWriter(store, () => Promise.resolve(store.release()));
+    await this.write(store, []);
   }
 
   /** Replaces a store by its salvaged draft, if it has one. Returns the path of the damaged file, if that is kept. */

@@ -5,12 +5,12 @@
 //
 // The draft has the name of a store that no snapshot names, so a start after a crash deletes it.
 
-import { type Change, storeError } from "../../core/store.ts";
+import type { Change } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
 import { exists, ifThere } from "../if_there.ts";
 import { syncFolderOf } from "../journal/replace_file.ts";
 import { Draft, type DraftProgress, type DraftRequest } from "./draft.ts";
-import { isDamage } from "./sqlite.ts";
+import { isFileFault, readError } from "./errors.ts";
 
 export interface RewriteOptions {
   readonly signal?: AbortSignal;
@@ -52,7 +52,7 @@ export async function rewrite(
     const answer = await draft.ask(request);
     signal?.throwIfAborted();
     if (typeof answer !== "string") return answer;
-    throw isDamage(answer) ? storeError(path, answer) : new Error(answer);
+    throw isFileFault(answer) ? readError(path, answer) : new Error(answer);
   };
   const swap = async () => {
     await ask({ kind: "close" });

@@ -15,6 +15,7 @@ import {
 } from "../../core/store.ts";
 import { checkedKeys, checkedValue } from "../../core/store_check.ts";
 import { exists } from "../if_there.ts";
+import { readError } from "./errors.ts";
 
 /** What is used of `node:sqlite`. */
 export interface Database {
@@ -154,12 +155,6 @@ export function restartLog(database: Database): void {
   database.exec("pragma busy_timeout = 60000");
 }
 
-/** Whether an error of SQLite says that the file is damaged. `node:sqlite` of Deno gives only its text. */
-export const isDamage = (message: string): boolean =>
-  /malformed|not a database|no such (table|column)/.test(message) ||
-  // A wrong bit in the file's header or schema gives these.
-  /file format|readonly database|constraint|columns but|datatype mismatch/.test(message);
-
 function openToView({ DatabaseSync }: Modules, path: string, mayChange: boolean): Database {
   const options = { readOnly: true };
   if (mayChange || exists(`${path}-wal`)) return new DatabaseSync(path, options);
@@ -186,7 +181,7 @@ export class SqliteReader implements StoreView {
   /**
    * @param how `live`: reads see all transactions before the last {@linkcode refresh}. `view`: all see the same, and no file is changed.
    * `ownView`: a view by the store's own box, which may write to it even if it has closed the file for now.
-   * @throws {OvidError} `store.corrupt`
+   * @throws {OvidError} `store.corrupt` or `store.unavailable`
    */
   constructor(path: string, how: "live" | "view" | "ownView") {
     this.#path = path;
@@ -309,7 +304,7 @@ export class SqliteReader implements StoreView {
       return read();
     } catch (error) {
       if (error instanceof OvidError) throw error;
-      throw storeError(this.#path, messageOf(error), error);
+      throw readError(this.#path, messageOf(error), error);
     }
   }
 }

@@ -3,6 +3,8 @@
 //   damage -> flushes wait, and the agent goes on -> salvage into a draft -> the agent restarts from the draft and the journal
 //
 // The agent has to restart, since its cache, its index and its cursors in the queues follow from rows that may be gone.
+// A store that is only unavailable (errors.ts) is reopened in place of the salvage. Its agent restarts too, since a failed
+// read may have made it skip some work.
 
 import { finish } from "../../core/data/capture.ts";
 import { digestOf } from "../../core/data/digest.ts";
@@ -14,7 +16,13 @@ import { dropLost, type LostRow, lostRowsIn } from "../../core/host/store/lost_r
 import { readMeta } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { DurableImage, Note } from "../../core/messages/envelope.ts";
-import { isStoreError, tables, textOfRowKey } from "../../core/store.ts";
+import {
+  faultEventOf,
+  isStoreError,
+  isUnavailable,
+  tables,
+  textOfRowKey,
+} from "../../core/store.ts";
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";
@@ -28,7 +36,7 @@ const scrubMs = { first: 1000, between: 10_000 };
 /** After a slice, and after a whole scrub, the box waits so many times as long as that has taken. */
 const restFactors = { slice: 30, scrub: 3 };
 
-/** The time after a salvage that has failed, which doubles. */
+/** The time after a salvage that has failed, which doubles. A store is reopened after `least` each time. */
 const retryMs = { least: 2000, most: 300_000 };
 
 /** How often one start reads an agent's data. */
@@ -49,10 +57,12 @@ export interface UpkeepOptions {
   failed(error: unknown): void;
 }
 
+type Remedy = "salvaged" | "reopened";
+
 interface Repair {
   readonly store: string;
   /** Resolves once the agent can restart. */
-  readonly prepared: Promise<void>;
+  readonly prepared: Promise<Remedy>;
 }
 
 /** @internal */
@@ -113,7 +123,8 @@ export class StoreUpkeep {
         if (!this.#repairs.has(agent)) throw error;
       }
       if (count === readingsMax) {
-        throw new Error(`Cannot start agent ${agent}: its disk damages each new copy of its store`);
+        const why = this.#troubles.get(agent) ?? "Check its disk";
+        throw new Error(`Cannot start agent ${agent}: its store fails after each repair. ${why}`);
       }
       instance.abandon();
     }
@@ -159,15 +170,34 @@ export class StoreUpkeep {
     if (agent === undefined || data?.group !== undefined || this.#repairs.has(agent)) return;
     const why = messageOf(error);
     this.#folder.open(store).awaitsSalvage = true;
-    note({ agent, event: "store.damaged", detail: why });
+    note({ agent, event: faultEventOf(why), detail: why });
     this.#troubles.set(agent, why);
     // Until a snapshot names a store, the journal has all of its data.
-    const prepared = data?.snapshot.isNamed === false
-      ? pause(0)
-      : pause(0).then(() => this.#salvage(agent, store, why));
+    const isNeeded = data?.snapshot.isNamed !== false;
+    const prepared = pause(0).then(async (): Promise<Remedy> => {
+      const damage = !isUnavailable(error)
+        ? why
+        : isNeeded && await this.#reopen(agent, store, why);
+      if (damage && isNeeded) await this.#salvage(agent, store, damage);
+      return damage ? "salvaged" : "reopened";
+    });
     const repair = { store, prepared };
     this.#repairs.set(agent, repair);
     this.#inBackground(this.#restartAfter(agent, repair));
+  }
+
+  /** Resolves once the store works again, or to the damage that has shown meanwhile. */
+  async #reopen(agent: AgentId, store: string, why: string): Promise<string | undefined> {
+    while (true) {
+      // The wait comes first, so that a read that keeps failing does not restart the agent without a pause.
+      if (this.#isStarted) await this.#wait(retryMs.least);
+      try {
+        return void await this.#folder.reopen(store);
+      } catch (error) {
+        if (isStoreError(error) && !isUnavailable(error)) return messageOf(error);
+        if (!this.#isStarted) throw new Error(`Cannot start agent ${agent}: ${why}`);
+      }
+    }
   }
 
   async #salvage(agent: AgentId, store: string, damage: string): Promise<void> {
@@ -195,14 +225,16 @@ export class StoreUpkeep {
 
   async #restartAfter(agent: AgentId, repair: Repair): Promise<void> {
     const { host, restart } = this.#options;
-    await repair.prepared;
+    const remedy = await repair.prepared;
     while (this.#repairs.get(agent) === repair && !this.#stop.signal.aborted) {
       const instance = host.instanceOf(agent);
       const isBuilding = instance?.tainted || this.#reading.has(repair.store) || !this.#isStarted;
       if (isBuilding) await pause(5);
       else if (instance?.ownData?.store.name !== repair.store) return await this.#endRepair(agent);
       else {
-        const why = "its store was damaged, and it starts again from a sound one";
+        const why = remedy === "salvaged"
+          ? "its store was damaged, and it starts again from a sound one"
+          : "its store was unavailable, and works again";
         return restart(agent, Object.assign(new Error(why), { stack: why }));
       }
     }
@@ -212,12 +244,12 @@ export class StoreUpkeep {
   async #endRepair(agent: AgentId): Promise<void> {
     const repair = this.#repairs.get(agent);
     if (repair === undefined) return;
-    await repair.prepared;
+    const remedy = await repair.prepared;
     this.#stop.signal.throwIfAborted();
     const kept = this.#folder.endSalvage(repair.store);
     this.#repairs.delete(agent);
     const detail = { store: repair.store, ...kept && { damagedFile: kept } };
-    this.#options.note({ agent, event: "store.salvaged", detail });
+    this.#options.note({ agent, event: `store.${remedy}`, detail });
     this.#troubles.delete(agent);
   }
 

@@ -53,6 +53,7 @@ import { Intakes } from "./intake.ts";
 import type { ActivityEvent } from "../contract/activity.ts";
 import { resultType } from "../messages/inspection.ts";
 import { answerBodyFor, bodyFor } from "../fields/message.ts";
+import { faultEventOf } from "../store.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -380,7 +381,7 @@ export class AgentInstance {
 
   #startWork(): void {
     const { data, ownData, definition } = this;
-    if (ownData) ownData.entities.observer.damaged = (why) => this.#note("store.damaged", why);
+    if (ownData) ownData.entities.observer.damaged = (why) => this.#note(faultEventOf(why), why);
     data?.ledger.trackWork(undefined);
     if (data !== undefined && !definition["~isIdle"]) this.agenda = new Agenda(data);
   }

@@ -67,32 +67,36 @@ export const names: string[] = Array.from(
 /** Some rows need overflow pages. */
 const noteOf = (name: string): string => "x".repeat(name.includes("0") ? 5000 : 100);
 
+export function loadBank(folder: string, boxes: string[], type: string): Promise<LoadedGrid> {
+  const content = {
+    agents: { bank: { type, ...boxes.length === 1 ? { box: boxes.join() } : { boxes } } },
+  };
+  return loadGrid(`${folder}/grid.json`, { definitions: [account, book], content });
+}
+
 export class Bank {
   readonly folder = temporary();
   readonly log: string[] = [];
   readonly running: RunningBox[] = [];
   /** The acknowledged balances. */
   readonly cents = new Map<string, number>();
-  readonly #boxes: string[];
+  readonly boxes: string[];
   readonly #grid: Promise<LoadedGrid>;
   #client: AgentClient<typeof account> | undefined;
 
   constructor(count: number, type: "account" | "book" = "account") {
-    const boxes = this.#boxes = freePorts(count).map((port) => `127.0.0.1:${port}`);
-    const content = {
-      agents: { bank: { type, ...count === 1 ? { box: boxes.join() } : { boxes } } },
-    };
-    this.#grid = loadGrid(this.folder.file("grid.json"), { definitions: [account, book], content });
+    this.boxes = freePorts(count).map((port) => `127.0.0.1:${port}`);
+    this.#grid = loadBank(this.folder.file(), this.boxes, type);
   }
 
   get client(): AgentClient<typeof account> {
-    const options = { agent: "bank", boxes: this.#boxes, deadlineMs: 90_000, retryMs: 250 };
+    const options = { agent: "bank", boxes: this.boxes, deadlineMs: 90_000, retryMs: 250 };
     return this.#client ??= new AgentClient(options);
   }
 
   /** Starts all boxes, and opens each account by a payment with an idempotency key. */
   async open(): Promise<void> {
-    await Promise.all(this.#boxes.map((_, at) => this.start(at, { isNew: true })));
+    await Promise.all(this.boxes.map((_, at) => this.start(at, { isNew: true })));
     await Promise.all(names.map((name) => this.repeatFirst(name)));
     for (const name of names) this.cents.set(name, 1);
   }
@@ -101,7 +105,7 @@ export class Bank {
     const say = (text: string) => void this.log.push(`${at}: ${text}`);
     const { box } = this.running[at] = await startBox(
       await this.#grid,
-      this.#boxes[at] ?? "",
+      this.boxes[at] ?? "",
       {
         ...options,
         join: false,
@@ -193,7 +197,7 @@ export class Bank {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#boxes.map((_, at) => this.stop(at)));
+    await Promise.all(this.boxes.map((_, at) => this.stop(at)));
     this.folder[Symbol.dispose]();
   }
 }

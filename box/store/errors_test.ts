@@ -1,0 +1,25 @@
+import { assertEquals } from "@std/assert";
+import { faultEventOf } from "../../core/store.ts";
+import { readError, writeError } from "./errors.ts";
+
+Deno.test("a lack of files or memory, or a lock, is no damage to a store", () => {
+  const verdictsOf = (why: string) => {
+    const { code, message } = readError("a", why);
+    return [code, faultEventOf(message), writeError("a", why).code];
+  };
+  for (
+    const why of [
+      "unable to open database file: /constraints/a",
+      "out of memory",
+      "database is locked",
+    ]
+  ) {
+    assertEquals(verdictsOf(why), ["store.unavailable", "store.unavailable", "store.refused"]);
+  }
+  assertEquals(verdictsOf("disk I/O error"), ["store.corrupt", "store.damaged", "store.refused"]);
+  assertEquals(verdictsOf("malformed database schema (out of memory)"), [
+    "store.corrupt",
+    "store.damaged",
+    "store.corrupt",
+  ]);
+});
