@@ -132,7 +132,7 @@ export function sizesIn(text: string): Map<string, string> {
 export function hasBackup(text: string): boolean {
   return objectsIn(documentsIn(text)).some((object) =>
     valueAt(object, ["services", "backup", "command", 0]) === "backup" ||
-    valueAt(object, ["spec", "template", "spec", "containers", 0, "command", 1]) === "backup"
+    valueAt(object, ["metadata", "labels", "app.kubernetes.io/name"]) === "ovid-backup"
   );
 }
 
