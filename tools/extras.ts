@@ -33,7 +33,7 @@ const EXTRAS: Readonly<Record<string, readonly string[]>> = {
 
 /** The files of the core that may load an extra with `import()`, once a grid or a command line names it. */
 const LAZY_LOADERS = [
-  "box/admin/built_ins.ts",
+  "box/built_ins.ts",
   "box/admin/restore.ts",
   "cli/commands.ts",
   "cli/project/check.ts",

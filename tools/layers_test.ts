@@ -172,7 +172,7 @@ Deno.test("findExtrasInCore() lets extras, entry points and tests import anythin
 });
 
 Deno.test("findExtrasInCore() allows only a listed loader to load an extra, and only lazily", () => {
-  const listed = graphOf("box/admin/built_ins.ts -> agents/goovid/chat.ts");
+  const listed = graphOf("box/built_ins.ts -> agents/goovid/chat.ts");
   assertEquals(findExtrasInCore(listed, graphOf()), []);
   assertEquals(findExtrasInCore(listed, listed).length, 1);
   assertEquals(

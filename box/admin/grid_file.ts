@@ -38,7 +38,7 @@ import {
   loadTypes,
 } from "../loader.ts";
 import type { SandboxOptions } from "../sandbox/type.ts";
-import { builtInTypes, loadBuiltIns } from "./built_ins.ts";
+import { builtInTypes, loadBuiltIns } from "../built_ins.ts";
 import { gridError } from "./error.ts";
 import { describeFileError, readBytes } from "./files.ts";
 

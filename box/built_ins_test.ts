@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { builtIns } from "../../agents/registry.ts";
+import { builtIns } from "../agents/registry.ts";
 import { builtInTypes, loadBuiltIns } from "./built_ins.ts";
 
 Deno.test("loadBuiltIns knows every agent of the registry by its name", async () => {
