@@ -1,12 +1,14 @@
 // Tells a backup which boxes it needs, and which replica can give it the entities of a group.
 
-import { keepsData } from "../../core/contract/keeps_data.ts";
+import { keepsData, mayStore } from "../../core/contract/keeps_data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { isConfigAgent } from "../../core/grid/change.ts";
+import { isReserved } from "../../core/grid/gateway.ts";
 import { type AgentEntry, agentsOf } from "../../core/grid/grid.ts";
 import { groupName, groupsOf } from "../groups.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import type { Host } from "../../core/host/host.ts";
+import { builtInTypes } from "../built_ins.ts";
 import type { BoxOptions } from "../box_options.ts";
 import { type StoreFolder, storePrefixOf } from "../store/folder.ts";
 import type { Description } from "./protocol.ts";
@@ -21,8 +23,11 @@ export function describeGrid(
     if (replicas.has(entry) || isConfigAgent(entry.id)) return false;
     const [role, definition] = [roleOf(entry.type), definitions.get(entry.type)];
     if (role !== undefined) return role === "former";
-    // The client of a group opens a new session if it has no data.
-    return definition === undefined || (keepsData(definition) && definition.type !== "vr_client");
+    if (definition === undefined) return true;
+    const isBuiltIn = builtInTypes.includes(entry.type) && isReserved(entry.type);
+    if (!isBuiltIn) return mayStore(definition);
+    // No built-in agent has pending work, and the client of a group opens a new session if it has no data.
+    return keepsData(definition) && definition.type !== "vr_client";
   };
   const isOutside = stageDriver?.standsBy || !grid.boxes.includes(box);
   const running = isOutside ? undefined : stageDriver?.running;

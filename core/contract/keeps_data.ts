@@ -6,3 +6,9 @@ import type { AgentDefinition } from "./definition.ts";
 export function keepsData(definition: AgentDefinition | undefined): boolean {
   return (definition?.durable ?? definition?.requests ?? definition?.activities) !== undefined;
 }
+
+/** Any timer may be an alarm, and any question a durable one. A gateway, which relays, has neither. */
+export function mayStore(definition: AgentDefinition): boolean {
+  const { timers = [], "~relay": relay } = definition;
+  return keepsData(definition) || (timers.length > 0 && !relay);
+}

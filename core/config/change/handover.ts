@@ -5,8 +5,8 @@
 //   copy     NAME and NAME/out      acts              NAME/new               is founded        the source
 //   close    NAME/old and NAME/out  closes            NAME/new               opens             the target
 
+import { mayStore } from "../../contract/keeps_data.ts";
 import { entering } from "../../grid/change.ts";
-import type { AgentDefinition } from "../../definitions/define.ts";
 import type { AgentEntry } from "../../grid/grid.ts";
 import { type Handover, taskOfTarget } from "../../grid/handover.ts";
 import type { AgentId } from "../../id.ts";
@@ -85,12 +85,6 @@ function placeInWords({ box, boxes, shard }: DraftEntry): string {
   return `${shard === undefined ? "" : `${plural(shard.into, "shard")} on `}${
     boxes?.join(", ") ?? box
   }`;
-}
-
-/** Any timer may be an alarm, and any question a durable one. A gateway, which relays, has neither. */
-function mayStore(definition: AgentDefinition): boolean {
-  const { durable, requests, activities, timers = [], "~relay": relay } = definition;
-  return (durable ?? requests ?? activities) !== undefined || (timers.length > 0 && !relay);
 }
 
 function refusalOf({ before, after, definition }: Relocation): Refusal | undefined {
