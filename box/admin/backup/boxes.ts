@@ -11,6 +11,9 @@ import { type Answers, leadingIn } from "./survey.ts";
 /** How long the boxes get to stop writing at first. The time doubles whenever it was too short. */
 const holdMsMin = 500;
 
+/** After a hold, the boxes may write for so many times as long. Otherwise one slow box would keep all others stopped. */
+const restFactor = 3;
+
 /** How to reach the boxes of a grid. */
 export interface Reach {
   readonly transport: Transport;
@@ -31,6 +34,7 @@ export class Boxes implements AsyncDisposable {
   /** The boxes that have not answered an earlier hold yet. */
   readonly #late = new Set<BoxId>();
   #holdMs = holdMsMin;
+  #restUntil = 0;
   #isClosed = false;
 
   constructor(reach: Reach) {
@@ -68,6 +72,12 @@ export class Boxes implements AsyncDisposable {
     return added.length === 0 ? answers : await this.describe();
   }
 
+  /** Waits until the next cut may begin. */
+  async rest(signal?: AbortSignal): Promise<void> {
+    const ms = this.#restUntil - performance.now();
+    if (ms > 0) await pause(ms, signal);
+  }
+
   /** Stops the writes of some boxes for a moment. The answers are those of the boxes that have all stood still at `time`. */
   async cut(
     boxes: Iterable<BoxId>,
@@ -76,6 +86,7 @@ export class Boxes implements AsyncDisposable {
     const links = [...boxes].filter((box) => !this.#late.has(box)).map((box) => this.linkTo(box));
     const held = new Map<BoxId, ResultOf<"hold"> | Unavailable>();
     const [enough, over] = [Promise.withResolvers<void>(), new AbortController()];
+    const beganAt = performance.now();
     const all = Promise.all(links.map(async (link) => {
       this.#late.add(link.box);
       const answer = link.call("hold", { ms: 2 * this.#holdMs }).finally(() =>
@@ -87,6 +98,9 @@ export class Boxes implements AsyncDisposable {
     const grace = enough.promise.then(() => pause(graceMs, over.signal));
     await Promise.race([all, grace, pause(this.#holdMs, over.signal)]).finally(() => over.abort());
     const [time, answers] = [Date.now(), new Map(held)];
+    // This process may have been suspended, and the boxes have not waited for it.
+    const heldMs = Math.min(performance.now() - beganAt, this.#holdMs);
+    this.#restUntil = performance.now() + restFactor * heldMs;
     await Promise.all(links.map(async (link) => {
       const released = link.call("release", {}).catch(onlyUnavailable);
       if (!answers.has(link.box) || answers.get(link.box) instanceof Unavailable) return;

@@ -100,6 +100,7 @@ export class Copier implements AsyncDisposable {
    * @throws {Unavailable}
    */
   async copyPoint(): Promise<Point> {
+    await this.#boxes.rest(this.#options.signal);
     const { boxes } = await this.catchUp();
     const { time, answers } = await this.#boxes.cut(boxes.keys(), {
       suffices: (answers) => this.#suffices(answers),
