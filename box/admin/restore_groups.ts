@@ -5,6 +5,7 @@ import { NoMajority, OfflineGroup, type OfflineOptions } from "../../agents/grou
 import { withParts } from "../../agents/replicated/definitions.ts";
 import {
   agreedDonor,
+  agreedLogs,
   formerReplicas,
   latestDonor,
   refounded,
@@ -103,6 +104,10 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
     if (isMinority) {
       replace(foundedOn(latest, foundersIn(replicas), definitions));
       warnings.push(describeLoss(next, latest));
+    } else if (!isWhole) {
+      const whole = withAllFounders(options);
+      if (whole === undefined) warnings.push(describeAbsent(next, latest, present));
+      else replace(whole);
     }
   } else if (!isWhole || isResized || replicas.some(lacksStore)) {
     const { donor, remarks } = chooseDonor(next, { ...options, ...minority, isMinority });
@@ -113,6 +118,19 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
     if (!grid.agents.has(each) && keepsDataOf(each, groupOf(id))) images.delete(each);
   }
   return warnings;
+}
+
+/**
+ * Gives each founder of a state machine what a majority of its replicas agree on. A replica without data would not vote.
+ * Undefined if the founders are no longer the members.
+ */
+function withAllFounders(options: OfflineOptions): Images | undefined {
+  const { replicas, definitions } = options;
+  const { current, images } = agreedLogs(options);
+  const [agreed, founders] = [latestOf(current, definitions, images), foundersIn(replicas)];
+  const hasFounders = agreed?.members.length === founders.length &&
+    agreed.members.every(({ agent }) => founders.some(({ id }) => id === agent));
+  return hasFounders ? foundedOn(agreed, founders, definitions) : undefined;
 }
 
 function foundersIn(replicas: readonly AgentEntry[]): AgentEntry[] {
@@ -134,6 +152,18 @@ function minorityError(
       `Add the folders of the other boxes. If they are lost for good, ${option} goes on without them, ` +
       "and loses what only they had",
   );
+}
+
+function describeAbsent(
+  group: readonly AgentEntry[],
+  { members }: Survivor,
+  present: readonly AgentEntry[],
+): string {
+  const absent = members.filter(({ agent }) => !present.some(({ id }) => id === agent));
+  const names = absent.map(({ agent }) => agent).join(", ");
+  return `the backup has no data of ${names}, which must rejoin ${
+    quoted(group)
+  } as after a lost disk`;
 }
 
 function describeLoss(
