@@ -211,9 +211,11 @@ export class Copier implements AsyncDisposable {
     const link = this.#boxes.linkTo(store.box);
     const { base64, bytes, next } = await link.call("scan", { store: store.name, cursor });
     const lines = new Uint8Array(bytes);
-    for (let at = lines.setFromBase64(base64).written; at < bytes;) {
-      at += lines.subarray(at).setFromBase64(requirePart(store, await link.call("scanned", { at })))
-        .written;
+    for (let at = 0; at < bytes;) {
+      const answer = at === 0 ? { base64 } : await link.call("scanned", { at });
+      const part = Uint8Array.fromBase64(requirePart(store, answer));
+      lines.set(part, at);
+      at += part.length;
     }
     await this.#target.writeRows(store, lines);
     if (next === undefined) await this.#target.endScan(store);
