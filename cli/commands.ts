@@ -94,6 +94,10 @@ const groups: Readonly<Record<string, Group>> = {
       "Write the data of a grid's boxes from a backup",
       () => import("./operate/restore.ts"),
     ],
+    dump: [
+      "Print all entities of an agent as JSON lines, as of one moment",
+      () => import("./operate/dump.ts"),
+    ],
     compact: [
       "Remove deleted and overwritten data from the files of a running grid",
       () => import("./operate/compact.ts"),

@@ -1,0 +1,140 @@
+// `ovid dump`: prints the entities of an agent as JSON lines. A running grid is first copied to a temporary folder, so
+// that a slow reader holds up no box.
+
+import { tmpdir } from "node:os";
+import { join } from "@std/path";
+import { backupGrid } from "../../box/admin/backup.ts";
+import { Unavailable } from "../../box/admin/backup/box_link.ts";
+import type { CopiedStore } from "../../box/admin/backup/target.ts";
+import { inDraft } from "../../box/admin/draft.ts";
+import { type DumpedAgent, findAgent } from "../../box/admin/dump/agent.ts";
+import { dumpLines } from "../../box/admin/dump/lines.ts";
+import { placesOf } from "../../box/admin/dump/places.ts";
+import { gridFolder } from "../../box/admin/folders.ts";
+import { journalsIn } from "../../box/admin/journals.ts";
+import type { LoadedGrid } from "../../box/admin/load.ts";
+import { readBoxes } from "../../box/admin/stored_boxes.ts";
+import { isFolder } from "../../box/if_there.ts";
+import { isLocked } from "../../box/journal/data_lock.ts";
+import { messageOf } from "../../core/error.ts";
+import { isPartOf } from "../../core/grid/parts.ts";
+import { printable } from "../../core/text/escape.ts";
+import { clientFlags, readReach } from "../grid/addresses.ts";
+import { gridFlags, requireGrid } from "../grid/file.ts";
+import { runningVersionOf } from "../grid/later.ts";
+import { pastable } from "../grid/next_command.ts";
+import { inBackup, readUntil, untilFlag } from "../grid/until.ts";
+import {
+  type Call,
+  type Command,
+  exitCodes,
+  flagsIn,
+  unknownWord,
+  UsageError,
+} from "../shell/command.ts";
+import { untilStopped } from "../shell/files.ts";
+import { printError } from "../shell/output.ts";
+import { divertConsole, streamLines } from "../shell/stream_lines.ts";
+
+export const command: Command = {
+  name: "dump",
+  synopsis: "GRID AGENT",
+  doc:
+    `Prints {"key":...,"state":...} for each entity, as of one moment, with every write that was acknowledged before. The
+agent's code upgrades the states and fills in their defaults. Without keyedBy, the key is null.
+It copies the data of a running grid to a temporary folder in TMPDIR. That needs a majority of the agent's boxes and, with
+certificates, the right to control. An entity that cannot be read is named on standard error, and the exit code is 1.`,
+  operands: [2, 2],
+  flags: {
+    "--data FOLDER": "Read a backup, or the data of a stopped grid, and not the running grid",
+    ...untilFlag,
+    ...clientFlags,
+    ...gridFlags,
+  },
+  alternatives: flagsIn(clientFlags).map(({ name }) => ["data", name]),
+  examples: {
+    "ovid dump examples/shop/grid.json orders": {
+      doc: "One line for each order",
+      beside: ["ovid box examples/shop/grid.json --new"],
+      after: [
+        `ovid send examples/shop/grid.json orders '{"type":"place","order":"a1","item":"tea","units":2}' --timeout 60000`,
+      ],
+    },
+  },
+  async run(call) {
+    const [path = "", name = ""] = call.operands;
+    const [data, until] = [call.value("data"), readUntil(call)];
+    if (data === undefined && until !== undefined) {
+      throw new UsageError(
+        "Cannot use --until without --data: only a continuous backup has earlier points",
+      );
+    }
+    using _console = divertConsole();
+    const file = await requireGrid(path, call);
+    const running = data === undefined ? runningVersionOf(file.grid) : undefined;
+    const loaded = running ? await requireGrid(path, call, running.text).catch(() => file) : file;
+    const agent = findAgent(loaded, name);
+    if (agent === undefined) {
+      throw new UsageError(
+        unknownWord(`agent ${name}`, name, [...loaded.written?.draft.agents.keys() ?? []]),
+      );
+    }
+    if (data === undefined) return await dumpRunning(loaded, agent, call);
+    // A store whose agent its box did not know is its own owner.
+    const wants = ({ owner, name: store }: CopiedStore) =>
+      owner === name || isPartOf(owner, name) || owner === store;
+    return await inBackup(
+      data,
+      { until, wants },
+      (folder) => dumpFolder(agent, folder, JSON.stringify(data)),
+    );
+  },
+};
+
+function dumpRunning(loaded: LoadedGrid, agent: DumpedAgent, call: Call): Promise<number> {
+  const options = {
+    ...readReach(call, loaded.grid),
+    identity: call.value("identity"),
+    only: agent.entry.id,
+    onProgress: printError,
+  };
+  return untilStopped((signal) =>
+    inDraft({ dir: tmpdir(), prefix: "ovid-dump-", signal }, async (draft) => {
+      const folder = join(draft, "data");
+      await backupGrid(loaded, folder, { ...options, signal }).catch((error) => {
+        // A backup with lost rows keeps its folder. The dump names their entities when it comes to them.
+        if (isFolder(folder)) return;
+        if (!(error instanceof Unavailable)) throw error;
+        throw new Error(
+          `Cannot dump ${options.only} from ${error.what}: ${error.why}\n` +
+            `If the grid is stopped, add --data ${pastable(gridFolder(loaded.path))}`,
+        );
+      });
+      return await dumpFolder(agent, folder, "the running grid");
+    })
+  );
+}
+
+/** @param source What errors call the folder. */
+async function dumpFolder(agent: DumpedAgent, folder: string, source: string): Promise<number> {
+  const { id } = agent.entry;
+  const refuse = (why: string) => new UsageError(`Cannot dump ${id} from ${source}: ${why}`);
+  if (isFolder(folder) && journalsIn(folder).some(isLocked)) {
+    throw refuse("a box is running on these data. Leave out --data");
+  }
+  const boxes = await readBoxes(folder, refuse);
+  const places = await Promise.try(placesOf, agent, boxes).catch((error) => {
+    throw refuse(messageOf(error));
+  });
+  let isComplete = true;
+  await streamLines(dumpLines(agent, places, {
+    onProgress: printError,
+    onMisfit: (text) => printError(`ovid: warning: ${printable(text)}`),
+    onMissing(text) {
+      isComplete = false;
+      printError(`ovid: ${printable(text)}`);
+    },
+  }));
+  if (!isComplete) throw new Error(`The dump of ${id} is incomplete: it lacks what is named above`);
+  return exitCodes.fine;
+}
