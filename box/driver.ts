@@ -319,6 +319,11 @@ export class Driver {
     this.#step(() => batch);
   }
 
+  /** Whether a snapshot reads the files that it replaces, for the data of agents that do not run. */
+  get rereadsJournal(): boolean {
+    return this.#keptOnDisk().size > 0;
+  }
+
   /** Compacts the journal soon, however short it is. `done` is told whether that was possible. */
   compact(done?: (isDone: boolean) => void): void {
     if (done !== undefined) this.#snapshotWaiters.push(done);

@@ -97,6 +97,15 @@ export const isStoreError = (error: unknown): boolean =>
 export const faultEventOf = (message: string): string =>
   message.startsWith(unavailableStart) ? "store.unavailable" : "store.damaged";
 
+/** The result of `read`; undefined if that meets damage. */
+export function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (!isStoreError(error)) throw error;
+  }
+}
+
 /** The cause of the error for a row that a salvage has marked as lost. The rest of its store is sound. */
 export const lostCause = "the row is lost";
 

@@ -6,6 +6,7 @@ import { syncFolderOf } from "../journal/replace_file.ts";
 import { addressesOf, type ReachOptions, validateAddress } from "./addresses.ts";
 import type { Reach } from "./backup/boxes.ts";
 import { backUpContinuously } from "./backup/continuous.ts";
+import { describeLosses } from "./backup/losses.ts";
 import { isContinuous } from "./backup/points.ts";
 import { copyGrid } from "./backup/single.ts";
 import { inDraft } from "./draft.ts";
@@ -56,7 +57,8 @@ export interface BackupGridOptions extends ReachOptions {
  * ```
  *
  * @param grid A loaded grid, or the path of a grid file, whose plugins are not run.
- * @throws {OvidError} with a {@linkcode GridErrorCode}, such as `folder.exists` or `backup.failed`. No folder is left then.
+ * @throws {OvidError} with a {@linkcode GridErrorCode}, such as `folder.exists` or `backup.failed`. No folder is left then,
+ * except after `backup.incomplete`: that backup has all but the rows that no box could read, which the message names.
  */
 export async function backupGrid(
   grid: CheckedGrid | string,
@@ -86,6 +88,15 @@ export async function backupGrid(
     await Deno.rename(draft, target);
     syncFolderOf(target);
     options.onPoint?.(new Date(point?.time ?? startedAt));
+    const losses = point && describeLosses(point);
+    if (losses === undefined) return;
+    throw gridError(
+      "backup.incomplete",
+      `The backup ${
+        JSON.stringify(folder)
+      } is incomplete: ${losses}. It has all other data, and can be restored. ` +
+        'Read "A damaged store" in docs/recovery.md',
+    );
   });
 }
 

@@ -51,6 +51,8 @@ export type GridErrorCode =
   | "apply.unfinished"
   /** A box has not sent its data. */
   | "backup.failed"
+  /** A backup is written, but lacks rows that no box could read. */
+  | "backup.incomplete"
   /** A file of a backup is missing or has changed. */
   | "backup.damaged"
   /** A backup cannot be read, or does not fit the grid. */

@@ -6,7 +6,7 @@ import { checkpointOf } from "../../core/host/records/image.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
 import { isStoreError, storeError, type StoreReader, type Stores } from "../../core/store.ts";
-import { linesOf } from "../store/row_lines.ts";
+import { linesWithLostOf } from "../store/row_lines.ts";
 import { inStretches } from "../turns.ts";
 import { megabytes, type OnProgress, sometimes } from "./progress.ts";
 
@@ -38,7 +38,7 @@ export function storeInUse(image: DurableImage): string | undefined {
 }
 
 /** @throws {OvidError} `store.corrupt` if its replica has gone on without a damaged entity. All checksums may be right then. */
-export function requireNoLoss(view: StoreReader, name: string): void {
+function requireNoLoss(view: StoreReader, name: string): void {
   const { damage } = readMeta(view, name);
   if (damage !== undefined) throw new OvidError("store.corrupt", damage);
 }
@@ -58,11 +58,11 @@ export async function readStore(
   using open = new DisposableStack();
   const view = open.adopt(storesIn(image).view(name), (view) => view.close());
   requireInStep(image, view, name);
-  // A copy keeps the note of a loss, and all other entities.
+  // A copy marks the lost entities, and keeps all others.
   if (copy === undefined) requireNoLoss(view, name);
   const [tell, pause] = [sometimes(onProgress), inStretches()];
   let [length, count] = [0, 0];
-  for (const line of linesOf(view)) {
+  for (const line of linesWithLostOf(view)) {
     copy?.write(line);
     length += line.length;
     if (line.startsWith("entity\t")) count++;

@@ -38,6 +38,7 @@ import { journalsIn, recordsIn } from "./journals.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
 import type { OnProgress } from "./progress.ts";
 import { findDamage, fitGroups } from "./restore_groups.ts";
+import { restoreLosses } from "./restore_losses.ts";
 import { readSecret } from "./secret.ts";
 import { drawSeed } from "./seed.ts";
 import { versionOf } from "./versions.ts";
@@ -54,6 +55,8 @@ import {
 export interface RestoreGridOptions {
   /** Goes on without the data of a majority of a group, or from the middle of a change. Acknowledged changes may be lost. */
   readonly fromSurvivor?: boolean | undefined;
+  /** Deletes the entities of agents with `boxes` that an incomplete backup has lost. Default: each request for them fails. */
+  readonly dropLost?: boolean | undefined;
   /** Of a continuous backup, takes the last point that is not later than this. Default: the last of all. */
   readonly until?: Date | undefined;
   /** Ends the restore, and removes what it has written. */
@@ -93,7 +96,7 @@ export interface RestoredGrid {
 export async function restoreGrid(
   grid: LoadedGrid | string,
   backup: string,
-  { fromSurvivor = false, until, signal, onProgress }: RestoreGridOptions = {},
+  { fromSurvivor = false, dropLost = false, until, signal, onProgress }: RestoreGridOptions = {},
 ): Promise<RestoredGrid> {
   const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
   requireNoData(loaded.path, loaded.grid);
@@ -105,6 +108,9 @@ export async function restoreGrid(
     signal,
     onProgress,
   });
+  warnings.push(
+    ...restoreLosses(images, { drops: dropLost, option: loaded.nameOption("dropLost") }),
+  );
   const all = new Map([...images, ...await restoreGobby(loaded, images)]);
   const { begun = [], unborn = [] } = Object.groupBy(
     groupsOf(loaded),
@@ -269,7 +275,7 @@ async function readBackup(
       reading,
     ),
     option: nameOption("fromSurvivor"),
-    refuse: (why) => refuse(why, "restore.no_majority"),
+    refuse: (why, code) => refuse(why, code ?? "restore.no_majority"),
   }));
   const strange = [...images.keys()].filter((id) => !grid.agents.has(id));
   for (const box of grid.boxes) requireUndivided(backup, { grid, box }, strange);

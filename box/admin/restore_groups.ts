@@ -9,6 +9,7 @@ import {
   formerReplicas,
   latestDonor,
   refounded,
+  type Unfit,
 } from "../../agents/replicated/restore/refounded.ts";
 import { foundedOn, hasTakenPart, latestOf, type Survivor } from "../../agents/stored_replica.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
@@ -29,6 +30,7 @@ import { foundersOf } from "../journal/founders.ts";
 import { drawStoreName } from "../store/folder.ts";
 import { readStore, type ReadStoreOptions, storeInUse } from "./image_store.ts";
 import type { RunnableGrid } from "./load.ts";
+import { lossesOf } from "./restore_losses.ts";
 import { drawSeed } from "./seed.ts";
 
 type Runnable = Pick<RunnableGrid, "grid" | "definitions">;
@@ -47,7 +49,7 @@ export interface Minority {
   readonly goesOn: boolean;
   /** The name of the option that lets it. */
   readonly option: string;
-  readonly refuse: (why: string) => Error;
+  readonly refuse: (why: string, code?: "restore.unfit") => Error;
 }
 
 /** Reads the store of each replica. Returns what is wrong with those that are damaged. */
@@ -98,6 +100,7 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
     latest?.members.some(({ agent }) => !grid.agents.has(agent));
   const isResized = former !== undefined || hasShrunk;
   const lacksStore = ({ id }: AgentEntry) => minority.damaged.has(id) || minority.omitted?.has(id);
+  const hasLosses = ({ id }: AgentEntry) => lossesOf(images.get(id)).length > 0;
   const warnings: string[] = [];
   if (latest === undefined) replace(new Map());
   else if (definitions.get(type)?.["~replicaOf"] === undefined) {
@@ -109,7 +112,7 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
       if (whole === undefined) warnings.push(describeAbsent(next, latest, present));
       else replace(whole);
     }
-  } else if (!isWhole || isResized || replicas.some(lacksStore)) {
+  } else if (!isWhole || isResized || replicas.some(lacksStore) || replicas.some(hasLosses)) {
     const { donor, remarks } = chooseDonor(next, { ...options, ...minority, isMinority });
     replace(refounded(donor, { ...options, replicas: foundersIn(next), nameStore: drawStoreName }));
     warnings.push(...remarks);
@@ -182,18 +185,31 @@ function chooseDonor(
 ) {
   const { replicas, damaged, goesOn, option, refuse } = options;
   const damages = replicas.filter(({ id }) => damaged.has(id));
+  const unfit: Unfit[] = [];
   const candidates = {
     ...options,
+    onUnfit: (each: Unfit) => unfit.push(each),
     damaged: new Set([...damaged.keys(), ...options.omitted ?? []]),
   };
   const agreed = options.isMinority ? undefined : agreedDonor(candidates);
   const donor = agreed ?? latestDonor(candidates);
+  const misfit = unfit.find(({ cause }) => cause === "code");
+  // An earlier state that the code happens to read would lose changes for no reason.
+  if (agreed === undefined && misfit !== undefined) {
+    throw refuse(
+      `the code of ${quoted(group)} ${misfit.why}. Restore with the code that wrote the data`,
+      "restore.unfit",
+    );
+  }
   if (donor === undefined || (agreed === undefined && !goesOn)) {
     const lack = `no replica of ${quoted(group)} has an intact store`;
     const why = donor === undefined
       ? lack
       : `${lack} with its latest changes; ${option} goes on from ${donor.id}, and loses them`;
-    throw refuse([why, ...damages.map(({ id }) => damaged.get(id))].join(". "));
+    throw refuse(
+      [why, ...damages.map(({ id }) => damaged.get(id)), ...new Set(unfit.map(({ why }) => why))]
+        .join(". "),
+    );
   }
   const remarks = damages.map(({ id }) =>
     `the store of replica ${id} is damaged, so all get that of ${donor.id}. ${damaged.get(id)}`

@@ -196,6 +196,22 @@ for (const [consensus, other] of [["vr", "paxos"], ["paxos", "vr"]] as const) {
     );
   });
 
+  Deno.test(`fitGroups() blames the code if the stores of ${consensus} have a newer version`, async () => {
+    const versions = { oldest: 1, newest: 2, sweptTo: "" };
+    const newer = new Map(
+      named.entries().map(([id, image]) => {
+        const view = (name: string) => {
+          const rows = new DraftStores(image.stores).view(name);
+          rows.set("meta", metaKey, encodeData({ ...readMeta(rows, name), versions }));
+          return rows;
+        };
+        return [id, { ...image, stores: { view } }];
+      }),
+    );
+    const why = "is older than the data: it has version 1, and they have version 2";
+    await assertRejects(() => restores(three, mixed(three, newer, newer), ""), Error, why);
+  });
+
   Deno.test(`writeImages() keeps the incoming store of a ${consensus} replica only if it is whole`, async () => {
     const [id] = three.ids;
     const [old, next] = [named.get(id), cut.get(id)];

@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { isStoreError } from "../../core/store.ts";
@@ -10,16 +10,21 @@ import type { Clock } from "../../transport/clock.ts";
 import { validateOperator } from "../../transport/identity.ts";
 import type { ClientCaller } from "../../transport/mesh_options.ts";
 import type { BoxOptions } from "../box_options.ts";
+import type { Driver } from "../driver.ts";
+import { realFiles } from "../journal/files.ts";
 import { readRestored } from "../journal/origin.ts";
+import { readData } from "../journal/recovery.ts";
+import { DamagedFiles } from "./damaged_files.ts";
 import { describeGrid, describeReplicas, describeStores } from "./description.ts";
 import { Hold } from "./hold.ts";
 import { type CallName, type CallSchemas, makeCallSchemas } from "./protocol.ts";
-import { type Handlers, Session, type Source } from "./session.ts";
+import { type Handlers, Salvaging, Session, type Source } from "./session.ts";
 
 /** The parts of a box that a backup reads. */
 export interface BackupsParts extends Pick<Source, "lastPoint"> {
   readonly options: () => BoxOptions;
   readonly host: Host;
+  readonly driver: () => Driver;
   readonly clock: Clock;
 }
 
@@ -52,7 +57,7 @@ export class Backups {
     const { id, call, input } = fieldsOf(message);
     void this.#run(session, String(call), input).then(
       (result) => ({ result }),
-      (error) => ({ error: messageOf(error), isDamage: isStoreError(error) }),
+      (error) => ({ error: messageOf(error), kind: kindOf(error) }),
     ).then((outcome) =>
       this.#send(client, { type: "backup_answer", id, ...outcome } as AnyMessage)
     );
@@ -75,8 +80,21 @@ export class Backups {
   }
 }
 
+function kindOf(error: unknown): "salvage" | "damage" | undefined {
+  if (error instanceof Salvaging) return "salvage";
+  const isInJournal = error instanceof OvidError && error.code === "journal.corrupt";
+  return isInJournal || isStoreError(error) ? "damage" : undefined;
+}
+
+/** Resolves to whether a new snapshot has replaced the files of the journal `folder`. */
+async function replaceFiles(driver: Driver, folder: string): Promise<boolean> {
+  // A snapshot that meets the damage would end the box.
+  if (driver.rereadsJournal && !await readData(realFiles, folder).catch(() => false)) return false;
+  return await new Promise((resolve) => driver.compact(resolve));
+}
+
 /** Undefined for a box that keeps its data in memory. */
-function sourceOf({ options, host, clock, lastPoint }: BackupsParts): Source | undefined {
+function sourceOf({ options, host, driver, clock, lastPoint }: BackupsParts): Source | undefined {
   const { journal, freeze, folder } = options().journal ?? {};
   const stores = journal?.stores?.folder;
   if (!journal || !freeze || !stores || folder === undefined) return undefined;
@@ -88,6 +106,14 @@ function sourceOf({ options, host, clock, lastPoint }: BackupsParts): Source | u
     stores,
     named,
     hold: new Hold({ journal, freeze }, replicas),
+    damagedFiles: new DamagedFiles(clock, (why) => {
+      options().log?.warn(`a backup cannot copy this box: ${why}. Check the disk`);
+      return replaceFiles(driver(), folder);
+    }),
+    onDamage(store, error) {
+      const data = host.stored.keys().find((data) => data.store.name === store);
+      if (data?.group !== undefined && data.damage === undefined) data.damaged(error);
+    },
     lastPoint,
     clock,
     describe: () => ({

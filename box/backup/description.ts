@@ -54,8 +54,10 @@ export function describeReplicas(host: Host, now: number): Description["replicas
     // The names of VR, and of Paxos.
     const { op, slot } = fieldsOf(checkpoint);
     const store = instance.replicaStore;
-    const isSound = store === undefined || (store.canServe && store.incoming === undefined &&
-      store.data.damage === undefined && store.data.snapshot.requested === "none");
+    // A damaged store goes on while the copy that repairs it arrives.
+    const isSound = store === undefined ||
+      (store.canServe && store.data.snapshot.requested === "none" &&
+        (store.incoming === undefined || store.data.damage !== undefined));
     return {
       id,
       epoch: Number(epoch),
@@ -73,14 +75,20 @@ export function describeStores(
   folder: StoreFolder,
   named: ReadonlySet<string>,
 ): Description["stores"] {
-  const inUse = new Map(host.stored.entries().map(([{ store }, agent]) => [store.name, agent]));
+  const inUse = new Map(
+    host.stored.entries().map(([data, agent]) => [data.store.name, { data, agent }]),
+  );
   // The agent of a store may have failed, or have replaced it since the snapshot.
   const byPrefix = Map.groupBy(host.agents, storePrefixOf);
-  return Array.from(named, (name) => {
+  return [...named].flatMap((name) => {
+    const { data, agent: user } = inUse.get(name) ?? {};
+    // A restored replica begins an unfinished copy again.
+    if (data?.bookmark !== undefined) return [];
     const [agent, other] = byPrefix.get(name.slice(0, name.lastIndexOf("-") + 1)) ?? [];
     return {
       name,
-      agent: inUse.get(name) ?? (other === undefined ? agent : undefined),
+      agent: user ?? (other === undefined ? agent : undefined),
+      damage: data?.group && data.damage,
       end: folder.changeLogs.endOf(name),
     };
   });

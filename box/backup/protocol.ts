@@ -40,7 +40,7 @@ function makeDescriptionSchema() {
       epoch: count,
       members: z.array(name),
       leads: z.boolean(),
-      /** Whether its store is whole, and follows its log. */
+      /** Whether its store follows its log. Single rows of it may be damaged all the same. */
       isSound: z.boolean(),
       /** Where its log begins, and the position of its checkpoint. */
       base: count,
@@ -50,6 +50,8 @@ function makeDescriptionSchema() {
     stores: z.array(z.object({
       name: name.regex(storePattern),
       agent: name.optional(),
+      /** What its replica has found wrong with it. */
+      damage: name.optional(),
       end: z.object({ log: name, at: count }).optional(),
     })),
   });
@@ -67,19 +69,42 @@ export function makeCallSchemas() {
   return {
     describe: [nothing, description],
     subscribe: [z.object({ store: name, reader: name }), position],
-    /** The rows have `bytes` in all. Without `next`, they are the last. */
+    /** The rows have `bytes` in all. Without `next`, they are the last. With `damage`, some may be marked as lost. */
     scan: [
       z.object({ store: name, cursor }),
-      part.extend({ bytes: count, next: cursor.optional() }),
+      part.extend({
+        bytes: count,
+        next: cursor.optional(),
+        damage: name.optional(),
+        moment: name.optional(),
+      }),
     ],
     /** More of the rows of the last scan. */
     scanned: [z.object({ at: count }), part],
+    /** A part of the value of one row, if it has this checksum, or its store is at the `moment` of another replica's scan. */
+    row: [
+      z.object({
+        store: name,
+        table: z.enum(tables),
+        key: name,
+        checksum: z.int().optional(),
+        moment: name.optional(),
+        at: count,
+      }),
+      z.object({ found: part.extend({ bytes: count }).optional() }),
+    ],
     /** The result is empty if the log no longer has them. */
     changes: [z.object({ store: name, reader: name, from: position, to: count }), part.partial()],
-    hold: [z.object({ ms: count.max(holdMsMax) }), description.extend({ files: z.array(file) })],
+    /** `leftOut` says what is wrong with the small files that it does not offer. */
+    hold: [
+      z.object({ ms: count.max(holdMsMax) }),
+      description.extend({ files: z.array(file), leftOut: z.array(name) }),
+    ],
     /** It fails if the hold has ended before. */
     release: [nothing, nothing],
     read: [z.object({ file: name, at: count }), part],
+    /** Tells the box that a file is damaged. It fails, as each hold does until a snapshot has replaced that file. */
+    reject: [z.object({ file: name.regex(filePattern), why: name }), nothing],
     /** The CRC-32 of the first bytes of a file. */
     checksum: [z.object({ file: name, bytes: count }), z.object({ checksum: count })],
     acknowledge: [

@@ -5,6 +5,7 @@ import { dirname } from "@std/path";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { pause } from "../../transport/pause.ts";
 import { type DataLock, lockData } from "./data_lock.ts";
+import { ifThere } from "../if_there.ts";
 
 /** A file that is open for writing. */
 export interface JournalFile {
@@ -123,6 +124,8 @@ export const realFiles: JournalFiles = {
   rename: (from, to) => Deno.rename(from, to),
   // All at once, half a gigabyte of old data would delay the syncs of new records by up to 0.4 s on some disks.
   async remove(path) {
+    // A snapshot may replace a file that has gone missing.
+    if (ifThere(() => Deno.lstatSync(path)) === undefined) return;
     {
       using file = await Deno.open(path, { write: true });
       const { size } = await file.stat();

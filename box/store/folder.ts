@@ -86,6 +86,8 @@ export class FileStore implements Store {
   /** The latest transaction in the writer's thread. `onWritten` has had it before anything else that awaits this. */
   writing: Promise<unknown> | undefined;
   awaitsSalvage = false;
+  /** Whether an attempt at the awaited salvage has failed. */
+  hasFailedSalvage = false;
   #meta: string | undefined;
   #hasFile = false;
   #reader: SqliteReader | undefined;
@@ -120,6 +122,11 @@ export class FileStore implements Store {
   /** The metadata as they were last read or written, for a salvage. */
   get meta(): string | undefined {
     return this.#meta;
+  }
+
+  /** The connection that {@linkcode get} reads by. Its errors are not reported. */
+  get reader(): SqliteReader | undefined {
+    return this.#openReader();
   }
 
   get hasFile(): boolean {
@@ -349,7 +356,11 @@ export class StoreFolder implements Stores {
     const done = this.#withoutWriter(store, () => Promise.resolve(store.release()))
       .then(() => draftSalvaged(store.path, store.meta, { ...options, signal }))
       .finally(() => this.#rewrites.delete(name));
-    this.#rewrites.set(name, { stop, ended: done.catch(() => this.#salvaging.delete(name)) });
+    const ended = done.catch(() => {
+      this.#salvaging.delete(name);
+      store.hasFailedSalvage = true;
+    });
+    this.#rewrites.set(name, { stop, ended });
     await done;
   }
 
@@ -370,7 +381,7 @@ export class StoreFolder implements Stores {
   endSalvage(name: string): string | undefined {
     const [store, hasDraft] = [this.#open.get(name), this.#salvaging.delete(name)];
     if (store === undefined) return undefined;
-    store.awaitsSalvage = false;
+    store.awaitsSalvage = store.hasFailedSalvage = false;
     this.changeLogs.drop(name);
     return hasDraft ? store.whileClosed(() => installSalvaged(store.path)) : undefined;
   }

@@ -243,6 +243,11 @@ export class SqliteReader implements StoreView {
     return checkedKeys(this.#path, table, { keys, expected: listed?.split("\n") ?? [] });
   }
 
+  /** The rows of any query, as arrays. No checksum is compared. */
+  unchecked(sql: string, ...values: unknown[]): unknown[][] {
+    return this.#reading(() => this.#statement(sql, () => sql).all(...values)) as unknown[][];
+  }
+
   /** Lets SQLite check the structure of the whole file. */
   verify(): void {
     const row = this.#reading(() => this.#database.prepare("pragma integrity_check(1)").get());

@@ -12,17 +12,11 @@ import { messageOf } from "../../core/error.ts";
 import type { Host } from "../../core/host/host.ts";
 import { checkpointOf } from "../../core/host/records/image.ts";
 import type { KeyedData } from "../../core/host/store/keyed_data.ts";
-import { dropLost, type LostRow, lostRowsIn } from "../../core/host/store/lost_rows.ts";
+import { describeLost, dropLost, lostRowsIn } from "../../core/host/store/lost_rows.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { DurableImage, Note } from "../../core/messages/envelope.ts";
-import {
-  faultEventOf,
-  isStoreError,
-  isUnavailable,
-  tables,
-  textOfRowKey,
-} from "../../core/store.ts";
+import { faultEventOf, isStoreError, isUnavailable, tables } from "../../core/store.ts";
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";
@@ -302,11 +296,4 @@ export class StoreUpkeep {
   #inBackground(work: Promise<void>): void {
     work.catch((error) => this.#stop.signal.aborted || this.#options.failed(error));
   }
-}
-
-function describeLost([table, rowKey]: LostRow): string {
-  const key = textOfRowKey(rowKey).slice(0, 1000);
-  if (table === "entity" || table === "work") return `${table} ${key}`;
-  const kind = table === "answer" ? "idempotency key" : "durable questions of";
-  return `${kind} ${key.slice(key.indexOf(" ") + 1)}`;
 }

@@ -26,9 +26,11 @@ to the folder. Give such a time to ovid restore --until. Exit code 1 if a piece 
       onProgress: printError,
     });
     for (const point of points) {
-      const { time, isFull, bytes, isRestorable } = point;
+      const { time, isFull, bytes, isRestorable, isIncomplete } = point;
       const size = `${Math.ceil(bytes / 1000)} kB`.padStart(12);
-      const notes = `${isFull ? "  full copy" : ""}${isRestorable ? "" : "  cannot be restored"}`;
+      const notes = (isFull ? "  full copy" : "") +
+        (isIncomplete ? "  incomplete: it has lost rows" : "") +
+        (isRestorable ? "" : "  cannot be restored");
       print(call.has("json") ? JSON.stringify(point) : `${time.toISOString()}${size}${notes}`);
     }
     if (points.length === 0) {

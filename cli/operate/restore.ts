@@ -23,6 +23,7 @@ Work that was pending runs again. To try out a backup without that, start all bo
     ...untilFlag,
     "--from-survivor":
       "Go on without a majority of a group, or from the middle of a change; acknowledged changes may be lost",
+    "--drop-lost": 'Delete the entities of agents with "boxes" that an incomplete backup has lost',
     ...gridFlags,
   },
   examples: {
@@ -39,7 +40,13 @@ Work that was pending runs again. To try out a backup without that, start all bo
     const loaded = await requireGrid(path, call);
     const fromSurvivor = call.has("from-survivor");
     const { agents, newGroups, warnings, time } = await untilStopped((signal) =>
-      restoreGrid(loaded, backup, { fromSurvivor, until, signal, onProgress: printError })
+      restoreGrid(loaded, backup, {
+        fromSurvivor,
+        dropLost: call.has("drop-lost"),
+        until,
+        signal,
+        onProgress: printError,
+      })
     );
     const asOf = time === undefined ? "" : ` as of ${time.toISOString()}`;
     const restored = `restored the data of ${count(agents.length, "agent")}${asOf}`;

@@ -15,12 +15,13 @@ import {
 import { countForStore } from "../../core/host/store/open.ts";
 import type { AgentInstance } from "../../core/host/instance.ts";
 import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
+import { listLost, lossesIn } from "../../core/host/store/lost_rows.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { MapStore } from "../../core/host/store/map_store.ts";
 import type { Storage } from "../../core/host/store/storage.ts";
 import { findNaN, misread } from "../../core/host/records/stored_state.ts";
 import { indexFieldsOf } from "../../core/contract/index_fields.ts";
-import { keysIn, storeError, type StoreView, tables } from "../../core/store.ts";
+import { keysIn, storeError, type StoreView, tables, textOfRowKey } from "../../core/store.ts";
 import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import type { EntityCheck } from "./check_entities.ts";
@@ -80,10 +81,15 @@ export function checkRows(
   const { entities, rows, store, damage } = data;
   // A replica starts all the same, to copy the store of another one.
   if (replicaStore !== undefined && damage !== undefined) throw new Error(damage);
+  const lost = lossesIn(rows);
+  const lostKeys = new Set(
+    lost.flatMap(([table, key]) => table === "entity" ? textOfRowKey(key) : []),
+  );
   const tell = sometimes(onProgress);
   let [count, failures, first] = [0, 0, ""];
   for (const key of entityKeysIn(entities)) {
     count++;
+    if (lostKeys.has(key)) continue;
     tell(() => `tried ${count} of ${entities.size} entities of ${entry.id}`);
     try {
       const durable = entities.peek(key);
@@ -93,11 +99,12 @@ export function checkRows(
       if (failures++ === 0) first = messageOf(error);
     }
   }
-  if (failures > 0) {
-    throw new Error(
-      `Cannot read ${failures} of ${count} entities of agent ${entry.id}. The first: ${first}`,
-    );
-  }
+  const faults = [
+    failures > 0 &&
+    `Cannot read ${failures} of ${count} entities of agent ${entry.id}. The first: ${first}`,
+    lost.length > 0 && `Agent ${entry.id} has lost ${listLost(lost)}`,
+  ].filter(Boolean);
+  if (faults.length > 0) throw new Error(faults.join(". "));
   check.addDuplicates(function* () {
     let compared = 0;
     for (const key of entityKeysIn(entities)) {

@@ -135,6 +135,7 @@ const exitCodesOfGrids: Readonly<Record<string, number>> = {
   "apply.unsupported": exitCodes.badGrid,
   "backup.damaged": exitCodes.usage,
   "backup.failed": exitCodes.failure,
+  "backup.incomplete": exitCodes.failure,
   "folder.exists": exitCodes.usage,
   "folder.missing": exitCodes.failure,
   "folder.unwritable": exitCodes.usage,

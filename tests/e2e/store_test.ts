@@ -169,7 +169,12 @@ Deno.test("a damaged row costs its entity, a damaged file the start, and a backu
   );
   assertStringIncludes(
     await tabs.ovid(1, "backup", tabs.grid, tabs.workspace.file("second")),
-    "is lost",
+    'tabs has lost "entity k77"',
+  );
+  const inBackup = ["--data", tabs.workspace.file("second")];
+  assertStringIncludes(
+    await tabs.ovid(3, "check", tabs.grid, ...inBackup, "--run-plugins"),
+    'has lost "entity k77"',
   );
   const [drop = ""] = /--drop-lost \w+/.exec(await tabs.ovid(1, "status", tabs.grid)) ?? [];
   await stop(damaged);

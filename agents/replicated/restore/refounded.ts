@@ -5,7 +5,7 @@
 import { finish } from "../../../core/data/capture.ts";
 import { decodeData, encodeData } from "../../../core/data/data.ts";
 import type { DurableImage } from "../../../core/messages/envelope.ts";
-import { assert } from "../../../core/error.ts";
+import { assert, messageOf } from "../../../core/error.ts";
 import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { checkpointOfReplica } from "../../../core/host/records/image.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
@@ -44,6 +44,14 @@ export interface Donor extends Pick<Survivor, "id" | "position" | "rank"> {
 export interface DonorOptions extends OfflineOptions {
   /** The replicas whose stores cannot be read. Their logs still count. */
   readonly damaged: Pick<ReadonlySet<AgentId>, "has">;
+  /** Is told why any other replica cannot be the donor. Without it, an error of the agent's code is thrown. */
+  readonly onUnfit?: (unfit: Unfit) => void;
+}
+
+export interface Unfit {
+  readonly cause: "code" | "store";
+  /** A sentence about the store, or what the code does. */
+  readonly why: string;
 }
 
 /** An attr of replicas that agree offline: none may cut entries from its log that the donor still lacks. */
@@ -94,19 +102,37 @@ export function latestDonor(options: DonorOptions): Donor | undefined {
 
 function donorOf(
   entry: AgentEntry,
-  { definitions, images, damaged }: DonorOptions,
+  { definitions, images, damaged, onUnfit }: DonorOptions,
   until?: number,
 ): Donor | undefined {
   if (damaged.has(entry.id)) return undefined;
   const image = images.get(entry.id);
   using drafts = new DraftStores(image?.stores);
-  const { durable, ...survivor } = survivorOf(entry, definitions, image, { stores: drafts, until });
+  const unfit = (cause: Unfit["cause"], why: string) => void onUnfit?.({ cause, why });
+  let executed: Survivor;
+  try {
+    executed = survivorOf(entry, definitions, image, { stores: drafts, until });
+  } catch (error) {
+    if (onUnfit === undefined) throw error;
+    return unfit("code", `cannot apply the records of ${entry.id}: ${messageOf(error)}`);
+  }
+  const { durable, ...survivor } = executed;
   const journal = durable.checkpoint.application.state as unknown as Journal;
   const store = replicaStoreOf(durable);
   assert(store !== undefined, "a replica of an agent has a store");
   const { data } = store;
   const logged = positionOf(journal) ?? 0;
-  if (data.damage !== undefined || data.position < logged) return undefined;
+  const [{ newest }, { version }] = [data.versions, data.entities.code.definition];
+  if (data.isStopped && newest > version) {
+    return unfit(
+      "code",
+      `is older than the data: it has version ${version}, and they have version ${newest}`,
+    );
+  }
+  if (data.damage !== undefined) return unfit("store", data.damage);
+  if (data.position < logged) {
+    return unfit("store", `The store of ${entry.id} is older than its log`);
+  }
   const isLedgerAhead = !store.isKeyed && data.position > logged;
   // With a count of 0, the journal has its own ledger, or none.
   if (data.position === 0 || (isLedgerAhead && logged === 0)) return { ...survivor, journal };

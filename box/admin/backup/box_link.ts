@@ -19,12 +19,14 @@ const callMsMax = 20_000;
 export class Unavailable extends OvidError {
   /**
    * @param kind `passing` may end at any moment. `lasting` needs a person, or much time. `refused` is a box that does
-   * not admit this client. `damage` is that of a store. `outdated` is a box of an earlier release.
+   * not admit this client. `damage` is that of a store or a file, and `salvage` its repair.
+   * `outdated` is a box of an earlier release.
    */
   constructor(
     readonly what: string,
     readonly why: string,
-    readonly kind: "passing" | "lasting" | "refused" | "damage" | "outdated" = "passing",
+    readonly kind: "passing" | "lasting" | "refused" | "damage" | "salvage" | "outdated" =
+      "passing",
   ) {
     super("backup.failed", `Cannot back up ${what}: ${why}`);
   }
@@ -93,10 +95,16 @@ export class BoxLink implements AsyncDisposable {
   }
 
   #receive(message: unknown): void {
-    const { id, result, error, isDamage } = fieldsOf(message);
+    const { id, result, error, kind } = fieldsOf(message);
     const call = this.#calls.get(id);
     if (error === undefined) call?.resolve(result);
-    else call?.reject(new Unavailable(this.box, String(error), isDamage ? "damage" : "passing"));
+    else {call?.reject(
+        new Unavailable(
+          this.box,
+          String(error),
+          kind === "damage" || kind === "salvage" ? kind : "passing",
+        ),
+      );}
   }
 }
 

@@ -137,9 +137,14 @@ export class ChainTarget implements Target, Disposable {
     }
   }
 
-  /** Pieces reach the disk in order, so whoever sees one of them can find all earlier ones. */
+  /** Pieces reach the disk in order, so a reader that sees one of them can find all earlier ones. */
   #flush(point?: StoredPoint): Promise<void> {
-    const [parts, piece] = [this.#parts, { number: ++this.#count, time: point?.time }];
+    const isIncomplete = point?.stores.some(({ lost }) => lost !== undefined) ?? false;
+    const [parts, piece] = [this.#parts, {
+      number: ++this.#count,
+      time: point?.time,
+      isIncomplete,
+    }];
     [this.#parts, this.#waitingBytes] = [[], 0];
     return this.#written = this.#written.then(async () => {
       if (piece.number === 1) await realFiles.makeFolder(this.chain.path);

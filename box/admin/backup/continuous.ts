@@ -11,6 +11,7 @@ import { onlyUnavailable, type Reach } from "./boxes.ts";
 import { claimFolder, dropChains, recoverChains } from "./chain_folder.ts";
 import { ChainTarget, type OnReread } from "./chain_target.ts";
 import { Copier } from "./copier.ts";
+import { describeLosses } from "./losses.ts";
 import { type Chain, newChain, readPiece } from "./pieces.ts";
 import { pointsOf } from "./points.ts";
 
@@ -67,6 +68,8 @@ class Run {
   #chains: Chain[] = [];
   #grid: GridId | undefined;
   #lastTime = 0;
+  /** What the last point lacks. */
+  #losses: string | undefined;
   /** One for each chain that is being written. */
   readonly #tasks = new Set<Promise<void>>();
 
@@ -132,6 +135,7 @@ class Run {
       graceMs,
       signal: this.#signal,
       onCopied: (bytes) => report.copied(bytes),
+      onDamage: onProgress,
     });
     let [dueAt, hasSuccessor] = [performance.now(), false];
     while (!hasSuccessor || this.#chains.at(-1) === target.chain) {
@@ -172,6 +176,12 @@ class Run {
     this.#lastTime = Math.max(this.#lastTime, point.time);
     await copier.acknowledge(point, this.#options.everyMs);
     const time = new Date(point.time);
+    const losses = describeLosses(point);
+    if (losses !== this.#losses) {
+      const state = losses === undefined ? "complete again" : `incomplete: ${losses}`;
+      this.#options.onProgress?.(`the points from ${time.toISOString()} on are ${state}`);
+    }
+    this.#losses = losses;
     this.#options.onPoint?.(time);
     return time;
   }

@@ -10,6 +10,8 @@ import { gridError } from "../error.ts";
 import { allEnded, Unavailable } from "./box_link.ts";
 import { Boxes, onlyUnavailable, type Reach } from "./boxes.ts";
 import { Donors } from "./donors.ts";
+import { checkOf, type FileCheck } from "./file_check.ts";
+import { type Lender, lostAfter, withBorrowed } from "./losses.ts";
 import { type Answers, type FoundStore, type Survey, surveyOf } from "./survey.ts";
 import type { Copied, CopiedFile, CopiedStore, Point, Target } from "./target.ts";
 
@@ -32,6 +34,8 @@ export interface CopierOptions {
   readonly signal?: AbortSignal | undefined;
   /** Is told of each part of a scan or of a file. */
   onCopied(bytes: number): void;
+  /** Is told once of each damaged store or file. */
+  readonly onDamage?: ((text: string) => void) | undefined;
 }
 
 interface Store extends CopiedStore {
@@ -47,6 +51,9 @@ export class Copier implements AsyncDisposable {
   readonly #target: Target;
   readonly #options: CopierOptions;
   readonly #donors = new Donors(() => performance.now());
+  readonly #checks = new WeakMap<CopiedFile, FileCheck | undefined>();
+  /** What `onDamage` has been told of. */
+  readonly #told = new Set<string>();
   #files: CopiedFile[];
   #stores: Store[];
   #nextId: number;
@@ -77,14 +84,20 @@ export class Copier implements AsyncDisposable {
         this.#donors.resume(survey, (found) => this.#copyOf(found) !== undefined);
       }
       this.#isResumed = true;
+      for (const found of survey.groups.flatMap(({ stores }) => stores)) {
+        this.#tellOfStore(found, found.damage);
+      }
       const needed = this.#donors.choose(survey);
       const isScanned = needed.every((found) => this.#copyOf(found)?.scan === "ended");
       await allEnded(
         Map.groupBy(needed, ({ box }) => box).values().map(async (own) => {
           const until = performance.now() + scanMs;
           for (const found of own) {
-            await this.#advance(found, needed, until).catch((error) => {
-              if (onlyUnavailable(error).kind === "damage") this.#donors.markDamaged(found, error);
+            await this.#advance(found, { survey, needed, until }).catch((error) => {
+              const { kind, why } = onlyUnavailable(error);
+              if (kind === "damage") this.#donors.markUnreadable(found);
+              if (kind === "damage") this.#tellOfStore(found, why);
+              if (kind === "salvage") this.#tellOfStore(found, "The box salvages it");
               throw error;
             });
           }
@@ -106,6 +119,10 @@ export class Copier implements AsyncDisposable {
       suffices: (answers) => this.#suffices(answers),
       graceMs: this.#options.graceMs,
     });
+    for (const [box, answer] of answers) {
+      if (answer instanceof Unavailable) this.#tellOfFile(answer);
+      else for (const why of answer.leftOut) this.#tell(`left out a file of ${box}. ${why}`);
+    }
     const cut = this.#survey(answers);
     const needed = this.#donors.choose(cut);
     const stores: Store[] = [];
@@ -118,7 +135,14 @@ export class Copier implements AsyncDisposable {
       await this.#readChanges(store, found);
     }));
     this.#donors.confirm();
-    await allEnded(cut.boxes.entries().map(([box, { files }]) => this.#copyFiles(box, files)));
+    await allEnded(
+      cut.boxes.entries().map(([box, { files }]) =>
+        this.#copyFiles(box, files).catch((error) => {
+          this.#tellOfFile(onlyUnavailable(error));
+          throw error;
+        })
+      ),
+    );
     this.#stores = stores;
     return {
       time,
@@ -160,6 +184,30 @@ export class Copier implements AsyncDisposable {
     return survey;
   }
 
+  #tell(text: string, subject = text): void {
+    if (!this.#told.has(subject)) this.#options.onDamage?.(text);
+    this.#told.add(subject);
+  }
+
+  #tellOfStore({ box, name, agent = name, owner }: FoundStore, damage: string | undefined): void {
+    if (damage === undefined) return;
+    const [whose, outcome] = agent === owner
+      ? ["agent", ""]
+      : ["replica", ", so the backup reads the other replicas"];
+    this.#tell(`the store of ${whose} ${agent} on ${box} is damaged${outcome}. ${damage}`, name);
+  }
+
+  #tellOfFile({ what, why, kind }: Unavailable): void {
+    if (kind === "damage") this.#tell(`box ${what}: ${why}`);
+  }
+
+  #lendersFor({ owner, name }: FoundStore, { groups }: Survey): Lender[] {
+    return (groups.find((group) => group.name === owner)?.stores ?? []).filter((other) =>
+      other.name !== name
+    )
+      .map((other) => ({ link: this.#boxes.linkTo(other.box), store: other.name }));
+  }
+
   #suffices(answers: Answers): boolean {
     try {
       return this.#donors.fit(surveyOf(answers, this.#options.only));
@@ -176,7 +224,10 @@ export class Copier implements AsyncDisposable {
     );
   }
 
-  async #advance(found: FoundStore, needed: readonly FoundStore[], until: number): Promise<void> {
+  async #advance(
+    found: FoundStore,
+    { survey, needed, until }: { survey: Survey; needed: readonly FoundStore[]; until: number },
+  ): Promise<void> {
     let store = this.#copyOf(found);
     if (store !== undefined) await this.#readChanges(store, found);
     else store = await this.#beginScan(found, needed);
@@ -186,7 +237,10 @@ export class Copier implements AsyncDisposable {
       isDue && typeof store.scan === "object";
       isDue = performance.now() < until
     ) {
-      await this.#scan(store, store.scan);
+      this.#tellOfStore(
+        found,
+        await this.#scan(store, store.scan, this.#lendersFor(found, survey)),
+      );
     }
   }
 
@@ -207,9 +261,17 @@ export class Copier implements AsyncDisposable {
     return store;
   }
 
-  async #scan(store: Store, cursor: Cursor): Promise<void> {
+  /** Returns the damage that the slice has met, if any. */
+  async #scan(
+    store: Store,
+    cursor: Cursor,
+    lenders: readonly Lender[],
+  ): Promise<string | undefined> {
     const link = this.#boxes.linkTo(store.box);
-    const { base64, bytes, next } = await link.call("scan", { store: store.name, cursor });
+    const { base64, bytes, next, damage, moment } = await link.call("scan", {
+      store: store.name,
+      cursor,
+    });
     const lines = new Uint8Array(bytes);
     for (let at = 0; at < bytes;) {
       const answer = at === 0 ? { base64 } : await link.call("scanned", { at });
@@ -217,10 +279,16 @@ export class Copier implements AsyncDisposable {
       lines.set(part, at);
       at += part.length;
     }
-    await this.#target.writeRows(store, lines);
+    await this.#writeRows(store, await withBorrowed(lines, lenders, moment));
     if (next === undefined) await this.#target.endScan(store);
     store.scan = next ?? "ended";
     this.#options.onCopied(bytes);
+    return damage;
+  }
+
+  #writeRows(store: Store, lines: Uint8Array): Promise<void> {
+    store.lost = lostAfter(store.lost, lines);
+    return this.#target.writeRows(store, lines);
   }
 
   async #readChanges(store: Store, { end }: FoundStore): Promise<void> {
@@ -242,7 +310,7 @@ export class Copier implements AsyncDisposable {
       const part = Uint8Array.fromBase64(requirePart(store, answer));
       const whole = part.lastIndexOf(lineFeed) + 1;
       if (whole > 0) {
-        await this.#target.writeRows(store, concat([...begun, part.subarray(0, whole)]));
+        await this.#writeRows(store, concat([...begun, part.subarray(0, whole)]));
         store.position = { log, at: at + whole };
         begun = [];
       }
@@ -262,6 +330,13 @@ export class Copier implements AsyncDisposable {
         this.#options.signal?.throwIfAborted();
         const answer = await link.call("read", { file: file.name, at: file.bytes });
         const part = Uint8Array.fromBase64(requirePart(file, answer));
+        const why = this.#checks.getOrInsertComputed(file, () => checkOf(file.name, file.bytes))
+          ?.validate(part, found.bytes - file.bytes - part.length);
+        if (why !== undefined) {
+          this.#files = this.#files.filter((each) => each !== file);
+          await link.call("reject", { file: file.name, why });
+          throw new Unavailable(box, why, "damage");
+        }
         await this.#target.append(file, part);
         file.bytes += part.length;
         file.checksum = crc32(part, file.checksum);

@@ -6,6 +6,9 @@ import type { FoundGroup, FoundStore, Survey } from "./survey.ts";
 /** How long a donor may be away or behind before another one is chosen. */
 const patienceMs = 4000;
 
+/** How long a store that could not be read is avoided. */
+const unreadableMs = 60_000;
+
 /** Stands for all replicas of a group, while none of them can be its donor. */
 const everyReplica = Symbol("every replica");
 
@@ -19,8 +22,8 @@ interface Choice {
 
 export class Donors {
   readonly #choices = new Map<string, Choice>();
-  /** The stores that a scan could not read, by their names. */
-  readonly #damaged = new Map<string, Unavailable>();
+  /** When a scan has failed at each store, by its name. */
+  readonly #unreadable = new Map<string, number>();
   readonly #now: () => number;
 
   constructor(now: () => number) {
@@ -34,13 +37,15 @@ export class Donors {
     }
   }
 
-  markDamaged({ name, owner }: Pick<FoundStore, "name" | "owner">, error: Unavailable): void {
-    this.#damaged.set(name, error);
-    this.#choices.delete(owner);
+  markUnreadable({ name }: Pick<FoundStore, "name">): void {
+    this.#unreadable.set(name, this.#now());
   }
 
   /** A cut has succeeded. */
   confirm(): void {
+    for (const [name, at] of this.#unreadable) {
+      if (this.#now() > at + unreadableMs) this.#unreadable.delete(name);
+    }
     for (const choice of this.#choices.values()) {
       Object.assign(choice, { failingSince: undefined, attempts: 0 });
     }
@@ -72,9 +77,17 @@ export class Donors {
   /** Returns whether the group has a donor now. */
   #settle(group: FoundGroup): boolean {
     const choice = this.#choiceOf(group.name);
-    const isDamaged = (id: string) =>
-      group.stores.some(({ agent, name }) => agent === id && this.#damaged.has(name));
-    const best = group.donors.find((id) => !isDamaged(id));
+    const has = (id: Choice["donor"], test: (store: FoundStore) => boolean) =>
+      group.stores.some((store) => store.agent === id && test(store));
+    const isUnreadable = (id: Choice["donor"]) => has(id, ({ name }) => this.#unreadable.has(name));
+    const isDamaged = (id: Choice["donor"]) => has(id, ({ damage }) => damage !== undefined);
+    const readable = group.donors.filter((id) => !isUnreadable(id));
+    const intact = readable.find((id) => !isDamaged(id));
+    // A damaged donor will do, since the other replicas lend it the rows that it cannot read.
+    const best = intact ?? readable[0];
+    if (isUnreadable(choice.donor) || (isDamaged(choice.donor) && intact !== undefined)) {
+      choice.donor = undefined;
+    }
     // After a cut of all stores, each replica's copy is up to date, so any can become the donor.
     const isOpen = choice.donor === undefined ||
       (choice.donor === everyReplica && choice.attempts === 0);
@@ -88,7 +101,10 @@ export class Donors {
 
   #storesOf({ name, stores }: FoundGroup): readonly FoundStore[] {
     const { donor } = this.#choiceOf(name);
-    return donor === everyReplica ? stores : stores.filter(({ agent }) => agent === donor);
+    if (donor !== everyReplica) return stores.filter(({ agent }) => agent === donor);
+    const readable = stores.filter(({ name }) => !this.#unreadable.has(name));
+    // Without any store there is no point, and the next scan says why.
+    return readable.length > 0 ? readable : stores;
   }
 
   #choiceOf(group: string): Choice {

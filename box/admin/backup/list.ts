@@ -16,6 +16,8 @@ export interface ListedPoint {
   /** The size of its pieces since the point before. */
   readonly bytes: number;
   readonly isRestorable: boolean;
+  /** Whether it lacks rows that no box could read. */
+  readonly isIncomplete: boolean;
 }
 
 export interface ListOptions {
@@ -58,7 +60,14 @@ export async function listPoints(
       }
       tell(() => `read ${number} of ${last} pieces of ${chain.name}`);
       if (piece?.time === undefined) continue;
-      points.push({ time: new Date(piece.time), chain: chain.name, isFull, bytes, isRestorable });
+      points.push({
+        time: new Date(piece.time),
+        chain: chain.name,
+        isFull,
+        bytes,
+        isRestorable,
+        isIncomplete: piece.isIncomplete,
+      });
       [bytes, isFull] = [0, false];
     }
   }

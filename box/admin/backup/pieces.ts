@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { z } from "zod";
 import { messageOf, type OvidError } from "../../../core/error.ts";
 import { concat } from "../../../core/host/journal/journal_format.ts";
+import { tables } from "../../../core/store.ts";
 import { filePattern } from "../../backup/protocol.ts";
 import { ifThere } from "../../if_there.ts";
 import { realFiles } from "../../journal/files.ts";
@@ -27,6 +28,8 @@ export interface Piece {
   readonly number: number;
   /** That of the point that it ends, if any. */
   readonly time: number | undefined;
+  /** Whether that point has lost rows. */
+  readonly isIncomplete: boolean;
 }
 
 export interface StoredPoint extends Point {
@@ -42,7 +45,8 @@ export interface Content {
 
 const stampPattern = /(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)/;
 const chainPattern = new RegExp(`^chain-${stampPattern.source}$`);
-const piecePattern = new RegExp(`^(\\d{8,})(?:-(${stampPattern.source}))?\\.gz$`);
+const incomplete = "-incomplete";
+const piecePattern = new RegExp(`^(\\d{8,})(?:-(${stampPattern.source})(?:${incomplete})?)?\\.gz$`);
 
 /** Some file systems allow no colon in a name. */
 const stampOf = (time: number): string => new Date(time).toISOString().replace(/[-:]/g, "");
@@ -51,8 +55,10 @@ const timeOf = (stamp: string): number => Date.parse(stamp.replace(stampPattern,
 
 export const numbered = (number: number): string => String(number).padStart(8, "0");
 
-export const pathOf = ({ path }: Chain, { number, time }: Piece): string =>
-  join(path, `${numbered(number)}${time === undefined ? "" : `-${stampOf(time)}`}.gz`);
+export function pathOf({ path }: Chain, { number, time, isIncomplete }: Piece): string {
+  const stamp = time === undefined ? "" : `-${stampOf(time)}`;
+  return join(path, `${numbered(number)}${stamp}${isIncomplete ? incomplete : ""}.gz`);
+}
 
 export const isChainName = (name: string): boolean => chainPattern.test(name);
 
@@ -71,7 +77,9 @@ export function chainsIn(folder: string): Chain[] {
     for (const file of ifThere(() => namesIn(path)) ?? []) {
       const [, digits, stamp] = piecePattern.exec(file) ?? [];
       const [number, time] = [Number(digits), stamp === undefined ? undefined : timeOf(stamp)];
-      if (digits !== undefined) pieces.set(number, { number, time });
+      if (digits !== undefined) {
+        pieces.set(number, { number, time, isIncomplete: file.includes(incomplete) });
+      }
     }
     return { name, path, pieces };
   });
@@ -109,7 +117,11 @@ function makeHeadSchema() {
     grid: z.object({ id: text, foundedAt: z.number(), aliases: z.array(text) }).optional(),
     files: z.array(copied(filePattern).extend({ tag: text, bytes: count, checksum: count })),
     stores: z.array(
-      copied(storePattern).extend({ owner: text, position: z.object({ log: text, at: count }) }),
+      copied(storePattern).extend({
+        owner: text,
+        position: z.object({ log: text, at: count }),
+        lost: z.array(z.tuple([z.enum(tables), text])).optional(),
+      }),
     ),
     nextId: count,
     skipped: pairs,

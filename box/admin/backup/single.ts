@@ -1,13 +1,14 @@
 // A backup of one point.
 
 import { basename, dirname, join } from "@std/path";
+import { replicaPartOf } from "../../../core/grid/parts.ts";
 import { requireInStep } from "../../../core/host/store/open.ts";
 import { pause } from "../../../transport/pause.ts";
 import { realFiles, syncNames } from "../../journal/files.ts";
 import { readData } from "../../journal/recovery.ts";
 import { viewStore } from "../../store/folder.ts";
 import { markerName, writeSums } from "../checksums.ts";
-import { requireNoLoss, storeInUse } from "../image_store.ts";
+import { storeInUse } from "../image_store.ts";
 import { foldersIn, journalsIn } from "../journals.ts";
 import { megabytes, type OnProgress, sometimes } from "../progress.ts";
 import { Unavailable } from "./box_link.ts";
@@ -56,6 +57,7 @@ export async function copyGrid(
       signal,
       graceMs: 500,
       onCopied,
+      onDamage: onProgress,
     });
     const point = await copyPatiently(copier, () => copied, options).finally(() =>
       copier.unsubscribe()
@@ -86,6 +88,8 @@ async function copyPatiently(
     const outcome = await copier.copyPoint().catch(onlyUnavailable);
     if (!(outcome instanceof Unavailable)) return outcome;
     if (copied() > before && ++setbacks <= setbacksMax) since = performance.now();
+    // A salvage ends by itself, but takes as long as a copy of its store.
+    if (outcome.kind === "salvage" && waitMs === undefined) since = performance.now();
     const isBegun = copied() > 0;
     const lasts = outcome.kind === "lasting" || outcome.kind === "refused";
     const isHopeless = outcome.kind === "outdated" || (lasts && !isBegun && waitMs === undefined);
@@ -98,14 +102,20 @@ async function copyPatiently(
 /** Reads a copy as its boxes would, makes it durable, and writes its checksums. */
 async function seal(folder: string): Promise<void> {
   const files = [markerName];
+  // The first error of each agent or group; null once one of its stores fits. A restore needs no more than that.
+  const errors = new Map<string, unknown>();
   for (const journal of journalsIn(folder)) {
     for (const [agent, image] of await readData(realFiles, journal)) {
       const name = storeInUse(image);
       if (name === undefined || isStoreOmitted(journal, agent, image)) continue;
-      using open = new DisposableStack();
-      const view = open.adopt(viewStore(journal, name), (view) => view.close());
-      requireInStep(image, view, name);
-      requireNoLoss(view, name);
+      const owner = replicaPartOf(agent)?.group ?? agent;
+      try {
+        using open = new DisposableStack();
+        requireInStep(image, open.adopt(viewStore(journal, name), (view) => view.close()), name);
+        errors.set(owner, null);
+      } catch (error) {
+        errors.getOrInsert(owner, error);
+      }
     }
     for (const name of await realFiles.list(journal)) {
       const file = await realFiles.open(join(journal, name), "existing");
@@ -114,5 +124,6 @@ async function seal(folder: string): Promise<void> {
     }
     for (const each of [journal, dirname(journal)]) await syncNames(realFiles, each);
   }
+  for (const error of errors.values()) if (error !== null) throw error;
   await writeSums(folder, files);
 }

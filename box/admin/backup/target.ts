@@ -1,5 +1,6 @@
 // What a point consists of, and the place to which a backup writes it.
 
+import type { LostRow } from "../../../core/host/store/lost_rows.ts";
 import type { Description } from "../../backup/protocol.ts";
 import type { LogPosition } from "../../store/change_log.ts";
 
@@ -22,6 +23,8 @@ export interface CopiedStore extends Copied {
   readonly owner: string;
   /** How far the target has its transactions. */
   position: LogPosition;
+  /** The rows that no box could read; undefined for none. */
+  lost?: readonly LostRow[] | undefined;
 }
 
 /** The data of a grid at one cut. */

@@ -29,7 +29,20 @@ export interface EntityRow {
   /** Missing if the entity has only records. */
   readonly state?: unknown;
   readonly records?: readonly string[];
+  /** See {@linkcode formatLostEntity}. */
+  readonly lost?: true;
 }
+
+export const lostField = '"lost":true';
+
+/** The row of an entity that was damaged on one replica, and has missed records since. Reading it counts as damage. */
+export const missedRow = `{${lostField}}`;
+
+/** The row of an entity that all replicas have lost. Its store is sound, and only the requests for this entity fail. */
+export const formatLostEntity = (version: number): string => formatRow({ version, lost: true });
+
+export const isLostEntity = (text: string | null | undefined): boolean =>
+  /^\{"version":\d+,"lost":true/.test(text ?? "");
 
 /** @throws {TypeError} if the state is not plain data. */
 export function formatRow(row: EntityRow): string {
@@ -146,6 +159,11 @@ function decodeEntity(
   let { attrs } = code;
   const deleted = later.length === 0 ? -1 : later.lastIndexOf(deletionOf(key));
   const row = text === undefined || deleted >= 0 ? undefined : parseRow(text);
+  if (row?.lost) {
+    throw new Error(
+      `Cannot read entity ${JSON.stringify(key)}: it was damaged on all replicas, and is lost`,
+    );
+  }
   const isCurrent = row?.version === definition.version && row.records === undefined;
   const updates = definition["~updates"];
   if (isCurrent && later.length === 0) return updates?.finish(row.state, key) ?? row.state;

@@ -7,7 +7,8 @@
 import { assert } from "../../error.ts";
 import type { Rows } from "./rows.ts";
 
-const sumKey = "digest";
+/** The key of the sum, in the table `meta`. */
+export const sumKey = "digest";
 
 export class Digests<Entity> {
   /** The sum over the present rows. The rows of dirty entities are out of date. */

@@ -15,6 +15,7 @@ import {
   type EntityCode,
   formatRow,
   loadEntity,
+  missedRow,
   versionOfRow,
   withRecords,
 } from "../records/entity_row.ts";
@@ -29,9 +30,6 @@ import { presentFields } from "./recent_index.ts";
 
 /** What an entity takes in memory beside its text, in characters. */
 const overhead = 200;
-
-/** The row of an entity that was damaged, and has missed records since. */
-const lostRow = '{"lost":true}';
 
 interface Entry {
   readonly key: string;
@@ -260,7 +258,7 @@ export class EntityCache {
   lose(key: string): boolean {
     const rowKey = rowKeyOf(key);
     if (this.#find(key, rowKey) !== undefined) return false;
-    this.#rows.set("entity", rowKey, lostRow);
+    this.#rows.set("entity", rowKey, missedRow);
     return true;
   }
 
@@ -470,7 +468,7 @@ export class EntityCache {
   #rowOf(rowKey: string): string | undefined {
     const row = this.#rows.get("entity", rowKey);
     this.#readLength += row?.length ?? 0;
-    if (row !== lostRow) return row;
+    if (row !== missedRow) return row;
     throw storeError(
       this.#options.name,
       `the row ${JSON.stringify(rowKey)} of table entity was damaged`,

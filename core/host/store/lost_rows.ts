@@ -14,7 +14,9 @@ import {
   valueUnlessLost,
 } from "../../store.ts";
 import type { Session } from "../records/answer_table.ts";
+import { isLostEntity } from "../records/entity_row.ts";
 import type { Work } from "../records/ledger.ts";
+import { sumKey } from "./digests.ts";
 import { changeRows, fieldsPrefix, noFields } from "./index_rows.ts";
 import { type Meta, metaKey } from "./meta.ts";
 import {
@@ -32,13 +34,47 @@ export const lostPrefix = "lost ";
 
 export type LostRow = readonly [table: Table, key: string];
 
-/** The rows that are still lost. An idempotency key may have expired since, or an alarm may have been set again. */
-export function lostRowsIn(store: StoreReader): LostRow[] {
+/** The key under which `meta` lists a lost row. */
+export const noteOf = ([table, key]: LostRow): string => `${lostPrefix}${table} ${key}`;
+
+function notedIn(store: StoreReader): LostRow[] {
   return Array.from(keysIn(store, "meta", lostPrefix), (note): LostRow => {
     const space = note.indexOf(" ", lostPrefix.length);
     return [note.slice(lostPrefix.length, space) as Table, note.slice(space + 1)];
-  }).filter((row) => valueUnlessLost(store, ...row) === null);
+  });
 }
+
+/** The rows that are still lost. An idempotency key may have expired since, or an alarm may have been set again. */
+export const lostRowsIn = (store: StoreReader): LostRow[] =>
+  notedIn(store).filter((row) => valueUnlessLost(store, ...row) === null);
+
+/** The same for a store that may be the backup of a replica, which box/store/copy_losses.ts describes. */
+export function lossesIn(store: StoreReader): LostRow[] {
+  const isReplica = store.get("meta", sumKey) !== undefined;
+  if (!isReplica) return lostRowsIn(store);
+  return notedIn(store).filter(([table, key]) =>
+    table === "entity" ? isLostEntity(store.get(table, key)) : store.get(table, key) === undefined
+  );
+}
+
+/** Whether a row can be made again from other rows. */
+export const isDerived = (table: Table, key: string): boolean =>
+  table === "queue" || table === "indexed" || (table === "meta" && key === sumKey);
+
+/** Whether anything is missing after {@linkcode fitToLoss}, if this row cannot be read. */
+export const countsAsLoss = ([table, key]: LostRow): boolean =>
+  !isDerived(table, key) && (table !== "session" || key.startsWith("peers "));
+
+export function describeLost([table, rowKey]: LostRow): string {
+  const key = textOfRowKey(rowKey).slice(0, 1000);
+  if (table === "entity" || table === "work") return `${table} ${key}`;
+  const kind = table === "answer" ? "idempotency key" : "durable questions of";
+  return `${kind} ${key.slice(key.indexOf(" ") + 1)}`;
+}
+
+/** Names each of these rows once. */
+export const listLost = (rows: readonly LostRow[]): string =>
+  Array.from(new Set(rows.map(describeLost)), (name) => JSON.stringify(name)).sort().join(", ");
 
 /** Completes a salvage, which has left some tables empty. */
 export function* fitToLoss(
@@ -57,11 +93,15 @@ export function* fitToLoss(
 }
 
 /** Deletes all lost rows, and the index rows and the pending work of lost entities. */
-export function* dropLost(store: StoreReader, meta: Meta): Generator<void, Change[]> {
+export function* dropLost(
+  store: StoreReader,
+  meta: Meta,
+  lost: readonly LostRow[] = lostRowsIn(store),
+): Generator<void, Change[]> {
   const changes: Change[] = [];
   const owners = new Set<string>();
   for (const note of keysIn(store, "meta", lostPrefix)) changes.push(["meta", note, null]);
-  for (const [table, key] of lostRowsIn(store)) {
+  for (const [table, key] of lost) {
     changes.push([table, key, null]);
     if (table !== "entity") continue;
     owners.add(textOfRowKey(key));

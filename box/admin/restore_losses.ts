@@ -1,0 +1,68 @@
+// What a restore does about the rows that an incomplete backup lacks.
+
+import { DraftStores } from "../../agents/replicated/restore/draft_stores.ts";
+import { finish } from "../../core/data/capture.ts";
+import { groupOf, replicaPartOf } from "../../core/grid/parts.ts";
+import {
+  dropLost,
+  listLost,
+  lossesIn,
+  type LostRow,
+  noteOf,
+} from "../../core/host/store/lost_rows.ts";
+import { readMeta } from "../../core/host/store/meta.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import type { Change } from "../../core/store.ts";
+import { storeInUse } from "./image_store.ts";
+
+/** The lost rows in the store of an image. */
+export function lossesOf(image: DurableImage | undefined): LostRow[] {
+  const name = image && storeInUse(image);
+  using drafts = new DraftStores(image?.stores);
+  return name === undefined ? [] : lossesIn(drafts.open(name));
+}
+
+/**
+ * Returns a warning for each agent that has lost rows. With `drops`, it deletes the lost entities of replicas from `images`.
+ * Their groups must have been founded again, so that no log has a record of such an entity.
+ *
+ * @param option The name of the option `drops`.
+ */
+export function restoreLosses(
+  images: Map<AgentId, DurableImage>,
+  { drops, option }: { readonly drops: boolean; readonly option: string },
+): string[] {
+  const warnings = new Set<string>();
+  for (const [id, image] of images) {
+    const [lost, name] = [lossesOf(image), storeInUse(image)];
+    if (name === undefined || lost.length === 0) continue;
+    if (replicaPartOf(id) === undefined) {
+      warnings.add(
+        `${id} has lost ${
+          listLost(lost)
+        }. What is lost fails until its box drops it, as ovid status will say`,
+      );
+      continue;
+    }
+    const { kept, deleted = [] } = Object.groupBy(
+      lost,
+      ([table]) => table === "entity" && !drops ? "kept" : "deleted",
+    );
+    const warn = (rows: LostRow[], outcome: string) =>
+      warnings.add(`${groupOf(id)} has lost ${listLost(rows)}. ${outcome}`);
+    if (kept !== undefined) {
+      warn(kept, `Each request for a lost entity fails; a restore with ${option} deletes them`);
+    }
+    if (deleted.length > 0) warn(deleted, "The restore has deleted them");
+    using stores = new DraftStores(image.stores);
+    const store = stores.open(name);
+    store.commit(
+      drops
+        ? finish(dropLost(store, readMeta(store, name), lost))
+        : deleted.map((row): Change => ["meta", noteOf(row), null]),
+    );
+    images.set(id, { ...image, stores });
+  }
+  return [...warnings];
+}
