@@ -7,8 +7,7 @@ import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupName, groupsOf } from "../groups.ts";
-import { exists, ifThere } from "../if_there.ts";
-import { realFiles } from "../journal/files.ts";
+import { exists } from "../if_there.ts";
 import { markFounders } from "../journal/founders.ts";
 import { type GridRecord, writeGridRecord } from "../journal/grid_record.ts";
 import { addHeard } from "../journal/heard.ts";
@@ -22,16 +21,11 @@ import {
   unnamedIn,
 } from "../journal/manifest.ts";
 import { drawRestoreName, markRestored } from "../journal/origin.ts";
-import { readData } from "../journal/recovery.ts";
-import { verifySmallFiles } from "../journal/small_files.ts";
 import { forgetEntered } from "../journal/version.ts";
 import { isStoreOmitted } from "./backup/marker.ts";
 import { openBackup } from "./backup/open.ts";
-import { requireWhole } from "./checksums.ts";
-import { readOwner } from "./data_owner.ts";
 import { inDraft } from "./draft.ts";
 import { gridError, type GridErrorCode } from "./error.ts";
-import { describeFileError } from "./files.ts";
 import { dataFolder, fileNameOf, gridFolder } from "./folders.ts";
 import type { ReadStoreOptions } from "./image_store.ts";
 import { journalsIn, recordsIn } from "./journals.ts";
@@ -39,17 +33,12 @@ import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
 import type { OnProgress } from "./progress.ts";
 import { findDamage, fitGroups } from "./restore_groups.ts";
 import { restoreLosses } from "./restore_losses.ts";
-import { readSecret } from "./secret.ts";
 import { drawSeed } from "./seed.ts";
+import { readBoxes } from "./stored_boxes.ts";
 import { versionOf } from "./versions.ts";
 import { writeImages } from "./write_images.ts";
 import { Stages } from "./change/stages.ts";
-import {
-  atOldPlaces,
-  describeVersion,
-  type StoredBox,
-  storedVersionOf,
-} from "./change/stored_version.ts";
+import { atOldPlaces, describeVersion, storedVersionOf } from "./change/stored_version.ts";
 
 /** How to restore a grid. */
 export interface RestoreGridOptions {
@@ -210,20 +199,7 @@ async function readBackup(
   let cause = "";
   const refuse = (why: string, code: GridErrorCode = "restore.unfit") =>
     gridError(code, `Cannot restore ${JSON.stringify(given)}: ${why}${cause}`);
-  const entries = await Array.fromAsync(Deno.readDir(backup)).catch((error) => {
-    const target = ifThere(() => Deno.lstatSync(backup).isSymlink && Deno.readLinkSync(backup));
-    if (!target) throw refuse(describeFileError(error, "folder"));
-    throw refuse(`it is only a link to the folder ${target} that was beside it; move that one`);
-  });
-  await requireWhole(backup);
-  readSecret(backup);
-  const boxes: StoredBox[] = [];
-  for (const { name } of entries.filter(({ isFile }) => !isFile)) {
-    const journal = join(backup, name, "journal");
-    readOwner(join(backup, name));
-    verifySmallFiles(journal);
-    boxes.push({ journal, images: await readData(realFiles, journal) });
-  }
+  const boxes = await readBoxes(backup, refuse);
   const { progress, behind, ...version } = storedVersionOf(boxes);
   let { current } = version;
   const warnings: string[] = [];

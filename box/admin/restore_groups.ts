@@ -7,6 +7,7 @@ import {
   agreedDonor,
   agreedLogs,
   formerReplicas,
+  keepOperations,
   latestDonor,
   refounded,
   type Unfit,
@@ -35,9 +36,6 @@ import { drawSeed } from "./seed.ts";
 
 type Runnable = Pick<RunnableGrid, "grid" | "definitions">;
 type Images = Map<AgentId, DurableImage>;
-
-/** While the replicas agree here, none may cut entries from its log that the donor still lacks. */
-const keepOperations = 1_000_000;
 
 /** What to do about a group that lacks the data of a majority, or has a damaged store. */
 export interface Minority {
