@@ -159,11 +159,7 @@ function decodeEntity(
   let { attrs } = code;
   const deleted = later.length === 0 ? -1 : later.lastIndexOf(deletionOf(key));
   const row = text === undefined || deleted >= 0 ? undefined : parseRow(text);
-  if (row?.lost) {
-    throw new Error(
-      `Cannot read entity ${JSON.stringify(key)}: it was damaged on all replicas, and is lost`,
-    );
-  }
+  if (row?.lost) throw new Error("The entity was damaged on all replicas, and is lost");
   const isCurrent = row?.version === definition.version && row.records === undefined;
   const updates = definition["~updates"];
   if (isCurrent && later.length === 0) return updates?.finish(row.state, key) ?? row.state;
