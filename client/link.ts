@@ -21,7 +21,7 @@ const limits = { lineBytesMax, queueCharactersMax: 16 << 20 };
 /** How often a ping is sent. */
 const pingMs = 350;
 
-/** A link that is up is closed after this many pings in a row without an answer. */
+/** By default, a link that is up is closed after this many pings in a row without an answer. */
 const pingsMax = 4;
 
 /**
@@ -51,6 +51,8 @@ export interface ClientLinkOptions {
   readonly hello?: { readonly [key: string]: Json };
   /** How many earlier attempts timed out before the box greeted. They lengthen the first wait. Default: 0. */
   readonly missedGreetings?: number;
+  /** How long the box may be silent before the link is closed. Default: 1400 ms. */
+  readonly silenceMs?: number;
   readonly random: Random;
   /** Default: real time. */
   readonly clock?: Clock | undefined;
@@ -123,8 +125,9 @@ export class ClientLink {
     let isRefused = false;
     let unanswered = 0;
     let timer: ClockTimer | undefined;
+    const pings = Math.ceil((this.#options.silenceMs ?? pingsMax * pingMs) / pingMs);
     const watch = () => {
-      const most = pingsMax * 2 ** Math.min(this.#missedGreetings, doublingsMax);
+      const most = pings * 2 ** Math.min(this.#missedGreetings, doublingsMax);
       // Counts pings, not time: a program that was held up reads what has arrived before the next check.
       if (unanswered++ >= most && (this.#answersPings || !wasGreeted)) {
         if (!wasGreeted) this.#missedGreetings++;

@@ -11,8 +11,8 @@ import {
 } from "../compaction/protocol.ts";
 import type { OnProgress } from "./progress.ts";
 
-/** How long a box may take to accept a link, and how long it may be silent during a phase. */
-const silenceMsMax = { link: 5000, phase: 30_000 };
+/** How long a box may be silent. */
+const silenceMs = 30_000;
 
 export interface CompactOptions {
   readonly transport: Transport;
@@ -85,7 +85,7 @@ class BoxLink implements CompactedBox, AsyncDisposable {
   constructor(box: BoxId, { transport, addressOf, onProgress }: CompactOptions) {
     this.box = box;
     this.linked = this.#answer.promise;
-    this.#expectWithin(silenceMsMax.link);
+    this.#expectAnswer();
     const schema = makeAnswerSchema();
     let shown = "";
     this.#link = new ClientLink({
@@ -93,12 +93,13 @@ class BoxLink implements CompactedBox, AsyncDisposable {
       address: addressOf(box),
       client: this.#client,
       hello: { compact: true },
+      silenceMs,
       random: Math.random,
       receive: ({ message }) => {
         const { data } = schema.safeParse(message);
         if (data === undefined || this.#isOver) return;
         if (data.type === "compact_done") return this.#resolve(data);
-        this.#expectWithin(silenceMsMax.phase);
+        this.#expectAnswer();
         if (data.text !== shown) onProgress?.(`${box}: ${shown = data.text}`);
       },
       up: (_name, { compacts }) => {
@@ -116,7 +117,7 @@ class BoxLink implements CompactedBox, AsyncDisposable {
   async ask(message: CompactionRequest): Promise<PhaseReport | undefined> {
     if (this.#isOver) return undefined;
     this.#answer = Promise.withResolvers();
-    this.#expectWithin(silenceMsMax.phase);
+    this.#expectAnswer();
     this.#link.send({ from: this.#client, to: agentId(this.box), message });
     const report = await this.#answer.promise;
     for (const text of report?.missed ?? []) this.missed.add(text);
@@ -131,9 +132,12 @@ class BoxLink implements CompactedBox, AsyncDisposable {
     await this.#link.close();
   }
 
-  #expectWithin(ms: number): void {
+  #expectAnswer(): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#fail(`it has not answered for ${ms / 1000} s`), ms);
+    this.#timer = setTimeout(
+      () => this.#fail(`it has not answered for ${silenceMs / 1000} s`),
+      silenceMs,
+    );
   }
 
   #resolve(report: PhaseReport | undefined): void {

@@ -64,14 +64,10 @@ async function runBank(site: Site, folder: string, copy: string) {
   await using customers = new Customers(boxes, seededRandom(BigInt(seed + 1)));
   const run = async (...args: string[]) => assertOutcome(await site.ovid(...args), 0);
   const whole = () => run("status", grid, "--wait", "120000");
-  const takeSnapshots = () =>
-    eventually("each box writes a snapshot", async () => {
-      await whole();
-      const outcome = await site.ovid("compact", grid);
-      // The command gives up on a box that gets no processor time for a second.
-      if (!outcome.stderr.includes("has been silent")) assertOutcome(outcome, 0);
-      return outcome.code === 0;
-    }, 300_000);
+  async function takeSnapshots() {
+    await whole();
+    await run("compact", grid);
+  }
   const startBackup = () => site.run("backup", grid, folder, "--every", `${everyMs}`);
   const landmarks = new Map<number, string>();
   async function mark(when: string) {

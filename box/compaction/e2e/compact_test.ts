@@ -3,6 +3,7 @@ import { join } from "@std/path";
 import { AgentClient } from "../../../client/agent_client.ts";
 import { GobbyClient } from "../../../client/gobby.ts";
 import { freePorts, ovid, Running, Workspace } from "../../../tests/e2e/support.ts";
+import { pause } from "../../../transport/pause.ts";
 import { eventually } from "../../../tests/eventually.ts";
 
 const noteCode = (isKeyed: boolean) => `
@@ -90,6 +91,7 @@ async function startGrid(
     cwd,
     run,
     start,
+    running,
     kill: async (box: string) => await running.get(box)?.[Symbol.asyncDispose](),
     client: (agent: string) =>
       clients.getOrInsertComputed(
@@ -196,4 +198,17 @@ Deno.test("a box that is killed during a rewrite loses nothing, and compacts bes
   assertEquals((await run("check", "--data", "copy")).code, 0);
   assertEquals(await notes.count(), count);
   assertEquals(secrets(), []);
+});
+
+Deno.test("ovid compact waits for a box that pauses for some seconds", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { boxes: [box], run, running } = await startGrid(stack, 1, ([box]) => (
+    { notes: { type: "./keyed.js", box } }
+  ));
+  running.get(box).kill("SIGSTOP");
+  const compacted = run("compact");
+  await pause(7000);
+  running.get(box).kill("SIGCONT");
+  const { code, stderr } = await compacted;
+  assertEquals(code, 0, stderr);
 });
