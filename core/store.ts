@@ -97,12 +97,12 @@ export const isStoreError = (error: unknown): boolean =>
 export const faultEventOf = (message: string): string =>
   message.startsWith(unavailableStart) ? "store.unavailable" : "store.damaged";
 
-/** The result of `read`; undefined if that meets damage. */
+/** The result of `read`; undefined if that meets damage. An unavailable store still throws, since its rows may be sound. */
 export function unlessDamaged<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
-    if (!isStoreError(error)) throw error;
+    if (!isStoreError(error) || isUnavailable(error)) throw error;
   }
 }
 

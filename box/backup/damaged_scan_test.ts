@@ -1,6 +1,6 @@
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import { type Change, unlessDamaged } from "../../core/store.ts";
+import { type Change, isUnavailable, unavailableError, unlessDamaged } from "../../core/store.ts";
 import { Workspace } from "../../tests/e2e/support.ts";
 import { FileStore } from "../store/folder.ts";
 import { isMarkedLost, parseLine } from "../store/row_lines.ts";
@@ -48,4 +48,21 @@ Deno.test("after a zeroed page or a wrong bit in a key, a scan has each row righ
     return found.filter(isMarkedLost).length;
   });
   assert(losses.includes(0) && losses.includes(1));
+});
+
+Deno.test("a scan of an unavailable store fails, and marks no row as lost", () => {
+  using workspace = new Workspace();
+  using open = new DisposableStack();
+  const store = open.adopt(
+    new FileStore(workspace.path, "store-a.sqlite", true),
+    (store) => store.release(),
+  );
+  store.commit([["entity", "a", "1"]]);
+  const { reader } = store;
+  const read = reader.unchecked.bind(reader);
+  reader.unchecked = (sql, ...values) => {
+    if (sql.includes("value")) throw unavailableError(store.path, "out of memory");
+    return read(sql, ...values);
+  };
+  assert(isUnavailable(assertThrows(() => scanDamagedSlice(store, { table: "entity", from: "" }))));
 });

@@ -2,7 +2,7 @@
 
 import { basename } from "@std/path";
 import { messageOf, OvidError } from "../../core/error.ts";
-import { isStoreError, unlessDamaged } from "../../core/store.ts";
+import { isStoreError, isUnavailable, unlessDamaged } from "../../core/store.ts";
 import type { Clock, ClockTimer } from "../../transport/clock.ts";
 import { fileName as recordName, readGridRecord } from "../journal/grid_record.ts";
 import { fileName as manifestName, readWriters } from "../journal/manifest_file.ts";
@@ -174,7 +174,7 @@ export class Session implements Handlers {
     try {
       return scanSlice(store, cursor);
     } catch (error) {
-      if (!isStoreError(error)) throw error;
+      if (!isStoreError(error) || isUnavailable(error)) throw error;
       this.#source.onDamage(store.name, error);
       if (store.awaitsSalvage && !store.hasFailedSalvage) {
         throw new Salvaging(`it is salvaging its damaged store ${store.name}`);

@@ -3,7 +3,7 @@
 
 import { type GridId, isSameGrid } from "../../../core/grid/grid_id.ts";
 import { concat } from "../../../core/host/journal/journal_format.ts";
-import { tables } from "../../../core/store.ts";
+import { faultEventOf, tables } from "../../../core/store.ts";
 import type { Cursor, ResultOf } from "../../backup/protocol.ts";
 import { loadModules } from "../../store/sqlite.ts";
 import { gridError } from "../error.ts";
@@ -194,7 +194,8 @@ export class Copier implements AsyncDisposable {
     const [whose, outcome] = agent === owner
       ? ["agent", ""]
       : ["replica", ", so the backup reads the other replicas"];
-    this.#tell(`the store of ${whose} ${agent} on ${box} is damaged${outcome}. ${damage}`, name);
+    const state = faultEventOf(damage) === "store.unavailable" ? "unavailable" : "damaged";
+    this.#tell(`the store of ${whose} ${agent} on ${box} is ${state}${outcome}. ${damage}`, name);
   }
 
   #tellOfFile({ what, why, kind }: Unavailable): void {

@@ -12,7 +12,8 @@ import {
   lostValue,
   parseLine,
 } from "../../store/row_lines.ts";
-import type { BoxLink } from "./box_link.ts";
+import { type BoxLink, Unavailable } from "./box_link.ts";
+import { onlyUnavailable } from "./boxes.ts";
 import type { Point } from "./target.ts";
 
 /** A quick test, which spares sound rows from being parsed. */
@@ -46,7 +47,11 @@ export interface Lender {
   readonly store: string;
 }
 
-/** The lines of a scan, in which each lost row that another replica has is replaced by that. */
+/**
+ * The lines of a scan, with each unreadable row taken from another replica where possible.
+ *
+ * @throws {Unavailable} if a replica that cannot be read now may have such a row.
+ */
 export async function withBorrowed(
   lines: Uint8Array,
   lenders: readonly Lender[],
@@ -56,19 +61,31 @@ export async function withBorrowed(
   let text = "";
   for (const change of changesIn(lines)) {
     const [table, key, value] = change;
-    let borrowed: string | undefined;
-    for (const lender of isMarkedLost(change) ? lenders : []) {
-      borrowed ??= await borrow(lender, { table, key, checksum: checksumOfLost(value), moment });
-    }
+    const borrowed = isMarkedLost(change)
+      ? await borrowFromAny(lenders, { table, key, checksum: checksumOfLost(value), moment })
+      : undefined;
     text += lineOf([table, key, borrowed ?? value]);
   }
   return new TextEncoder().encode(text);
 }
 
-async function borrow(
-  { link, store }: Lender,
-  row: Omit<InputOf<"row">, "store" | "at">,
+type WantedRow = Omit<InputOf<"row">, "store" | "at">;
+
+async function borrowFromAny(
+  lenders: readonly Lender[],
+  row: WantedRow,
 ): Promise<string | undefined> {
+  let failure: Unavailable | undefined;
+  for (const lender of lenders) {
+    const outcome = await borrow(lender, row).catch(onlyUnavailable);
+    if (typeof outcome === "string") return outcome;
+    failure ??= outcome;
+  }
+  // With the kind `damage`, the failure would count against the donor.
+  if (failure !== undefined) throw new Unavailable(failure.what, failure.why);
+}
+
+async function borrow({ link, store }: Lender, row: WantedRow): Promise<string | undefined> {
   const parts: Uint8Array[] = [];
   for (let at = 0;;) {
     const { found } = await link.call("row", { ...row, store, at });
