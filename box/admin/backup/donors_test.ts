@@ -37,3 +37,30 @@ Deno.test("donors.choose() takes all readable stores for want of a donor, and tr
   donors.confirm();
   assertEquals(chosen(donors, { able: "a" }), "a");
 });
+
+Deno.test("donors.choose() keeps its donor through a new leader and a short absence, but not a long one", () => {
+  let now = 0;
+  const donors = new Donors(() => now);
+  assertEquals(chosen(donors), "a");
+  assertThrows(() => chosen(donors, { able: "bc" }), Unavailable);
+  assertEquals(chosen(donors, { able: "bca" }), "a");
+  donors.confirm();
+  now += 5000;
+  assertThrows(() => chosen(donors, { able: "bc" }), Unavailable);
+  now += 5000;
+  assertEquals(chosen(donors, { able: "bc" }), "b");
+});
+
+Deno.test("donors.choose() takes all stores after three donors have failed, until the next cut", () => {
+  let now = 0;
+  const donors = new Donors(() => now);
+  chosen(donors);
+  const choices = ["b", "c", "a"].map((able) => {
+    assertThrows(() => chosen(donors, { able }), Unavailable);
+    now += 5000;
+    return chosen(donors, { able });
+  });
+  assertEquals([...choices, chosen(donors)], ["b", "c", "abc", "abc"]);
+  donors.confirm();
+  assertEquals(chosen(donors), "a");
+});
