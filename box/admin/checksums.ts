@@ -15,6 +15,13 @@ export const markerName = "FORMAT";
 
 export const markerText = (version: number): string => `ovid backup ${version}\n`;
 
+const unfinishedText = "unfinished\n";
+
+/** Makes `requireWhole` refuse a folder until `writeSums`. A backup that is killed cannot remove its folder. */
+export function markUnfinished(folder: string): void {
+  replaceFile(join(folder, name), unfinishedText);
+}
+
 /** Writes the checksums of these files, whose paths are relative to the folder. */
 export async function writeSums(folder: string, files: readonly string[]): Promise<void> {
   const lines = await Promise.all(
@@ -35,6 +42,10 @@ export async function requireWhole(folder: string): Promise<void> {
   const [format, text] = [marker, list].map((path) => ifThere(() => Deno.readTextFileSync(path)));
   if (format !== undefined) await requireKnown(marker, format, text);
   if (text === undefined) return;
+  if (text === unfinishedText) {
+    const why = "its backup was interrupted, or is still running. Use another backup";
+    throw gridError("backup.damaged", `Cannot read ${JSON.stringify(folder)}: ${why}`);
+  }
   const refuse = (path: string, problem: string): OvidError =>
     gridError(
       "backup.damaged",

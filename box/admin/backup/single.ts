@@ -7,7 +7,7 @@ import { pause } from "../../../transport/pause.ts";
 import { realFiles, syncNames } from "../../journal/files.ts";
 import { readData } from "../../journal/recovery.ts";
 import { viewStore } from "../../store/folder.ts";
-import { markerName, writeSums } from "../checksums.ts";
+import { markerName, markUnfinished, writeSums } from "../checksums.ts";
 import { storeInUse } from "../image_store.ts";
 import { foldersIn, journalsIn } from "../journals.ts";
 import { megabytes, type OnProgress, sometimes } from "../progress.ts";
@@ -48,6 +48,7 @@ export async function copyGrid(
     tell(() => `copied ${megabytes(copied)}`);
   };
   markBackup(folder);
+  if (only === undefined) markUnfinished(folder);
   try {
     using target = new FolderTarget(folder);
     const reader = crypto.randomUUID();
