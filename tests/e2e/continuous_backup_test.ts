@@ -121,3 +121,16 @@ Deno.test("a continuous backup drops old chains, and keeps a point for the whole
   await tabs.start();
   await tabs.verify();
 });
+
+Deno.test("a continuous backup begins a new chain when its full copy is removed", async () => {
+  await using tabs = new Tabs(100);
+  await tabs.start();
+  await tabs.fill(10);
+  const folder = tabs.workspace.file("backup");
+  const backup = tabs.run("backup", tabs.grid, folder, "--every", "200");
+  const { chain } = await nextPoint(folder, backup);
+  Deno.removeSync(pathOf(chain, chain.pieces.get(1)));
+  await eventually("it says so", () => backup.stderr.includes("00000001 is missing"), 60_000);
+  assert((await nextPoint(folder, backup)).chain.name > chain.name);
+  await tabs.ovid(0, "check", tabs.grid, "--data", folder, "--run-plugins");
+});

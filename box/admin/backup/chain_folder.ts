@@ -1,4 +1,4 @@
-// The folder of a continuous backup, while that runs: its lock, and the chains that it drops.
+// The folder of a continuous backup, while that runs: its lock, and the removal of chains.
 
 import { basename, join } from "@std/path";
 import { OvidError } from "../../../core/error.ts";
@@ -23,7 +23,9 @@ export async function claimFolder(folder: string): Promise<Disposable> {
   using open = new DisposableStack();
   try {
     Deno.mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const other = [...Deno.readDirSync(folder)].find(({ name }) => !harmless.includes(name));
+    const other = [...Deno.readDirSync(folder)].find(({ name }) =>
+      !harmless.includes(name) && !name.startsWith("._")
+    );
     if (other !== undefined && !isContinuous(folder)) {
       const why = `it has ${JSON.stringify(other.name)}, and is no continuous backup`;
       throw gridError("folder.exists", `${cannot}: ${why}; name a new or an empty folder`);
@@ -43,6 +45,15 @@ export async function claimFolder(folder: string): Promise<Disposable> {
   return open.move();
 }
 
+/** @throws {OvidError} `folder.unwritable` if the folder has been deleted or emptied since `claimFolder`. */
+export function requireClaimed(folder: string): void {
+  const missing = [markerName, lockName].find((name) => !exists(join(folder, name)));
+  if (missing === undefined) return;
+  const why =
+    `its file ${missing} is gone. Copy the files of a running backup, and do not move them`;
+  throw gridError("folder.unwritable", `Cannot write ${JSON.stringify(folder)}: ${why}`);
+}
+
 /** Removes what an interrupted backup has left. Returns the chains, of which each has a point. */
 export async function recoverChains(folder: string): Promise<Chain[]> {
   const chains: Chain[] = [];
@@ -59,21 +70,8 @@ export async function recoverChains(folder: string): Promise<Chain[]> {
   return chains;
 }
 
-/** Removes the first of `chains`, as far as no restore to `oldest` or a later time needs them. */
-export async function dropChains(chains: Chain[], oldest: number): Promise<void> {
-  const startOf = (chain?: Chain) =>
-    chain?.pieces.values().find(({ time }) => time !== undefined)?.time;
-  for (
-    let first;
-    (first = chains[0]) && (startOf(chains[1]) ?? Infinity) <= oldest;
-    chains.shift()
-  ) {
-    await removeChain(first);
-  }
-}
-
-/** A chain loses its name first, so that no half of it looks like a damaged one. */
-async function removeChain({ path }: Chain): Promise<void> {
+/** Renames the chain first, so that a half-deleted chain is not taken for a damaged one. */
+export async function removeChain({ path }: Chain): Promise<void> {
   if (!exists(path)) return;
   await Deno.rename(path, `${path}.tmp`);
   await Deno.remove(`${path}.tmp`, { recursive: true });

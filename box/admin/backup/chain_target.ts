@@ -1,13 +1,19 @@
 // Adds points to a chain. After an error it must not be used again: `resume` goes on from what the disk has.
 
-import { assert } from "../../../core/error.ts";
+import { assert, OvidError } from "../../../core/error.ts";
+import { exists } from "../../if_there.ts";
 import { realFiles } from "../../journal/files.ts";
+import { gridError } from "../error.ts";
+import { describeFileError } from "../files.ts";
 import { KnownRows } from "./known_rows.ts";
 import {
   type Chain,
   type Content,
+  missingPiece,
   numbersUpTo,
   pathOf,
+  type Piece,
+  pieceReader,
   readPiece,
   type StoredPoint,
   writePiece,
@@ -23,7 +29,10 @@ const blockBytes = 4096;
 /** A new chain is due when the increments take so many times the room of the full copy, and at least so much. */
 const incrementsMax = { factor: 4, bytes: 8 * 1024 * 1024 };
 
-/** Is told of each piece that is read again. It may throw, to end that. */
+/** How many of the older pieces `requirePieces` looks for in one call. */
+const checkedPiecesMax = 32;
+
+/** Is told of each piece that is read again. It may throw to stop the reading. */
 export type OnReread = (number: number, last: number) => void;
 
 export class ChainTarget implements Target, Disposable {
@@ -40,6 +49,10 @@ export class ChainTarget implements Target, Disposable {
   #bytes = 0;
   #first: { readonly time: number; readonly bytes: number } | undefined;
   #last: Point | undefined;
+  readonly #run = crypto.randomUUID();
+  #previousRun: string | undefined;
+  /** The numbers that `requirePieces` has not reached in its present round. */
+  #unchecked: Iterator<number, void> | undefined;
 
   /** @param chain One that has no folder yet. */
   constructor(chain: Chain, onReread: OnReread) {
@@ -55,10 +68,11 @@ export class ChainTarget implements Target, Disposable {
   static async resume(chain: Chain, onReread: OnReread): Promise<ChainTarget> {
     const pieces = [...chain.pieces.values()];
     const last = pieces.findLast(({ time }) => time !== undefined)?.number ?? 1;
-    const { point } = await readPiece(chain, last);
+    const { point, run } = await readPiece(chain, last);
     assert(point !== undefined, "a chain that is resumed has a point");
     const target = new ChainTarget(chain, onReread);
     target.#last = point;
+    target.#previousRun = run;
     target.#count = pieces.at(-1)?.number ?? last;
     // Later pieces may have been shipped already, so their numbers are not used again.
     target.#skipped = target.#count > last
@@ -122,6 +136,26 @@ export class ChainTarget implements Target, Disposable {
     }
   }
 
+  /**
+   * Checks after a commit that the pieces still exist: the first and the previous one each time, and the others in turn.
+   *
+   * @throws {OvidError} `backup.damaged`
+   */
+  requirePieces(): void {
+    const isSkipped = this.#skipped.at(-1)?.[1] === this.#count - 1;
+    const numbers = isSkipped || this.#count === 1 ? [1] : [1, this.#count - 1];
+    this.#unchecked ??= numbersUpTo(this.#count, this.#skipped);
+    for (let count = 0; count < checkedPiecesMax && this.#unchecked; count++) {
+      const next = this.#unchecked.next();
+      if (next.done) this.#unchecked = undefined;
+      else numbers.push(next.value);
+    }
+    for (const number of numbers) {
+      const piece = this.chain.pieces.get(number);
+      if (!piece || !exists(pathOf(this.chain, piece))) throw missingPiece(this.chain, number);
+    }
+  }
+
   [Symbol.dispose](): void {
     for (const known of this.#stores.values()) known?.[Symbol.dispose]();
     this.#stores.clear();
@@ -131,26 +165,36 @@ export class ChainTarget implements Target, Disposable {
   async #reread(take: (parts: Content["parts"]) => void): Promise<void> {
     const last = this.#count;
     await this.#written;
+    const read = pieceReader(this.chain);
     for (const number of numbersUpTo(last, this.#skipped)) {
       this.#onReread(number, last);
-      take((await readPiece(this.chain, number)).parts);
+      take((await read(number)).parts);
     }
   }
 
   /** Pieces reach the disk in order, so a reader that sees one of them can find all earlier ones. */
   #flush(point?: StoredPoint): Promise<void> {
     const isIncomplete = point?.stores.some(({ lost }) => lost !== undefined) ?? false;
-    const [parts, piece] = [this.#parts, {
-      number: ++this.#count,
-      time: point?.time,
-      isIncomplete,
-    }];
+    const piece = { number: ++this.#count, time: point?.time, isIncomplete };
+    const content = { parts: this.#parts, point, run: this.#run, previousRun: this.#previousRun };
+    this.#previousRun = this.#run;
     [this.#parts, this.#waitingBytes] = [[], 0];
-    return this.#written = this.#written.then(async () => {
-      if (piece.number === 1) await realFiles.makeFolder(this.chain.path);
-      this.#measure(await writePiece(this.chain, piece, { parts, point }), piece.time);
-      this.chain.pieces.set(piece.number, piece);
-    });
+    return this.#written = this.#written.then(() => this.#write(piece, content));
+  }
+
+  async #write(piece: Piece, content: Content): Promise<void> {
+    const { chain } = this;
+    try {
+      if (piece.number === 1) await realFiles.makeFolder(chain.path);
+      this.#measure(await writePiece(chain, piece, content), piece.time);
+    } catch (error) {
+      if (error instanceof OvidError) throw error;
+      throw gridError(
+        "folder.unwritable",
+        `Cannot write to "${chain.path}": ${describeFileError(error, "folder")}`,
+      );
+    }
+    chain.pieces.set(piece.number, piece);
   }
 
   #measure(bytes: number, time: number | undefined): void {

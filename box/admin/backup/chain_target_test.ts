@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { join } from "@std/path";
 import { OvidError } from "../../../core/error.ts";
 import { seededRandom } from "../../../core/random.ts";
@@ -6,11 +6,13 @@ import { rowsIn } from "../../../core/store.ts";
 import { Workspace } from "../../../tests/e2e/support.ts";
 import { viewStore } from "../../store/folder.ts";
 import { lineOf } from "../../store/row_lines.ts";
-import { claimFolder, dropChains, recoverChains } from "./chain_folder.ts";
+import { claimFolder, recoverChains, requireClaimed } from "./chain_folder.ts";
 import { ChainTarget } from "./chain_target.ts";
 import { listPoints } from "./list.ts";
 import { openBackup } from "./open.ts";
 import { chainsIn, newChain, pathOf, readPiece } from "./pieces.ts";
+import { findPoint } from "./points.ts";
+import { Retention } from "./retention.ts";
 
 const store = {
   id: 1,
@@ -37,8 +39,8 @@ async function rowsAt(folder: string, time: number) {
 }
 
 /** A chain in which the row `k` has the time of each point. */
-async function chainOf(folder: string, times: number[]) {
-  using target = new ChainTarget(newChain(folder, times[0]), () => {});
+async function chainOf(folder: string, times: number[], start = times[0]) {
+  using target = new ChainTarget(newChain(folder, start), () => {});
   for (const time of times) {
     await write(target, [["k", `${time}`]]);
     await target.commit(pointAt(time));
@@ -125,7 +127,10 @@ for (const [what, harm] of Object.entries(harms)) {
   });
 }
 
-Deno.test("dropChains() keeps the point that a restore to the oldest time needs, and the last chain", async () => {
+const dropChains = (chains, oldest: number) =>
+  new Retention({ keepMs: 0 }, { now: () => 0, wallNow: () => oldest }).drop(chains);
+
+Deno.test("retention.drop() keeps the point that a restore to the oldest time needs, and the last chain", async () => {
   using workspace = new Workspace();
   const { path } = workspace;
   const chains = [await chainOf(path, [10, 20]), await chainOf(path, [30])];
@@ -136,6 +141,66 @@ Deno.test("dropChains() keeps the point that a restore to the oldest time needs,
   assertEquals((await rowsAt(path, 1000)).get("k"), "30");
 });
 
+Deno.test("retention.drop() keeps an expired chain until a sound one replaces it", async () => {
+  using workspace = new Workspace();
+  const { path } = workspace;
+  const chains = [await chainOf(path, [10]), await chainOf(path, [20, 30])];
+  harms["wrong in a bit"](pathOf(chains[1], chains[1].pieces.get(1)));
+  await dropChains(chains, 1000);
+  assertEquals((await rowsAt(path, 10)).get("k"), "10");
+  const sound = await chainOf(path, [40]);
+  await dropChains([...chains, sound], 1000);
+  assertEquals(chainsIn(path), [sound]);
+});
+
+Deno.test("retention.oldest() follows a clock that jumps ahead only after the time to keep", () => {
+  let [now, offset] = [0, 1000];
+  const retention = new Retention({ keepMs: 100 }, { now: () => now, wallNow: () => now + offset });
+  offset = 9000;
+  assertEquals(retention.oldest(), 900);
+  now = 99;
+  assertEquals(retention.oldest(), 999);
+  now = 100;
+  assertEquals(retention.oldest(), 9000);
+});
+
+Deno.test("findPoint() takes the point that was made last, also if the clock was set back", async () => {
+  using workspace = new Workspace();
+  const { path } = workspace;
+  const found = (until?: number) => findPoint(path, chainsIn(path), until).time;
+  await chainOf(path, [10, 30]);
+  await chainOf(path, [20]);
+  assertEquals(found(), 30);
+  await chainOf(path, [40, 900, 50, 60]);
+  assertEquals([found(), found(900)], [60, 900]);
+  await chainOf(path, [55], 901);
+  assertEquals(found(), 55);
+});
+
+Deno.test("target.requirePieces() notices any piece that was removed", async () => {
+  using workspace = new Workspace();
+  const chain = await chainOf(workspace.path, [1, 2, 3, 4]);
+  using target = await ChainTarget.resume(chain, () => {});
+  for (const piece of chain.pieces.values()) {
+    target.requirePieces();
+    Deno.renameSync(pathOf(chain, piece), workspace.file("moved"));
+    assertThrows(() => target.requirePieces(), OvidError, `${piece.number} is missing`);
+    Deno.renameSync(workspace.file("moved"), pathOf(chain, piece));
+  }
+});
+
+Deno.test("a point is refused if its pieces are from two copies of a folder", async () => {
+  using workspace = new Workspace();
+  const { path } = workspace;
+  const chain = await chainOf(path, [10, 20, 30]);
+  const olderCopy = { ...chain, pieces: new Map(chain.pieces.entries().take(1)) };
+  using target = await ChainTarget.resume(olderCopy, () => {});
+  await target.commit(pointAt(40));
+  await assertRejects(() => rowsAt(path, 30), OvidError, "continues another copy");
+  assertEquals((await rowsAt(path, 40)).get("k"), "10");
+  assertEquals((await listPoints(path, { verifies: true })).faults.length, 1);
+});
+
 Deno.test("claimFolder() refuses a folder with other files, and one that is in use", async () => {
   using workspace = new Workspace();
   const folder = workspace.file("backup");
@@ -144,5 +209,16 @@ Deno.test("claimFolder() refuses a folder with other files, and one that is in u
     await assertRejects(() => claimFolder(folder), OvidError, "another backup is writing");
   }
   using _again = await claimFolder(folder);
+  requireClaimed(folder);
+  Deno.removeSync(join(folder, "lock"));
+  assertThrows(() => requireClaimed(folder), OvidError, "lock is gone");
   await assertRejects(() => claimFolder(workspace.path), OvidError, "is no continuous backup");
+});
+
+Deno.test("a chain that is given in place of its backup gets a clear error", async () => {
+  using workspace = new Workspace();
+  const { path } = await chainOf(workspace.path, [10]);
+  for (const use of [openBackup, listPoints]) {
+    await assertRejects(() => use(path), OvidError, "Name the folder that contains it");
+  }
 });

@@ -6,14 +6,15 @@ import type { GridId } from "../../../core/grid/grid_id.ts";
 import { pause } from "../../../transport/pause.ts";
 import { hasCode } from "../error.ts";
 import { megabytes, type OnProgress, sometimes } from "../progress.ts";
-import { allEnded } from "./box_link.ts";
+import { allEnded, Unavailable } from "./box_link.ts";
 import { onlyUnavailable, type Reach } from "./boxes.ts";
-import { claimFolder, dropChains, recoverChains } from "./chain_folder.ts";
+import { claimFolder, recoverChains, requireClaimed } from "./chain_folder.ts";
 import { ChainTarget, type OnReread } from "./chain_target.ts";
 import { Copier } from "./copier.ts";
 import { describeLosses } from "./losses.ts";
-import { type Chain, newChain, readPiece } from "./pieces.ts";
-import { pointsOf } from "./points.ts";
+import { type Chain, newChain, readPiece, startOf } from "./pieces.ts";
+import { lastPointOf } from "./points.ts";
+import { Retention } from "./retention.ts";
 
 /** How often the transactions of the stores are read between two points. The boxes keep only the latest. */
 const catchUpMs = 1000;
@@ -21,7 +22,7 @@ const catchUpMs = 1000;
 /** The pause after trouble with the boxes, and with the backup's own folder. */
 const retryMs = { boxes: 200, folder: 10_000 };
 
-/** How long trouble lasts before it is reported, and again. */
+/** How long trouble lasts before its first report, and between later ones. */
 const reportMs = { first: 2000, again: 60_000 };
 
 /** A slow box must not stop the others' writes for long at each point. */
@@ -42,8 +43,9 @@ export async function backUpContinuously(
   options: ContinuousOptions,
 ): Promise<void> {
   const { signal, onProgress } = options;
+  const retention = new Retention(options);
   for (let hasWorked = false; !signal.aborted; await pause(retryMs.folder, signal)) {
-    const run = new Run(reach, folder, options);
+    const run = new Run(reach, folder, retention, options);
     try {
       using _lock = await claimFolder(folder);
       await run.begin();
@@ -62,36 +64,44 @@ class Run {
   readonly #reach: Reach;
   readonly #folder: string;
   readonly #options: ContinuousOptions;
+  readonly #retention: Retention;
   readonly #failed = new AbortController();
   readonly #signal: AbortSignal;
-  /** Those that have a point, the oldest first. */
+  /** The chains that have a point, the oldest first. */
   #chains: Chain[] = [];
   #grid: GridId | undefined;
+  /** The name of a new chain must have a later time than this. */
   #lastTime = 0;
+  #isDropping = false;
   /** What the last point lacks. */
   #losses: string | undefined;
-  /** One for each chain that is being written. */
+  /** One for each chain that is being written, and one while chains are dropped. */
   readonly #tasks = new Set<Promise<void>>();
 
-  constructor(reach: Reach, folder: string, options: ContinuousOptions) {
+  constructor(reach: Reach, folder: string, retention: Retention, options: ContinuousOptions) {
     this.#reach = reach;
     this.#folder = folder;
+    this.#retention = retention;
     this.#options = options;
     this.#signal = AbortSignal.any([options.signal, this.#failed.signal]);
   }
 
   async begin(): Promise<void> {
     this.#chains = await recoverChains(this.#folder);
-    this.#spawn(await this.#resume() ?? this.#newTarget());
+    this.#spawn(this.#extend(await this.#resume() ?? this.#newTarget()));
     while (this.#tasks.size > 0) await allEnded(this.#tasks);
+    const [{ reason }, { signal }] = [this.#failed.signal, this.#options];
+    const mayBeOtherGrid = reason instanceof Unavailable || hasCode(reason, "folder.exists");
+    // A full disk takes no point, and its chains must expire all the same.
+    if (!signal.aborted && !mayBeOtherGrid) await this.#retention.drop(this.#chains, signal);
     this.#failed.signal.throwIfAborted();
   }
 
   /** Undefined if there is no chain that can go on. */
   async #resume(): Promise<ChainTarget | undefined> {
-    const last = pointsOf(this.#chains.slice(-1)).at(-1);
+    const last = lastPointOf(this.#chains.slice(-1));
     if (last === undefined) return undefined;
-    this.#lastTime = last.time;
+    this.#lastTime = Math.max(last.time, startOf(last.chain));
     try {
       this.#grid = (await readPiece(last.chain, last.number)).point?.grid;
       return await ChainTarget.resume(last.chain, this.#onReread());
@@ -102,10 +112,8 @@ class Run {
   }
 
   #newTarget(): ChainTarget {
-    return new ChainTarget(
-      newChain(this.#folder, Math.max(Date.now(), this.#lastTime + 1)),
-      this.#onReread(),
-    );
+    this.#lastTime = Math.max(Date.now(), this.#lastTime + 1);
+    return new ChainTarget(newChain(this.#folder, this.#lastTime), this.#onReread());
   }
 
   #onReread(): OnReread {
@@ -116,17 +124,26 @@ class Run {
     };
   }
 
-  #spawn(target: ChainTarget): void {
-    const task = this.#extend(target).catch((error) => this.#failed.abort(error)).finally(() => {
-      target[Symbol.dispose]();
-      this.#tasks.delete(task);
-    });
+  #spawn(work: Promise<void>): void {
+    const task = work.catch((error) => this.#failed.abort(error)).finally(() =>
+      this.#tasks.delete(task)
+    );
     this.#tasks.add(task);
+  }
+
+  /** Points go on meanwhile, since this may read a whole chain. */
+  #dropExpired(): void {
+    if (this.#isDropping) return;
+    this.#isDropping = true;
+    this.#spawn(
+      this.#retention.drop(this.#chains, this.#signal).finally(() => this.#isDropping = false),
+    );
   }
 
   /** Adds points to a chain until the next one has its first. */
   async #extend(target: ChainTarget): Promise<void> {
-    const { everyMs, keepMs, onProgress } = this.#options;
+    using _target = target;
+    const { everyMs, onProgress } = this.#options;
     const report = new Report(onProgress);
     await using copier = new Copier(this.#reach, target, {
       reader: target.chain.name,
@@ -139,10 +156,12 @@ class Run {
     });
     let [dueAt, hasSuccessor] = [performance.now(), false];
     while (!hasSuccessor || this.#chains.at(-1) === target.chain) {
+      const isFullCopy = target.last === undefined;
       try {
         if (dueAt - performance.now() > catchUpMs) {
           await pause(catchUpMs, this.#signal);
           await copier.catchUp();
+          report.caughtUp();
           continue;
         }
         await pause(Math.max(0, dueAt - performance.now()), this.#signal);
@@ -159,9 +178,12 @@ class Run {
         continue;
       }
       if (hasSuccessor) continue;
-      await dropChains(this.#chains, Date.now() - keepMs);
-      hasSuccessor = target.isOutgrown(Date.now() - keepMs);
-      if (hasSuccessor) this.#spawn(this.#newTarget());
+      this.#dropExpired();
+      // Otherwise full copies would follow each other without a pause, if each takes longer than points are kept.
+      if (isFullCopy) continue;
+      hasSuccessor = target.isOutgrown(this.#retention.oldest()) ||
+        this.#retention.isDamaged(target.chain);
+      if (hasSuccessor) this.#spawn(this.#extend(this.#newTarget()));
     }
     await copier.unsubscribe();
   }
@@ -174,6 +196,9 @@ class Run {
     this.hasPoint = true;
     this.#grid = point.grid;
     this.#lastTime = Math.max(this.#lastTime, point.time);
+    // The boxes must not report a point that cannot be restored.
+    requireClaimed(this.#folder);
+    target.requirePieces();
     await copier.acknowledge(point, this.#options.everyMs);
     const time = new Date(point.time);
     const losses = describeLosses(point);
@@ -190,7 +215,7 @@ class Run {
 /** Tells of long copies, of lasting trouble and of the first point after either. It is silent while all is well. */
 class Report {
   readonly #onProgress: OnProgress | undefined;
-  /** These are about the time since the last point. */
+  /** Each point resets these three fields. */
   #copy: { bytes: number; readonly tell: ReturnType<typeof sometimes> } | undefined;
   #troubleDueAt: number | undefined;
   #hasSpoken = true;
@@ -209,6 +234,10 @@ class Report {
     if (performance.now() < (this.#troubleDueAt ??= performance.now() + reportMs.first)) return;
     this.#troubleDueAt = performance.now() + reportMs.again;
     this.#say(`${message}. Trying again`);
+  }
+
+  caughtUp(): void {
+    this.#troubleDueAt = undefined;
   }
 
   point(time: Date, { name }: Chain): void {

@@ -5,8 +5,8 @@ import { isFolder } from "../../if_there.ts";
 import { requireWhole } from "../checksums.ts";
 import { gridError } from "../error.ts";
 import { type OnProgress, sometimes } from "../progress.ts";
-import { chainsIn, missingPiece, numbersUpTo, pathOf, readPiece } from "./pieces.ts";
-import { isContinuous, pointsOf } from "./points.ts";
+import { chainsIn, missingPiece, numbersUpTo, pathOf, pieceReader, readPiece } from "./pieces.ts";
+import { isContinuous, pointsOf, refuseChain } from "./points.ts";
 
 export interface ListedPoint {
   readonly time: Date;
@@ -32,6 +32,7 @@ export async function listPoints(
   { verifies = false, onProgress }: ListOptions = {},
 ): Promise<{ points: ListedPoint[]; faults: string[] }> {
   if (!isContinuous(folder)) {
+    refuseChain(folder);
     const why = isFolder(folder) ? "it is no continuous backup" : "there is no such folder";
     throw gridError(
       "restore.no_point",
@@ -47,13 +48,14 @@ export async function listPoints(
       ({ point }) => point?.skipped,
       () => undefined,
     );
+    const read = pieceReader(chain);
     let [bytes, isFull, isRestorable] = [0, true, true];
     for (const number of numbersUpTo(last, skipped ?? [])) {
       const piece = chain.pieces.get(number);
       try {
+        if (verifies || number === last) await read(number);
         if (piece === undefined) throw missingPiece(chain, number);
         bytes += Deno.statSync(pathOf(chain, piece)).size;
-        if (verifies || number === last) await readPiece(chain, number);
       } catch (error) {
         faults.push(messageOf(error));
         isRestorable = false;

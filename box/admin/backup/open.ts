@@ -7,8 +7,8 @@ import { gridError } from "../error.ts";
 import { type OnProgress, sometimes } from "../progress.ts";
 import { FolderTarget } from "./folder_target.ts";
 import { markBackup } from "./marker.ts";
-import { chainsIn, missingPiece, numbersUpTo, readPiece } from "./pieces.ts";
-import { findPoint, isContinuous, type PointPlace } from "./points.ts";
+import { chainsIn, missingPiece, numbersUpTo, pieceReader, readPiece } from "./pieces.ts";
+import { findPoint, isContinuous, type PointPlace, refuseChain } from "./points.ts";
 import type { CopiedStore } from "./target.ts";
 
 export interface OpenBackupOptions {
@@ -42,6 +42,7 @@ export async function openBackup(
     );
   }
   if (!isFolder(backup) || !isContinuous(backup)) {
+    refuseChain(backup);
     if (until === undefined || !isFolder(backup)) {
       return { folder: backup, async [Symbol.asyncDispose]() {} };
     }
@@ -89,9 +90,10 @@ async function unpack(
     writers.set(store.id, (lines) => target.writeRows(store, lines));
   }
   const tell = sometimes(onProgress);
+  const read = pieceReader(chain);
   for (const number of numbersUpTo(last, point.skipped)) {
     signal?.throwIfAborted();
-    for (const [id, bytes] of (await readPiece(chain, number)).parts) {
+    for (const [id, bytes] of (await read(number)).parts) {
       await writers.get(id)?.(bytes);
     }
     tell(() => `read ${number} of ${last} pieces`);

@@ -26,14 +26,14 @@ export interface Chain {
 export interface Piece {
   /** From 1. */
   readonly number: number;
-  /** That of the point that it ends, if any. */
+  /** The time of the point that this piece ends, if any. */
   readonly time: number | undefined;
   /** Whether that point has lost rows. */
   readonly isIncomplete: boolean;
 }
 
 export interface StoredPoint extends Point {
-  /** The first and last number of each run of earlier pieces that belongs to no point, since the backup was interrupted. */
+  /** The first and last number of each range of earlier pieces that belongs to no point, since the backup was interrupted. */
   readonly skipped: readonly (readonly [number, number])[];
 }
 
@@ -41,6 +41,9 @@ export interface Content {
   /** What is added to each file and store, by its id. */
   readonly parts: readonly (readonly [id: number, bytes: Uint8Array])[];
   readonly point?: StoredPoint | undefined;
+  /** A random name of the run that has written this piece, and that of the piece which it continues. */
+  readonly run?: string | undefined;
+  readonly previousRun?: string | undefined;
 }
 
 const stampPattern = /(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)/;
@@ -61,6 +64,9 @@ export function pathOf({ path }: Chain, { number, time, isIncomplete }: Piece): 
 }
 
 export const isChainName = (name: string): boolean => chainPattern.test(name);
+
+/** The time in the name of a chain. It is later than that of every earlier chain, even if the clock was set back. */
+export const startOf = ({ name }: Chain): number => timeOf(name.slice("chain-".length));
 
 export function newChain(folder: string, time: number): Chain {
   const name = `chain-${stampOf(time)}`;
@@ -89,10 +95,10 @@ export function chainsIn(folder: string): Chain[] {
 export async function writePiece(
   chain: Chain,
   piece: Piece,
-  { parts, point }: Content,
+  { parts, ...rest }: Content,
 ): Promise<number> {
   const lengths = parts.map(([id, { length }]) => [id, length]);
-  const head = JSON.stringify({ chain: chain.name, number: piece.number, lengths, point });
+  const head = JSON.stringify({ chain: chain.name, number: piece.number, lengths, ...rest });
   const plain = concat([new TextEncoder().encode(`${head}\n`), ...parts.map(([, bytes]) => bytes)]);
   const { gzip } = await import("node:zlib");
   const bytes = new Uint8Array(await promisify(gzip)(plain, { level: 1, chunkSize: 1 << 18 }));
@@ -126,7 +132,14 @@ function makeHeadSchema() {
     nextId: count,
     skipped: pairs,
   });
-  return z.object({ chain: text, number: count, lengths: pairs, point: point.optional() });
+  return z.object({
+    chain: text,
+    number: count,
+    lengths: pairs,
+    point: point.optional(),
+    run: text.optional(),
+    previousRun: text.optional(),
+  });
 }
 
 let headSchema: ReturnType<typeof makeHeadSchema> | undefined;
@@ -151,13 +164,31 @@ export async function readPiece(chain: Chain, number: number): Promise<Content> 
       [id, plain.subarray(at, at += length)] as const
     );
     if (at !== plain.length) throw new Error(`it has ${plain.length} bytes, expected ${at}`);
-    return { parts, point: head.point };
+    return { parts, point: head.point, run: head.run, previousRun: head.previousRun };
   } catch (error) {
     throw pieceError(chain, number, `Cannot read "${path}": it is damaged (${messageOf(error)})`);
   }
 }
 
-/** The numbers of the pieces up to `last` that count. */
+/**
+ * Like `readPiece`, for all pieces of a point in order. It also refuses a mix of pieces from two copies of a folder, in
+ * each of which a backup has gone on.
+ */
+export function pieceReader(chain: Chain): (number: number) => Promise<Content> {
+  let lastRun: string | undefined;
+  return async (number) => {
+    const expected = lastRun;
+    // After an unreadable piece, there is nothing to compare with.
+    lastRun = undefined;
+    const content = await readPiece(chain, number);
+    lastRun = content.run;
+    if (expected === undefined || content.previousRun === expected) return content;
+    const why = `its piece ${numbered(number)} continues another copy of this folder`;
+    throw pieceError(chain, number, `Cannot read "${chain.path}": ${why}`);
+  };
+}
+
+/** The numbers from 1 to `last`, without the skipped ones. */
 export function* numbersUpTo(
   last: number,
   skipped: StoredPoint["skipped"],

@@ -1,11 +1,11 @@
 // Finds the points of a continuous backup.
 
-import { basename, join } from "@std/path";
+import { basename, join, resolve } from "@std/path";
 import { exists } from "../../if_there.ts";
 import { markerName } from "../checksums.ts";
 import { gridError } from "../error.ts";
 import { foldersIn } from "../journals.ts";
-import { type Chain, isChainName, missingPiece } from "./pieces.ts";
+import { type Chain, isChainName, missingPiece, startOf } from "./pieces.ts";
 
 /** The file that a running continuous backup locks. */
 export const lockName = "lock";
@@ -23,21 +23,48 @@ export function isContinuous(folder: string): boolean {
     [lockName, markerName].every((name) => exists(join(folder, name)));
 }
 
+/** @throws {OvidError} `restore.no_point` if the user has named a chain instead of its backup. */
+export function refuseChain(folder: string): void {
+  if (!isChainName(basename(resolve(folder)))) return;
+  const why = "it is one chain of a continuous backup. Name the folder that contains it";
+  throw gridError("restore.no_point", `Cannot use ${JSON.stringify(folder)}: ${why}`);
+}
+
 /** The oldest first. */
 export function pointsOf(chains: readonly Chain[]): PointPlace[] {
-  return chains.flatMap((chain) =>
-    [...chain.pieces.values()].flatMap(({ number, time }) =>
-      time === undefined ? [] : { time, chain, number }
-    )
-  ).sort((a, b) => a.time - b.time);
+  return chains.flatMap(pointsIn).sort((a, b) => a.time - b.time);
+}
+
+/** In the order in which they were made. */
+function pointsIn(chain: Chain): PointPlace[] {
+  return [...chain.pieces.values()].flatMap(({ number, time }) =>
+    time === undefined ? [] : { time, chain, number }
+  );
+}
+
+/** The point that was made last. If the clock was set back, earlier points have later times. */
+export function lastPointOf(chains: readonly Chain[]): PointPlace | undefined {
+  let last: PointPlace | undefined;
+  for (const chain of chains) {
+    let previous = startOf(chain);
+    for (const point of pointsIn(chain)) {
+      const isSetBack = point.time < previous;
+      // The first point of a chain may be older than the last points of the chain before it.
+      if (last === undefined || isSetBack || point.time >= last.time) last = point;
+      previous = point.time;
+    }
+  }
+  return last;
 }
 
 /**
- * The last point that is not later than `until`.
+ * The last point that is not later than `until`. Without that, the one that was made last.
  *
  * @throws {OvidError} `restore.no_point`, or `backup.damaged` if a missing piece may have been that point.
  */
 export function findPoint(folder: string, chains: readonly Chain[], until = Infinity): PointPlace {
+  const last = until === Infinity ? lastPointOf(chains) : undefined;
+  if (last !== undefined) return last;
   const points = pointsOf(chains);
   const index = points.findLastIndex(({ time }) => time <= until);
   const [found, next] = [points[index], points[index + 1]];
