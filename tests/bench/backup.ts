@@ -3,7 +3,7 @@
 //
 // 64 callers write to random keys of two equal services in turns, of which only one has the backup.
 //
-// `deno run -A tests/bench/backup.ts [--entities 1000000] [--boxes 1] [--rounds 5] [--ms 6000]`
+// `OVID_PROGRAM=$PWD/dist/ovid deno run -A tests/bench/backup.ts [--entities 1000000] [--boxes 1] [--rounds 9] [--ms 6000] [--only-points]`
 
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -21,7 +21,8 @@ const { values: flags } = parseArgs({
   options: {
     entities: { type: "string", default: "1000000" },
     boxes: { type: "string", default: "1" },
-    rounds: { type: "string", default: "5" },
+    "only-points": { type: "boolean" },
+    rounds: { type: "string", default: "9" },
     ms: { type: "string", default: "6000" },
   },
 });
@@ -95,7 +96,7 @@ async function writesPerSecond(to) {
 }
 
 await repeat("filling", size, (at) => Promise.all([set(at), set(at, control.client)]));
-await start("backup", grid, workspace.file("single")).ended;
+if (!flags["only-points"]) await start("backup", grid, workspace.file("single")).ended;
 const backup = start("backup", grid, folder, "--every", "1000");
 const full = await nextPoint();
 console.log(`the full copy has ${round(full / 1e6)} MB`);
@@ -105,12 +106,17 @@ await delay(5000);
 const added = await nextPoint() - full;
 report(`1,000 updates add ${round(added / 1000)} kB`, added < wanted.pointBytes);
 
+// The backups have just read one store, and the other may have left the system's cache.
+for (const each of [grid, control.grid]) {
+  await new Deno.Command("grep", { args: ["-rc", "", gridFolder(each)] }).output();
+}
+for (const to of [control.client, client]) await writesPerSecond(to);
 const ratios = [];
 for (let turn = 0; turn < 2 * rounds; turn += 2) {
   const rates = new Map();
   for (const isOn of turn % 4 === 0 ? [true, false] : [false, true]) {
     // Each turn begins with stores that have caught up.
-    await delay(3000);
+    await delay(2000);
     await nextPoint();
     // Even an idle backup would take some time from the other service.
     if (!isOn) backup.child.kill("SIGSTOP");
@@ -132,9 +138,11 @@ await nextPoint();
 backup.child.kill("SIGTERM");
 await backup.ended;
 
-const lines = await start("dump", grid, "people").ended;
-report(`the dump has ${lines} lines`, lines === size);
-for (const box of running) box.kill("SIGKILL");
-for (const box of running) await box.end();
-Deno.removeSync(gridFolder(grid), { recursive: true });
-await start("restore", grid, folder).ended;
+if (!flags["only-points"]) {
+  const lines = await start("dump", grid, "people").ended;
+  report(`the dump has ${lines} lines`, lines === size);
+  for (const box of running) box.kill("SIGKILL");
+  for (const box of running) await box.end();
+  Deno.removeSync(gridFolder(grid), { recursive: true });
+  await start("restore", grid, folder).ended;
+}
