@@ -241,7 +241,7 @@ async function readBackup(
   const manifest = Object.fromEntries(writers);
   for (const box of grid.boxes) {
     const own = new Map([...images].filter(([id]) => grid.agents.get(id)?.box === box));
-    await requireOwn(backup, { grid, definitions, box, images: own }, manifest);
+    await requireOwn(given, { grid, definitions, box, images: own }, manifest);
   }
   warnings.push(...fitGroups(runnable, images, {
     goesOn,
@@ -254,7 +254,7 @@ async function readBackup(
     refuse: (why, code) => refuse(why, code ?? "restore.no_majority"),
   }));
   const strange = [...images.keys()].filter((id) => !grid.agents.has(id));
-  for (const box of grid.boxes) requireUndivided(backup, { grid, box }, strange);
+  for (const box of grid.boxes) requireUndivided(given, { grid, box }, strange);
   if (strange.length > 0) {
     const names = unnamedIn({ images, grid }).join(", ") || strange.join(", ");
     throw refuse(

@@ -60,7 +60,7 @@ With certificates, the client must have the right to control.`,
     const backUp = (signal: AbortSignal) => backupGrid(checked, name, { ...options, signal });
     if (everyMs === undefined) {
       await untilStopped(backUp);
-      print(`copied the data of all boxes to ${name}`);
+      print(`copied the data of the grid to ${name}`);
     } else {
       const stopped = new AbortController();
       using _signals = onStopSignals(() => stopped.abort());

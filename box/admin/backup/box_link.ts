@@ -97,14 +97,9 @@ export class BoxLink implements AsyncDisposable {
   #receive(message: unknown): void {
     const { id, result, error, kind } = fieldsOf(message);
     const call = this.#calls.get(id);
-    if (error === undefined) call?.resolve(result);
-    else {call?.reject(
-        new Unavailable(
-          this.box,
-          String(error),
-          kind === "damage" || kind === "salvage" ? kind : "passing",
-        ),
-      );}
+    if (error === undefined) return call?.resolve(result);
+    const known = kind === "damage" || kind === "salvage" ? kind : "passing";
+    call?.reject(new Unavailable(this.box, String(error), known));
   }
 }
 

@@ -3,6 +3,7 @@
 
 import { type GridId, isSameGrid } from "../../../core/grid/grid_id.ts";
 import { concat } from "../../../core/host/journal/journal_format.ts";
+import type { BoxId } from "../../../core/id.ts";
 import { faultEventOf, tables } from "../../../core/store.ts";
 import type { Cursor, ResultOf } from "../../backup/protocol.ts";
 import { loadModules } from "../../store/sqlite.ts";
@@ -147,7 +148,7 @@ export class Copier implements AsyncDisposable {
     return {
       time,
       grid: this.#grid = cut.grid,
-      files: this.#files.filter(({ box }) => cut.boxes.has(box as never)).map((file) => ({
+      files: this.#files.filter(({ box }) => cut.boxes.has(box as BoxId)).map((file) => ({
         ...file,
       })),
       stores: stores.map(({ scan: _scan, ...store }) => store),

@@ -176,10 +176,9 @@ class Copy implements AsyncDisposable {
       this.#askForMore();
       this.#received(text.length);
       if (!storePattern.test(file)) {
-        Deno.writeTextFileSync(join(this.#into, file), text, { append: true });
-      } else {this.#stores.getOrInsertComputed(file, () => new StoreCopy(this.#into, file)).write(
-          text,
-        );}
+        return Deno.writeTextFileSync(join(this.#into, file), text, { append: true });
+      }
+      this.#stores.getOrInsertComputed(file, () => new StoreCopy(this.#into, file)).write(text);
     } catch (error) {
       this.fail(describeFileError(error));
     }
