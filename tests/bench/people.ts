@@ -52,5 +52,5 @@ export function startPeople(stack: AsyncDisposableStack, boxCount: number) {
     stack.use(new Running(["box", grid, box, "--new", "--supervised"]))
   );
   const client = stack.use(new AgentClient({ agent: "people", boxes, deadlineMs: 60_000 }));
-  return { workspace, grid, running, client };
+  return { workspace, grid, boxes, running, client };
 }
