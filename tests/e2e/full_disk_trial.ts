@@ -94,6 +94,10 @@ async function fill(): Promise<string[]> {
   return keys;
 }
 
+function takeAllRoom(): void {
+  for (const disk of disks) run("sh", "-c", 'cat /dev/zero >> "$0"', `${disk}/foreign`);
+}
+
 try {
   await restart();
   const keys = await fill();
@@ -108,17 +112,19 @@ try {
   await answers(200, "put", "kept");
 
   console.log("another program takes the last byte");
-  for (const disk of disks) run("cp", "/dev/zero", `${disk}/foreign`);
+  takeAllRoom();
   let tries = 0;
   await eventually("a refusal", async () => (await ask("put", `${tries++}`)).status === 507);
   await restart();
   assertEquals((await ask("get", "kept")).length, bytes);
-  const [status, backup] = await Promise.all([
-    ovid(["status", "grid.json"], { cwd }),
-    ovid(["backup", "grid.json", "copy"], { cwd }),
-  ]);
-  console.log(status.stdout);
-  assertMatch(status.stdout + status.stderr, /STORES +FREE[^]*has a disk that is full/);
+  await eventually("the status says that the disk is full", async () => {
+    // The boxes may still be giving back the room of the deleted entities.
+    takeAllRoom();
+    const { stdout, stderr } = await ovid(["status", "grid.json"], { cwd });
+    console.log(stdout);
+    return /STORES +FREE[^]*has a disk that is full/.test(stdout + stderr);
+  });
+  const backup = await ovid(["backup", "grid.json", "copy"], { cwd });
   assertEquals(backup.code, 0, backup.stderr);
   for (const disk of disks) Deno.removeSync(`${disk}/foreign`);
   await answers(200, "put", "again");
