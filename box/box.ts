@@ -320,7 +320,7 @@ export class Box {
     // Before the others can reach this box, since large states take long.
     await this.#driver.build(this.#images);
     if (this.host.agents.every((agent) => !this.host.inspect(agent)?.tainted)) await enrol?.();
-    await this.#room.measure();
+    await this.#room.start(this.#options);
     stageDriver?.start(this);
     await this.#mesh.start();
     await this.#masterPort?.start();

@@ -2,6 +2,9 @@
 // a disk may hang. Between two answers the box counts what it appends.
 
 import { join } from "@std/path";
+import { keepsData } from "../core/contract/keeps_data.ts";
+import { isConfigAgent } from "../core/grid/change.ts";
+import { agentsOf } from "../core/grid/grid.ts";
 import {
   type DiskUsage,
   exhaustedBytes,
@@ -11,6 +14,7 @@ import {
   roomOf,
 } from "../core/host/room.ts";
 import type { DiskCondition } from "../core/host/disk_condition.ts";
+import type { HostOptions } from "../core/host/options.ts";
 import type { KeyedData } from "../core/host/store/keyed_data.ts";
 import { storeLimits } from "../core/host/store/rules.ts";
 import { OvidError } from "../core/error.ts";
@@ -82,6 +86,15 @@ export class DiskRoom {
         `is full: ${free} are free, and the box refuses new data. Delete data, or free room on the disk`,
       exhausted: "is full: the box refuses all changes, also deletes. Free room on the disk",
     }[this.level];
+  }
+
+  /** The first measurement loads Node's library. A box whose agents keep no data starts without waiting for that. */
+  async start(
+    { grid, box, definitions }: Pick<HostOptions, "grid" | "box" | "definitions">,
+  ): Promise<void> {
+    const agents = agentsOf(grid, box).filter(({ id }) => !isConfigAgent(id));
+    if (agents.some(({ type }) => keepsData(definitions.get(type)))) await this.measure();
+    else this.#measuredAt = this.#options.clock.now();
   }
 
   tick(): void {

@@ -13,6 +13,7 @@ import { readFounders } from "../journal/founders.ts";
 import { readGridRecord } from "../journal/grid_record.ts";
 import { readHeard } from "../journal/heard.ts";
 import { type OpenedJournal, openJournal } from "../journal/journal.ts";
+import { exists } from "../if_there.ts";
 import { Reserve } from "../journal/reserve.ts";
 import { readEntered } from "../journal/version.ts";
 import { silent } from "../logger.ts";
@@ -256,7 +257,8 @@ function namesNoReplica(journal: string): boolean {
 /** Opens the journal in a data folder, and warns of what was wrong with it. */
 async function openData(folder: string, log: BoxLog): Promise<OpenedJournal> {
   const reserve = new Reserve(folder);
-  await reserve.awaitRoom((text) => log.warn(text));
+  // A folder that is still to be made cannot be measured, and the attempt would load Node's library.
+  if (exists(folder)) await reserve.awaitRoom((text) => log.warn(text));
   const journal = await openJournal(join(folder, "journal"), {
     streams: true,
     files: reserve.protect(),
