@@ -19,10 +19,11 @@ const adapted: Readonly<Record<string, (port: () => number) => string>> = {
   "ovid explore lease": () => "ovid explore lease --states 5000",
   "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --time-limit 5": () =>
     "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --time-limit 2 --recovery 2",
+  // With more than three nodes, the partition may be a ring, around which each message still arrives.
   "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --time-limit 10 --rate 100 --nemesis partition --diagram lost.svg":
     () =>
       "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --nemesis partition " +
-      "--time-limit 5 --rate 100 --recovery 2 --diagram lost.svg",
+      "--node-count 3 --time-limit 5 --rate 100 --recovery 2 --diagram lost.svg",
   "ovid sim kvs": () => "ovid sim kvs 1",
   "ovid sim compare examples/guide/05_two_copies/repaired.json examples/guide/06_majorities/repaired.json --runs 20":
     () =>
