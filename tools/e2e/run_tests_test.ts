@@ -49,7 +49,7 @@ Deno.test("deno task test lists its slowest files, also beside busy processes", 
 Deno.test("in CI a skipped test fails the run, unless --may-skip names it", async () => {
   using path = new Workspace();
   const env = { PATH: path.path };
-  const args = ["test", "../cli/export/e2e/programs_test.ts", "--filter", "systemd"];
+  const args = ["test", "../cli/export/e2e/programs_test.ts", "--filter", "systemdUnit"];
   const [own, ci, allowed] = [
     await taskWith({ ...env, CI: "" }, args),
     await taskWith({ ...env, CI: "true" }, args),
