@@ -30,6 +30,7 @@ import { ClientTable } from "./client_table.ts";
 import type { Journal, OpenedJournal } from "./journal/journal.ts";
 import { LinksAwaited } from "./links_awaited.ts";
 import { MasterPort } from "./master_port.ts";
+import { Metrics } from "./metrics/metrics.ts";
 import { type OwnGridOptions, withOwnGrid } from "./own_grid.ts";
 import { Peers } from "./peers.ts";
 import { Post } from "./post.ts";
@@ -89,6 +90,7 @@ export class Box {
   readonly #peers: Peers;
   readonly #devices: Devices;
   readonly #masterPort: MasterPort | undefined;
+  readonly #metrics: Metrics;
   readonly #clients: Clients;
   readonly #post: Post;
   /** The ends of agents; a caller may wait for one before it comes. */
@@ -170,6 +172,8 @@ export class Box {
       room: () => this.#room.level,
       storage: journal.stores && { stores: journal.stores },
     });
+    this.#metrics = new Metrics(options, network, () => this.status());
+    this.host.meter = this.#metrics.meter;
     const parts = { host: this.host, mesh: this.#mesh, clientTable, clock, deliver };
     this.#clients = new Clients({
       ...parts,
@@ -202,7 +206,10 @@ export class Box {
     return {
       clock: this.#clock,
       fault: (fault: Fault) => this.#onFault(fault),
-      note: (note: Note) => this.#logger.note(note),
+      note: (note: Note) => {
+        this.#metrics.meter.note(note);
+        this.#logger.note(note);
+      },
       revived: (agent: AgentId) => this.#revived(agent),
       failed: (error: unknown) => this.#end.resolve({ why: "failed", error }),
     };
@@ -218,6 +225,7 @@ export class Box {
       read: (agent) => this.#journal.read(agent),
       isDiskBehind: () => this.#driver.isDiskBehind("agents"),
       room: () => this.#room.level,
+      delivered: (envelope) => this.host.meter?.delivered(envelope),
       carry: (batch) => this.#driver.carry(batch),
       said: (agent, text) => this.#log.info(`agent ${agent} says: ${text}`),
     });
@@ -270,7 +278,7 @@ export class Box {
         // It has waited for the disk while its agent left the box.
         const isStale = (output.device === "http" || output.device === "activity") &&
           this.#options.grid.agents.get(agent)?.box !== box;
-        if (!isStale) this.#devices.takeOutput(agent, output);
+        if (!isStale) this.#devices.takeOutput(agent, this.#metrics.complete(agent, output));
       },
       elsewhere: {
         has: (agent) => this.#sandboxes?.has(agent) ?? false,
@@ -278,6 +286,7 @@ export class Box {
       },
       ended: (agent) => this.#agentEnded(agent),
       patience: 1 + seededRandom(deriveSeed(this.seed, "patience"))() / 2,
+      synced: (ms) => this.#metrics.meter.syncs.add(ms),
       stepped: telemetry && ((from, to) => telemetry.stepped(from, to)),
     });
   }
@@ -324,6 +333,7 @@ export class Box {
     stageDriver?.start(this);
     await this.#mesh.start();
     await this.#masterPort?.start();
+    await this.#metrics.start(this.#options);
     this.#links.start(this.#options.isTogether);
     this.#options.telemetry?.started({ host: this.host, driver: this.#driver, mesh: this.#mesh });
     this.#tick();
@@ -386,6 +396,7 @@ export class Box {
       this.#driver.compact();
     });
     this.#definitions.set(type, by.definition);
+    this.#metrics.follow(this.#options, this.#definitions);
     this.#options.stageDriver?.replaced(type, by);
     return agents;
   }
@@ -431,6 +442,7 @@ export class Box {
     this.#sandboxes?.follow(grid, next.sandboxes?.types ?? new Map());
     this.#lineage.follow(options);
     this.#logger.follow(options);
+    this.#metrics.follow(options, this.#definitions);
     options.limiter?.follow(options);
     this.#links.follow(grid);
     this.#time.follow();
@@ -471,6 +483,7 @@ export class Box {
       journal: this.#journal,
       backup: this.#clients.lastPoint.age,
       room: this.#room,
+      requests: this.#metrics.meter.status(),
       heard: this.#lineage.heard.names,
       founders: this.#lineage.founders.names,
       objections: [
@@ -507,6 +520,7 @@ export class Box {
     const { stageDriver } = this.#options;
     await Promise.all([
       this.#room.close(),
+      this.#metrics.close(),
       this.#clients.lastPoint.close(),
       this.#driver.close(),
       this.#sandboxes?.close(),
@@ -525,6 +539,7 @@ export class Box {
 
   #takeInput(input: Input): void {
     this.#garbage.wasActive = true;
+    if (input.kind === "mail") this.host.meter?.queued(input.envelope);
     const agent = input.kind === "mail" ? input.envelope.to : input.agent;
     if (this.#sandboxes?.has(agent)) this.#sandboxes.take(agent, input);
     else this.#driver.take(input);
@@ -546,6 +561,7 @@ export class Box {
     this.#clients.tick();
     this.#post.tick();
     this.#room.tick();
+    this.#metrics.meter.tick();
     this.#time.tick(this.#mesh);
     this.#garbage.tick(this.#clock.now());
     const waitMs = Math.max(1, nextAt - this.#time.machineNow);
@@ -554,6 +570,7 @@ export class Box {
 
   #onFault(fault: Fault): void {
     this.#logger.fault(fault);
+    this.#metrics.meter.fault(fault);
     if (fault.then !== "stopped") return;
     this.#failures.set(fault.agent, messageOf(fault.error).split("\n", 1).join());
     this.#agentEnded(fault.agent);

@@ -77,6 +77,8 @@ export interface BoxOptions {
   readonly addressOf?: (box: BoxId) => string;
   /** The loopback port for masters; 0 picks a free one. Default: no such port. */
   readonly masterPort?: number;
+  /** The address at which it serves `GET /metrics` without a token, such as `127.0.0.1:9464`. Default: no such port. */
+  readonly metrics?: string | undefined;
   /** The writer for what agents print; default standard output. */
   readonly out?: TextWriter;
   /** Whether a person reads the output, so that prompts are shown; default false. */

@@ -52,6 +52,8 @@ export interface DriverOptions
   readonly failed: (error: unknown) => void;
   /** Called with the start and end of each step; without it the clock is not read. */
   readonly stepped?: ((begunAt: number, endedAt: number) => void) | undefined;
+  /** Called with the duration of each sync of the journal. */
+  readonly synced?: (ms: number) => void;
   /** See `Backpressure.isCongested`; default: no link is. */
   readonly isCongested?: (receiver: AgentId) => boolean;
   /** Default: the disk never fills. */
@@ -180,6 +182,7 @@ export class Driver {
         const ended = this.#monitor.watch.begin("the journal", length);
         void this.#guard(() => journal.commit(), () => {
           this.#syncMs = clock.now() - begunAt;
+          options.synced?.(this.#syncMs);
           this.#syncingSince = undefined;
           ended();
           this.#commit.synced();
@@ -379,6 +382,11 @@ export class Driver {
   /** How long the last sync took; undefined before the first. */
   get syncMs(): number | undefined {
     return this.#syncMs;
+  }
+
+  /** See `DiskWatch.ageMs`. */
+  get syncAgeMs(): number {
+    return this.#monitor.watch.ageMs;
   }
 
   /** Stops taking inputs, waits for the disk, and releases the held effects. */

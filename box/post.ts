@@ -27,7 +27,7 @@ const congestedLength = 2 << 20;
 
 /** The parts of a box that carry its mail. */
 export interface PostParts extends Pick<BoxOptions, "box" | "debug" | "log" | "stageDriver"> {
-  readonly host: Pick<Host, "observer" | "instanceOf">;
+  readonly host: Pick<Host, "observer" | "meter" | "instanceOf">;
   readonly mesh: Pick<Mesh, "send" | "queuedFor" | "queuedForClient">;
   readonly clientTable: Pick<ClientTable, "has" | "tell">;
   readonly lineage: Pick<Lineage, "objections" | "heard" | "outdated">;
@@ -56,6 +56,7 @@ export class Post {
   send(outgoing: Outgoing): void {
     const { box: here, host, clientTable, mesh, lineage, deliver, debug, log } = this.#parts;
     const { box, from, to, message } = outgoing;
+    host.meter?.released(outgoing);
     const receiver = this.#grid.agents.get(to);
     const home = receiver?.box ?? box;
     if (home === here) {

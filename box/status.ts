@@ -15,9 +15,10 @@ import type { BoxOptions } from "./box_options.ts";
 import type { DiskRoom } from "./disk_room.ts";
 import type { Driver } from "./driver.ts";
 import { gridStatusOf, makeGridSchema } from "./grid_status.ts";
-import { storeFaultField } from "../core/host/status.ts";
+import { leadingField, storeFaultField } from "../core/host/status.ts";
 import type { Journal } from "./journal/journal.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";
+import { makeReplicaSchema, type ReplicaStatus, replicaStatusOf } from "./replica_status.ts";
 import { describeOffset } from "./time_of_day.ts";
 
 /** Makes the schema of {@linkcode BoxStatus}, for programs that receive it. A box need not build it. */
@@ -50,6 +51,23 @@ export function makeStatusSchema() {
     held: count,
     /** How long the last sync of the disk took; null before the first. */
     syncMs: count.nullable().default(null),
+    /** How long its oldest unfinished write has taken. */
+    syncAgeMs: count.optional(),
+    /** Set if its disk has little room; see core/host/room.ts. */
+    room: z.enum(["low", "full", "exhausted"]).optional(),
+    /** For each agent that it has run, the requests since its start. */
+    requests: z.array(z.object({
+      agent: z.string(),
+      outcomes: z.record(z.string(), count),
+      /** The counts of the buckets in box/metrics/histogram.ts. */
+      latency: z.array(count).readonly(),
+      /** The types for which all recent requests have failed. */
+      throwing: z.array(z.string()).readonly(),
+      /** How often any handler has thrown in the last minute. */
+      errors: count,
+    })).readonly().optional(),
+    /** Its replicas that are members of a group. */
+    replicas: z.array(makeReplicaSchema()).readonly().optional(),
     /** What is wrong with its disk, as an adjective such as "slow". `awaits` or `objections` has the details. */
     disk: z.string().optional(),
     /** What a restart would read from the disk. */
@@ -95,11 +113,12 @@ interface BoxParts {
   readonly startedAt: number;
   readonly now: number;
   readonly host: Host;
-  readonly driver: Pick<Driver, "held" | "syncMs">;
+  readonly driver: Pick<Driver, "held" | "syncMs" | "syncAgeMs">;
   readonly mesh: Pick<Mesh, "links">;
   readonly journal: Pick<Journal, "bytesSinceSnapshot" | "snapshotBytes">;
   readonly room: Pick<DiskRoom, "level" | "description" | "freeBytes" | "storeBytes">;
   readonly backup: BoxStatus["backup"];
+  readonly requests: BoxStatus["requests"];
   readonly heard: readonly AgentId[];
   readonly founders: readonly AgentId[];
   readonly objections: readonly string[];
@@ -129,6 +148,7 @@ export function statusOf(
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
   const objections = [...parts.objections, ...options.stageDriver?.objections ?? []];
   const { level, description, freeBytes, storeBytes } = parts.room;
+  const replicas: ReplicaStatus[] = [];
   const conditions = host.statuses(now).map((each): AgentCondition => {
     const { [storeFaultField]: storeFault, ...said } = each.says;
     if (storeFault !== undefined) {
@@ -136,7 +156,9 @@ export function statusOf(
       each = { ...each, says: said };
     }
     if (definitions.get(grid.agents.get(each.agent)?.type ?? "")?.replica !== undefined) {
-      const { members = [], ...says } = each.says;
+      const { members = [], [leadingField]: _, ...says } = each.says;
+      const replica = replicaStatusOf(each.agent, each.says);
+      if (replica !== undefined) replicas.push(replica);
       // The members of the first epoch come from the grid file, which may have had more of them.
       const group = says["epoch"] === 0 && groupOf(each.agent);
       const earlier = group ? [...heard, ...founders].filter((id) => groupOf(id) === group) : [];
@@ -186,6 +208,10 @@ export function statusOf(
     queued: host.queued,
     held: driver.held,
     syncMs: driver.syncMs ?? null,
+    syncAgeMs: driver.syncAgeMs,
+    ...level !== "enough" && { room: level },
+    requests: parts.requests,
+    replicas,
     ...troubles[0] && { disk: troubles[0].name },
     journalBytes: bytesSinceSnapshot + snapshotBytes,
     ...freeBytes < Infinity && { storeBytes, freeBytes },

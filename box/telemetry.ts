@@ -1,10 +1,10 @@
-// The interface through which a box reports measurements. A box without telemetry measures nothing and reads no clock
-// for it.
+// The interface through which a box reports measurements. A box without telemetry has only those of metrics/.
 
 import type { Envelope } from "../core/messages/envelope.ts";
 import type { Host } from "../core/host/host.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { Driver } from "./driver.ts";
+import type { MetricsExporter } from "./metrics/open_telemetry.ts";
 
 /** The gauges of a running box, which can be read at any time. */
 export interface BoxGauges {
@@ -18,6 +18,8 @@ export interface BoxGauges {
 
 /** Receives the measurements of one box. */
 export interface BoxTelemetry {
+  /** Takes all metrics of the box. @internal */
+  readonly metrics?: MetricsExporter;
   /** The box has started: its gauges can be read until it ends. */
   started(gauges: BoxGauges): void;
   /** A message was delivered to an agent or a client. Returns the `trace` of what the agent sends in answer. */

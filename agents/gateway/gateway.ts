@@ -7,7 +7,12 @@ import { defineAgent } from "../../core/definitions/define.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { gatewayType, listeningEvent } from "../../core/grid/gateway.ts";
 import { internalsOf } from "../../core/host/context.ts";
-import { mayHavePassed } from "../../core/contract/http_rules.ts";
+import {
+  accessHeaders,
+  mayHavePassed,
+  metricsContentType,
+  metricsPath,
+} from "../../core/contract/http_rules.ts";
 import {
   type GatewayAnswer,
   respond,
@@ -120,11 +125,28 @@ function serve(
   if (target && isForEvents(request, target)) return openStream(state, ctx, request, target.agent);
   if (state.isStopping) return stoppingAnswer;
   if (request.path === openApiPath) return describe(request, ctx);
+  if (request.path === metricsPath && ctx.attrs.metrics) return serveMetrics(request, ctx);
   const question = target === undefined
     ? operationQuestionOf(request, ctx) ?? unknownPath(request.path, ctx)
     : (isForList(request, target, ctx) ? listQuestionOf : questionOf)(request, target);
   if ("status" in question) return question;
   openCall(state, ctx, request, question);
+}
+
+function serveMetrics(
+  { id, method, headers }: HttpRequest,
+  ctx: GatewayContext,
+): GatewayAnswer | undefined {
+  if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
+  ctx.output("http", {
+    type: "respond",
+    id,
+    status: 200,
+    contentType: metricsContentType,
+    headers: accessHeaders(ctx.attrs, headers["origin"]),
+    body: "",
+    "~isMetrics": true,
+  });
 }
 
 function describe({ method }: HttpRequest, ctx: GatewayContext): GatewayAnswer {

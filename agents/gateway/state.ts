@@ -30,6 +30,9 @@ const attrs = z.strictObject({
   queueMs: z.int().min(1).default(750).describe(
     "New calls get 503 while the wait for an agent stays above this, in milliseconds",
   ),
+  metrics: z.boolean().default(true).describe(
+    "Whether it serves the metrics of its box at /metrics",
+  ),
 }).check(loopbackUnlessPublic);
 
 /** A request or a query whose HTTP client waits for the answer. */

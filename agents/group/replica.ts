@@ -25,6 +25,7 @@ import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
 import { followElectionTimeout, patienceOf } from "./leader.ts";
 import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
+import { memberStatus } from "./member_status.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLeaseRead, onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
@@ -197,6 +198,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         // For the box, which compares them with its grid.
         members: consensus.members(step).map(({ agent }) => agent),
         ...versionStatus(step),
+        ...memberStatus(step),
         ...auditStatus(step),
         ...storeStatus(step),
       };

@@ -293,6 +293,8 @@ export interface Consensus<T extends Step = Step> {
   isCurrent(step: T): boolean;
   /** Up to which position of the log everything is executed here. */
   position(step: T): number;
+  /** Only at a leader: how much of the log a member has, if it has said so. */
+  positionOf(step: T, member: AgentId): number | undefined;
   /** Whether this replica lacks a part of the log and fetches it, or has much of it left to execute. */
   isBehind(step: T): boolean;
   /** Whether this replica takes messages that are only for members. */

@@ -92,6 +92,7 @@ export function onPong(step: Step, message: Paxos<"pong">): void {
   if (leader === undefined || !isMember(step, ctx.from)) return;
   // The acceptor is alive even if it has not promised this ballot.
   state.heard.set(ctx.from, ctx.now);
+  leader.learned.set(ctx.from, message.decided);
   if (isSameBallot(leader.ballot, message.ballot)) takeGrant(step, message);
   takeReport(step, message.report);
 }

@@ -64,6 +64,7 @@ function newLeader(ballot: Leader["ballot"], scout: Scout): Leader {
     adoptedTop: 0,
     next: 0,
     announced: 0,
+    learned: new Map(),
   };
 }
 

@@ -92,6 +92,7 @@ const paxos: Consensus<Step> = {
   follows: ({ state }) => state.leader === undefined && isSameBallot(state.ballot, state.followed),
   isCurrent: ({ state }) => state.executed >= (state.leader?.adoptedTop ?? Infinity),
   position: ({ state }) => state.executed,
+  positionOf: ({ state }, member) => state.leader?.learned.get(member),
   isBehind: ({ state }) => state.learning !== undefined && state.leader === undefined,
   takesPart: isAcceptor,
   // A reconfiguration waits for the one before it.

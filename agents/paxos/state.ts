@@ -167,6 +167,8 @@ export interface Leader {
   next: number;
   /** The last decided slot, as the last ping announced it. */
   announced: number;
+  /** The last decided slot of each other member, as its last pong has said. Only metrics use it. */
+  readonly learned: Map<AgentId, number>;
 }
 
 /** The state of a member that fetches missing decisions from others. */

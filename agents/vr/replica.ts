@@ -59,6 +59,7 @@ const vr: Consensus<Step> = {
   follows: (step) => step.state.status === "normal" && !isActingPrimary(step),
   isCurrent: ({ state }) => state.commit >= state.viewOp,
   position: ({ state }) => state.commit,
+  positionOf: ({ state }, member) => state.acknowledged.get(member),
   isBehind: ({ state }) => state.transfer !== undefined || state.toExecute > 0,
   takesPart: ({ state: { status } }) => status !== "spare" && status !== "replaced",
   mayPropose,

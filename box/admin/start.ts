@@ -46,6 +46,7 @@ export interface StartBoxOptions extends
     | "log"
     | "loss"
     | "masterPort"
+    | "metrics"
     | "out"
     | "seed"
     | "starter"

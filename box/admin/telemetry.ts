@@ -5,7 +5,8 @@ import type { Context, Histogram, Meter, Span, Tracer } from "@opentelemetry/api
 import type { Envelope } from "../../core/messages/envelope.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Journal } from "../journal/journal.ts";
-import type { BoxGauges, BoxTelemetry } from "../telemetry.ts";
+import { exporterTo } from "../metrics/open_telemetry.ts";
+import type { BoxTelemetry } from "../telemetry.ts";
 
 export interface Telemetry {
   readonly box: BoxTelemetry;
@@ -28,18 +29,16 @@ function measure(box: BoxId, api: Api): Telemetry {
   const meter = api.metrics.getMeter("ovid");
   const tracer = api.trace.getTracer("ovid");
   const here = { "ovid.box": box };
-  const messages = meter.createCounter("ovid.messages", {
-    unit: "{message}",
-    description: "Messages that reached an agent or a client, by type",
-  });
+  const metrics = exporterTo(meter, box);
   const steps = durations(meter, "ovid.step", "How long a step of the box's agents took");
   const syncs = durations(meter, "ovid.journal.sync", "How long a commit of the journal took");
   const spans = new StepSpans(api, here, steps);
   return {
     box: {
-      started: (gauges) => observe(meter, gauges, here),
+      metrics,
+      started() {},
       mail(envelope) {
-        messages.add(1, { ...here, "ovid.type": envelope.message.type });
+        metrics.countMessage(envelope.message.type);
         return spans.mail(envelope);
       },
       stepped: (begunAt, endedAt) => spans.stepped(begunAt, endedAt),
@@ -133,33 +132,6 @@ class StepSpans {
     this.#named = [];
     this.#handled = 0;
   }
-}
-
-/** Gauges are read only when metrics are exported. */
-function observe(meter: Meter, gauges: BoxGauges, here: { readonly "ovid.box": BoxId }): void {
-  // Units in braces do not become a part of the name in Prometheus.
-  const gauge = (name: string, unit: string, description: string) =>
-    meter.createObservableGauge(name, { unit, description });
-  gauge("ovid.queue", "{message}", "Messages that wait for their handlers")
-    .addCallback((result) => result.observe(gauges.host.queued, here));
-  gauge("ovid.held", "{batch}", "Batches that wait for the disk")
-    .addCallback((result) => result.observe(gauges.driver.held, here));
-  const up = gauge("ovid.link.up", "{link}", "Whether the link to another box stands: 1 or 0");
-  up.addCallback((result) => {
-    for (const link of gauges.mesh.links()) {
-      result.observe(link.up ? 1 : 0, { ...here, "ovid.peer": link.peer });
-    }
-  });
-  const queued = gauge(
-    "ovid.link.queue",
-    "{character}",
-    "Characters that wait to be written to a link",
-  );
-  queued.addCallback((result) => {
-    for (const { peer, queuedCharacters } of gauges.mesh.links()) {
-      result.observe(queuedCharacters, { ...here, "ovid.peer": peer });
-    }
-  });
 }
 
 function timed(journal: Journal, synced: (begunAt: number, endedAt: number) => void): Journal {

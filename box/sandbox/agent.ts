@@ -4,7 +4,7 @@
 
 import type { Room } from "../../core/host/room.ts";
 import type { Carried } from "../../core/host/commit.ts";
-import type { DurableImage, Fault, Input, Note } from "../../core/messages/envelope.ts";
+import type { DurableImage, Envelope, Fault, Input, Note } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs } from "../../core/host/host.ts";
@@ -33,6 +33,8 @@ export interface SandboxAgentOptions extends SandboxOptions {
   /** Reads the agent's data once all of its appends are on disk. */
   readonly read: () => Promise<DurableImage>;
   readonly carry: (batch: Carried) => void;
+  /** Mail goes to the sandbox. */
+  readonly delivered?: (envelope: Envelope) => void;
   readonly fault: (fault: Fault) => void;
   readonly note: (note: Note) => void;
   /** Whether the agent must take no step until the disk has synced. */
@@ -302,6 +304,9 @@ export class SandboxAgent {
     sandbox.check();
     // Removed from the queue before the step runs, so an input that kills the agent does so only once.
     const inputs = this.#inputs.forStep(clock.now());
+    for (const input of inputs) {
+      if (input.kind === "mail") this.#options.delivered?.(input.envelope);
+    }
     this.#hasWorked ||= inputs.some(({ kind }) => kind === "mail");
     const { untyped } = surroundings();
     const now = clock.now();

@@ -23,7 +23,7 @@ export interface BoxSandboxes extends SandboxOptions {
 export interface SandboxesOptions extends
   Pick<
     SandboxAgentOptions,
-    "box" | "clock" | "carry" | "isDiskBehind" | "room" | "fault" | "note" | "failed"
+    "box" | "clock" | "carry" | "delivered" | "isDiskBehind" | "room" | "fault" | "note" | "failed"
   > {
   readonly grid: Grid;
   readonly sandboxes: BoxSandboxes;

@@ -47,6 +47,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--data FOLDER": "Folder for the box's data; default: .ovid/ beside the grid file",
     ...addressFlags,
     "--gateway-host HOST": "Let gateways listen on this address, such as 0.0.0.0 in a container",
+    "--metrics PORT": "Serve /metrics at PORT or HOST:PORT; further boxes take the next ports",
     "--watch": "Reload a plugin in place when one of its files changes",
     ...sandboxFlags,
     ...gridFlags,

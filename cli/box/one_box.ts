@@ -27,6 +27,7 @@ import { codes, hangupCode, onStopSignals, terminalCodes } from "../shell/signal
 import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
 import { starterOf, tellParent, tellParentOfDrain } from "./child_box.ts";
 import { makeCollector } from "./collector.ts";
+import { readMetricsAddress } from "./metrics_flag.ts";
 import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
 import { startLimiter } from "./time_limit.ts";
@@ -102,6 +103,7 @@ export async function runOneBox(
     ...reach,
     loadRemotely: hasAllPermissions() ? remote.load : undefined,
     gatewayHost: call.value("gateway-host"),
+    metrics: readMetricsAddress(call),
     isNew: call.has("new"),
     dropLost: call.value("drop-lost")?.split(","),
     holdWork: call.has("hold-work"),

@@ -23,6 +23,7 @@ import { isStopCode, onStopSignals } from "../shell/signals.ts";
 import { formatControl, readLines, standardInput, writeAll } from "../shell/terminal.ts";
 import { type Child, passOn, Screen, startChild } from "./child_box.ts";
 import { Family, type FamilyOptions } from "./family.ts";
+import { readMetricsAddress } from "./metrics_flag.ts";
 import { chooseTerminal, readBoxFlags } from "./one_box.ts";
 
 const paint = [cyan, green, magenta, yellow, blue];
@@ -38,6 +39,7 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     }
   }
   readBoxFlags(call);
+  readMetricsAddress(call);
   if (!isFolder(gridFolder(path))) await requireAddresses(loaded, call);
   settleFolder(path);
   const { loaded: { grid, definitions }, boxes, isChanged } = await versionEntered(loaded);
@@ -47,9 +49,14 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
   const screen = attached === undefined ? undefined : openScreen();
   const home = attached === undefined ? undefined : grid.agents.get(attached)?.box;
   const ending = Promise.withResolvers<number>();
+  const places = new Map(boxes.map((box, index) => [box, index]));
+  const flagsFor = (box: BoxId) => {
+    const metrics = readMetricsAddress(call, places.getOrInsert(box, places.size));
+    return [...flagsOf(call), ...metrics === undefined ? [] : [`--metrics=${metrics}`]];
+  };
   let count = 0;
   const start: FamilyOptions["start"] = (box, joins, onNews) => {
-    const flags = flagsOf(call);
+    const flags = flagsFor(box);
     if (joins) flags.push("--join");
     else if (call.has("new")) flags.push("--new");
     const hasTerminal = box === home && !joins;
@@ -62,7 +69,7 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     return startChild(path, box, flags, colour?.(prefix) ?? prefix, screen, onNews);
   };
   const again = (box: BoxId) =>
-    ["ovid", "box", path, box, ...flagsOf(call)].map(shellWord).join(" ");
+    ["ovid", "box", path, box, ...flagsFor(box)].map(shellWord).join(" ");
   const say = screen?.log ?? printError;
   const family = new Family({
     boxes,

@@ -50,7 +50,12 @@ export type HttpOutput =
     readonly origins?: readonly string[];
   }
   /** The whole answer to a request. */
-  | HttpAnswer & { readonly type: "respond"; readonly body: string }
+  | HttpAnswer & {
+    readonly type: "respond";
+    readonly body: string;
+    /** Has a real box put its metrics in place of the body. @internal */
+    readonly "~isMetrics"?: true;
+  }
   /** The beginning of an answer that goes on until `end`. */
   | HttpAnswer & { readonly type: "begin" }
   | { readonly type: "chunk"; readonly id: number; readonly text: string }

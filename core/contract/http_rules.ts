@@ -127,6 +127,11 @@ export function accessHeaders(
 /** The header of a refusal for overload. */
 export const retryAfter: HttpHeaders = { "retry-after": "1" };
 
+export const metricsPath = "/metrics";
+
+/** The text format of Prometheus. */
+export const metricsContentType = "text/plain; version=0.0.4; charset=utf-8";
+
 /** Without the charset, Python's `requests` reads events as Latin-1. */
 export const eventsContentType = "text/event-stream; charset=utf-8";
 

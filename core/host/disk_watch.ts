@@ -93,6 +93,12 @@ export class DiskWatch {
     };
   }
 
+  /** The longest time for which running operations have made no progress. */
+  get ageMs(): number {
+    const running = this.#running.values().filter(({ count }) => count > 0);
+    return Math.max(0, ...running.map(({ progressAt }) => this.#now - progressAt));
+  }
+
   /** Tests the disk, unless a sync is running. */
   probe(): void {
     if (!this.#running.get("the journal")?.count) this.#duties.probe(this.begin("the journal"));

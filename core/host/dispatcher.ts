@@ -11,6 +11,7 @@ import type { Effects, HostCounters } from "./effects.ts";
 import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "./limited_handlers.ts";
 import { isRefusal, takeFault, takeRefusal } from "./faults.ts";
 import type { AgentInstance } from "./instance.ts";
+import type { MailMeter } from "./mail_meter.ts";
 import type { HostOptions } from "./options.ts";
 import { isRelay, type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "./queue.ts";
@@ -43,6 +44,7 @@ export interface HostParts {
     readonly box: BoxId;
     readonly counters: HostCounters;
     readonly observer: ((envelope: Envelope) => string | void) | undefined;
+    readonly meter: MailMeter | undefined;
     hasEnded(agent: AgentId): boolean;
     instanceOf(agent: AgentId): AgentInstance | undefined;
   };
@@ -217,6 +219,7 @@ export class Dispatcher {
         ? undefined
         : this.#refusals.overflow(to);
     }
+    this.#host.meter?.delivered(envelope);
     const trace = this.#host.observer?.(envelope);
     if (context === undefined) {
       return this.#refusals.undeliverable(envelope, this.agents.has(to));

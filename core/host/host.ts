@@ -29,6 +29,7 @@ import type { KeyedData } from "./store/keyed_data.ts";
 import { cacheMbOf } from "./store/storage.ts";
 import { type Timer, Timers } from "./timers.ts";
 import type { DiskCondition } from "./disk_condition.ts";
+import type { MailMeter } from "./mail_meter.ts";
 import type { UnsyncedMail } from "./unsynced_mail.ts";
 import { WaitingMail } from "./waiting_mail.ts";
 
@@ -53,6 +54,8 @@ export class Host {
    * of what the agent sends in answer.
    */
   observer: ((envelope: Envelope) => string | void) | undefined;
+  /** Set by a real box. @internal */
+  meter: MailMeter | undefined;
   #options: HostOptions;
   readonly #router: Router;
   readonly #dispatcher: Dispatcher;
@@ -85,12 +88,14 @@ export class Host {
       },
       declaredBy: (agent) => this.#options.definitions.get(typeOf(agent, this.#options.grid) ?? ""),
       instanceOf: (agent) => this.instanceOf(agent),
-      deliver: (envelope) =>
+      deliver: (envelope) => {
+        this.meter?.queued(envelope);
         this.#scheduler.enqueue({
           kind: "mail",
           envelope,
           sender: this.#effects.isIndependent ? undefined : this.#dispatcher.actingAgent,
-        }),
+        });
+      },
       nextReceiver: () => this.#scheduler.nextReceiver,
     });
     const parts: HostParts = {

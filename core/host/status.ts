@@ -18,6 +18,9 @@ export const storeFaultField = "ovid.store";
 /** The field of a status with the fields of the index that lists wait for during a build; `["*"]` for all. */
 export const waitingField = "ovid.indexing";
 
+/** The field of a leader's status with what it knows of the other members. */
+export const leadingField = "ovid.leading";
+
 /** The status of an agent. Its context need not be open. */
 export function statusOf(step: EventStep): AgentStatus {
   const { definition, state } = step.instance;

@@ -1,5 +1,6 @@
 // What the status of an agent says of its pending work.
 
+import { isWorkflow } from "../../contract/is_workflow.ts";
 import type { Json } from "../../data/data.ts";
 import { firstIn } from "./agenda.ts";
 import { isQueued, type Work } from "../records/ledger.ts";
@@ -25,6 +26,8 @@ export type PendingStatus = {
   /** How many of all these have an error, and how many an operator holds; missing if none. */
   readonly failing?: number;
   readonly held?: number;
+  /** How many runs of a workflow are stuck. Each has a failing alarm, by which it tries again. */
+  readonly stuck?: number;
   /** How many activities have given up lately. They are not pending. */
   readonly givenUp?: number;
   /** The time of day of the earliest alarm. */
@@ -52,6 +55,7 @@ export function pendingStatusOf(
   const [failing, held, givenUp] = [failingCounter, heldCounter, givenUpQueue].map((name) =>
     sizes.get(name)
   );
+  const stuck = isWorkflow(definition) ? sizes.get(alarmQueues[1]) : undefined;
   const nextAlarmAt = work.reduce(
     (least, each) => each.kind === "alarm" && !each.isHeld ? Math.min(least, each.at) : least,
     Infinity,
@@ -64,6 +68,7 @@ export function pendingStatusOf(
     questions: counts.question,
     ...failing !== undefined && { failing },
     ...held !== undefined && { held },
+    ...stuck !== undefined && { stuck },
     ...givenUp !== undefined && { givenUp },
     ...nextAlarmAt < Infinity && { nextAlarmAt },
     oldest: Array.from(oldest, (each) => statusOfWork(each, step.wallNow)),

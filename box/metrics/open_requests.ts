@@ -1,0 +1,84 @@
+// The requests that an agent or an executor has got and not answered, to pair each with its answer.
+
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { answerField, optionsOf, requestTagOf, shardField } from "../../core/contract/tags.ts";
+import { callerLimits } from "../../core/host/caller_queues.ts";
+import { needsControl } from "../../core/messages/inspection.ts";
+import type { Clock } from "../../transport/clock.ts";
+import { type AgentCounts, outcomeOf, type TypeCounts } from "./agent_counts.ts";
+
+/** Some requests are never answered. One is forgotten after this time, and its next copy counts as new. */
+export const openMsMax = 600_000;
+
+/** More requests than can be queued are mostly such ones. */
+const openMax = 1.25 * callerLimits.count;
+
+interface OpenRequest {
+  readonly counts: TypeCounts;
+  readonly arrivedAt: number;
+  hasBegun: boolean;
+}
+
+/** Each shard of a caller numbers its own requests. */
+const callerKey = (caller: unknown, shard: unknown): unknown =>
+  shard === undefined ? caller : `${caller} ${shard}`;
+
+export class OpenRequests {
+  readonly #counts: AgentCounts;
+  readonly #clock: Pick<Clock, "now">;
+  /** By their callers, and then by their numbers, oldest first. */
+  readonly #open = new Map<unknown, Map<unknown, OpenRequest>>();
+  #size = 0;
+
+  constructor(counts: AgentCounts, clock: Pick<Clock, "now">) {
+    this.#counts = counts;
+    this.#clock = clock;
+  }
+
+  arrived(caller: unknown, message: AnyMessage): void {
+    const tag = requestTagOf(message);
+    // A box sees an agent's questions to itself only in some placements. Health checks and operators are no users.
+    if (tag === undefined || caller === this.#counts.agent || needsControl(message.type)) return;
+    if (this.#size >= openMax) this.forget(Infinity);
+    const key = callerKey(caller, optionsOf(tag)?.shard);
+    const open = this.#open.get(key) ?? this.#open.getOrInsert(key, new Map());
+    if (open.has(tag[0])) return;
+    const counts = this.#counts.ofType(message.type);
+    open.set(tag[0], { counts, arrivedAt: this.#clock.now(), hasBegun: false });
+    this.#size++;
+  }
+
+  /** It is the turn of a request. */
+  begun(caller: unknown, message: AnyMessage): void {
+    const tag = requestTagOf(message);
+    const request = tag && this.#open.get(callerKey(caller, optionsOf(tag)?.shard))?.get(tag[0]);
+    if (request === undefined || request.hasBegun) return;
+    request.hasBegun = true;
+    this.#counts.wait.add(this.#clock.now() - request.arrivedAt);
+  }
+
+  answered(caller: unknown, answer: AnyMessage): void {
+    const number = answer[answerField];
+    const open = this.#open.get(callerKey(caller, answer[shardField]));
+    const request = open?.get(number);
+    if (request === undefined) return;
+    open?.delete(number);
+    this.#size--;
+    const now = this.#clock.now();
+    request.counts.add(outcomeOf(answer), now);
+    // Instant refusals would make an overloaded agent look fast.
+    if (request.hasBegun) this.#counts.duration.add(now - request.arrivedAt);
+  }
+
+  /** Forgets the requests that arrived before a time, and the callers that have none left. */
+  forget(before: number): void {
+    for (const [caller, open] of this.#open) {
+      for (const [number, { arrivedAt }] of open) {
+        if (arrivedAt >= before) break;
+        open.delete(number);
+        this.#size--;
+      }
+      if (open.size === 0) this.#open.delete(caller);
+    }
+  }
+}
