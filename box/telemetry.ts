@@ -1,10 +1,10 @@
 // The interface through which a box reports measurements. A box without telemetry has only those of metrics/.
 
+import type { AgentDefinition } from "../core/contract/definition.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
 import type { Host } from "../core/host/host.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { Driver } from "./driver.ts";
-import type { MetricsExporter } from "./metrics/open_telemetry.ts";
 
 /** The gauges of a running box, which can be read at any time. */
 export interface BoxGauges {
@@ -15,6 +15,20 @@ export interface BoxGauges {
   /** The links to other boxes, with what is queued on each. */
   readonly mesh: Pick<Mesh, "links">;
 }
+
+/** @internal */
+export interface MetricsExporter {
+  /** Messages of the types in these definitions keep their names. */
+  declare(definitions: Iterable<AgentDefinition>): void;
+  countMessage(type: string): void;
+  /** Makes the function that gets each duration of an agent's requests. */
+  readonly forward: (kind: "duration" | "wait", agent: string) => (ms: number) => void;
+  /** Calls `read` at each export, until the result is called. That gives the samples of each counter and gauge. */
+  observe(read: () => ReadonlyMap<string, readonly Sample[]>): () => void;
+}
+
+/** @internal */
+export type Sample<T = number> = readonly [labels: { readonly [label: string]: string }, value: T];
 
 /** Receives the measurements of one box. */
 export interface BoxTelemetry {

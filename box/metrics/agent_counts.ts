@@ -4,6 +4,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { type FailureCode, failureType } from "../../core/messages/failure.ts";
 import { isInspection } from "../../core/messages/inspection.ts";
+import type { MetricsExporter } from "../telemetry.ts";
 import { Histogram } from "./histogram.ts";
 
 /** How a request has ended. With `error` a handler has failed, and with `rejected` the caller has made a mistake. */
@@ -66,8 +67,7 @@ export class TypeCounts {
   }
 }
 
-/** Gets each duration of an agent's requests. */
-export type Forward = (kind: "duration" | "wait", agent: string) => (ms: number) => void;
+export type Forward = MetricsExporter["forward"];
 
 /** What the status of a box says of an agent's requests. */
 export type RequestStatus = {

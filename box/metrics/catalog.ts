@@ -6,6 +6,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { agentOfGroup } from "../../core/grid/parts.ts";
 import { pendingField } from "../../core/host/status.ts";
 import type { BoxStatus } from "../status.ts";
+import type { Sample } from "../telemetry.ts";
 import type { Histogram } from "./histogram.ts";
 import type { Meter } from "./meter.ts";
 
@@ -15,9 +16,9 @@ export interface Reading {
   readonly meter: Meter;
 }
 
-export type Labels = { readonly [label: string]: string };
+export type Labels = Sample[0];
 
-type Samples<T> = (reading: Reading) => (readonly [Labels, T])[];
+type Samples<T> = (reading: Reading) => Sample<T>[];
 
 export type Metric =
   & {
@@ -32,7 +33,7 @@ export type Metric =
     | { readonly kind: "histogram"; readonly read: Samples<Histogram> }
   );
 
-/** A figure; undefined if there is none. */
+/** An undefined figure gives no sample. */
 type Figure = number | boolean | undefined;
 
 type Replica = NonNullable<BoxStatus["replicas"]>[number];
@@ -271,3 +272,12 @@ const boxMetrics: readonly Metric[] = [
 ];
 
 export const catalog: readonly Metric[] = [...agentMetrics, ...groupMetrics, ...boxMetrics];
+
+/** The samples of all counters and gauges, by their names. */
+export function samplesOf(reading: Reading): Map<string, Sample[]> {
+  return new Map(
+    catalog.flatMap((metric) =>
+      metric.kind === "histogram" ? [] : [[metric.name, metric.read(reading)]]
+    ),
+  );
+}

@@ -5,7 +5,7 @@ import type { AgentId } from "../../core/id.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { Network } from "../network.ts";
 import type { BoxStatus } from "../status.ts";
-import type { Reading } from "./catalog.ts";
+import { type Reading, samplesOf } from "./catalog.ts";
 import { Meter } from "./meter.ts";
 import { MetricsPort } from "./port.ts";
 import { formatMetrics } from "./prometheus.ts";
@@ -31,7 +31,7 @@ export class Metrics {
   }
 
   async start({ metrics: address, telemetry }: BoxOptions): Promise<void> {
-    this.#stopObserving = telemetry?.metrics?.observe(() => this.#read());
+    this.#stopObserving = telemetry?.metrics?.observe(() => samplesOf(this.#read()));
     if (address === undefined) return;
     this.#port = new MetricsPort(this.#network, () => formatMetrics(this.#read()));
     await this.#port.listen(address);

@@ -1,25 +1,15 @@
 // Gives the metrics of a box to OpenTelemetry. Each label is an attribute whose name begins with `ovid.`.
 
 import type { Attributes, BatchObservableCallback, Meter } from "@opentelemetry/api";
-import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { receiptType } from "../../core/contract/tags.ts";
 import type { BoxId } from "../../core/id.ts";
 import { eventProtocol } from "../../core/messages/events.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import { isInspection, resultType } from "../../core/messages/inspection.ts";
-import { type Forward, otherType } from "./agent_counts.ts";
-import { catalog, type Labels, type Reading, requestHistograms } from "./catalog.ts";
+import type { MetricsExporter } from "../telemetry.ts";
+import { otherType } from "./agent_counts.ts";
+import { catalog, type Labels, requestHistograms } from "./catalog.ts";
 import { boundsMs, inSeconds } from "./histogram.ts";
-
-/** Takes the metrics of one box. @internal */
-export interface MetricsExporter {
-  readonly forward: Forward;
-  /** Messages of the types in these definitions keep their names. */
-  declare(definitions: Iterable<AgentDefinition>): void;
-  countMessage(type: string): void;
-  /** Calls `read` at each export, until the result is called. */
-  observe(read: () => Reading): () => void;
-}
 
 export function exporterTo(meter: Meter, box: BoxId): MetricsExporter {
   const attributesOf = (labels: Labels): Attributes =>
@@ -47,16 +37,15 @@ export function exporterTo(meter: Meter, box: BoxId): MetricsExporter {
       return (ms) => histogram.record(ms / 1000, attributes);
     },
     observe(read) {
-      const observed = catalog.flatMap((metric) => {
-        if (metric.kind === "histogram") return [];
-        const { kind, name, unit, description } = metric;
+      const observed = catalog.flatMap(({ kind, name, unit, description }) => {
+        if (kind === "histogram") return [];
         const create = kind === "gauge" ? "createObservableGauge" : "createObservableCounter";
-        return { metric, instrument: meter[create](name, { unit, description }) };
+        return { name, instrument: meter[create](name, { unit, description }) };
       });
       const collect: BatchObservableCallback = (result) => {
-        const reading = read();
-        for (const { metric, instrument } of observed) {
-          for (const [labels, value] of metric.read(reading)) {
+        const samples = read();
+        for (const { name, instrument } of observed) {
+          for (const [labels, value] of samples.get(name) ?? []) {
             result.observe(instrument, value, attributesOf(labels));
           }
         }
