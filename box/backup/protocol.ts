@@ -95,10 +95,17 @@ export function makeCallSchemas() {
     ],
     /** The result is empty if the log no longer has them. */
     changes: [z.object({ store: name, reader: name, from: position, to: count }), part.partial()],
-    /** `leftOut` says what is wrong with the small files that it does not offer. */
+    /**
+     * `leftOut` says what is wrong with the small files that it does not offer. The only box of a cut waits for no other:
+     * with `isAlone` it writes again at once, and `heldAt` is its time of day during the hold.
+     */
     hold: [
-      z.object({ ms: count.max(holdMsMax) }),
-      description.extend({ files: z.array(file), leftOut: z.array(name) }),
+      z.object({ ms: count.max(holdMsMax), isAlone: z.boolean().optional() }),
+      description.extend({
+        files: z.array(file),
+        leftOut: z.array(name),
+        heldAt: z.number().optional(),
+      }),
     ],
     /** It fails if the hold has ended before. */
     release: [nothing, nothing],

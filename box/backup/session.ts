@@ -100,7 +100,7 @@ export class Session implements Handlers {
     return { base64: changeLogs.read(store, reader, from, length)?.toBase64() };
   }
 
-  async hold({ ms }: InputOf<"hold">): Promise<ResultOf<"hold">> {
+  async hold({ ms, isAlone }: InputOf<"hold">): Promise<ResultOf<"hold">> {
     const { hold, clock, folder, start } = this.#source;
     this.close();
     const holding = this.#holding = clock.startTimer(ms, () => this.close());
@@ -116,8 +116,10 @@ export class Session implements Handlers {
       const before = synced.find(({ id, epoch }) => id === now.id && epoch === now.epoch);
       return before ? { ...before, base: now.base, isSound: before.isSound && now.isSound } : [];
     });
+    if (isAlone) this.#endHold();
     return {
       ...description,
+      ...isAlone && { heldAt: clock.wallNow() },
       replicas,
       leftOut,
       // The small files are replaced, and do not only grow.

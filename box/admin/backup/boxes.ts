@@ -86,10 +86,10 @@ export class Boxes implements AsyncDisposable {
     const links = [...boxes].filter((box) => !this.#late.has(box)).map((box) => this.linkTo(box));
     const held = new Map<BoxId, ResultOf<"hold"> | Unavailable>();
     const [enough, over] = [Promise.withResolvers<void>(), new AbortController()];
-    const beganAt = performance.now();
+    const [beganAt, sentAt, isAlone] = [performance.now(), Date.now(), links.length === 1];
     const all = Promise.all(links.map(async (link) => {
       this.#late.add(link.box);
-      const answer = link.call("hold", { ms: 2 * this.#holdMs }).finally(() =>
+      const answer = link.call("hold", { ms: 2 * this.#holdMs, isAlone }).finally(() =>
         this.#late.delete(link.box)
       );
       held.set(link.box, await answer.catch(onlyUnavailable));
@@ -97,13 +97,23 @@ export class Boxes implements AsyncDisposable {
     }));
     const grace = enough.promise.then(() => pause(graceMs, over.signal));
     await Promise.race([all, grace, pause(this.#holdMs, over.signal)]).finally(() => over.abort());
-    const [time, answers] = [Date.now(), new Map(held)];
+    const answers = new Map(held);
+    let time = Date.now();
     // This process may have been suspended, and the boxes have not waited for it.
     const heldMs = Math.min(performance.now() - beganAt, this.#holdMs);
     this.#restUntil = performance.now() + restFactor * heldMs;
     await Promise.all(links.map(async (link) => {
+      const answer = answers.get(link.box);
+      const isHeld = answer !== undefined && !(answer instanceof Unavailable);
+      if (isHeld && answer.heldAt !== undefined) {
+        // If the box's clock is off, an early time is the safe one: the point has all writes before it.
+        time = sentAt <= answer.heldAt && answer.heldAt <= time
+          ? Math.floor(answer.heldAt)
+          : sentAt;
+        return;
+      }
       const released = link.call("release", {}).catch(onlyUnavailable);
-      if (!answers.has(link.box) || answers.get(link.box) instanceof Unavailable) return;
+      if (!isHeld) return;
       const outcome = await released;
       if (outcome instanceof Unavailable) answers.set(link.box, outcome);
     }));
