@@ -12,6 +12,7 @@ import { gridError } from "./error.ts";
 import { folderNames, gridFolder, linkFolder, namedAfter } from "./folders.ts";
 import { recordsIn } from "./journals.ts";
 import { removeSecret } from "./secret.ts";
+import { ownerOnly } from "../owner_only.ts";
 
 /** Two grid files, and the boxes of the change from one to the other. */
 export interface Sharing {
@@ -113,7 +114,7 @@ export function shareFolder(sharing: Sharing): string[] {
   const { home, link, other, spare } = plan;
   const warnings = spare.map((folder) => {
     const unused = join(dirname(home), ".unused", `${basename(folder)}-${Date.now()}`);
-    Deno.mkdirSync(dirname(unused), { recursive: true });
+    Deno.mkdirSync(dirname(unused), { recursive: true, mode: ownerOnly.folder });
     Deno.renameSync(folder, unused);
     return `${folder}, which no box was using, has been set aside as ${unused}`;
   });

@@ -31,6 +31,7 @@ import { awaitFirstContact } from "./change/first_contact.ts";
 import { testimoniesIn } from "./change/starting_point.ts";
 import type { GridNews } from "./change/stage_driver.ts";
 import { openTelemetry } from "./telemetry.ts";
+import { restrictData } from "./restrict_data.ts";
 
 /** How to start a box. Those options that {@linkcode BoxOptions} has as well go to the box as they are. */
 export interface StartBoxOptions extends
@@ -257,6 +258,7 @@ function namesNoReplica(journal: string): boolean {
 
 /** Opens the journal in a data folder, and warns of what was wrong with it. */
 async function openData(folder: string, log: BoxLog): Promise<OpenedJournal> {
+  restrictData(folder, log);
   const reserve = new Reserve(folder);
   // A folder that is still to be made cannot be measured, and the attempt would load Node's library.
   if (exists(folder)) await reserve.awaitRoom((text) => log.warn(text));

@@ -5,6 +5,7 @@ import { dirname, isAbsolute, join, normalize } from "@std/path";
 import type { DeviceEvents, FileOutput } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
+import { ownerOnly } from "../owner_only.ts";
 
 /** How many characters may wait for the disk, in all files of a box; further output fails. */
 export const fileCharactersMax: number = 64 << 20;
@@ -31,7 +32,7 @@ export interface DeviceFiles {
 
 /** The system's own files. */
 export const realDeviceFiles: DeviceFiles = {
-  makeFolder: (folder) => Deno.mkdir(folder, { recursive: true }),
+  makeFolder: (folder) => Deno.mkdir(folder, { recursive: true, mode: ownerOnly.folder }),
   async open(path, how) {
     const isNew = how === "new";
     const file = await Deno.open(path, {

@@ -6,6 +6,7 @@ import { messageOf, OvidError } from "../../core/error.ts";
 import { pause } from "../../transport/pause.ts";
 import { type DataLock, lockData } from "./data_lock.ts";
 import { ifThere } from "../if_there.ts";
+import { ownerOnly, restrictToOwner } from "../owner_only.ts";
 
 /** A file that is open for writing. */
 export interface JournalFile {
@@ -42,7 +43,7 @@ export interface JournalFiles {
    * third less time if it has no new length to write. Default 1.
    */
   readonly roomBytes?: number;
-  /** Creates the folder and its missing parents, durably. */
+  /** Creates the folder and its missing parents, durably. Only its owner can enter it afterwards. */
   makeFolder(folder: string): Promise<void>;
   /** Claims the folder for this process, until it ends or releases the lock. */
   lock(folder: string): Promise<DataLock>;
@@ -77,11 +78,8 @@ const freePauseMs = 50;
 export const realFiles: JournalFiles = {
   roomBytes: 4096,
   async makeFolder(folder) {
-    if (await exists(folder)) return;
-    const parent = dirname(folder);
-    await realFiles.makeFolder(parent);
-    await Deno.mkdir(folder, { recursive: true });
-    await syncNames(realFiles, parent);
+    await makeDurably(folder, { mode: ownerOnly.folder });
+    restrictToOwner(folder);
   },
   // Not asynchronous itself; returns a promise so that a simulated lock may wait.
   lock: (folder) => Promise.resolve().then(() => lockData(folder)),
@@ -145,6 +143,14 @@ export const realFiles: JournalFiles = {
     await file.sync();
   },
 };
+
+async function makeDurably(folder: string, options: Deno.MkdirOptions = {}): Promise<void> {
+  if (await exists(folder)) return;
+  const parent = dirname(folder);
+  await makeDurably(parent);
+  await Deno.mkdir(folder, { ...options, recursive: true });
+  await syncNames(realFiles, parent);
+}
 
 const unable = ["EINVAL", "EBADF", "ENOSYS", "ENOTSUP", "EOPNOTSUPP"];
 

@@ -32,7 +32,9 @@ export async function snapshot(
   const { entries, revision } = await readAll(gobby, options);
   const sorted = [...entries.values()].sort((a, b) => a.key < b.key ? -1 : 1);
   const lines = [{ gobby: formatVersions.gobby, revision, keys: sorted.length }, ...sorted];
-  updateFile(file, () => lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  updateFile(file, () => lines.map((line) => `${JSON.stringify(line)}\n`).join(""), {
+    isPrivate: true,
+  });
   return { revision, keys: sorted.length };
 }
 

@@ -8,6 +8,7 @@ import { decodeSavedText } from "../../core/config/saved_text.ts";
 import { UsageError } from "./command.ts";
 import { printRaw } from "./output.ts";
 import { leave, onStopSignals } from "./signals.ts";
+import { ownerOnly, restrictToOwner, writeOwnerOnly } from "../../box/owner_only.ts";
 
 export { describeFileError, readBytes, withoutSystemCalls };
 
@@ -62,11 +63,13 @@ export async function printOrWrite(file: string | undefined, text: string): Prom
 export function updateFile(
   path: string,
   change: (before: string | undefined) => string | undefined,
+  { isPrivate = false } = {},
 ): void {
   const found = ifThere(() => Deno.lstatSync(path));
-  if (found !== undefined && !found.isFile) return writeInPlace(path, change);
+  if (found !== undefined && !found.isFile) return writeInPlace(path, change, isPrivate);
   const draft = draftOf(path);
-  using _locked = openLocked(draft);
+  using _locked = openLocked(draft, isPrivate ? { mode: ownerOnly.file } : {});
+  if (isPrivate) restrictToOwner(draft);
   let isRenamed = false;
   try {
     const text = change(ifThere(() => Deno.readTextFileSync(path)));
@@ -79,16 +82,22 @@ export function updateFile(
 }
 
 /** A device, a pipe or a link must stay what it is: root would replace even `/dev/null`. */
-function writeInPlace(path: string, change: Parameters<typeof updateFile>[1]): void {
+function writeInPlace(
+  path: string,
+  change: Parameters<typeof updateFile>[1],
+  isPrivate: boolean,
+): void {
   const isText = ifThere(() => Deno.statSync(path))?.isFile === true;
   const text = change(isText ? Deno.readTextFileSync(path) : undefined);
-  if (text !== undefined) Deno.writeTextFileSync(path, text);
+  if (text === undefined) return;
+  if (isPrivate) writeOwnerOnly(path, text);
+  else Deno.writeTextFileSync(path, text);
 }
 
 /** Opens a file, which is created if necessary, and locks it until it is closed. */
-function openLocked(path: string): Deno.FsFile {
+function openLocked(path: string, options: Deno.OpenOptions): Deno.FsFile {
   while (true) {
-    const file = Deno.openSync(path, { create: true, write: true });
+    const file = Deno.openSync(path, { ...options, create: true, write: true });
     file.lockSync(true);
     // The process that had the lock before has renamed or removed this file, and another one may have its name now.
     if (ifThere(() => Deno.statSync(path))?.ino === file.statSync().ino) return file;

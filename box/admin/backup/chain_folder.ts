@@ -9,6 +9,7 @@ import { describeFileError } from "../files.ts";
 import { markBackup } from "./marker.ts";
 import { type Chain, chainsIn, isChainName } from "./pieces.ts";
 import { isContinuous, lockName, pointsOf } from "./points.ts";
+import { ownerOnly } from "../../owner_only.ts";
 
 /** What a new volume has, and what a first start leaves if it is interrupted. */
 const harmless = ["lost+found", ".gitignore", ".DS_Store", lockName, `${markerName}.tmp`];
@@ -22,7 +23,7 @@ export async function claimFolder(folder: string): Promise<Disposable> {
   const cannot = `Cannot write ${JSON.stringify(folder)}`;
   using open = new DisposableStack();
   try {
-    Deno.mkdirSync(folder, { recursive: true, mode: 0o700 });
+    Deno.mkdirSync(folder, { recursive: true, mode: ownerOnly.folder });
     const other = [...Deno.readDirSync(folder)].find(({ name }) =>
       !harmless.includes(name) && !name.startsWith("._")
     );

@@ -6,6 +6,7 @@ import { StoreCopy } from "../../store/copy.ts";
 import { fileNameOf } from "../folders.ts";
 import { journalsIn } from "../journals.ts";
 import type { Copied, Point, Target } from "./target.ts";
+import { ownerOnly } from "../../owner_only.ts";
 
 export class FolderTarget implements Target, Disposable {
   readonly #folder: string;
@@ -62,7 +63,7 @@ export class FolderTarget implements Target, Disposable {
     for (const [each, id] of this.#ids) if (each === path || id === copied.id) this.#remove(each);
     // A folder that a signal has removed must not come back.
     Deno.statSync(this.#folder);
-    Deno.mkdirSync(dirname(path), { recursive: true });
+    Deno.mkdirSync(dirname(path), { recursive: true, mode: ownerOnly.folder });
     this.#ids.set(path, copied.id);
     return path;
   }

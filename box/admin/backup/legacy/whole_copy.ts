@@ -13,6 +13,7 @@ import { gridError } from "../../error.ts";
 import { describeFileError } from "../../files.ts";
 import { fileNameOf } from "../../folders.ts";
 import type { Reach } from "../boxes.ts";
+import { ownerOnly } from "../../../owner_only.ts";
 
 /** How long the boxes may take to answer. */
 const answerMsMax = 10_000;
@@ -26,7 +27,9 @@ export async function copyWhole(
 ): Promise<void> {
   const copy = async (boxes: readonly BoxId[]) => {
     const journals = new Map(boxes.map((box) => [box, join(folder, fileNameOf(box), "journal")]));
-    for (const journal of journals.values()) await Deno.mkdir(journal, { recursive: true });
+    for (const journal of journals.values()) {
+      await Deno.mkdir(journal, { recursive: true, mode: ownerOnly.folder });
+    }
     const all = new Map(boxes.map((box) => [box, addresses.get(box) ?? addressOfNew(box, box)]));
     await receiveAll(transport, all, journals, signal, received);
   };

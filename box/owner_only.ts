@@ -1,0 +1,35 @@
+// Keeps the data of agents from the other users of a machine. They lie in folders that only their owner can enter, so
+// the modes of the files in there do not matter. The umask stays as it is, since activities share it.
+
+import { unlessThrown } from "../core/error.ts";
+
+/** The modes for new folders, and for new files outside of such folders. Windows ignores them. */
+export const ownerOnly = { folder: 0o700, file: 0o600 } as const;
+
+const [groupAndOthers, others, sticky] = [0o077, 0o007, 0o1000];
+
+/**
+ * Takes all rights to one of Ovid's folders or files from other users. Returns false if it stays open to all of them, as
+ * when it belongs to another user, or its file system has no modes.
+ */
+export function restrictToOwner(path: string): boolean {
+  if (Deno.build.os === "windows") return true;
+  const found = unlessThrown(() => Deno.statSync(path));
+  // A user may name a device or a pipe as a file.
+  if (!found?.isFile && !found?.isDirectory) return true;
+  const mode = found.mode ?? 0;
+  if ((mode & groupAndOthers) === 0) return true;
+  // A sticky folder, such as /tmp, is meant to be shared.
+  if ((mode & sticky) === 0) unlessThrown(() => Deno.chmodSync(path, mode & 0o7700));
+  return ((unlessThrown(() => Deno.statSync(path).mode) ?? 0) & others) === 0;
+}
+
+/** Writes a file that only its owner can read. The `mode` of `Deno.writeFile` would also change a device. */
+export function writeOwnerOnly(path: string, text: string, { append = false } = {}): void {
+  const how = append ? { append } : { write: true, truncate: true };
+  using file = Deno.openSync(path, { ...how, create: true, mode: ownerOnly.file });
+  restrictToOwner(path);
+  for (let rest = new TextEncoder().encode(text); rest.length > 0;) {
+    rest = rest.subarray(file.writeSync(rest));
+  }
+}
