@@ -21,6 +21,7 @@ import { readingEvent } from "./driver.ts";
 import type { PluginSource } from "./plugins/source.ts";
 import { diskEvents } from "../core/host/disk_watch.ts";
 import { unknownFieldEvent } from "../core/host/unknown_fields.ts";
+import { redact } from "../transport/redaction.ts";
 
 /** A log that discards everything. */
 export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
@@ -164,7 +165,7 @@ function throttledWarnings(log: BoxLog, clock?: Clock): NoteThrottle {
 /** Makes a function that warns of what `code` has thrown where nothing awaits it. */
 export function strayLogger(log: BoxLog, code: string): (error: unknown) => void {
   const throttle = throttledWarnings(log);
-  return (error) => noteStray(throttle, code, messageWithCause(error));
+  return (error) => noteStray(throttle, code, redact(messageWithCause(error)));
 }
 
 function noteStray(throttle: NoteThrottle, code: string, error: string): void {

@@ -49,13 +49,17 @@ export type Cause = {
 const causeLimits = { length: 100, depth: 8 };
 
 /** The name of a thrown value, and the first code in its chain of causes; undefined if it has neither. */
-export function causeOf(thrown: unknown): Cause | undefined {
+export function causeOf(
+  thrown: unknown,
+  redact = (text: string): string => text,
+): Cause | undefined {
+  const stored = (text: string) => redact(text).slice(0, causeLimits.length);
   const name = readField(thrown, "name");
-  const named = typeof name === "string" ? { name: name.slice(0, causeLimits.length) } : undefined;
+  const named = typeof name === "string" ? { name: stored(name) } : undefined;
   let error = thrown;
   for (let depth = 0; depth < causeLimits.depth; depth++) {
     const code = readField(error, "code");
-    if (typeof code === "string") return { ...named, code: code.slice(0, causeLimits.length) };
+    if (typeof code === "string") return { ...named, code: stored(code) };
     if (typeof code === "number" && Number.isFinite(code)) return { ...named, code };
     error = readField(error, "cause");
   }

@@ -7,6 +7,7 @@ import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { gridError } from "./error.ts";
 import type { RunnableGrid } from "./load.ts";
+import { listAsSecrets } from "../../transport/redaction.ts";
 
 /**
  * The grid with a value for each `"token": { "env": NAME }` on one box, or on all.
@@ -21,6 +22,7 @@ export function withTokens(
     const { env } = fieldsOf(entry.attrs.token);
     if (typeof env !== "string" || (box !== undefined && entry.box !== box)) return [];
     if (entry.type !== "gobby_gateway" && !isGateway(definitions.get(entry.type) ?? {})) return [];
+    listAsSecrets([env]);
     const token = Deno.env.get(env) ?? "";
     if (tokenForm.pattern.test(token)) {
       return [[id, { ...entry, attrs: { ...entry.attrs, token } }] as const];

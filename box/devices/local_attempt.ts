@@ -4,6 +4,7 @@ import {
   type Outcome,
   outcomeOfThrow,
   outcomeWith,
+  refusalOf,
 } from "../../core/activities/attempt_outcome.ts";
 import type { Emitter } from "../../core/activities/emitted.ts";
 import type { ActivityReply } from "../../core/contract/activity.ts";
@@ -11,10 +12,20 @@ import type { ActivityContextOf } from "../../core/contract/activity_types.ts";
 import { type ActivityCode, hasActivity, type RunningAttempt } from "./attempt.ts";
 import { AttemptChannel, type AttemptChannelOptions } from "./attempt_channel.ts";
 import { type Catcher, catchingStrays, outsideActivities } from "./strays.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { redact, withoutSecrets } from "../../transport/redaction.ts";
 
 export interface LocalAttemptOptions extends AttemptChannelOptions {
   /** Gets what the code throws where nothing awaits it. */
   readonly catcher: Catcher;
+}
+
+/** A host keeps a result that its schema refuses, and reports why. It knows no secrets, so it must not get one to quote. */
+function outcomeOfResult(result: unknown, agent: Emitter | undefined, name: string): Outcome {
+  const outcome = outcomeWith(result, agent, name, redact);
+  const refusal = unlessThrown(() => refusalOf(outcome, agent, name));
+  if (refusal === undefined || withoutSecrets(refusal) === refusal) return outcome;
+  return { type: "done", unstorable: redact(refusal) };
 }
 
 export class LocalAttempt implements RunningAttempt {
@@ -66,9 +77,9 @@ export class LocalAttempt implements RunningAttempt {
       signal.throwIfAborted();
       // After a reload of the agent, that of its activities may be still to come.
       if (!hasActivity(code, name)) throw new TypeError(`there is no function ${name}`);
-      return outcomeWith(await code[name]?.(input, context), agent, name);
+      return outcomeOfResult(await code[name]?.(input, context), agent, name);
     } catch (error) {
-      return outcomeOfThrow(error, agent);
+      return outcomeOfThrow(error, agent, redact);
     }
   }
 

@@ -13,6 +13,7 @@ import { importFromProject } from "./import.ts";
 import { Projects } from "./project.ts";
 import { PluginSource } from "./source.ts";
 import { importBlob } from "./import_blob.ts";
+import { redact } from "../../transport/redaction.ts";
 
 /** A plugin that has been run. */
 export interface LoadedPlugin {
@@ -166,6 +167,8 @@ async function naming(
       /(?:'ovid|\/(?:mod|(?:entry_)?essentials)\.[jt]s)' does not provide an export/.test(why)
         ? `; other names are in ${entryPoints}`
         : zodHint(why, source.file);
-    throw new LoadError(`Cannot load ${what} ${source.file}: ${why}${hint}`, { cause: error });
+    throw new LoadError(`Cannot load ${what} ${source.file}: ${redact(why)}${hint}`, {
+      cause: error,
+    });
   }
 }

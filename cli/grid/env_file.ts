@@ -8,6 +8,7 @@ import { decodeUtf8 } from "../../core/contract/text.ts";
 import { describeFileError } from "../../box/admin/files.ts";
 import { printError } from "../shell/output.ts";
 import { type ParsedEnv, parseEnv } from "./env_syntax.ts";
+import { listAsSecrets } from "../../transport/redaction.ts";
 
 export interface EnvFile extends ParsedEnv {
   readonly file: string;
@@ -30,6 +31,7 @@ export function envFileOf(gridFile: string): string {
 export function loadEnvFile(gridFile: string): void {
   const { file, assignments = [], problems = [] } = readEnvFile(gridFile) ?? {};
   for (const problem of problems) printError(printable(`ovid: warning: ${file}: ${problem}`));
+  listAsSecrets(assignments.map(({ name }) => name));
   // The last assignment to a name wins.
   for (const { name, value } of assignments.toReversed()) {
     if (!Deno.env.has(name)) Deno.env.set(name, value);

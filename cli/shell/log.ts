@@ -10,6 +10,8 @@ import { printable, printableEntry } from "../../core/text/escape.ts";
 import { type Call, type Flags, UsageError } from "./command.ts";
 import { withoutSystemCalls } from "./files.ts";
 import { printRaw } from "./output.ts";
+import { writeOwnerOnly } from "../../box/owner_only.ts";
+import { redact } from "../../transport/redaction.ts";
 
 export interface LogOptions {
   readonly debug: boolean;
@@ -71,7 +73,7 @@ export function openLog(options: LogOptions): BoxLog {
   const level = debug ? "DEBUG" : "INFO";
   const useColours = format === "text" && wantsColour(Deno.stderr);
   // Opened for each line, since others may rotate it, or make room on its disk.
-  const append = (text: string) => path && Deno.writeTextFileSync(path, text, { append: true });
+  const append = (text: string) => path && writeOwnerOnly(path, text, { append: true });
   if (path !== undefined) Deno.mkdirSync(dirname(path), { recursive: true });
   append("");
 
@@ -113,7 +115,7 @@ export function openLog(options: LogOptions): BoxLog {
   return {
     debug: (text) => log.debug(text),
     info: (text) => log.info(text),
-    warn: (text) => log.warn(text),
-    error: (text) => log.error(text),
+    warn: (text) => log.warn(redact(text)),
+    error: (text) => log.error(redact(text)),
   };
 }

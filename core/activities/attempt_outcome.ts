@@ -4,12 +4,19 @@ import { declarationOf, isNonRetryable } from "../contract/activity.ts";
 import { copyJson, isWithinDepth, type Json, messageDepthMax } from "../data/data.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
-import { withoutPasswords } from "../text/escape.ts";
+import { type Redactor, withoutCredentials } from "../text/redact.ts";
 import type { Emitter } from "./emitted.ts";
 import { type Cause, causeOf, messageOf } from "../error.ts";
-import { declaredSchemaOf, describeIssues, type Schema, validate } from "../schemas/schema.ts";
+import {
+  declaredSchemaOf,
+  describeIssues,
+  describeMismatch,
+  type Schema,
+  validate,
+} from "../schemas/schema.ts";
 import { trimResult } from "../schemas/trim_result.ts";
 import { isWorkflow } from "../contract/is_workflow.ts";
+import { nullAsAbsent } from "../schemas/absent.ts";
 
 /** The longest result, in characters of JSON. An agent with `boxes` can append that in one step, however it is escaped. */
 export const resultLengthMax = 64 * 1024;
@@ -24,18 +31,27 @@ export type Outcome =
   };
 
 /** Only a workflow gets the `cause`, since the handlers of other agents may store or compare a whole result. */
-export function outcomeOfThrow(error: unknown, agent?: Emitter): Outcome {
-  const cause = agent && isWorkflow(agent) ? causeOf(error) : undefined;
+export function outcomeOfThrow(
+  error: unknown,
+  agent?: Emitter,
+  redact: Redactor = withoutCredentials,
+): Outcome {
+  const cause = agent && isWorkflow(agent) ? causeOf(error, redact) : undefined;
   return {
     type: "failed",
-    error: messageWithCause(error),
+    error: redact(messageWithCause(error)),
     isFinal: isNonRetryable(error),
     ...cause && { cause },
   };
 }
 
 /** The activity has acted, so it is done whatever it has returned. The fields that its `output` drops need not be storable. */
-export function outcomeWith(result: unknown, agent: Emitter | undefined, name: string): Outcome {
+export function outcomeWith(
+  result: unknown,
+  agent: Emitter | undefined,
+  name: string,
+  redact: Redactor = withoutCredentials,
+): Outcome {
   if (result === undefined) return { type: "done" };
   try {
     return { type: "done", value: copyResult(result) };
@@ -44,8 +60,22 @@ export function outcomeWith(result: unknown, agent: Emitter | undefined, name: s
     const trimmed = schema && trimResult(schema, result, copyResult);
     if (trimmed !== undefined) return { type: "done", ...trimmed };
     const what = (schema && describeKept(schema, result)) ?? messageOf(error);
-    return { type: "done", unstorable: `it returned ${what}` };
+    return { type: "done", unstorable: `it returned ${redact(what)}` };
   }
+}
+
+/** Why a host would refuse the result of an attempt by its `output`, if it would. */
+export function refusalOf(
+  outcome: Outcome,
+  agent: Emitter | undefined,
+  name: string,
+): string | undefined {
+  const schema = agent && declarationOf(agent, name)?.output;
+  if (schema === undefined || outcome.type !== "done" || outcome.unstorable) return undefined;
+  // A schema may change what it is given.
+  const { value } = copyJson(outcome);
+  const mismatch = describeMismatch(schema, nullAsAbsent(schema, value), "output");
+  return mismatch && `it returned what its schema refuses: ${mismatch}`;
 }
 
 /** What is wrong with the fields that the schema keeps. A dropped field must not get the blame. */
@@ -75,18 +105,16 @@ function copyResult(result: unknown): Json {
   throw new RangeError(`data nested deeper than ${messageDepthMax} levels`);
 }
 
-/** The message of anything that can be thrown, fit to be logged and stored. That of `fetch` says little without its cause. */
+/** The message of anything that can be thrown, still to be redacted. That of `fetch` says little without its cause. */
 export function messageWithCause(error: unknown): string {
   try {
     const { message, cause } = fieldsOf(error);
     if (typeof message !== "string") {
-      return withoutPasswords(
-        typeof error === "object" ? `${JSON.stringify(error)}` : String(error),
-      );
+      return typeof error === "object" ? `${JSON.stringify(error)}` : String(error);
     }
     const text = message === "" ? String(error) : message;
     const isNews = cause instanceof Error && !text.includes(cause.message);
-    return withoutPasswords(isNews ? `${text}: ${cause.message}` : text);
+    return isNews ? `${text}: ${cause.message}` : text;
   } catch {
     return "it threw a value that cannot be shown";
   }

@@ -9,7 +9,7 @@ import {
   validate,
 } from "../schemas/schema.ts";
 import type { Finding, Report } from "./problem.ts";
-import { oneOf, type Path, perhaps, show } from "./wording.ts";
+import { count, oneOf, type Path, perhaps, show } from "./wording.ts";
 
 /** A value or key that a schema refuses. */
 interface Refusal extends Finding {
@@ -52,7 +52,9 @@ function describe(
   const unknown = listIn(issue, "keys");
   if (unknown.length === 0) {
     const options = listIn(issue, "options").concat(listIn(issue, "values"));
-    const found = value === undefined ? "is missing" : `is ${show(value)}`;
+    const isSecret = steps.at(-1) === "token" && typeof value === "string";
+    const shown = isSecret ? `a text of ${count(value.length, "character")}` : show(value);
+    const found = value === undefined ? "is missing" : `is ${shown}`;
     if (options.length === 0) return [{ steps, part: "value", found, ...wantedBy(issue.message) }];
     const hint = typeof value === "string" ? perhaps(value, options) : undefined;
     return [{ steps, part: "value", found, wanted: oneOf(options), hint }];

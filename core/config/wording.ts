@@ -2,6 +2,7 @@
 
 import { closestString, levenshteinDistance } from "@std/text";
 import { printable } from "../text/escape.ts";
+import { withoutUserinfo } from "../text/redact.ts";
 
 /** A place in a JSON text: the keys and indices that lead to it. */
 export type Path = readonly (string | number)[];
@@ -11,8 +12,9 @@ const choicesMax = 24;
 const searchedMax = 1000;
 const relatedMax = 3;
 
-/** A printable text in quotes, shortened if it is long. */
-export function quote(text: string): string {
+/** A printable text in quotes, without the credentials of URLs, and shortened if it is long. */
+export function quote(given: string): string {
+  const text = withoutUserinfo(given);
   const shown = text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)}...` : text;
   return printable(JSON.stringify(shown));
 }

@@ -30,9 +30,3 @@ export function printableLines(text: string): string {
 export function printableEntry(text: string, indent: string = "    "): string {
   return printableLines(text).replaceAll("\n", `\n${indent}`);
 }
-
-/** Hides the passwords of URLs. The error for a malformed URL quotes it, so a password may have `/` and `@` in it. */
-export function withoutPasswords(text: string): string {
-  // Digits and a slash are a port.
-  return text.replace(/(:\/\/[^\s/:[]{0,256}:)(?!\d+\/)\S{1,256}@/g, "$1***@");
-}

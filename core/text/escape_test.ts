@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
-import { printable, printableEntry, printableLines, withoutPasswords } from "./escape.ts";
+import { printable, printableEntry, printableLines } from "./escape.ts";
 
 const hostile = fc.string({
   unit: fc.oneof(
@@ -43,22 +43,4 @@ Deno.test("escape: words and emoji keep their joiners, and one between plain let
     assertEquals(printable(text), text);
   }
   assertEquals(printable("a\u200db"), "a\\u200db");
-});
-
-Deno.test("withoutPasswords() hides the password of a URL, and nothing else", () => {
-  assertEquals(
-    withoutPasswords("URL: 'postgres://u:p/a@ss@db:1/x'"),
-    "URL: 'postgres://u:***@db:1/x'",
-  );
-  assertEquals(withoutPasswords("redis://:123@db for a@b"), "redis://:***@db for a@b");
-  for (
-    const text of [
-      "http://db:80/@ann",
-      "http://[::1]:80/@ann",
-      "file:///a@1/b.js:1:2",
-      "ssh://u@db:22",
-    ]
-  ) {
-    assertEquals(withoutPasswords(text), text);
-  }
 });

@@ -41,6 +41,16 @@ async function read(call: Response | Promise<Response>, refusals = [402]): Promi
   return await response.text();
 }
 
+Deno.test("checkActivities() reports no secret of the environment, nor a part of one", async () => {
+  using cleanup = new DisposableStack();
+  const key = "hunter2-".repeat(50);
+  Deno.env.set("BANK_KEY", key);
+  cleanup.defer(() => Deno.env.delete("BANK_KEY"));
+  const charge = () => read(fetch(`${url}/${key}`, { method: "POST", body: '{"cents":5}' }));
+  const { message } = await assertRejects(() => check(charge), Error, "/charges/[BANK_KEY]");
+  assert(!message.includes("hunter2"), message);
+});
+
 const right: Charge = (cents, { idempotencyKey, signal }) =>
   read(post(cents, idempotencyKey, signal));
 const byEntity: Charge = (cents, { key }) => read(post(cents, key));

@@ -2,6 +2,7 @@
 
 import { messageOf } from "../../core/error.ts";
 import type { ActivityFunctions, CheckActivitiesOptions } from "./options.ts";
+import { redact } from "../../transport/redaction.ts";
 
 export type Options = CheckActivitiesOptions<ActivityFunctions, unknown>;
 
@@ -76,10 +77,10 @@ export class Server {
       const key = keyPattern.exec(text)?.[0];
       return { target, text, key, hasActed: this.effects !== before, response, body };
     } catch (cause) {
-      throw new Error(
-        `Cannot check activities: serve() has failed at ${target}: ${messageOf(cause)}`,
-        { cause },
-      );
+      const whole = `Cannot check activities: serve() has failed at ${target}: ${messageOf(cause)}`;
+      const message = redact(whole);
+      // A test runner prints the cause too.
+      throw new Error(message, message === whole ? { cause } : {});
     }
   }
 

@@ -1,11 +1,12 @@
 // One `ctx.run` of a real activity: its attempts, repeated as a box repeats them. Each call waits here until it is its turn,
 // so the plan alone decides the order of calls, and their faults.
 
-import { activityDefaults, declarationOf } from "../../core/contract/activity.ts";
+import { activityDefaults } from "../../core/contract/activity.ts";
 import {
   type Outcome,
   outcomeOfThrow,
   outcomeWith,
+  refusalOf,
 } from "../../core/activities/attempt_outcome.ts";
 import type { ActivityContextOf } from "../../core/contract/activity_types.ts";
 import { type Emitter, readEmitted } from "../../core/activities/emitted.ts";
@@ -15,8 +16,7 @@ import { type Choose, cutOff, errorResponse, type Fault } from "./faults.ts";
 import type { ActivityFunctions } from "./options.ts";
 import { type Exchange, type Server, targetOf, textOf } from "./server.ts";
 import { silenceMsMax, type Surroundings } from "./surroundings.ts";
-import { nullAsAbsent } from "../../core/schemas/absent.ts";
-import { describeMismatch } from "../../core/schemas/schema.ts";
+import { redact } from "../../transport/redaction.ts";
 
 export interface Run {
   readonly surroundings: Surroundings;
@@ -121,7 +121,8 @@ export class Trial {
     const context = { idempotencyKey, attempt: number, signal, key, ...this.#entityFor(signal) };
     const act = async () => await activities[name]?.(copyInput(input) as never, context);
     const judge = (result: unknown) => checkedOutcome(result, agent, name);
-    void this.#within(attempt, act).then(judge, outcomeOfThrow).then((outcome) => {
+    const fail = (error: unknown) => outcomeOfThrow(error, undefined, redact);
+    void this.#within(attempt, act).then(judge, fail).then((outcome) => {
       // An attempt that has timed out may still bring a value, but no failure.
       const isFinal = outcome.type === "done" || (outcome.isFinal && !signal.aborted);
       if (isFinal) this.results.push(outcome);
@@ -139,7 +140,7 @@ export class Trial {
           if (!signal.aborted) readEmitted(agent, key, event);
           return Promise.resolve();
         } catch (error) {
-          this.#mistake ??= messageOf(error);
+          this.#mistake ??= redact(messageOf(error));
           throw error;
         }
       },
@@ -203,12 +204,9 @@ export class Trial {
 
 /** The outcome of a result, after the check by `output` that a host would make. */
 function checkedOutcome(result: unknown, agent: Emitter | undefined, name: string): Outcome {
-  const outcome = outcomeWith(result, agent, name);
-  const schema = agent && declarationOf(agent, name)?.output;
-  if (schema === undefined || outcome.type !== "done" || outcome.unstorable) return outcome;
-  const mismatch = describeMismatch(schema, nullAsAbsent(schema, outcome.value), "output");
-  if (mismatch === undefined) return outcome;
-  return { type: "done", unstorable: `it returned what its schema refuses: ${mismatch}` };
+  const outcome = outcomeWith(result, agent, name, redact);
+  const refusal = refusalOf(outcome, agent, name);
+  return refusal === undefined ? outcome : { type: "done", unstorable: redact(refusal) };
 }
 
 export function describeOutcome(outcome: Outcome): string {

@@ -7,6 +7,7 @@ import { describeOutcome, type Run, type Trial } from "./trial.ts";
 import { declarationOf } from "../../core/contract/activity.ts";
 import { copyJson } from "../../core/data/data.ts";
 import { trimResult } from "../../core/schemas/trim_result.ts";
+import { withoutSecrets } from "../../transport/redaction.ts";
 
 /** What a run does when nothing fails. */
 export interface Expected {
@@ -27,24 +28,26 @@ export function failure(
   const story = [...server.story];
   const excess = story.length - linesMax;
   if (excess > 1) story.splice(linesMax / 2, excess, `(${excess} more lines)`);
-  const clip = (text: string) =>
-    text.length > columnsMax ? `${text.slice(0, columnsMax)}...` : text;
+  const clip = (whole: string) => {
+    const text = withoutSecrets(whole);
+    return text.length > columnsMax ? `${text.slice(0, columnsMax)}...` : text;
+  };
+  const effects = withoutSecrets(server.effects);
+  const wanted = withoutSecrets(expected?.server.effects ?? "");
   // Long states are shown from shortly before their first difference.
-  const differsAt = server.effects.split("").findIndex((each, at) =>
-    each !== expected?.server.effects[at]
-  );
+  const differsAt = effects.split("").findIndex((each, at) => each !== wanted[at]);
   const show = (text: string) =>
     clip(differsAt > columnsMax / 2 ? `...${text.slice(differsAt - 60)}` : text);
   const lines = [
     `Activity ${run.name}(${clip(textOf(run.input, "ordered"))}) ${what}`,
     ...story.map((line) => `  ${clip(line)}`),
-    `The server has: ${show(server.effects)}`,
+    `The server has: ${show(effects)}`,
     ...expected?.results.map((result) =>
-      `Without faults: ${show(expected.server.effects)}, and it ${clip(describeOutcome(result))}`
+      `Without faults: ${show(wanted)}, and it ${clip(describeOutcome(result))}`
     ) ?? [],
     `Likely cause: ${cause}`,
   ];
-  return new Error(lines.map(printable).join("\n"));
+  return new Error(lines.map(withoutSecrets).map(printable).join("\n"));
 }
 
 export const actsOf = ({ exchanges }: Trial) => exchanges.filter(({ hasActed }) => hasActed);

@@ -9,6 +9,7 @@ import type { Activity, DurableQuestion, KeptResult, Work } from "../records/led
 import { activityInputFor, nullAsAbsent } from "../../schemas/absent.ts";
 import { answerBodyFor, bodyFor } from "../../fields/message.ts";
 import { parseBy, validateBy } from "../../fields/unknown.ts";
+import { withoutCredentials } from "../../text/redact.ts";
 
 type Read<T> = { readonly ok: true; readonly value: T } | {
   readonly ok: false;
@@ -45,7 +46,9 @@ export function readResult(
   if (verdict?.ok !== false) return { ok: true, value: { ok: true, value: verdict?.value } };
   return {
     ok: false,
-    why: `it returned what its schema refuses: ${describeIssues(verdict.issues, "output")}`,
+    why: `it returned what its schema refuses: ${
+      withoutCredentials(describeIssues(verdict.issues, "output"))
+    }`,
   };
 }
 
