@@ -24,6 +24,16 @@ export function restrictToOwner(path: string): boolean {
   return ((unlessThrown(() => Deno.statSync(path).mode) ?? 0) & others) === 0;
 }
 
+/** What `read` returns; undefined if it needs the data of a box that runs as another user. */
+export function ifPermitted<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof Deno.errors.PermissionDenied) return undefined;
+    throw error;
+  }
+}
+
 /** Writes a file that only its owner can read. The `mode` of `Deno.writeFile` would also change a device. */
 export function writeOwnerOnly(path: string, text: string, { append = false } = {}): void {
   const how = append ? { append } : { write: true, truncate: true };

@@ -9,6 +9,7 @@ import { readFounders } from "../journal/founders.ts";
 import { readHeard } from "../journal/heard.ts";
 import { askStatus } from "./ask_status.ts";
 import type { RunnableGrid } from "./load.ts";
+import { ifPermitted } from "../owner_only.ts";
 
 /** How long another box may take to answer. Mostly it answers at once, or nothing listens there. */
 const answerMsMax = 1000;
@@ -39,8 +40,11 @@ export async function findLost(
       asWitness: true,
     });
     const status = "status" in answer ? answer.status : undefined;
-    heard.push(...readHeard(journalOf(other)), ...status?.heard ?? []);
-    begun.push(...readFounders(journalOf(other)).marks.keys(), ...status?.founders ?? []);
+    heard.push(...ifPermitted(() => readHeard(journalOf(other))) ?? [], ...status?.heard ?? []);
+    begun.push(
+      ...ifPermitted(() => readFounders(journalOf(other)).marks.keys()) ?? [],
+      ...status?.founders ?? [],
+    );
   }));
   // A founder that was killed before its first record has its mark on this disk, and has promised nothing.
   const isLost = (id: AgentId) => heard.includes(id) || (begun.includes(id) && !drawn.has(id));

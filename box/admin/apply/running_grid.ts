@@ -17,6 +17,7 @@ import { recordsIn } from "../journals.ts";
 import type { CheckedGrid } from "../load.ts";
 import { withGridSecret } from "../secret.ts";
 import { openAsClient } from "../security.ts";
+import { ifPermitted } from "../../owner_only.ts";
 
 /** The version that a grid runs, or has run before the change that is under way. */
 export interface RunningGrid {
@@ -42,12 +43,7 @@ interface Member {
 
 /** The data may belong to another user. */
 function recordOf(gridFile: string): GridRecord | undefined {
-  try {
-    return recordsIn(gridFolder(gridFile))[0];
-  } catch (error) {
-    if (error instanceof Deno.errors.PermissionDenied) return undefined;
-    throw error;
-  }
+  return ifPermitted(() => recordsIn(gridFolder(gridFile))[0]);
 }
 
 function isOf(record: GridRecord | undefined, { grid }: Member): boolean {

@@ -36,6 +36,7 @@ import type { FirstContactOptions } from "./first_contact.ts";
 import { findKeptVersion, type Kept } from "./kept_version.ts";
 import { sampleOf } from "./lookout.ts";
 import { type Account, isOfOwnGrid, type Testimony } from "./testimony.ts";
+import { ifPermitted } from "../../owner_only.ts";
 
 /** What a starting box knows of the versions of its grid. */
 export interface StartingPoint {
@@ -214,7 +215,7 @@ function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
 /** What the boxes in the folder of a grid have entered. Those that have left may outlive the data of all others. */
 export function testimoniesIn(folder: string): Testimony[] {
   return journalsIn(folder).flatMap((journal) => {
-    const { box, progress } = readEntered(journal) ?? {};
+    const { box, progress } = ifPermitted(() => readEntered(journal)) ?? {};
     if (box === undefined || progress === undefined) return [];
     if (isFinished(progress) && !progress.change.to.boxes.includes(box)) return [];
     return { box: box as BoxId, progress, restored: readRestored(journal) ?? "" };
