@@ -1,15 +1,8 @@
 // Real boxes on disks that fill: see full_disk_trial.ts.
 
 import { assert } from "@std/assert";
+import { canMount } from "../rigs/linux.ts";
 import { programCommand, projectPath, Running, Workspace } from "./support.ts";
-
-function canMount(): boolean {
-  try {
-    return new Deno.Command("unshare", { args: ["-rm", "true"] }).outputSync().success;
-  } catch {
-    return false;
-  }
-}
 
 for (const [boxes, bytes] of [["1", "1000"], ["3", "100000"]]) {
   const name =

@@ -28,3 +28,12 @@ export function residentBytes(pid: number): number {
 export function descriptors(pid: number): number {
   return [...Deno.readDirSync(`/proc/${pid}/fd`)].length;
 }
+
+/** Whether a process can get a mount namespace of its own. */
+export function canMount(): boolean {
+  try {
+    return new Deno.Command("unshare", { args: ["-rm", "true"] }).outputSync().success;
+  } catch {
+    return false;
+  }
+}
