@@ -4,7 +4,11 @@ import { format as formatDuration } from "@std/fmt/duration";
 import { z } from "zod";
 import type { AgentStatus } from "../../core/contract/agent.ts";
 import { inColumns, plural } from "../../core/config/wording.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import { pendingField } from "../../core/host/status.ts";
+
+/** Writes another command for the same grid, for the user to paste. */
+export type LineOf = (command: string, ...operands: string[]) => string;
 
 /** A `PendingStatus`, as it comes from a box. */
 const pendingSchema = z.object({
@@ -38,6 +42,16 @@ export function shortError(error: string): string {
 function pendingIn(says: AgentStatus) {
   return pendingSchema.safeParse(says[pendingField]).data;
 }
+
+/** How many items of work fail. A box of an earlier release has no count, and tells only the errors of its oldest work. */
+export function failingIn(says: AgentStatus): number {
+  const { failing, oldest } = fieldsOf(says[pendingField]);
+  return Number(failing) ||
+    [oldest].flat().filter((work) => fieldsOf(work).error !== undefined).length;
+}
+
+export const stuckIn = (says: AgentStatus): number =>
+  Number(fieldsOf(says[pendingField]).stuck) || 0;
 
 /** How much an agent has pending, as phrases. */
 export function countPending(says: AgentStatus): string[] {
@@ -90,7 +104,7 @@ export function listPending(
  */
 export function pointToWork(
   statuses: readonly { readonly agent: string; readonly says: AgentStatus }[],
-  lineOf: (command: string, ...operands: string[]) => string,
+  lineOf: LineOf,
 ): string[] {
   return [...Map.groupBy(statuses, ({ agent }) => agent)].flatMap(([agent, shards]) => {
     const all = shards.flatMap(({ says }) => pendingIn(says) ?? []);

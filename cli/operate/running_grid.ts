@@ -10,6 +10,7 @@ import { isSameGrid, readGridId } from "../../core/grid/grid_id.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { runningVersionOf } from "../grid/later.ts";
+import { lowDiskRemarkOf } from "./warnings.ts";
 
 /** What the boxes have answered, and their grid. */
 export interface Look {
@@ -105,7 +106,8 @@ function remarksOf(answer: StatusAnswer, running: GridStatus): string[] {
   const own = differs
     ? [`runs ${nameVersion(grid.version, grid.fingerprint)}, from ${grid.file}`]
     : [];
-  return [...own, ...remarks].map((remark) => `${answer.box} ${remark}`);
+  const told = remarks.filter((remark) => remark !== lowDiskRemarkOf(answer.status));
+  return [...own, ...told].map((remark) => `${answer.box} ${remark}`);
 }
 
 function describe(running: GridStatus, { path, grid }: LookOptions): string[] {

@@ -9,7 +9,7 @@ import type { Grid } from "../../core/grid/grid.ts";
 import { pendingField, waitingField } from "../../core/host/status.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { groupOf, replicaPartOf, roleOf } from "../../core/grid/parts.ts";
+import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses, shiftedAddress, withBoxesOfAt } from "../grid/addresses.ts";
@@ -25,7 +25,9 @@ import { print, printError } from "../shell/output.ts";
 import { describeBackup, lastBackupIn } from "./last_backup.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { type Reported, WholeStatus } from "./whole_status.ts";
-import { countPending, inSeconds, listPending, pointToWork } from "./pending.ts";
+import { countPending, inSeconds, type LineOf, listPending, pointToWork } from "./pending.ts";
+import { describeAnswer, lacksAt, throwingIn, troublesAt, troublesOf } from "./troubles.ts";
+import { warningsOf } from "./warnings.ts";
 
 const answerS = answerMsMax / 1000;
 
@@ -37,15 +39,20 @@ export const command: Command = {
   name: "status",
   synopsis: "GRID [BOX]",
   doc:
-    `Asks every box, or only BOX. Exits with 0 if all of them are ready and linked and every group can serve, and with
-1 otherwise. A box that does not answer within ${answerS} s counts as down. An agent with boxes has one row, or one
-for each shard: where it runs, what it says of itself, and which of its replicas are down, behind or stand by. For other
-replicas it shows the leader, and how many operations each is behind. It names the boxes that an upgrade waits for, and
-exits with 1 if the states of two replicas differ. It counts the activities, durable questions and alarms that each agent
-has pending, and lists the oldest with their last errors. ovid work lists all that fail.
+    `Asks every box, or only BOX. Exits with 0 if all of them are ready and linked, every group can serve and no
+handler keeps throwing, and with 1 otherwise. A box that does not answer within ${answerS} s counts as down.
+An agent with boxes has one row, or one for each shard: where it runs, what it says of itself, and which of its replicas
+are down, behind or stand by. For other replicas it shows the leader, and how many operations each is behind.
+It names the boxes that an upgrade waits for, and exits with 1 if the states of two replicas differ. It counts the
+activities, durable questions and alarms that each agent has pending, and lists the oldest with their last errors.
+ovid work lists all that fail.
 It shows the version of the grid that runs, or the change that is under way and what that waits for. It asks the boxes
-of that version, and says so if the file GRID differs from it. It shows the age of the last point of a backup, and says
-so if a continuous backup is overdue, which does not change the exit code.
+of that version, and says so if the file GRID differs from it. It shows the age of the last point of a backup.
+
+A line that begins with "!" is a trouble, and makes the exit code 1. A handler is one if its last 5 requests all threw,
+the last within a minute. A line that begins with "warning:" changes the exit code only with --strict. It names overload,
+stuck runs, failing work, recent handler errors, a silent replica, a nearly full disk or an overdue backup.
+
 --live and --ready are for supervisors, such as Kubernetes, and look at BOX alone. A box is ready once it has linked to
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
 state. It is not ready if one of its agents has failed for good, or its disk is stalled. They never wait for a quorum:
@@ -56,9 +63,10 @@ To find out why a grid is slow, add --watch. A box is too busy if messages are Q
 if batches of records are UNSYNCED, or if its last SYNC took long. PING is the longest round trip to another box.
 JOURNAL and STORES are the sizes of its data, and FREE is the room that is left on their disk.`,
   operands: [1, 2],
-  alternatives: [["live", "ready", "json"], ["live", "ready", "watch"]],
+  alternatives: [["live", "ready", "json"], ["live", "ready", "watch", "strict"]],
   flags: {
-    "--json": "Print a JSON object for each box, one a line; its troubles are what is wrong there",
+    "--json": "Print a JSON object for each box, one a line, with its troubles and warnings",
+    "--strict": "Exit with 1 if there is a warning, too",
     "--parts":
       "Show the parts of agents with boxes, a row for each replica; --json always has them",
     "--watch": "Look again every second, until Ctrl-C",
@@ -99,10 +107,12 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
     const lineOf = (name: string, ...operands: string[]) => nextCommand(call, name, operands);
     const show = ({ answers, grid, remarks }: Look) =>
       call.has("json")
-        ? asJson(answers, grid)
+        ? asJson(answers, grid, lineOf)
         : asText(answers, grid, call.has("parts"), remarks, lineOf);
     if (!call.has("watch")) {
-      const isFine = ({ answers }: Look) => troublesOf(answers).length === 0;
+      const isFine = ({ answers, grid }: Look) =>
+        troublesOf(answers, grid).length === 0 &&
+        (!call.has("strict") || warningsOf(answers, grid, lineOf).length === 0);
       const seen = await lookUntil(isFine, waitMs, look);
       print(show(seen));
       return isFine(seen) ? exitCodes.fine : exitCodes.failure;
@@ -158,69 +168,14 @@ async function lookUntil<T>(
   }
 }
 
-function describeAnswer(answer: StatusAnswer): string {
-  if ("fault" in answer) return `${answer.box} is down: ${answer.fault}`;
-  return `${answer.box} waits for ${answer.status.awaits.join(", ")}`;
-}
-
-function lacksAt(answer: StatusAnswer): string[] {
-  const { lacks = [] } = "fault" in answer ? {} : answer.status;
-  if (lacks.length === 0) return [];
-  return [`${answer.box} needs more boxes before it can serve ${lacks.join(", ")}`];
-}
-
-/** Everything that is not as it should be. */
-function troublesOf(answers: readonly StatusAnswer[]): string[] {
-  const down = new Set<string>(answers.filter((answer) => "fault" in answer).map(({ box }) => box));
-  return [...answers.flatMap((answer) => troublesAt(answer, down)), ...unbornIn(answers)];
-}
-
-/** Names the groups whose replicas all wait to be taken in. */
-function unbornIn(answers: readonly StatusAnswer[]): string[] {
-  // A group may be on the box that is down.
-  if (answers.some((answer) => "fault" in answer)) return [];
-  const all = answers.flatMap((answer) => "fault" in answer ? [] : answer.status.statuses);
-  const isUnborn = (statuses: typeof all) =>
-    statuses.some(({ says }) => says["member"] === false) &&
-    !statuses.some(({ says }) => "leader" in says);
-  const advice =
-    "stop all boxes and start them with --new, which keeps all data; otherwise restore a backup";
-  if (isUnborn(all)) return [`no replica belongs to a group: if the grid is new, ${advice}`];
-  const groups = Map.groupBy(all, ({ agent }) => replicaPartOf(agent)?.group);
-  return [...groups].filter(([name, statuses]) => name !== undefined && isUnborn(statuses))
-    .map(([name]) => `no replica of ${name} belongs to its group: if that agent is new, ${advice}`);
-}
-
-/** @param down The boxes that do not answer. It is no news that others have no link to them. */
-function troublesAt(answer: StatusAnswer, down?: ReadonlySet<string>): string[] {
-  if ("fault" in answer) return [describeAnswer(answer)];
-  const { box, status: { awaits, links, statuses, clock, objections = [] } } = answer;
-  const unlinked = links.filter(({ up, peer }) => !up && !down?.has(peer)).map(({ peer }) => peer);
-  // Boxes of earlier releases do not say what their replicas need.
-  const alone = statuses.filter(({ says, needs }) => says["leader"] === null && !needs);
-  return [
-    ...awaits.length === 0 ? [] : [describeAnswer(answer)],
-    ...unlinked.length === 0 ? [] : [`${box} has no link to ${unlinked.join(", ")}`],
-    ...lacksAt(answer),
-    ...objections.map((objection) => `${box} ${objection}`),
-    ...clock === undefined ? [] : [`${box} ${clock.trouble}`],
-    ...alone.map(({ agent }) => `${agent} hears no leader`),
-    ...statuses.flatMap(({ agent, says: { differsFrom, position } }) =>
-      position !== undefined && Array.isArray(differsFrom)
-        ? [`the state of ${agent} differs from that of ${differsFrom.join(" and ")}`]
-        : []
-    ),
-  ];
-}
-
 /** The upgrades that the leaders on a box know of. They are no trouble, or a script could not go on to the next box. */
-function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents"> | undefined): string[] {
-  const boxOf = (agent: string) => grid?.agents.get(agent as AgentId)?.box ?? agent;
+function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents">): string[] {
+  const boxOf = (agent: string) => grid.agents.get(agent as AgentId)?.box ?? agent;
   return statuses.flatMap(({ agent, says }) => {
     const { to, waitsFor } = upgradeSchema.safeParse(says["upgrade"]).data ?? {};
     if (waitsFor === undefined) return [];
     const boxes = waitsFor.map(boxOf).join(", ");
-    const isPart = roleOf(grid?.agents.get(agent as AgentId)?.type ?? "") === "replica";
+    const isPart = roleOf(grid.agents.get(agent as AgentId)?.type ?? "") === "replica";
     const what = isPart ? groupOf(agent) : `the group of ${agent}`;
     return [`the upgrade of ${what} to version ${to} waits for ${boxes}`];
   });
@@ -228,25 +183,30 @@ function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents"> | undefi
 
 const upgradeSchema = z.object({ to: z.number(), waitsFor: z.array(z.string()) });
 
-function asJson(answers: readonly StatusAnswer[], grid: Pick<Grid, "agents">): string {
+function asJson(
+  answers: readonly StatusAnswer[],
+  grid: Pick<Grid, "agents">,
+  lineOf: LineOf,
+): string {
   const backup = lastBackupIn(answers);
   return answers.map((answer) => {
-    const troubles = troublesAt(answer);
-    if ("fault" in answer) return JSON.stringify({ ...answer, troubles });
+    const troubles = [...troublesAt(answer), ...throwingIn([answer])];
+    if ("fault" in answer) return JSON.stringify({ ...answer, troubles, warnings: [] });
     const { type: _, ...status } = answer.status;
     if (status.grid !== undefined) status.grid = { ...status.grid, agents: undefined };
     const upgrades = upgradesAt(answer.status, grid);
-    return JSON.stringify({ ...status, backup, troubles, upgrades });
+    const warnings = warningsOf([answer], grid, lineOf, backup).map(({ text }) => text);
+    return JSON.stringify({ ...status, backup, troubles, warnings, upgrades });
   }).join("\n");
 }
 
 /** What people read. */
 export function asText(
   answers: readonly StatusAnswer[],
-  grid?: Pick<Grid, "agents">,
+  grid: Pick<Grid, "agents"> = noAgents,
   showsParts = false,
   ofVersion: readonly string[] = [],
-  lineOf = (name: string, ...operands: string[]) => `ovid ${name} GRID ${operands.join(" ")}`,
+  lineOf: LineOf = (name, ...operands) => `ovid ${name} GRID ${operands.join(" ")}`,
 ): string {
   const up = answers.flatMap((answer) => "fault" in answer ? [] : [answer]);
   const boxes = up.map(({ box, status }) => [
@@ -269,7 +229,8 @@ export function asText(
   );
   const positions = new Map(statuses.map(({ agent, says }) => [agent, Number(says["position"])]));
   const phrasesOf = (status: Reported) => describeStatus(status, positions);
-  const whole = new WholeStatus(showsParts ? noAgents : grid ?? noAgents, answers, statuses);
+  const shownGrid = showsParts ? noAgents : grid;
+  const whole = new WholeStatus(shownGrid, answers, statuses);
   const agents = [
     ...whole.rows(phrasesOf),
     ...statuses.filter(({ agent }) => !whole.covers(agent)).map((status) => [
@@ -281,11 +242,13 @@ export function asText(
   const backup = lastBackupIn(answers);
   const remarks = [
     ...ofVersion,
-    ...backup ? [describeBackup(backup)] : [],
+    ...backup && !backup.overdue ? [describeBackup(backup)] : [],
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
-    ...troublesOf(answers).map((trouble) => `! ${trouble}`),
-  ].map((remark) => whole.reword(remark));
-  const names = new WholeAgents(grid?.agents.values() ?? []);
+  ].map((remark) => whole.reword(remark)).concat(
+    warningsOf(answers, grid, lineOf).map(({ text }) => `warning: ${text}`),
+    troublesOf(answers, shownGrid).map((trouble) => `! ${trouble}`),
+  );
+  const names = new WholeAgents(grid.agents.values());
   const pending = [
     ...listPending(statuses.map((each) => ({ ...each, agent: whole.reword(each.agent) }))),
     ...pointToWork(statuses.map((each) => ({ ...each, agent: names.nameOf(each.agent) })), lineOf),

@@ -99,6 +99,8 @@ Deno.test("ovid status counts pending work, and lists the oldest with its text a
     "AGENT   PENDING                    KEY   AGE    ATTEMPT  LAST ERROR",
     "orders  activity charge            a\\rb  1m 1s  3        no\\n! \\u001b[2Jluck",
     "orders  question reserve to stock  -     0s     -        -",
+    "",
+    "warning: orders has 1 failing work item: see why with ovid work GRID orders",
   ]);
 });
 
@@ -209,6 +211,6 @@ Deno.test("ovid status shows the newest point of a backup, and says if the next 
   ]);
   assertEquals(linesOf({ ageMs: 86_400_000 }), ["the last backup point was 1d ago"]);
   assertEquals(linesOf(old), [
-    "the last backup point was 1m 21s ago, and the next is overdue: check that ovid backup still makes one every 10s",
+    "warning: the last backup point was 1m 21s ago, and the next is overdue: check that ovid backup still makes one every 10s",
   ]);
 });

@@ -10,6 +10,7 @@ import { clientFlags, readAddresses, shiftedAddress } from "../grid/addresses.ts
 import { type Command, UsageError } from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
+import { nextCommand } from "../grid/next_command.ts";
 import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
 import { provingSecret } from "../grid/secret.ts";
 import { openClientTransport } from "../grid/security.ts";
@@ -24,6 +25,7 @@ export const command: Command = {
   synopsis: "GRID",
   doc:
     `Prints the address of a page on this machine. It shows the health of the grid, its entities and its failing work.
+It names the troubles and warnings of ovid status, and plots the rate, errors and latency of the last 5 minutes.
 Under "Messages" it shows messages as they are delivered, and the state of each agent; only that view traces the boxes.
 "Show internals" adds replicas and their heartbeats. Boxes may start later, end and return. Boxes on other machines are
 shown if the grid has "security".
@@ -72,7 +74,8 @@ this command.`,
     await using supervisor = new BoxSupervisor(path, call);
     const addressOf = (box: BoxId) => addresses.get(box) ?? shiftedAddress(call, box);
     const look = () => lookAt({ path, grid, only: undefined, transport, addressOf });
-    await using inspector = new Inspector({ transport, addressOf, look, mayControl });
+    const lineOf = (name: string, ...operands: string[]) => nextCommand(call, name, operands);
+    await using inspector = new Inspector({ transport, addressOf, look, lineOf, mayControl });
     const token = crypto.randomUUID();
     return await servePages(call, `/${token}/`, async (request) => {
       const { method, url } = request;

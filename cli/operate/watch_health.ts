@@ -8,7 +8,9 @@ import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentHealth, Health } from "../../sim/viewer/watch/protocol.ts";
 import type { Look } from "./running_grid.ts";
-import { asText } from "./status.ts";
+import { failingIn, type LineOf } from "./pending.ts";
+import { requestsByAgent, troublesOf } from "./troubles.ts";
+import { warningsOf } from "./warnings.ts";
 import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { BoxStatus } from "../../box/status.ts";
 
@@ -29,7 +31,7 @@ export function entriesByAgent({ grid }: Look): Map<string, AgentEntry[]> {
 
 const shardOf = ({ id, type }: AgentEntry): string => roleOf(type) === "replica" ? groupOf(id) : id;
 
-export function healthOf(look: Look): Health {
+export function healthOf(look: Look, lineOf: LineOf): Health {
   const { answers, grid, remarks } = look;
   const up: Statuses = new Map(
     answers.flatMap((each) => "fault" in each ? [] : [[each.box, each.status]]),
@@ -38,15 +40,18 @@ export function healthOf(look: Look): Health {
     boxes: answers.map(({ box }) => {
       const status = up.get(box);
       if (status === undefined) return { box, condition: "down" };
-      const { awaits, version, upMs } = status;
-      return { box, condition: awaits.length === 0 ? "up" : "not ready", version, upMs };
+      const { awaits, version, upMs, disk } = status;
+      return { box, condition: awaits.length === 0 ? "up" : "not ready", version, upMs, disk };
     }),
     agents: Array.from(
       entriesByAgent(look),
       ([agent, entries]) => healthOfAgent(agent, entries, up),
     ),
-    // The page must not call healthy what `ovid status` objects to.
-    troubles: asText(answers, grid).match(/(?<=^! ).*/gm) ?? [],
+    troubles: troublesOf(answers, grid),
+    throwing: [...requestsByAgent(answers)].filter(([, all]) =>
+      all.some(({ throwing }) => throwing.length > 0)
+    ).map(([agent]) => agent),
+    warnings: warningsOf(answers, grid, lineOf),
     remarks,
   };
 }
@@ -77,12 +82,6 @@ function healthOfAgent(agent: string, entries: readonly AgentEntry[], up: Status
     holdsWork: all.some(({ says }) => says.holdsWork === true),
     isIndexing: isKeyed && all.some(({ says }) => says.indexed !== undefined),
   };
-}
-
-/** A box of an earlier release has no count, and tells only the errors of its oldest work. */
-function failingIn(says: AgentStatus): unknown {
-  const { failing, oldest } = fieldsOf(says[pendingField]);
-  return failing ?? [oldest].flat().filter((work) => fieldsOf(work).error !== undefined).length;
 }
 
 function findRunning(

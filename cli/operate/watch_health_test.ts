@@ -4,9 +4,10 @@ import type { BoxStatus } from "../../box/status.ts";
 import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { partType } from "../../core/grid/parts.ts";
+import { partType, proxyOn } from "../../core/grid/parts.ts";
 import type { Health } from "../../sim/viewer/watch/protocol.ts";
 import { findingsOf, firstViewOf } from "../../sim/viewer/watch/verdict.ts";
+import { asText } from "./status.ts";
 import { healthOf } from "./watch_health.ts";
 
 const boxOf = (number: number) => `127.0.0.1:${number}` as BoxId;
@@ -18,6 +19,7 @@ const entries = [
   ...[1, 2].flatMap((shard) =>
     [1, 2, 3].map((box) => entry(`${shardOf(shard)}/r${box}of3`, partType("order", "vr"), box))
   ),
+  entry(proxyOn(boxOf(1), "orders" as AgentId), "proxy", 1),
   entry("web", "gateway", 3),
 ];
 
@@ -32,6 +34,11 @@ function leading(
   return [{ agent, life: "running", says: { leader: agent, position } }, ...own];
 }
 
+const textsOf = (
+  { warnings, troubles }: Health,
+) => [...warnings.map(({ text }) => text), ...troubles];
+
+/** Also asserts that `ovid status` names the same troubles and warnings. */
 function health(...boxes: (Partial<BoxStatus> | "down")[]): Health {
   const answers = boxes.map((told, at): StatusAnswer => {
     const box = boxOf(at + 1);
@@ -40,11 +47,13 @@ function health(...boxes: (Partial<BoxStatus> | "down")[]): Health {
     const lists = { awaits: [], heard: [], links: [], statuses: [] };
     return { box, status: { type: "status", box, version: "1", ...figures, ...lists, ...told } };
   });
-  return healthOf({
-    answers,
-    grid: { agents: new Map(entries.map((each) => [each.id, each])) },
-    remarks: [],
-  });
+  const grid = { agents: new Map(entries.map((each) => [each.id, each])) };
+  const found = healthOf(
+    { answers, grid, remarks: [] },
+    (name, agent) => `ovid ${name} GRID ${agent}`,
+  );
+  assertEquals(asText(answers, grid).match(/(?<=^! |^warning: ).*/gm) ?? [], textsOf(found));
+  return found;
 }
 
 const wordsOf = (health: Health) =>
@@ -112,4 +121,49 @@ Deno.test("work that fails on a box of an earlier release is not healthy", () =>
   assertEquals(wordsOf(health(first, { statuses: leading(2, 2, says) }, {})), [
     "failed: 1 work item failing",
   ]);
+});
+
+const threw = (
+  errors: number,
+  ...throwing: string[]
+) => [{ agent: "orders", outcomes: {}, latency: [], throwing, errors }];
+
+Deno.test("a handler that keeps throwing is one trouble, with its type and its boxes", () => {
+  const requests = threw(9, "pay");
+  const found = health({ ...first, requests }, { ...second, requests }, { requests: threw(0) });
+  assertEquals(textsOf(found), [
+    'orders keeps throwing on "pay": see the errors in the logs of 127.0.0.1:1, 127.0.0.1:2',
+  ]);
+  assertEquals(wordsOf(found), ["failed: orders keeps throwing"]);
+});
+
+Deno.test("each warning is named once, and is no trouble", () => {
+  const says = { entities: 5, overloaded: true, "ovid.pending": { failing: 3, stuck: 1 } };
+  const both = { requests: threw(2), backup: { ageMs: 900_000, everyMs: 1000 } };
+  const found = health(
+    { ...both, statuses: leading(1, 1, says) },
+    { ...both, statuses: leading(2, 2, says) },
+    { room: "low", statuses: leading(2, 3, says, 8) },
+  );
+  assertEquals([found.troubles, found.warnings.length], [[], 6]);
+  assertEquals(wordsOf(found), [
+    "failed: 4 work items failing",
+    "failed: orders has 2 stuck runs",
+    "warned: orders is overloaded",
+    "warned: orders has handler errors",
+    "warned: The disk of 127.0.0.1:3 is nearly full",
+    "warned: The backup is overdue",
+  ]);
+});
+
+Deno.test("a lost replica is named, by its cause if that is known", () => {
+  const replica = { agent: "", group: shardOf(1), hasLeader: true, differs: false };
+  const leader = { ...first, replicas: [{ ...replica, leading: { members: 3, up: 2, lag: 0 } }] };
+  assertEquals(wordsOf(health(leader, second, {})), [
+    "warned: orders (shard 1 of 2) has only 2 of 3 replicas",
+  ]);
+  assertEquals(textsOf(health(leader, second, "down")), ["127.0.0.1:3 is down: refused"]);
+  const hung = health(leader, second, { disk: "stalled", awaits: ["its disk, which is stalled"] });
+  assertEquals(hung.troubles, ["127.0.0.1:3 waits for its disk, which is stalled"]);
+  assertEquals(wordsOf(hung), ["failed: The disk of 127.0.0.1:3 is stalled"]);
 });

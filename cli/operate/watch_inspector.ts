@@ -1,4 +1,4 @@
-// Answers the questions of the page of `ovid watch`: health, entities, failing work, and actions on work.
+// Answers the questions of the page of `ovid watch`: health, traffic, entities, failing work, and actions on work.
 
 import { z } from "zod";
 import { AgentClient } from "../../client/agent_client.ts";
@@ -15,25 +15,33 @@ import {
   type Outcome,
   type Question,
 } from "../../sim/viewer/watch/protocol.ts";
+import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
+import type { LineOf } from "./pending.ts";
 import type { Look } from "./running_grid.ts";
 import { entriesByAgent, healthOf } from "./watch_health.ts";
+import { TrafficHistory } from "./watch_traffic.ts";
 
 export interface InspectorOptions {
   readonly transport: Transport;
   readonly addressOf: (box: BoxId) => string;
   readonly look: () => Promise<Look>;
+  readonly lineOf: LineOf;
   readonly mayControl: boolean;
 }
 
 /** How long the search for one page, or a count, may go on. */
 const searchMsMax = 20_000;
 
+/** The time between two looks for the plots. */
+const sampleMs = 2000;
+
 const text = z.string();
 const paged = { agent: text, limit: z.number(), after: text.optional() };
 const conditions = z.array(z.tuple([text, z.enum(textOperators), text]));
 const questionSchema: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.object({ type: z.literal("health") }),
+  z.object({ type: z.literal("traffic"), agent: text.optional() }),
   z.object({
     type: z.literal("entities"),
     ...paged,
@@ -63,15 +71,27 @@ const questionSchema: z.ZodType<Question> = z.discriminatedUnion("type", [
   }),
 ]);
 
-/** Keeps a client for each agent that a page has asked about. */
+/** Keeps a client for each agent that a page has asked about, and samples the traffic even while no page is open. */
 export class Inspector implements AsyncDisposable {
   readonly #options: InspectorOptions;
   readonly #clients = new Map<string, AgentClient>();
+  readonly #traffic = new TrafficHistory();
+  readonly #ending = new AbortController();
   #looking: Promise<Look> | undefined;
   #seen: Look | undefined;
 
   constructor(options: InspectorOptions) {
     this.#options = options;
+    this.#sampleTraffic(this.#ending.signal);
+  }
+
+  async #sampleTraffic(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      // A look that fails leaves a gap in the plots. The page gets the reason when it asks for the health.
+      const answers = await this.#look().then((look) => look.answers, () => []);
+      this.#traffic.add(answers, performance.now());
+      await pause(sampleMs, signal);
+    }
   }
 
   /** The answer as JSON, or the reason for a failure as text. */
@@ -100,7 +120,8 @@ export class Inspector implements AsyncDisposable {
   }
 
   async #ask(question: Question): Promise<Answers[keyof Answers]> {
-    if (question.type === "health") return healthOf(await this.#look());
+    if (question.type === "health") return healthOf(await this.#look(), this.#options.lineOf);
+    if (question.type === "traffic") return this.#traffic.read(question.agent, performance.now());
     const { agent, ...fields } = question;
     const client = this.#clientOf(agent, this.#seen ?? await this.#look());
     if (fields.type === "work") return await act(client, fields);
@@ -139,6 +160,7 @@ export class Inspector implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#ending.abort();
     await Promise.all(Array.from(this.#clients.values(), (client) => client.close()));
   }
 }

@@ -1,11 +1,11 @@
 // Finding and repairing an order on the page of `ovid watch`: a real browser, three boxes and two shards.
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import type { Page } from "playwright-core";
 import { eventually } from "../eventually.ts";
 import { browserTest as test, withPage } from "./browser.ts";
-import { freePorts, Running, Workspace } from "./support.ts";
+import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 /** A failed charge waits an hour, so only the operator repeats it. */
 const order = `import { defineAgent } from "ovid"; import { z } from "zod";
@@ -22,6 +22,7 @@ export default defineAgent({
   index: ({ status, customer }) => ({ status, customer }),
   on: {
     place(_, { customer, pays }, ctx) {
+      if (customer === "") throw new Error("no customer");
       ctx.append({ status: pays ? "paying" : "placed", customer });
       if (pays) ctx.run("charge", 500), ctx.setAlarm("remind", ctx.wallNow + 86400000);
       ctx.answer({ type: "ok" });
@@ -220,7 +221,41 @@ test("ovid watch: finds one of 10,000 orders, shows the bank's error, and repair
   });
 });
 
-test("ovid watch: shows work that has given up, also of an agent on one box without entities", async () => {
+/** One error is a warning, and five in a row are a trouble, on the page as in `ovid status`. */
+async function watchErrors(
+  page: Page,
+  client: AgentClient,
+  grid: string,
+  box: string,
+): Promise<void> {
+  const fail = () =>
+    assertRejects(() => client.ask({ type: "place", order: "b", customer: "", pays: false }));
+  const status = (...flags: string[]) => ovid(["status", grid, ...flags]);
+  await follow(page, "Health");
+  await see(page, "figure", /failed 0\/s/);
+  assertEquals((await status("--strict")).code, 0);
+  await fail();
+  await see(page, "header.warned", "till has handler errors");
+  const warned = await status("--json");
+  assertEquals([warned.code, (await status("--strict")).code], [0, 1]);
+  assertEquals(JSON.parse(warned.stdout).warnings, [await page.textContent(".note.warned")]);
+
+  for (let more = 0; more < 4; more++) await fail();
+  await see(page, "header.failed", "till keeps throwing");
+  const failed = await status("--json");
+  assertEquals([failed.code, (await status(box, "--ready")).code], [1, 0]);
+  assertEquals(JSON.parse(failed.stdout).troubles, [await page.textContent(".note.failed")]);
+
+  await page.getByLabel("Plotted agent").selectOption("till");
+  await page.reload();
+  await page.getByRole("img", { name: /^Errors over time, at most (?!0\/s)/ }).waitFor();
+  assertEquals(await page.getByLabel("Plotted agent").inputValue(), "till");
+  await page.getByRole("img", { name: "Rate" }).hover();
+  await see(page, ".plots-heading", /values of 1[45]\d s ago/i);
+  await assertFits(page, "errors");
+}
+
+test("ovid watch: shows work that has given up and handler errors, also of an agent on one box without entities", async () => {
   using workspace = new Workspace();
   const box = `127.0.0.1:${freePorts(1)[0]}`;
   const grid = workspace.file("grid.json");
@@ -248,5 +283,6 @@ test("ovid watch: shows work that has given up, also of an agent on one box with
     await see(page, "header.fine", "Healthy");
     await page.goto(page.url().replace("till", "toll"));
     await see(page, "main", 'The grid has no agent "toll"');
+    await watchErrors(page, client, grid, box);
   });
 });

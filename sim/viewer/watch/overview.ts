@@ -1,18 +1,22 @@
-// The view "Health": what is wrong, the agents with their work, and the boxes.
+// The view "Health": what is wrong, the requests, the agents with their work, and the boxes.
 
 import { type ComponentChild, h } from "preact";
 import { formatDuration, formatNumber, link, quiet, table, userText } from "./elements.ts";
+import type { Place } from "./place.ts";
 import type { AgentHealth, Health } from "./protocol.ts";
+import { Requests } from "./requests.ts";
 
-export function overview({ agents, boxes, troubles, remarks }: Health): ComponentChild {
+export function overview(grid: Health, place: Place): ComponentChild {
+  const { agents, boxes, troubles, warnings, remarks } = grid;
   return [
-    troubles.length > 0 &&
-    h("div", { class: "note failed" }, troubles.map((each) => h("p", null, userText(each, 2000)))),
+    note("failed", troubles),
+    note("warned", warnings.map(({ text }) => text)),
+    h(Requests, { place }),
     h("h2", null, "Agents"),
     table(
       "Agents",
       ["Agent", "Condition", "Entities", "Pending", "Failing", "Held", "Given up"],
-      agents.map((each) => ({ id: each.agent, cells: cellsOf(each) })),
+      agents.map((each) => ({ id: each.agent, cells: cellsOf(each, grid) })),
     ),
     h("h2", null, "Boxes"),
     table(
@@ -33,7 +37,12 @@ export function overview({ agents, boxes, troubles, remarks }: Health): Componen
   ];
 }
 
-function cellsOf(health: AgentHealth): ComponentChild[] {
+function note(level: string, lines: readonly string[]): ComponentChild {
+  return lines.length > 0 &&
+    h("div", { class: `note ${level}` }, lines.map((line) => h("p", null, userText(line, 2000))));
+}
+
+function cellsOf(health: AgentHealth, grid: Health): ComponentChild[] {
   const { agent, shards, unreached, entities, pending, failing, held, givenUp } = health;
   const figure = (amount: number) => {
     if (unreached.length > 0) return amount === 0 ? "unknown" : `at least ${formatNumber(amount)}`;
@@ -41,7 +50,7 @@ function cellsOf(health: AgentHealth): ComponentChild[] {
   };
   const failures = (amount: number, level: string) =>
     amount === 0 ? figure(0) : link({ view: "failing", agent }, figure(amount), { class: level });
-  const [level, condition] = conditionOf(health);
+  const [level, condition] = conditionOf(health, grid);
   return [
     [
       entities === undefined ? agent : link({ view: "entities", agent }, agent),
@@ -57,12 +66,18 @@ function cellsOf(health: AgentHealth): ComponentChild[] {
 }
 
 function conditionOf(
-  { shards, unreached, failing, outdated, holdsWork, isIndexing }: AgentHealth,
+  { agent, shards, unreached, failing, outdated, holdsWork, isIndexing }: AgentHealth,
+  { throwing, warnings }: Health,
 ): [level: string, words: string] {
+  const has = (kind: string) => warnings.some((each) => each.agent === agent && each.kind === kind);
   if (unreached.length === shards) return ["failed", "unreachable"];
   if (unreached.length > 0) return ["failed", `cannot reach ${unreached.join(", ")}`];
+  if (throwing.includes(agent)) return ["failed", "keeps throwing"];
+  if (has("stuck")) return ["failed", "runs are stuck"];
   if (failing > 0) return ["failed", "work is failing"];
   if (outdated > 0) return ["failed", "its upgrade is failing"];
+  if (has("overloaded")) return ["warned", "overloaded"];
+  if (has("errors")) return ["warned", "has handler errors"];
   if (holdsWork) return ["warned", "work is on hold"];
   return ["", isIndexing ? "building its index" : "running"];
 }

@@ -13,6 +13,7 @@ const texts = [
   "offset",
   "ask",
   "count",
+  "plot",
 ] as const;
 const wherePrefix = "where.";
 

@@ -25,6 +25,7 @@ export type WorkItem = { readonly work: string; readonly key?: string };
 
 export type Question =
   | { readonly type: "health" }
+  | { readonly type: "traffic"; readonly agent?: string | undefined }
   | { readonly agent: string }
     & (
       | Paging & {
@@ -56,6 +57,7 @@ export type Question =
 
 export interface Answers {
   readonly health: Health;
+  readonly traffic: Traffic;
   readonly entities: Results["ovid.entities"];
   /** With `by`, it has the largest counts, and the number of distinct values. */
   readonly count: {
@@ -77,11 +79,23 @@ export interface Health {
     readonly condition: "up" | "not ready" | "down";
     readonly version?: string;
     readonly upMs?: number;
+    /** What is wrong with its disk, as an adjective. */
+    readonly disk?: string | undefined;
   }[];
   readonly agents: readonly AgentHealth[];
   /** What needs an operator, and what one should know, in the words of `ovid status`. */
   readonly troubles: readonly string[];
   readonly remarks: readonly string[];
+  /** The agents with a handler that keeps throwing. Each has one of the troubles. */
+  readonly throwing: readonly string[];
+  /** See `Warning` in cli/operate/warnings.ts. */
+  readonly warnings: readonly {
+    readonly kind: string;
+    readonly agent?: string;
+    readonly amount?: number | undefined;
+    readonly summary: string;
+    readonly text: string;
+  }[];
 }
 
 /** Its numbers are sums over the shards that were reached. An agent without `shard` counts as one. */
@@ -100,4 +114,28 @@ export interface AgentHealth {
   readonly outdated: number;
   readonly holdsWork: boolean;
   readonly isIndexing: boolean;
+}
+
+/** How far the plots go back, and over how long each of their points is averaged. */
+export const plottedMs = 300_000;
+export const averagedMs = 10_000;
+
+export interface Traffic {
+  /** The oldest first. There are none for the times when no box told its counts. */
+  readonly points: readonly TrafficPoint[];
+  /** The agents that have had requests. */
+  readonly agents: readonly string[];
+  /** The boxes that told no counts at the last look. */
+  readonly uncounted: readonly { readonly box: string; readonly reason: string }[];
+}
+
+export interface TrafficPoint {
+  readonly ageMs: number;
+  /** Requests a second: all, those whose handler threw, and those that an overloaded or unavailable agent refused. */
+  readonly answered: number;
+  readonly failed: number;
+  readonly refused: number;
+  /** Missing if no request has run. */
+  readonly medianMs?: number | undefined;
+  readonly p99Ms?: number | undefined;
 }

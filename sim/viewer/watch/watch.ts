@@ -49,7 +49,7 @@ function Page(): ComponentChild {
       "main",
       { id: "view", tabIndex: -1 },
       view === "health"
-        ? answered(health, overview)
+        ? answered(health, (answer) => overview(answer, place))
         : agentView(health, { place, revision, controlFlag, act: mayControl ? act : undefined }),
     ),
     panel,

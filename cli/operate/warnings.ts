@@ -1,0 +1,139 @@
+// What an operator should look into, though the grid serves. `ovid status` and the page of `ovid watch` share it.
+// Unlike a trouble, a warning changes the exit code only with --strict: scripts that restart boxes must go on.
+
+import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { BoxStatus } from "../../box/status.ts";
+import { count } from "../../core/config/wording.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { describeGroup, groupOf } from "../../core/grid/parts.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import { describeBackup, type LastBackup, lastBackupIn } from "./last_backup.ts";
+import { failingIn, type LineOf, stuckIn } from "./pending.ts";
+import { nameLogs, requestsByAgent, statusesIn, troublesAt } from "./troubles.ts";
+
+export interface Warning {
+  readonly kind: "failing" | "stuck" | "overloaded" | "errors" | "replica" | "disk" | "backup";
+  readonly agent?: string;
+  /** How many items of work, or runs, it concerns. */
+  readonly amount?: number | undefined;
+  /** A few words, for a heading. */
+  readonly summary: string;
+  /** What is wrong, and what to do. */
+  readonly text: string;
+}
+
+/** Each warning once, however many boxes and shards tell of it. */
+export function warningsOf(
+  answers: readonly StatusAnswer[],
+  grid: Pick<Grid, "agents">,
+  lineOf: LineOf,
+  backup: LastBackup | undefined = lastBackupIn(answers),
+): Warning[] {
+  const boxes = statusesIn(answers);
+  const whole = new WholeAgents(grid.agents.values());
+  const agents = Map.groupBy(latestStatuses(boxes), ({ agent }) => whole.nameOf(agent));
+  // A box that is down, cut off or not ready is named already, and explains its silent replicas.
+  const areBoxesFine = answers.every((answer) => troublesAt(answer).length === 0);
+  return [
+    ...[...agents].flatMap(([agent, parts]) => warnOfAgent(agent, parts, lineOf)),
+    ...warnOfErrors(answers),
+    ...areBoxesFine ? boxes.flatMap(warnOfReplicas) : [],
+    ...boxes.flatMap(warnOfDisk),
+    ...backup?.overdue
+      ? [
+        { kind: "backup", summary: "The backup is overdue", text: describeBackup(backup) } as const,
+      ]
+      : [],
+  ];
+}
+
+/** One status for each name. A former leader may still tell of its shard, so the box that has got furthest counts. */
+function latestStatuses(boxes: readonly BoxStatus[]): BoxStatus["statuses"] {
+  const all = boxes.flatMap(({ statuses }) => {
+    const led = new Map(
+      statuses.filter(({ agent, says }) => says.leader === agent).map((
+        { agent, says },
+      ) => [groupOf(agent), Number(says.position)]),
+    );
+    return statuses.map((status) => ({ ...status, position: led.get(status.agent) ?? -1 }));
+  });
+  return [...Map.groupBy(all, ({ agent }) => agent).values()].flatMap((same) =>
+    same.sort((a, b) => b.position - a.position).slice(0, 1)
+  );
+}
+
+function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf): Warning[] {
+  const warnings: Warning[] = [];
+  const add = (kind: Warning["kind"], summary: string, advice: string, amount?: number) =>
+    warnings.push({ kind, agent, amount, summary, text: `${summary}: ${advice}` });
+  const stuck = parts.reduce((sum, { says }) => sum + stuckIn(says), 0);
+  // Each stuck run is also one item of failing work.
+  const failing = parts.reduce((sum, { says }) => sum + failingIn(says), 0) - stuck;
+  const work = lineOf("work", agent);
+  if (failing > 0) {
+    add(
+      "failing",
+      `${agent} has ${count(failing, "failing work item")}`,
+      `see why with ${work}`,
+      failing,
+    );
+  }
+  if (stuck > 0) {
+    add(
+      "stuck",
+      `${agent} has ${count(stuck, "stuck run")}`,
+      `deploy corrected code; see why with ${work}`,
+      stuck,
+    );
+  }
+  if (parts.some(({ says }) => says.overloaded === true)) {
+    add(
+      "overloaded",
+      `${agent} is overloaded`,
+      "send fewer calls, move computation to activities, or add shards",
+    );
+  }
+  return warnings;
+}
+
+function warnOfErrors(answers: readonly StatusAnswer[]): Warning[] {
+  return [...requestsByAgent(answers)].flatMap(([agent, all]) => {
+    const errors = all.reduce((sum, { errors }) => sum + errors, 0);
+    // A handler that always throws is a trouble.
+    if (errors === 0 || all.some(({ throwing }) => throwing.length > 0)) return [];
+    const logs = nameLogs(all.filter(({ errors }) => errors > 0));
+    const text = `${agent} had ${count(errors, "handler error")} in the last minute: see ${logs}`;
+    return [{ kind: "errors", agent, summary: `${agent} has handler errors`, text }];
+  });
+}
+
+function warnOfReplicas({ replicas = [] }: BoxStatus): Warning[] {
+  return replicas.flatMap(({ group, leading }) => {
+    if (leading === undefined || leading.up >= leading.members) return [];
+    const summary = `${describeGroup(group)} has only ${leading.up} of ${leading.members} replicas`;
+    return [{
+      kind: "replica",
+      summary,
+      text:
+        `${summary}: see which are missing with ovid status --parts, and read the logs of their boxes`,
+    }];
+  });
+}
+
+/** The remark in which a box says that its disk is nearly full. It is shown as a warning instead. */
+export function lowDiskRemarkOf({ room, remarks }: BoxStatus): string | undefined {
+  return room === "low"
+    ? remarks?.find((remark) => remark.startsWith("has a disk that"))
+    : undefined;
+}
+
+/** A full disk is a trouble, which its box objects to. */
+function warnOfDisk(status: BoxStatus): Warning[] {
+  if (status.room !== "low") return [];
+  const remark = lowDiskRemarkOf(status) ?? "has a disk that is nearly full";
+  return [{
+    kind: "disk",
+    summary: `The disk of ${status.box} is nearly full`,
+    text: `${status.box} ${remark}; delete data, or free room on the disk`,
+  }];
+}
