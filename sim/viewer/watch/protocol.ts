@@ -121,7 +121,7 @@ export const plottedMs = 300_000;
 export const averagedMs = 10_000;
 
 export interface Traffic {
-  /** The oldest first. There are none for the times when no box told its counts. */
+  /** The oldest first. A time at which no box told its counts has no point. */
   readonly points: readonly TrafficPoint[];
   /** The agents that have had requests. */
   readonly agents: readonly string[];
