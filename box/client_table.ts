@@ -11,7 +11,7 @@ import { failureOf, failureSender, failureType } from "../core/messages/failure.
 import { type Grid, isOn } from "../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
 import { isInspection, needsControl } from "../core/messages/inspection.ts";
-import { exporterOf, proxyOn } from "../core/grid/parts.ts";
+import { exporterOf, groupOf, proxyOn, roleOf } from "../core/grid/parts.ts";
 import { requestTagOf } from "../core/contract/tags.ts";
 import {
   formatIdentity,
@@ -176,8 +176,8 @@ export class ClientTable {
       return `takes nothing nested deeper than ${messageDepthMax}`;
     }
     if (isInspection(type)) return undefined;
-    if (receiver.isPart && validateRight(this.#proofOf(from), "control") !== undefined) {
-      return "needs the right to control";
+    if (receiver.isPart && validateOperator(this.#proofOf(from)) !== undefined) {
+      return "needs the right to control, or the secret of the grid";
     }
     const fromClients = this.#options.definitions.get(receiver.type)?.fromClients;
     if (fromClients === undefined || fromClients.includes(type)) return undefined;
@@ -192,7 +192,12 @@ export class ClientTable {
     const { grid: { agents }, box } = this.#options;
     const entry = agents.get(name) ?? agents.get(proxyOn(box, name));
     if (entry?.box !== box) return undefined;
-    const receiver = { type: entry.type, isPart: this.#isPart(name) };
+    // During a change, a group may run while its agent has no proxies.
+    const isPart = this.#isPart(name) ||
+      agents.values().some(({ id, type }) =>
+        roleOf(type) === "replica" && groupOf(id) === groupOf(name)
+      );
+    const receiver = { type: entry.type, isPart };
     this.#agents.set(name, receiver);
     return receiver;
   }

@@ -63,17 +63,23 @@ Deno.test("a client that may not control the boxes reaches an agent on several o
   });
   const here = [...grid.agents.values()].filter((agent) => agent.box === box).map(({ id }) => id);
   assert(here.length > 4);
-  clientTable.enter(agentId("kim"), () => {}, { identity: { role: "write", name: "kim" } });
-  for (const to of [agentId("boss"), ...here]) {
-    clientTable.hear({ from: agentId("kim"), to, message: { type: "invoke" } });
+  const reachedWith = (proof: Proof) => {
+    const from = agentId("kim");
+    clientTable.enter(from, () => {}, proof);
+    for (const to of [agentId("boss"), ...here]) {
+      clientTable.hear({ from, to, message: { type: "invoke" } });
+    }
+    clientTable.leave(from);
+    return reached.splice(0);
+  };
+  const others = [holding("write"), holding("box"), { trusted: false }];
+  for (const proof of others) assertEquals(reachedWith(proof), ["boss", "team/a"]);
+  for (const proof of [holding("control"), { trusted: true }, {}]) {
+    assertEquals(reachedWith(proof), ["boss", ...here]);
   }
-  assertEquals(reached.splice(0), ["boss", "team/a"]);
-  clientTable.hear({
-    from: agentId("ops"),
-    to: agentId("boss/r1of2"),
-    message: { type: "request" },
-  });
-  assertEquals(reached, ["boss/r1of2"]);
+  const withoutProxies = new Map(grid.agents.entries().filter(([id]) => !id.includes("/at/")));
+  clientTable.follow({ ...grid, agents: withoutProxies });
+  for (const proof of others) assertEquals(reachedWith(proof), ["team/a"]);
 });
 
 Deno.test("a client asks replicas, but does not take part in their protocol", () => {
@@ -128,6 +134,7 @@ Deno.test("a client's message is not nested so deep that an agent could not pass
 
 Deno.test("mail for an agent that is not here is reported, except while the grid changes", () => {
   const { grid } = parseGrid(JSON.stringify({ chat: { type: "chat", box: boxA } }), "g.json");
+  assert(grid !== undefined);
   const reportsOf = (isUnsettled: boolean) => {
     const reports: string[] = [];
     new ClientTable({

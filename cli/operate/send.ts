@@ -16,6 +16,8 @@ import { describeMismatch } from "../../core/schemas/schema.ts";
 import { readServed } from "../../core/messages/served.ts";
 import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import type { Transport } from "../../transport/transport.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import { provingSecret } from "../grid/secret.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";
@@ -82,7 +84,11 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     const client = readClient(call.value("as"), [...grid.agents.keys(), ...draft.agents.keys()]);
     const problem = key === undefined ? undefined : validateIdempotencyKey(key);
     if (problem !== undefined) throw new UsageError(problem);
-    const transport = await openClientTransport(grid, call);
+    const plain = await openClientTransport(grid, call);
+    // Only a part needs the secret, which another user of the machine cannot read.
+    const transport = new WholeAgents(agents).isPart(name)
+      ? provingSecret(plain, grid, call)
+      : plain;
     const question = { id: agentId(name), client, transport, message, timeoutMs, key };
     const places = new Map([first, ...others].map(({ box }) => [box, addresses.get(box) ?? box]));
     const learn = (box: BoxId, address: string) =>
