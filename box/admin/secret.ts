@@ -1,7 +1,8 @@
 // The shared secret of a grid's boxes on one machine. Other users cannot read it, so they can neither act as a box or its
 // agents nor read their mail.
 
-import { join } from "@std/path";
+import { dirname, join } from "@std/path";
+import { unlessThrown } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { drawSecret, withSecret } from "../../transport/secret.ts";
 import type { Transport } from "../../transport/transport.ts";
@@ -43,11 +44,19 @@ export function removeSecret(folder: string): void {
   for (const file of [path, sumFileOf(path)]) ifThere(() => Deno.removeSync(file));
 }
 
-/** Creates the secret when a whole grid starts, unless there is one. */
+/** Creates the secret of a grid, unless there is one. */
 export function makeSecret(grid: Grid): void {
   if (grid.security !== undefined || findSecret(grid) !== undefined) return;
   const folder = gridFolder(grid.file);
   Deno.mkdirSync(folder, { recursive: true });
+  // Boxes that start together must not each draw their own.
+  using lock = Deno.openSync(join(dirname(folder), ".lock"), {
+    write: true,
+    create: true,
+    ...ownerOnly,
+  });
+  lock.lockSync(true);
+  if (findSecret(grid) !== undefined) return;
   removeSecret(folder);
   writeWithSumFile(join(folder, name), drawSecret(), ownerOnly);
 }
@@ -58,8 +67,7 @@ function secretOf(grid: Grid): Content<string> | undefined {
 }
 
 /**
- * The secret for a box, if there is one: boxes that were always started one by one have none. That of a release gets its
- * checksum here.
+ * The secret for a box, if there is one. That of a release gets its checksum here.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
@@ -90,7 +98,10 @@ export function withGridSecret(transport: Transport, ...grids: readonly Grid[]):
   };
 }
 
-/** The secret of a box that starts now. A new box gets that of the running grid when a change joins their folders. */
+/**
+ * The secret of a box that starts now. A box that starts later may create it, and a new box gets that of the running grid
+ * when a change joins their folders.
+ */
 export function followSecret(grid: Grid): () => string | undefined {
   let [folder, secret] = [gridFolder(grid.file), findSecret(grid)];
   return () => {
@@ -99,6 +110,8 @@ export function followSecret(grid: Grid): () => string | undefined {
     if (now !== folder && realOf(folder) === realOf(now)) {
       [folder, secret] = [now, findSecret(grid)];
     }
+    // A damaged file is reported by the next start or command.
+    if (grid.security === undefined) secret ??= unlessThrown(() => readSecret(folder))?.value;
     return secret;
   };
 }

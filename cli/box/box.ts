@@ -32,6 +32,7 @@ was edited to put an agent's data elsewhere, they go on with the version that th
 Variables that are not set are read from .env beside the grid file, except with --sandbox.
 The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log] [-loss=P] [-master=PORT] GRID BOX\` works, too.`,
   operands: [0, 2],
+  alternatives: [["secret", "insecure"], ["secret", "at"]],
   flags: {
     "--attach AGENT": "Connect the terminal to this agent",
     "--master PORT": "Port for commands from a master, on loopback; 10000 or higher",
@@ -39,6 +40,8 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--seed N": "Seed for dropped messages and the agents' random numbers; default: random",
     "--new": "Start replicas with an empty disk; only for the very first start of their group",
     "--join": "Run no agent until ovid apply adds this box to a running grid",
+    "--secret":
+      "Create the grid's secret without waiting for the other boxes, which must use this grid file",
     "--drop-lost ID,...": "Delete what a damaged store has lost; ovid status gives the id",
     "--hold-work": "Run no activity, alarm or durable question, as for trying out a backup",
     "--debug": "Log the agents' debug notes",

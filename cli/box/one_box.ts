@@ -25,6 +25,7 @@ import { openLog, readLogFormat } from "../shell/log.ts";
 import { version } from "../shell/self.ts";
 import { codes, hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
 import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
+import { provideSecret } from "./box_secret.ts";
 import { starterOf, tellParent, tellParentOfDrain } from "./child_box.ts";
 import { makeCollector } from "./collector.ts";
 import { readMetricsAddress } from "./metrics_flag.ts";
@@ -120,6 +121,7 @@ export async function runOneBox(
     log,
     debug: call.has("debug"),
   });
+  using _secret = provideSecret(grid, options, call, log);
   const reload = call.has("watch") ? await import("./plugin_reload.ts") : undefined;
   const activities = { ...options.activities };
   const { types } = present;
