@@ -65,6 +65,7 @@ Deno.test("composeFile() gives each box a service, a volume, and the names of al
       "--data=/data",
       "--insecure",
       at,
+      "--metrics=0.0.0.0:9464",
     ]);
     assertEquals(service.volumes, [
       { type: "bind", source: ".", target: "/grid", read_only: true },

@@ -30,6 +30,8 @@ export interface BackupPlan {
 export interface Deployment {
   readonly grid: Grid;
   readonly terminals: readonly AgentId[];
+  /** Whether an agent other than a built-in gateway may serve HTTP. */
+  readonly hasOwnServers?: boolean;
   readonly image: string;
   /** With it, `files` has only the grid's file. */
   readonly project?: ImageProject | undefined;
@@ -113,6 +115,20 @@ export function gatewayPorts({ agents }: Grid): GatewayPort[] {
     return port === 0 ? [] : [{ id, box, hostname: String(hostname), port: Number(port) }];
   });
 }
+
+/** The port at which each container serves its metrics: the usual one, or the next that the grid does not use. */
+export function metricsPortOf({ agents, boxes }: Grid): number {
+  const taken = new Set([
+    ...boxes.map(portOf).map(Number),
+    ...agents.values().map(({ attrs }) => attrs.port),
+  ]);
+  let port = 9464;
+  while (taken.has(port)) port++;
+  return port;
+}
+
+/** The flag with which the box in a container serves its metrics. */
+export const metricsFlag = (grid: Grid): string => `--metrics=0.0.0.0:${metricsPortOf(grid)}`;
 
 /** Whether a hostname stands for all addresses of a machine. */
 export const isEveryAddress = (hostname: string): boolean =>

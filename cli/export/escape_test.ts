@@ -85,7 +85,7 @@ Deno.test("kubernetesManifest() passes any name through Kubernetes and the shell
         unknown,
       ];
       const [{ data = {} }, , , set] = objects;
-      assertEquals([objects.length, Object.values(data)], [5, [plugin]]);
+      assertEquals([objects.length, Object.values(data)], [6, [plugin]]);
       assert(Object.keys(data).every((key) => /^\w[\w.-]*$/.test(key)));
       const [container] = set.spec?.template.spec?.containers ?? [];
       assertEquals(container?.image, name);

@@ -19,6 +19,8 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
+import { accessWarning } from "./access_warning.ts";
+import { isGatewayType } from "./network_policy.ts";
 import { backupFlags, readBackupPlan } from "./backup_plan.ts";
 import { attachFlag, type Deployment, deploymentName } from "./deployment.ts";
 import { lockWarning, writeDockerFiles } from "./dockerfile.ts";
@@ -61,6 +63,9 @@ kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a S
 systemd: each box is an instance of one unit. It expects this program and the grid where they are now, on each machine.
 folder: a copy of the grid, its plugins, activities and packages, but no keys and no "simulation". It runs without the project, and can be exported in turn.
 dockerfile: a Dockerfile and a .dockerignore for the grid's project, which uses npm, pnpm or Yarn. ovid new service writes those for npm.
+
+Give the grid certificates first, with ovid keys. Without them, containers run with --insecure, and only Compose's network
+or a NetworkPolicy keeps others out. Under systemd, the boxes of one machine then share a secret.
 
 For compose and kubernetes, a file beside the grid, such as grid.volumes, records which box has which volume. Keep it.
 To change such a grid while it runs, edit its file, and export it with --change. That export starts the new boxes, keeps
@@ -135,6 +140,9 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     const deployment: Deployment = {
       grid,
       terminals: terminalsOf(grid, definitions),
+      hasOwnServers: grid.agents.values().some(({ type }) =>
+        !isGatewayType(type) && definitions.get(type)?.devices?.includes("http")
+      ),
       ...await codeOf(what, { grid, own, graph }, call),
       volumes: system === undefined ? new Map() : await chooseVolumes(system, grid, call, earlier),
       running,
@@ -146,6 +154,8 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     const text = await write(what, deployment, home);
     await printOrWrite(out, text);
     if (system !== undefined) recordVolumes(system, grid, deployment.volumes);
+    const access = accessWarning(what, deployment);
+    if (access !== undefined) warnings.push(access);
     for (const warning of [...warnings, ...fileWarnings(what, deployment, out)]) {
       printError(printable(`ovid: warning: ${warning}`));
     }

@@ -17,6 +17,7 @@ import type {
   VolumeProjection,
 } from "kubernetes-types/core";
 import type { PodDisruptionBudget } from "kubernetes-types/policy";
+import { metricsPath } from "../../core/contract/http_rules.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
@@ -26,6 +27,8 @@ import {
   changeHint,
   type Deployment,
   deploymentName,
+  metricsFlag,
+  metricsPortOf,
   placesIn,
   reachFlags,
   shipHint,
@@ -36,6 +39,7 @@ import { comments, kubernetesWord, shellLine, yaml } from "./escape.ts";
 import { envFileOf } from "../grid/env_file.ts";
 import { imageUser } from "./dockerfile.ts";
 import { type Metadata, publishGateways } from "./gateway_services.ts";
+import { clientLabel, networkPolicy } from "./network_policy.ts";
 import { sizesDefault } from "./volume_sizes.ts";
 import { namesByBox, type Volumes } from "./volumes.ts";
 import { isInstalled } from "../../box/plugins/project.ts";
@@ -104,12 +108,18 @@ export function kubernetesManifest(deployment: Deployment): string {
   const { does, command, operands } = useOf(grid);
   const pod = grid.boxes.slice(0, 1).map(podOf);
   const use = ["kubectl", "exec", "-it", ...pod, "--", "ovid", command, file, ...reach];
+  const policy = networkPolicy(deployment, metadata, port);
+  const lasting = [config, service, ...gateways.objects, budget, set, secret];
   return comments([
     "Made by `ovid export kubernetes`: each box of the grid in a pod.",
     "Its Secret has the grid file in clear, with any passwords and tokens.",
     ...preparationsOf(deployment, name),
     ...grid.security === undefined
-      ? []
+      ? [
+        `It has no certificates. A pod with the label ${
+          clientLabel(name)
+        }=true passes its NetworkPolicy, and has all rights.`,
+      ]
       : [`First: ${secretCommand(grid, grid.security, name, numbers)}`],
     ...JSON.stringify(config).length > appliedBytesMax
       ? ["Its ConfigMap is too long for a plain kubectl apply: add --server-side."]
@@ -122,12 +132,7 @@ export function kubernetesManifest(deployment: Deployment): string {
     ...gateways.hints,
     `${does}:`,
     `${shellLine(use)}${operands}`,
-  ]) +
-    [config, service, ...gateways.objects, budget, set, secret, ...change.pods, ...backup.sets].map(
-      yaml,
-    ).join(
-      "---\n",
-    );
+  ]) + [...lasting, policy, ...change.pods, ...backup.sets].map(yaml).join("---\n");
 }
 
 /**
@@ -325,6 +330,7 @@ function statefulSetOf(
   pod: PodSpec,
 ): StatefulSet {
   const { name, labels } = metadata;
+  const metrics = pod.containers[0]?.ports?.find(({ name }) => name === "metrics");
   return {
     apiVersion: "apps/v1",
     kind: "StatefulSet",
@@ -339,9 +345,14 @@ function statefulSetOf(
       template: {
         metadata: {
           labels,
-          // A pod starts anew when its files change.
           annotations: {
+            // A pod starts anew when its files change.
             "ovid/files": digest,
+            ...metrics && {
+              "prometheus.io/scrape": "true",
+              "prometheus.io/port": `${metrics.containerPort}`,
+              "prometheus.io/path": metricsPath,
+            },
           },
         },
         spec: pod,
@@ -382,7 +393,10 @@ function podSpecOf(
         { name: ownDataVariable, value: "true" },
       ],
       envFrom: environmentOf(name),
-      ports: [{ name: "box", containerPort: port }],
+      ports: [{ name: "box", containerPort: port }, {
+        name: "metrics",
+        containerPort: metricsPortOf(grid),
+      }],
       ...terminals.length > 0 ? { stdin: true, tty: true } : {},
       volumeMounts: [
         gridMount(deployment, file),
@@ -458,6 +472,7 @@ function commandsOf(
       shellLiteral(file),
       '"$1"',
       "--data=/data",
+      metricsFlag(grid),
       ...isNew ? ["--new"] : [],
       ...running === undefined ? [] : ["--join"],
       `${shellLine(reach)},${listens}`,

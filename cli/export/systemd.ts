@@ -13,7 +13,8 @@ const asRoot =
 /** The text of a unit that runs any box of the grid, by this program and its present place. */
 export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
   const name = deploymentName(grid.file);
-  const flags = [...isInsecure ? ["--insecure"] : [], ...isNew ? ["--new"] : []];
+  const access = isInsecure ? ["--insecure"] : grid.security === undefined ? ["--secret"] : [];
+  const flags = [...access, ...isNew ? ["--new"] : []];
   const starts = grid.boxes.map((box) =>
     `# systemctl --user enable --now ${shellLiteral(`${name}@${systemdInstance(box)}.service`)}`
   );
@@ -23,6 +24,10 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     ...starts,
     "# Once, so that they run while you are logged out: loginctl enable-linger",
     asRoot,
+    ...access.includes("--secret")
+      ? ["# The boxes share a secret. Run commands as their user, and with the same grid file."]
+      : [],
+    "# For Prometheus, add --metrics=HOST:PORT to ExecStart. Each box of a machine needs a port of its own.",
     "# To change the grid: copy the edited file to each machine, start the new boxes as above, and run ovid apply GRID.",
     "# Only when that has ended, stop the boxes that have left: systemctl --user disable --now UNIT",
     ...isNew ? ["# For the first start of its replicas alone: take --new away afterwards."] : [],
@@ -62,7 +67,7 @@ export function backupUnit(
     "# One machine runs it, and needs the program and the grid at the places in ExecStart.",
     ...grid.security === undefined
       ? []
-      : ["# That machine also needs the certificate of the client, or of its own box."],
+      : ["# That machine also needs the certificate of the client, which may control."],
     `# Save this there as ~/.config/systemd/user/${name}-backup.service, and start it:`,
     `# systemctl --user enable --now ${name}-backup.service`,
     "# Once, so that it runs while you are logged out: loginctl enable-linger",

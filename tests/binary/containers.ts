@@ -25,7 +25,7 @@ Deno.test("ovid export compose: the commands of its services run the grid", asyn
     const here = command.map((word) =>
       word.replace(/^\/grid\//, `${folder}/`).replace(/=\/data$/, `=${join(data, name)}`)
         // All containers are this machine.
-        .replaceAll(/=box-\d+:/g, "=localhost:")
+        .replaceAll(/=box-\d+:/g, "=localhost:").replace("0.0.0.0:9464", "127.0.0.1:0")
     );
     return { tty, child: start(binary, here) };
   });

@@ -213,6 +213,7 @@ export class Engine implements AsyncDisposable {
     const here = script.replaceAll(/(?<=[ =])\/(?=grid|data)/g, `${join(this.#root, host)}/`)
       .replaceAll(/(\$POD|\$\(hostname -f\)):5000/g, () => this.addressOf(host))
       .replaceAll(/(box-\d+|shop-\d)(\.shop)?:\d+/g, (_, other) => this.addressOf(other))
+      .replace("0.0.0.0:9464", "127.0.0.1:0")
       // The process of an idle pod would outlive its shell.
       .replace("sleep infinity & wait", "exec cat");
     const path = `${join(this.#root, "bin")}:${Deno.env.get("PATH")}`;

@@ -46,6 +46,7 @@ Deno.test("ovid export kubernetes: its pods find each other by certificate, and 
     const home = workspace.file(`pod-${index}`);
     const here = words.map((word) =>
       word.replaceAll(/(?<=[ =])\/(?=grid|data)/g, `${home}/`)
+        .replace("0.0.0.0:9464", "127.0.0.1:0")
         .replaceAll(`$POD:5000`, `127.0.0.1:${ports[index]}`)
         .replaceAll(new RegExp(`${name}-(\\d)\\.${name}:5000`, "g"), (_, other) =>
           `127.0.0.1:${ports[other]}`)

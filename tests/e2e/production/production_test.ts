@@ -12,6 +12,8 @@ import { type Reader, readers, Site, type Unit } from "./supervisors.ts";
 
 const token = "token-of-the-gateway";
 
+const manual = Deno.readTextFileSync(projectPath("docs/production.md"));
+
 const activities = `
 import pg from "pg";
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
@@ -65,18 +67,32 @@ async function checkOut(source: string, { project, image }: Site): Promise<void>
   await fine(["cp", "-al", join(image.root, "app/node_modules"), project], { cwd: source });
 }
 
-async function call(port: number, path: string, init?: RequestInit): Promise<number | undefined> {
-  const answer = await fetch(`http://127.0.0.1:${port}${path}`, init).catch(() => undefined);
+/** Calls a gateway with the certificate of `app` in the project at `cwd`. */
+async function call(
+  cwd: string,
+  port: number,
+  path: string,
+  init?: RequestInit,
+): Promise<number | undefined> {
+  const read = (name: string) => Deno.readTextFileSync(join(cwd, "keys", name));
+  using client = Deno.createHttpClient({
+    caCerts: [read("ca.crt")],
+    cert: read("app.crt"),
+    key: read("app.key"),
+  });
+  const answer = await fetch(`https://localhost:${port}${path}`, { ...init, client }).catch(() =>
+    undefined
+  );
   await answer?.body?.cancel();
   return answer?.status;
 }
 
-async function add(port: number, amount: number): Promise<void> {
-  await eventually("the gateway is healthy", async () => await call(port, "/health") === 200);
+async function add(cwd: string, port: number, amount: number): Promise<void> {
+  await eventually("the gateway is healthy", async () => await call(cwd, port, "/health") === 200);
   const request = { method: "POST", body: JSON.stringify({ amount }) };
-  assertEquals(await call(port, "/shop/add", request), 401);
+  assertEquals(await call(cwd, port, "/shop/add", request), 401);
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
-  assertEquals(await call(port, "/shop/add", { ...request, headers }), 200);
+  assertEquals(await call(cwd, port, "/shop/add", { ...request, headers }), 200);
 }
 
 const logOf = (boxes: Map<string, Supervised>) =>
@@ -89,12 +105,18 @@ async function ship(
   { site, database, boxes }: { site: Site; database: Postgres; boxes: Map<string, Supervised> },
 ): Promise<void> {
   const [cwd, file] = [site.project, join(site.project, "grid.json")];
-  const grid = JSON.parse(onFreePorts(Deno.readTextFileSync(file)));
+  const [security] = /^"security".*/m.exec(manual) ?? [];
+  const grid = JSON.parse(
+    onFreePorts(Deno.readTextFileSync(file)).replace('"agents"', `${security} "agents"`),
+  );
   const { web, shop } = grid.agents;
   Deno.writeTextFileSync(join(cwd, ".env"), `SYSTEM=${system}\n`, { append: true });
   async function deploy(...flags: string[]): Promise<Map<string, Unit>> {
     Deno.writeTextFileSync(file, JSON.stringify(grid));
     const place = { cwd, env: { HOME: cwd } };
+    for (const [line] of manual.matchAll(/(?<=^npx ovid )keys .*/gm)) {
+      await fine([site.ovid, ...line.split(" ")], place);
+    }
     await fine([site.ovid, "export", system, "grid.json", "--out=out.yaml", ...flags], place);
     const units = await read(Deno.readTextFileSync(join(cwd, "out.yaml")), site);
     for (const [name, unit] of units) {
@@ -110,13 +132,16 @@ async function ship(
   await database.stop();
   await deploy("--new");
   await eventually("a box misses the database", () => logOf(boxes).includes("ECONNREFUSED"));
-  assertEquals(await eventually("the gateway is up", () => call(web.attrs.port, "/health")), 503);
+  assertEquals(
+    await eventually("the gateway is up", () => call(cwd, web.attrs.port, "/health")),
+    503,
+  );
   await database.start();
-  await add(web.attrs.port, 1);
+  await add(cwd, web.attrs.port, 1);
   await charged(1);
 
   await database.stop();
-  await add(web.attrs.port, 2);
+  await add(cwd, web.attrs.port, 2);
   await database.start();
   await charged(3);
 
@@ -133,7 +158,7 @@ async function ship(
   }
   assert(apply !== undefined);
   await fine([...new Set([...apply.command, "--yes", "--rehearse=0"])], apply);
-  await add(port, 4);
+  await add(cwd, port, 4);
   await charged(7);
   assertEquals(site.tags.size, system === "systemd" ? 0 : 1);
 }

@@ -1,9 +1,9 @@
 // Reads each export as its supervisor does. A container is a folder with the image and its mounts, and has a free port.
 
 import { assert, assertMatch } from "@std/assert";
-import { join } from "@std/path";
+import { dirname, join } from "@std/path";
 import { parse } from "@std/yaml";
-import type { PodSpec } from "kubernetes-types/core";
+import type { PodSpec, SecretVolumeSource } from "kubernetes-types/core";
 import { parseEnv } from "node:util";
 import { exists } from "../../../box/if_there.ts";
 import { freePorts } from "../support.ts";
@@ -52,14 +52,20 @@ export class Site {
     this.tags.add(image);
     const root = join(this.#folder, host);
     if (!exists(root)) await fine(["cp", "-al", this.image.root, root], { cwd: this.#folder });
-    for (const [path, text] of mounts) Deno.writeTextFileSync(join(root, path), text);
+    for (const [path, text] of mounts) {
+      Deno.mkdirSync(dirname(join(root, path)), { recursive: true });
+      Deno.writeTextFileSync(join(root, path), text);
+    }
     const addressOf = (name: string) =>
       this.#addresses.getOrInsertComputed(name, () => `127.0.0.1:${freePorts(1)}`);
     const here = (word: string) =>
       word.replaceAll(/(?<=^|[ =])\/(?=app|data|home)/g, `${root}/`)
         .replaceAll(/(\$POD|\$\(hostname -f\)):5000/g, () => addressOf(host))
         .replaceAll(/(box-\d+|shop-\d)(\.shop)?:\d+/g, (_, other) => addressOf(other))
-        .replace("=0.0.0.0", "=127.0.0.1").replace("$PATH", Deno.env.get("PATH") ?? "");
+        .replace("0.0.0.0:9464", "127.0.0.1:0").replace("=0.0.0.0", "=127.0.0.1").replace(
+          "$PATH",
+          Deno.env.get("PATH") ?? "",
+        );
     const own = Object.entries(this.image.env).map(([name, value]) => [name, here(value)]);
     return {
       cwd: join(root, this.image.workdir),
@@ -104,6 +110,20 @@ interface KubernetesObject {
   readonly spec: PodSpec & { replicas: number; template: { spec: PodSpec } };
 }
 
+/** The files in /keys of a pod, from the Secret that a command at the top of the manifest creates. */
+function keysOf(
+  manifest: string,
+  host: string,
+  { secretName, items }: SecretVolumeSource = {},
+): Container["mounts"] {
+  const line = manifest.split("\n").find((each) => each.includes(`generic ${secretName} `)) ?? "";
+  return [...line.matchAll(/--from-file=([^=\s]+)=(\S+)/g)].flatMap(([, key, file = ""]) =>
+    (items ?? [{ key, path: `${host}/${key}` }])
+      .filter((item) => item.key === key && dirname(item.path) === host)
+      .map(({ path }) => [path.replace(host, "/keys"), Deno.readTextFileSync(file)] as const)
+  );
+}
+
 const kubernetes: Reader = async (text, site) => {
   const objects = text.split("\n---\n").map((each) => parse(each) as KubernetesObject);
   const [set, secret, pod] = ["StatefulSet", "Secret", "Pod"]
@@ -123,7 +143,10 @@ const kubernetes: Reader = async (text, site) => {
       command: exec ?? words(own.command),
       probe: words(own.readinessProbe?.exec?.command),
       env: { ...variablesIn(envFile), ...env },
-      mounts: [[mountPath, secret?.stringData?.[key] ?? ""]],
+      mounts: [
+        [mountPath, secret?.stringData?.[key] ?? ""],
+        ...keysOf(text, host, volumes?.[1]?.secret),
+      ],
     });
     units.set(host, unit);
   };

@@ -1,0 +1,59 @@
+// The NetworkPolicy of a grid's boxes in Kubernetes. Without certificates, whoever reaches the port of a box controls the
+// grid. The policy limits only incoming connections, so activities and DNS are not affected. Probes run inside their pod.
+
+import type { NetworkPolicy, NetworkPolicyPort } from "kubernetes-types/networking";
+import { type Deployment, metricsPortOf } from "./deployment.ts";
+import type { Metadata } from "./gateway_services.ts";
+
+/** The label, with the value "true", by which a pod of the same namespace may connect to the boxes of a grid. */
+export const clientLabel = (name: string): string => `ovid.client/${name}`;
+
+/** Without certificates, it opens `boxPort` only to the grid's own pods and to labelled clients. */
+export function networkPolicy(
+  deployment: Deployment,
+  metadata: Metadata,
+  boxPort: number,
+): NetworkPolicy {
+  const { name, labels } = metadata;
+  const own = ["ovid", "ovid-apply", "ovid-backup"]
+    .map((role) => ({ ...labels, "app.kubernetes.io/name": role }));
+  const from = [...own, { [clientLabel(name)]: "true" }]
+    .map((matchLabels) => ({ podSelector: { matchLabels } }));
+  return {
+    apiVersion: "networking.k8s.io/v1",
+    kind: "NetworkPolicy",
+    metadata,
+    spec: {
+      podSelector: { matchLabels: labels },
+      policyTypes: ["Ingress"],
+      // A rule without `from` admits every source.
+      ingress: [
+        { ...deployment.grid.security === undefined && { from }, ports: [{ port: boxPort }] },
+        { ports: publicPorts(deployment, boxPort) },
+      ],
+    },
+  };
+}
+
+function publicPorts(deployment: Deployment, boxPort: number): NetworkPolicyPort[] {
+  const { grid, running, hasOwnServers } = deployment;
+  const named = grid.agents.values().flatMap(({ type, attrs: { port, hostname } }) => {
+    const mayServe = isGatewayType(type) ? hostname !== undefined : hasOwnServers;
+    return mayServe && isPort(port) && port !== boxPort ? [port] : [];
+  });
+  // The grid file need not name the port of a plugin, and lacks that of a gateway which a change removes.
+  const others = hasOwnServers || running !== undefined
+    ? [{ port: 1, endPort: boxPort - 1 }, { port: boxPort + 1, endPort: portMax }]
+    : [];
+  // Some network plugins ignore `endPort`, so the known ports are listed in any case.
+  return [...Array.from(new Set([...named, metricsPortOf(grid)]), (port) => ({ port })), ...others];
+}
+
+const portMax = 65_535;
+
+const isPort = (value: unknown): value is number =>
+  typeof value === "number" && Number.isInteger(value) && value > 0 && value <= portMax;
+
+/** Whether this is a built-in type that serves HTTP at its attrs `hostname` and `port`. */
+export const isGatewayType = (type: string): boolean =>
+  type === "gateway" || type === "gobby_gateway";
