@@ -61,7 +61,7 @@ function refusal(status: number, error: string): RequestError {
 type Route = (request: HttpRequest, rest: string) => Wanted;
 
 /** By path and method. A path that ends in `/` goes on with a key or a number. */
-const routes: ReadonlyMap<string, ReadonlyMap<string, Route>> = new Map(
+export const routes: ReadonlyMap<string, ReadonlyMap<string, Route>> = new Map(
   Object.entries<{ readonly [method: string]: Route }>({
     "/v1/ask": { POST: (request) => wantOperation(bodyOf(request)) },
     "/v1/status": { GET: (request) => wantOperation({ kind: "status", ...queryOf(request, []) }) },
