@@ -170,6 +170,7 @@ export class Box {
       isInProcess: (agent) => this.#clientTable.inProcess.has(agent),
       ...this.#time.hostOptions,
       room: () => this.#room.level,
+      spans: options.telemetry?.spans,
       storage: journal.stores && { stores: journal.stores },
     });
     this.#metrics = new Metrics(options, network, () => this.status());

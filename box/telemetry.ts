@@ -5,6 +5,7 @@ import type { Envelope } from "../core/messages/envelope.ts";
 import type { Host } from "../core/host/host.ts";
 import type { Mesh } from "../transport/mesh.ts";
 import type { Driver } from "./driver.ts";
+import type { SpanMaker } from "../core/messages/trace_context.ts";
 
 /** The gauges of a running box, which can be read at any time. */
 export interface BoxGauges {
@@ -34,6 +35,8 @@ export type Sample<T = number> = readonly [labels: { readonly [label: string]: s
 export interface BoxTelemetry {
   /** Takes all metrics of the box. @internal */
   readonly metrics?: MetricsExporter;
+  /** Makes the spans that follow a request through the box. @internal */
+  readonly spans?: SpanMaker;
   /** The box has started: its gauges can be read until it ends. */
   started(gauges: BoxGauges): void;
   /** A message was delivered to an agent or a client. Returns the `trace` of what the agent sends in answer. */

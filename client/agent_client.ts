@@ -22,7 +22,8 @@ import {
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
 import { reportFor, wantedBy, type WantedReport } from "../core/messages/open_report.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
-import { mailHead } from "../transport/wire.ts";
+import { activeTraceparent } from "../transport/active_span.ts";
+import { formatFrame, mailHead } from "../transport/wire.ts";
 import { type BoxLink, BoxLinks, type Welcome } from "./box_links.ts";
 import { ById } from "./by_id.ts";
 import { possibleMs } from "./durations.ts";
@@ -122,6 +123,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   /** Why boxes with a link cannot answer inspections, by their places. */
   readonly #uninspectable = new Map<number, string>();
   readonly #head: string;
+  /** The places of the boxes that can read the trace of a question. */
+  readonly #takesTraces = new Set<number>();
   readonly #questions = new ById<Question>();
   readonly #session = newSession(this.#questions);
   readonly #subscriptions: Subscriptions;
@@ -348,6 +351,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       json,
       hasId: message.id !== undefined,
       idempotencyKey,
+      trace: activeTraceparent(),
       kind: undefined,
       stamp: 0,
       refused: 0,
@@ -392,13 +396,17 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       question.kind = question.idempotencyKey === undefined ? kind : "request";
       if (question.kind !== "plain") question.stamp = this.#clock.wallNow();
     }
-    if (question.kind === "plain") return link.sendLine(this.#head + formatPlain(question));
+    const trace = question.trace && this.#takesTraces.has(place) ? question.trace : undefined;
+    const head = trace === undefined
+      ? this.#head
+      : `${formatFrame({ kind: "trace", trace }, "grid")}\n${this.#head}`;
+    if (question.kind === "plain") return link.sendLine(head + formatPlain(question));
     // A box with another version of the agent would not recognize a repetition. The copy counts as lost.
     if (kind !== question.kind) return true;
     if (this.#uninspectable.has(place) && isInspection(question.type)) return true;
     const acked = acknowledge(this.#session, question.id);
     const leftMs = question.endsAt - this.#clock.now();
-    return link.sendLine(this.#head + formatTagged(question, served, acked, leftMs));
+    return link.sendLine(head + formatTagged(question, served, acked, leftMs));
   }
 
   #listen(question: Question, signal: AbortSignal): void {
@@ -494,7 +502,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     }
   }
 
-  #linked(place: number, { serves, subscribes, inspects }: Welcome): void {
+  #linked(place: number, { serves, subscribes, inspects, spans }: Welcome): void {
+    if (spans === true) this.#takesTraces.add(place);
     const lack = inspects === false
       ? `has no agent ${this.#options.agent} with entities or work; a service such as Gobby has neither`
       : "runs an earlier release of Ovid, which cannot list or inspect; upgrade it";

@@ -21,6 +21,8 @@ export interface Question extends Asked {
   /** Whether that has an `id`. */
   readonly hasId: boolean;
   readonly idempotencyKey: string | undefined;
+  /** The `traceparent` of the span in which it was asked. */
+  readonly trace?: string | undefined;
   /** When it fails. */
   readonly endsAt: number;
   /** Undefined until it is first sent. */

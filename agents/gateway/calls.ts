@@ -110,6 +110,8 @@ export function openCall(
   if (crowdsOutOthers(state, ctx, agent)) {
     return respond(ctx, exchange, overloadedAnswer(call), origin);
   }
+  const trace = internalsOf(ctx).tracing.toSave;
+  if (trace !== undefined) call.trace = trace;
   session.open.set(number, call);
   state.calls.set(exchange, call);
   offerCopy(state, ctx, call);
@@ -223,7 +225,10 @@ function sendWaiting({ windows }: Gateway, ctx: GatewayContext, agent: AgentId):
 
 function sendCopy(call: Call, ctx: GatewayContext): void {
   call.repeatAt = ctx.now + backoffMs(backoff, call.sent++) + bulkDelayMs(call.length);
+  const { tracing } = internalsOf(ctx);
+  const previous = tracing.enter(call.trace);
   internalsOf(ctx).sendUnchecked(call.agent, copyOf(call, ctx));
+  tracing.enter(previous);
 }
 
 function endCall(

@@ -48,6 +48,8 @@ export interface Call extends Exposed {
   readonly hint: string | undefined;
   /** The list or count of which this is a step. */
   readonly listing: Listing | undefined;
+  /** The `traceparent` of its HTTP request; only with telemetry. */
+  trace?: string;
   readonly exchange: number;
   readonly origin: string | undefined;
   /** The rough length of the message. */

@@ -26,6 +26,7 @@ import {
   relayField,
   resultType,
 } from "../../core/messages/inspection.ts";
+import { withTrace } from "./with_trace.ts";
 
 /** How many messages wait until it is known who runs the agent. */
 const heldMax = 20_000;
@@ -87,6 +88,8 @@ interface Mail {
   readonly number: number;
   /** For a request with a deadline that is held: when its sender gives up. */
   readonly endsAt?: number;
+  /** For mail that is held: its `traceparent`. */
+  readonly trace?: string;
 }
 
 const parts = { attrs: proxyAttrs, protocol: proxyProtocol, timers: ["ask"] } as const;
@@ -150,7 +153,7 @@ export function proxyOf(inner: AgentDefinition, rules: ProxyRules = proxyRules):
         if (!ctx.attrs.leaving?.includes(ctx.from)) return onReturned(state, mail, ctx);
         const { from, message, number = 0 } = mail;
         const old = shardIn(groupOf(ctx.from), nameOf(ctx))?.shard ?? 0;
-        readmit(state, { from, message, number }, old, ctx, rules);
+        readmit(state, withTrace({ from, message, number }, ctx), old, ctx, rules);
       },
       "ovid.hand": onHanded,
     },
@@ -222,7 +225,8 @@ function readmit(
 
 /** The agent lives on a single box from now on. Clients of other boxes are told where, and ask there again. */
 function relayHeld(state: ProxyState, ctx: ProxyContext): void {
-  for (const { from, message } of state.flatMap(({ held }) => held)) {
+  for (const { from, message, trace } of state.flatMap(({ held }) => held)) {
+    internalsOf(ctx).tracing.enter(trace);
     internalsOf(ctx).relay(from, nameOf(ctx), message);
   }
 }
@@ -283,7 +287,7 @@ function onReturned(
   ctx: ProxyContext,
 ): void {
   const proxy = proxyTo(state, ctx);
-  const mail = { from, message, number };
+  const mail = withTrace({ from, message, number }, ctx);
   if (proxy !== undefined && !isOvertaken(proxy, mail, term)) holdMail(proxy, mail, ctx);
 }
 
@@ -327,7 +331,7 @@ function admitMail(
   const { executor, heardAt, held } = proxy;
   const isSure = executor !== undefined && ctx.now - heardAt < askMs(ctx) && held.length === 0;
   if (isSure) passToExecutor(proxy, executor, mail, ctx);
-  else holdMail(proxy, mail, ctx);
+  else holdMail(proxy, withTrace(mail, ctx), ctx);
 }
 
 /** The part of the proxy for the shard that the sender is an executor of. */
@@ -350,7 +354,9 @@ function learnExecutor(proxy: ShardProxy, term: number, ctx: ProxyContext): void
     const leftMs = (mail.endsAt ?? Infinity) - ctx.now;
     if (leftMs < 0) continue;
     const message = leftMs === Infinity ? mail.message : withDeadline(mail.message, { leftMs });
+    const previous = internalsOf(ctx).tracing.enter(mail.trace);
     passToExecutor(proxy, ctx.from, { ...mail, message }, ctx);
+    internalsOf(ctx).tracing.enter(previous);
   }
 }
 

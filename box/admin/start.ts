@@ -188,6 +188,8 @@ export async function prepareBox(
   const folder = options.dataFolder ?? dataFolder(path, box);
   const note = (text: string) => log.info(text);
   const activities = { ...loaded.activities, ...options.activities };
+  // Before the modules of activities run, so that the spans of their first requests are redacted too.
+  const telemetry = await openTelemetry(box);
   // Before anything is written, since a refused first start must not count as one.
   const own = await deploy(loaded, box, { ...options, activities });
   await using opened = new AsyncDisposableStack();
@@ -232,7 +234,6 @@ export async function prepareBox(
       return await first.heard;
     },
   });
-  const telemetry = await openTelemetry(box);
   opened.move();
   return {
     ...options,

@@ -14,6 +14,7 @@ import { AttemptChannel, type AttemptChannelOptions } from "./attempt_channel.ts
 import { type Catcher, catchingStrays, outsideActivities } from "./strays.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { redact, withoutSecrets } from "../../transport/redaction.ts";
+import { AttemptSpan } from "../spans/attempt_span.ts";
 
 export interface LocalAttemptOptions extends AttemptChannelOptions {
   /** Gets what the code throws where nothing awaits it. */
@@ -34,6 +35,7 @@ export class LocalAttempt implements RunningAttempt {
   /** Made when the code first emits, or reads the state. */
   #channel: AttemptChannel | undefined;
   #isOver = false;
+  #span: AttemptSpan | undefined;
 
   constructor(options: LocalAttemptOptions) {
     this.#options = options;
@@ -41,7 +43,10 @@ export class LocalAttempt implements RunningAttempt {
 
   /** Resolves when the code has ended and its events have left. It never rejects. */
   async run(code: ActivityCode = {}): Promise<Outcome> {
-    const outcome = await catchingStrays(this.#options.catcher, () => this.#outcomeOf(code));
+    const { catcher, start } = this.#options;
+    const run = () => catchingStrays(catcher, () => this.#outcomeOf(code));
+    if (start.trace !== undefined) this.#span = new AttemptSpan(start);
+    const outcome = await (this.#span?.run(run) ?? run());
     if (this.#channel !== undefined) await this.#channel.finish();
     this.#isOver = true;
     return outcome;
@@ -54,6 +59,7 @@ export class LocalAttempt implements RunningAttempt {
   abort(why: string): void {
     this.#isOver = true;
     this.#channel?.abort(why);
+    this.#span?.end(why);
     // The signal's listeners are activity code, too.
     catchingStrays(
       this.#options.catcher,

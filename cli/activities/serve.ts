@@ -20,6 +20,8 @@ import { onStopSignals } from "../shell/signals.ts";
 import { Attempts } from "./attempts.ts";
 import { Programs } from "./programs.ts";
 import { Watchdog, writing } from "./watchdog.ts";
+import { redactSpans } from "../../box/spans/redact_spans.ts";
+import { hasTelemetry } from "../../box/spans/runtime.ts";
 
 /** @param boxVersion The executable may have been replaced since the box started. */
 export async function serveActivities(boxVersion: string | undefined): Promise<number> {
@@ -41,6 +43,7 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
     error: logAt("error"),
   };
   onActivityCode(() => surviveActivities(log));
+  if (hasTelemetry()) redactSpans();
   await watchdog.start();
   const programs = new Programs(log);
   const attempts = new Attempts({ watchdog, log, report });

@@ -26,6 +26,10 @@ export function nameService(box: string): void {
   if (!isNamed && !Deno.env.has("OTEL_SERVICE_NAME")) Deno.env.set("OTEL_SERVICE_NAME", "ovid");
   if (box !== "") attributes.push(`service.instance.id=${box}`);
   Deno.env.set("OTEL_RESOURCE_ATTRIBUTES", attributes.join(","));
+  // OpenTelemetry's default sampler follows a caller's sampled flag, and Deno's does not.
+  if (!Deno.env.get("OTEL_TRACES_SAMPLER")) {
+    Deno.env.set("OTEL_TRACES_SAMPLER", "parentbased_always_on");
+  }
   Deno.env.set(madeFor, box);
   replaceProcess(library);
 }

@@ -147,6 +147,8 @@ export type ActivityStart = {
   /** The host cancels it after this time, unless the host is gone by then. */
   readonly timeoutMs: number;
   readonly key?: string;
+  /** The `traceparent` of the handler that began it; only with telemetry. */
+  readonly trace?: string;
 };
 
 /** The same for all commands to start one attempt. A driver carries out only the first. */

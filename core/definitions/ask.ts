@@ -34,6 +34,7 @@ import { reportFor, wantedBy, withReport } from "../messages/open_report.ts";
 import { anything } from "../schemas/schema.ts";
 import { bodyFor } from "../fields/message.ts";
 import { parseBy } from "../fields/unknown.ts";
+import type { TraceContext } from "../messages/trace_context.ts";
 
 /** How many questions of an agent may be open. Further ones are not sent, and time out at once. */
 export const questionsMax = 10_000;
@@ -54,6 +55,8 @@ interface Question {
   readonly answers: Map<AgentId, AnyMessage>;
   readonly retryMs: number;
   sent: number;
+  /** The `traceparent` of the handler that asked; only with telemetry. */
+  trace?: string;
 }
 
 /** The part of the scope of a handler that lasts until its question ends. */
@@ -73,6 +76,7 @@ interface AskingContext {
   readonly from: AgentId;
   readonly wallNow: number;
   readonly shard: number | undefined;
+  readonly tracing: TraceContext;
   asked: number | undefined;
   completed: string | number | undefined;
   scope: Served & { readonly claims?: { readonly undoes: (() => void)[] } } | undefined;
@@ -139,6 +143,8 @@ export function ask(
     retryMs,
     sent: 0,
   };
+  const trace = ctx.tracing.toSave;
+  if (trace !== undefined) question.trace = trace;
   open.set(id, question);
   if (isFull) ctx.armTimer(timeout, 0, String(id));
   else {
@@ -209,7 +215,8 @@ export function readQuestion(
 }
 
 /** Restores the context in which the agent asked: `from` is again the sender that it served then. */
-function goOn({ id, from, asked, scope }: Question, ctx: AskingContext): void {
+function goOn({ id, from, asked, scope, trace }: Question, ctx: AskingContext): void {
+  ctx.tracing.resume(trace);
   ctx.open(from);
   ctx.asked = asked;
   ctx.completed = id;
@@ -267,6 +274,7 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
         if (question === undefined) return;
         const ctx = context as AskingContext;
         note(again, question, ctx);
+        ctx.tracing.enter(question.trace);
         send(question, ctx);
       },
       [timeout](state, context, key) {

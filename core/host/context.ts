@@ -83,6 +83,7 @@ export class RecordingContext implements HostingContext, Step {
   /** What the handler has published; undefined if nothing. It is numbered and sent once the handler cannot throw. */
   published: Published[] | undefined;
   readonly monitor: Monitor | undefined;
+  readonly tracing: Effects["tracing"];
   readonly #effects: Effects;
   /** The host's queue, which has the handler's mail for agents of this box. */
   readonly #queue: Queue<unknown>;
@@ -94,6 +95,7 @@ export class RecordingContext implements HostingContext, Step {
     this.instance = instance;
     this.#effects = effects;
     this.monitor = effects.monitor;
+    this.tracing = effects.tracing;
   }
 
   rebind(binding: Binding): void {

@@ -162,6 +162,10 @@ export class Dispatcher {
           ? (definition["~activity"] ?? takeAttemptEvent) as Handler
           : definition.onDevice?.[item.event.device];
         if (handler === undefined) return;
+        if (item.event.device === "http") {
+          const { tracing } = this.#effects;
+          tracing.enter(tracing.spans?.httpEvent(item.agent, item.event.event));
+        }
         this.#run(
           context,
           item.agent,
@@ -235,9 +239,8 @@ export class Dispatcher {
       context.instance.writes = Math.max(context.instance.writes, sender.writes);
     }
     if (typeof message.id === "number") context.asked = message.id;
-    if (typeof trace === "string") this.#effects.trace = trace;
+    if (typeof trace === "string") this.#effects.tracing.current = trace;
     this.#run(context, from, limitedMail(context, handler, from, message), message, context);
-    this.#effects.trace = undefined;
   }
 
   /** Gives relays that are about to end the mail that waits for the disk. What they send then waits instead. */
@@ -283,6 +286,7 @@ export class Dispatcher {
       }
       this.#effects.settle(instance);
       durable.commit();
+      this.#effects.tracing.commit();
     } catch (error) {
       this.#effects.rollBack();
       this.#queue.truncate(queued);
@@ -297,6 +301,7 @@ export class Dispatcher {
     if (instance.agenda?.hasNews && instance.status === "running" && handler !== settleWork) {
       this.#run(context, context.self, settleWork as Handler, context, undefined);
     }
+    this.#effects.tracing.current = undefined;
   }
 
   #end(instance: AgentInstance): void {

@@ -43,6 +43,7 @@ import type { Timers } from "./timers.ts";
 import type { HostOptions } from "./options.ts";
 import type { Attempts } from "./step.ts";
 import { newestFormat } from "../contract/stored_format.ts";
+import { TraceContext } from "../messages/trace_context.ts";
 
 /** What a host has counted since it was made. */
 export interface HostCounters {
@@ -86,6 +87,7 @@ export interface EffectsOptions {
   readonly holdsWork: boolean;
   readonly room: HostOptions["room"];
   readonly monitor: HostOptions["monitor"];
+  readonly spans: HostOptions["spans"];
   readonly acting: HostOptions["acting"];
   readonly reuseBatch: boolean;
   readonly format: (() => number) | undefined;
@@ -126,6 +128,7 @@ export function settingsOf(
     needsCopies: options.needsCopies ?? false,
     holdsWork: options.holdsWork ?? false,
     monitor: options.monitor,
+    spans: options.spans,
     room: options.room,
     acting: options.acting,
     reuseBatch: options.reuseBatch ?? false,
@@ -145,8 +148,7 @@ export class Effects {
   writes = 0;
   /** The time of the current step. */
   now = 0;
-  /** What the mail of the current handler gets as its `trace`. */
-  trace: string | undefined;
+  readonly tracing: TraceContext;
   /** See `Host.limitBy`. */
   budget: Budget | undefined;
   readonly disk: DiskCondition = new DiskCondition();
@@ -170,6 +172,7 @@ export class Effects {
   constructor(options: EffectsOptions) {
     this.#options = options;
     this.timers = options.timers;
+    this.tracing = new TraceContext(options.spans);
     this.#reused = options.reuseBatch ? this.#batch(undefined, false) : undefined;
     this.#random = seededRandom(deriveSeed(options.seed, "loss"));
   }
@@ -184,6 +187,7 @@ export class Effects {
 
   /** Forgets what was recorded since {@linkcode mark}. */
   rollBack(): void {
+    this.tracing.rollBack();
     this.#appends.length = this.#marked.appends;
     this.#sends.length = this.#marked.sends;
     this.#outputs.length = this.#marked.outputs;
@@ -454,7 +458,8 @@ export class Effects {
     if (loss > 0 && this.#random() < loss) return this.#drop("lost", from, to, message.type);
     const sender = box === here ? router.nameOf(from) : from;
     const plain: Outgoing = { from: sender, to, message: copy, box };
-    const outgoing = this.trace === undefined ? plain : { ...plain, trace: this.trace };
+    const trace = this.tracing.current;
+    const outgoing = trace === undefined ? plain : { ...plain, trace };
     if (box === here && !client && !this.#options.leavesBox?.(copy)) deliver(outgoing);
     else this.#sends.push(early?.includes(message.type) ? { ...outgoing, early: true } : outgoing);
   }
@@ -548,6 +553,7 @@ export class Effects {
   }
 
   output(agent: AgentId, device: DeviceOutput["device"], output: Json): void {
+    if (device === "http") this.tracing.spans?.httpOutput(agent, output);
     this.#outputs.push({ agent, output: { device, output } as DeviceOutput });
   }
 

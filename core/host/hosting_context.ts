@@ -18,6 +18,7 @@ export interface HostingContext {
   /** See `HostOptions.room`. */
   readonly room: Effects["room"];
   readonly monitor: Monitor | undefined;
+  readonly tracing: Effects["tracing"];
   /** See `HostOptions.acting`. */
   readonly acting: Effects["acting"];
   /** The time that the box has for agents; undefined if it has no limit. */

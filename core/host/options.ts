@@ -11,6 +11,7 @@ import type { Room } from "./room.ts";
 import type { Budget } from "./budget.ts";
 import type { Attempts } from "./step.ts";
 import type { Monitor } from "../definitions/monitor.ts";
+import type { SpanMaker } from "../messages/trace_context.ts";
 
 /** The options of a host. */
 export interface HostOptions {
@@ -123,6 +124,8 @@ export interface HostOptions {
    * @internal
    */
   readonly monitor?: Monitor | undefined;
+  /** Set if the box exports traces. @internal */
+  readonly spans?: SpanMaker | undefined;
   /** Is told of each handler, so that another thread can notice one that never returns. */
   readonly acting?: Acting | undefined;
 }

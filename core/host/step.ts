@@ -19,6 +19,7 @@ import type {
 } from "./records/ledger.ts";
 import type { Room } from "./room.ts";
 import type { AgentData } from "./store/overlay.ts";
+import type { TraceContext } from "../messages/trace_context.ts";
 
 export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
 
@@ -127,6 +128,7 @@ export interface Step {
   readonly checks: boolean;
   readonly room: Room;
   readonly attempts: Attempts;
+  readonly tracing: TraceContext;
   asked: number | undefined;
   /** See `Context.completed`. */
   completed: string | number | undefined;

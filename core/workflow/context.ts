@@ -3,6 +3,7 @@
 import type { ActivityDeclarations } from "../contract/activity.ts";
 import type { AnyMessage, AskOptions, Context, Nothing, Protocol } from "../contract/agent.ts";
 import type { RunRecord } from "./run.ts";
+import type { TraceContext } from "../messages/trace_context.ts";
 
 /** `step`: a sleep or a timeout. `resume`: a run is stuck, or had too much to do for one handler. */
 export const runAlarms = ["step", "resume", "delete"] as const;
@@ -28,6 +29,7 @@ export interface RunContext extends
       ActivityDeclarations,
       "key"
     >,
+    | "self"
     | "key"
     | "request"
     | "completed"
@@ -43,6 +45,7 @@ export interface RunContext extends
   > {
   /** The newest stored format that all replicas of the agent can read. */
   readonly format: number;
+  readonly tracing: TraceContext;
   append(record: RunRecord): void;
   ask(route: string, question: AnyMessage, options: AskOptions): number;
   answer(message: AnyMessage, request?: string): void;

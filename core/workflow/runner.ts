@@ -16,6 +16,7 @@ import { type Ending, isOpen, type Parsed, type Run, type RunEvent } from "./run
 import { stopStep, takeSteps } from "./steps.ts";
 import { StuckError } from "./stuck.ts";
 import { inputSource, parseOnce } from "./values.ts";
+import { beginRunTrace, endRunTrace, enterRunTrace } from "./run_trace.ts";
 
 /** The note of a run that has become stuck. It has `key` and `error`. */
 export const stuckNote = "workflow.stuck";
@@ -46,6 +47,7 @@ export class Runner {
   start(run: Run, ctx: RunContext, input: Json | undefined): void {
     if (run.history.length > 0) ctx.clearAlarm("delete");
     this.#begin(run, ctx, input, []);
+    beginRunTrace(run, ctx);
     this.#advance(run, ctx);
   }
 
@@ -99,6 +101,7 @@ export class Runner {
 
   /** Ends a run without any more of its code. */
   end(run: Run, ctx: RunContext, ending: Ending): void {
+    endRunTrace(run, ctx);
     this.#executions.set(run, undefined);
     if (run.status === "stuck") ctx.clearAlarm("resume");
     for (const step of run.steps.keys()) stopStep(run, ctx, step);
@@ -135,6 +138,12 @@ export class Runner {
   }
 
   #advance(run: Run, ctx: RunContext, restarts = 0): void {
+    const previous = enterRunTrace(run, ctx);
+    this.#execute(run, ctx, restarts);
+    ctx.tracing.enter(previous);
+  }
+
+  #execute(run: Run, ctx: RunContext, restarts: number): void {
     const known = this.#executions.get(run);
     this.#executions.set(run, undefined);
     const execution = known instanceof Execution && known.follows(run)
@@ -160,6 +169,7 @@ export class Runner {
     else if (execution.isOver && execution.restart !== undefined) {
       for (const step of run.steps.keys()) stopStep(run, ctx, step);
       cancelChildren(run.steps, ctx);
+      endRunTrace(run, ctx);
       this.#begin(run, ctx, execution.restart.input, execution.inbox.taken);
       // Each restart goes through all kept signals.
       if (restarts < atOnce.restarts && run.history.length <= atOnce.steps) {

@@ -3,95 +3,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { eventually } from "../eventually.ts";
 import { freePorts, Running, Workspace } from "./support.ts";
+import { attribute, Collector, exportingTo, type Point, type Span } from "./collector.ts";
 
 const waitMs = 120_000;
-
-interface Attribute {
-  readonly key: string;
-  readonly value: { readonly stringValue?: string };
-}
-
-interface Point {
-  readonly attributes?: readonly Attribute[];
-  readonly asInt?: string | number;
-  readonly asDouble?: number;
-  readonly count?: string | number;
-  readonly sum?: number;
-  readonly explicitBounds?: readonly number[];
-}
-
-interface Metric {
-  readonly name: string;
-  readonly unit?: string;
-  readonly gauge?: { readonly dataPoints: readonly Point[] };
-  readonly sum?: { readonly dataPoints: readonly Point[] };
-  readonly histogram?: { readonly dataPoints: readonly Point[] };
-}
-
-interface Span extends Pick<Point, "attributes"> {
-  readonly name: string;
-  readonly traceId: string;
-  readonly spanId: string;
-  readonly parentSpanId?: string;
-  readonly startTimeUnixNano: string;
-  readonly endTimeUnixNano: string;
-  readonly events?: readonly { readonly name: string }[];
-}
-
-/** Receives what exporters send. */
-class Collector implements AsyncDisposable {
-  readonly metrics: Metric[] = [];
-  readonly spans: Span[] = [];
-  /** The senders of spans: service and instance. */
-  readonly senders = new Set<string>();
-  /** The same of all that has sent anything. */
-  readonly named = new Set<string>();
-  readonly #server = Deno.serve(
-    { hostname: "127.0.0.1", port: 0, onListen: () => {} },
-    async (request) => {
-      const body = await request.json();
-      for (const { resource } of Object.values<{ resource: Point }[]>(body).flat()) {
-        this.named.add(nameOf(resource));
-      }
-      for (const { scopeMetrics = [] } of body.resourceMetrics ?? []) {
-        for (const { metrics = [] } of scopeMetrics) this.metrics.push(...metrics);
-      }
-      for (const { scopeSpans = [], resource } of body.resourceSpans ?? []) {
-        this.senders.add(nameOf(resource));
-        for (const { spans = [] } of scopeSpans) this.spans.push(...spans);
-      }
-      return Response.json({});
-    },
-  );
-
-  get endpoint(): string {
-    return `http://127.0.0.1:${this.#server.addr.port}`;
-  }
-
-  /** All points of a metric, including those of later exports. */
-  points(name: string): Point[] {
-    return this.metrics.filter((metric) => metric.name === name).flatMap((
-      metric,
-    ) => [...(metric.gauge ?? metric.sum ?? metric.histogram)?.dataPoints ?? []]);
-  }
-
-  /** The boxes that have sent points of a metric. */
-  boxes(name: string): Set<string | undefined> {
-    return new Set(this.points(name).map((point) => attribute(point, "ovid.box")));
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#server.shutdown();
-  }
-}
-
-function attribute(point: Pick<Point, "attributes">, key: string): string | undefined {
-  return point.attributes?.find((each) => each.key === key)?.value.stringValue;
-}
-
-function nameOf(resource: Pick<Point, "attributes">): string {
-  return ["service.name", "service.instance.id"].map((key) => attribute(resource, key)).join(" ");
-}
 
 /** The spans that led to the first answer at the terminal, each of which follows from the one before. */
 function wayToAnswer(spans: readonly Span[]): Span[] {
@@ -100,17 +14,6 @@ function wayToAnswer(spans: readonly Span[]): Span[] {
     span === undefined ? [] : [...wayTo(byId.get(span.parentSpanId ?? "")), span];
   const answers = spans.filter((span) => attribute(span, "ovid.to") === "100").map(wayTo);
   return answers.sort((a, b) => a.length - b.length)[0] ?? [];
-}
-
-/** The environment of a process that exports to `endpoint`, with metrics every `everyMs`. */
-function exportingTo(endpoint: string, everyMs: number): Record<string, string> {
-  return {
-    OTEL_DENO: "true",
-    OTEL_EXPORTER_OTLP_PROTOCOL: "http/json",
-    OTEL_EXPORTER_OTLP_ENDPOINT: endpoint,
-    OTEL_METRIC_EXPORT_INTERVAL: String(everyMs),
-    OTEL_DENO_CONSOLE: "ignore",
-  };
 }
 
 async function runGrid(grid: string, env: Record<string, string>, done: () => Promise<unknown>) {

@@ -111,7 +111,7 @@ export function stepAgent(step: ExecutorStep, mail?: Mail): void {
   if (state.phase.status !== "acting" || !hasData(step, mail)) return;
   const { host } = state.phase;
   const to = ctx.attrs.name;
-  const envelope = mail && { from: mail.from, to, message: mail.message };
+  const envelope = mail && { from: mail.from, to, message: mail.message, trace: mail.trace };
   state.wallNow = ctx.wallNow;
   const batch = envelope === undefined
     ? host.step(ctx.now, [])
@@ -262,6 +262,8 @@ export function commitHeld(step: ExecutorStep): void {
   if (state.gathers) ctx.clearTimer("commit");
   state.gathers = false;
   if (state.committing !== undefined) return;
+  // A commit serves many requests, so it belongs to none of their traces.
+  internalsOf(ctx).tracing.enter(undefined);
   if (state.held.length === 0 && state.phase.status === "closing") {
     return submitToGroup(step, { kind: "close", term: state.term });
   }
@@ -336,9 +338,12 @@ function releaseStep(step: ExecutorStep, term: number, { sends, outputs }: Held)
       }
     }
   }
-  for (const { to, message } of sends) {
+  const { tracing } = internalsOf(ctx);
+  for (const { to, message, trace } of sends) {
+    const previous = tracing.enter(trace);
     const proxy = state.lastClient?.agent === to ? state.lastClient.proxy : proxyTowards(step, to);
     if (proxy !== undefined) passTo(ctx, proxy, { type: "ovid.hand", term, to, message });
+    tracing.enter(previous);
   }
 }
 
@@ -384,6 +389,12 @@ export function returnUncommitted(step: ExecutorStep): void {
   returnWaiting(step);
 }
 
-function sendBack({ door: proxy, from, message, number, term }: Mail, ctx: ExecutorContext): void {
+function sendBack(
+  { door: proxy, from, message, number, term, trace }: Mail,
+  ctx: ExecutorContext,
+): void {
+  const { tracing } = internalsOf(ctx);
+  const previous = tracing.enter(trace);
   ctx.sendTo(proxy, { type: "ovid.back", from, message, number, term });
+  tracing.enter(previous);
 }

@@ -49,6 +49,7 @@ import {
   takeOver,
 } from "./takeover.ts";
 import { hearRival, sayBusy } from "./term_start.ts";
+import { withTrace } from "../with_trace.ts";
 
 /** The executor for agents of a type, in a grid that has these definitions. */
 export function executorOf(
@@ -90,7 +91,7 @@ export function executorOf(
       "ovid.mail"(state, mail, ctx) {
         const { name } = ctx.attrs;
         if (ctx.from === name || isPartOf(ctx.from, name)) {
-          takeMail(stepOf(state, ctx), mail);
+          takeMail(stepOf(state, ctx), withTrace(mail, ctx));
         }
       },
     },

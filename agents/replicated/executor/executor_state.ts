@@ -61,6 +61,8 @@ export interface Mail {
   /** The proxy's `number` and `term` for this mail, which go back unchanged if it is returned. */
   readonly number?: number | undefined;
   readonly term?: number | undefined;
+  /** Its `traceparent`; only with telemetry. */
+  readonly trace?: string;
 }
 
 /** What an executor is doing, with the data that exist only meanwhile. takeover.ts explains the phases before `acting`. */

@@ -43,6 +43,7 @@ export function rerouteAgent(step: ExecutorStep, host: Host): void {
 /** A host with the executor's agent, which is not built yet. */
 export function newInnerHost(step: ExecutorStep): Host {
   const { state, ctx } = step;
+  const { spans } = internalsOf(ctx).tracing;
   const host: Host = new Host({
     box: here,
     grid: innerGridOf(step),
@@ -58,12 +59,14 @@ export function newInnerHost(step: ExecutorStep): Host {
     acting: internalsOf(ctx).acting?.inner?.(),
     outerBudget: internalsOf(ctx).budget,
     subscriberTables: state.subscriberTables,
+    spans,
     needsCopies: true,
     recordsAttrs: false,
     attempts: state.attempts.running,
     format: () => state.format,
     ...shardingOf(step),
   });
+  host.observer = spans && ((envelope) => spans.mail(envelope));
   return host;
 }
 

@@ -10,7 +10,7 @@ import { messageOf } from "../../error.ts";
 import { attemptTimer, onAttemptEnd } from "./activities.ts";
 import type { Published } from "../subscriber_table.ts";
 import type { Step } from "../step.ts";
-import { findWork } from "./work.ts";
+import { findWork, traceOfWork } from "./work.ts";
 import { outgoing } from "../unknown_fields.ts";
 
 /** The fields of an emitted event that are in no schema. */
@@ -32,6 +32,7 @@ function onCall(step: CallStep, { id, run, number, events, wantsState }: Activit
     if (work === undefined || work.result) {
       return step.commandActivity({ ...reply, error: "the attempt was given up" });
     }
+    step.tracing.enter(traceOfWork(step, id));
     const key = work.origin.entity;
     step.published = events.map((event) => outgoing(step.instance.definition, event, eventFields))
       .map((event) => key === undefined ? { event } : { key, event });

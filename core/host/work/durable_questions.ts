@@ -30,6 +30,7 @@ import {
   nextWorkNumber,
   postponement,
   questionId,
+  traceOfWork,
   waitAfterThrowMs,
   workTimer,
 } from "./work.ts";
@@ -180,10 +181,13 @@ function sendCopy(step: Step, question: DurableQuestion, report?: OpenReport): v
   const acked = question.session === undefined ? lowest - 1 : 0;
   const tag = requestTag(number, since, acked, more);
   const copy = { ...message, [requestField]: tag };
-  if (report === undefined) return step.sendChecked(to, copy);
-  const reporting = withReport(copy, report);
+  const sent = report === undefined ? copy : withReport(copy, report);
   // The receiver asks again, and a shorter question carries the report.
-  if (step.validateLength(to, reporting) === undefined) step.sendChecked(to, reporting);
+  if (report !== undefined && step.validateLength(to, sent) !== undefined) return;
+  const { tracing } = step;
+  const previous = tracing.enter(tracing.spans && traceOfWork(step, questionId(number)));
+  step.sendChecked(to, sent);
+  tracing.enter(previous);
 }
 
 /** Tells the receiver of a question which others are open. Of a session that has been divided, no shard knows that. */
