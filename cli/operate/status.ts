@@ -57,7 +57,7 @@ stuck runs, failing work, recent handler errors, a silent replica, a nearly full
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
 state. It is not ready if one of its agents has failed for good, or its disk is stalled. They never wait for a quorum:
 if too few boxes are up for a group, --ready says so and exits with 0, so that the next box can be started.
-With --wait, a script can restart one box after another.
+With --wait, a script can restart one box after another. A handler that keeps throwing then counts only with --strict.
 
 To find out why a grid is slow, add --watch. A box is too busy if messages are QUEUED for its agents. Its disk is slow
 if batches of records are UNSYNCED, or if its last SYNC took long. PING is the longest round trip to another box.
@@ -110,8 +110,10 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
         ? asJson(answers, grid, lineOf)
         : asText(answers, grid, call.has("parts"), remarks, lineOf);
     if (!call.has("watch")) {
+      // A script that restarts one box after another may be rolling out the fix.
+      const excusesThrows = waitMs > 0 && !call.has("strict");
       const isFine = ({ answers, grid }: Look) =>
-        troublesOf(answers, grid).length === 0 &&
+        troublesOf(answers, grid).length === (excusesThrows ? throwingIn(answers).length : 0) &&
         (!call.has("strict") || warningsOf(answers, grid, lineOf).length === 0);
       const seen = await lookUntil(isFine, waitMs, look);
       print(show(seen));

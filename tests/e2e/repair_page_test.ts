@@ -244,6 +244,7 @@ async function watchErrors(
   await see(page, "header.failed", "till keeps throwing");
   const failed = await status("--json");
   assertEquals([failed.code, (await status(box, "--ready")).code], [1, 0]);
+  assertEquals((await status("--wait", "1")).code, 0);
   assertEquals(JSON.parse(failed.stdout).troubles, [await page.textContent(".note.failed")]);
 
   await page.getByLabel("Plotted agent").selectOption("till");
