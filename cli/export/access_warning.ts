@@ -13,6 +13,6 @@ export function accessWarning(system: string, deployment: Deployment): string | 
     : system === "compose"
     ? "On Linux, that includes every user of the host. "
     : "";
-  return "the grid has no certificates, so its boxes run with --insecure: whoever can connect to one can read " +
+  return "the grid has no certificates, so its boxes run with --insecure: any program that can connect to one can read " +
     `and change all data. ${reach}Add certificates, as docs/production.md shows`;
 }

@@ -1,5 +1,5 @@
-// The NetworkPolicy of a grid's boxes in Kubernetes. Without certificates, whoever reaches the port of a box controls the
-// grid. The policy limits only incoming connections, so activities and DNS are not affected. Probes run inside their pod.
+// The NetworkPolicy of a grid's boxes in Kubernetes. Without certificates, any pod that reaches the port of a box controls
+// the grid. The policy limits only incoming connections, so not activities or DNS. Probes run inside their pod.
 
 import type { NetworkPolicy, NetworkPolicyPort } from "kubernetes-types/networking";
 import { type Deployment, metricsPortOf } from "./deployment.ts";
