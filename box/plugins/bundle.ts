@@ -197,8 +197,7 @@ function importsOf(bundling: Bundling): Plugin {
 function follow(args: OnResolveArgs, { resolver, packages }: Bundling): OnResolveResult {
   const { module, external } = resolveImport(resolver, args, "node");
   if (module === undefined) return leftOut(args, shortcut(external, args.importer) ?? external);
-  // An executable made by `deno compile` cannot import files from outside.
-  const isKept = Deno.build.standalone || args.kind === "require-call";
+  const isKept = args.kind === "require-call";
   if (isKept || !resolver.isPackaged(module)) return included(resolver, args, module);
   packages.add(urlOf(module));
   return { path: urlOf(module), external: true };

@@ -29,7 +29,7 @@ export interface LoadedPlugin {
 export interface LoadOptions {
   /**
    * Whether the file is bundled with everything it imports, so that it is read again each time. By default the runtime
-   * imports it, except where it cannot: a single executable cannot import files from outside.
+   * imports it.
    */
   readonly bundled?: boolean;
   /**
@@ -93,7 +93,7 @@ export interface ImportedModule extends Omit<LoadedPlugin, "definition"> {
 export async function importFile(
   file: string,
   what: string,
-  { bundled = Deno.build.standalone, imported, importModule = importFromProject, texts }:
+  { bundled = false, imported, importModule = importFromProject, texts }:
     & LoadOptions
     & Pick<BundleOptions, "texts">,
 ): Promise<ImportedModule> {
