@@ -15,6 +15,10 @@ import { typeFiles } from "./types.ts";
 /** The time limit for downloading the base executable. */
 const compileMsMax = 300_000;
 
+const nativeLimits =
+  "This kind of executable cannot check types, and its packages cannot start scripts as processes or import " +
+  "other packages in a worker's ES modules. If you need these, build with --self-extracting.";
+
 /** Runs `deno compile` to write `out`; returns the reason if it failed. */
 async function compileNatively(files: Files, out: string): Promise<string | undefined> {
   // `deno compile` overwrites only files that it has written itself.
@@ -36,6 +40,7 @@ async function compileNatively(files: Files, out: string): Promise<string | unde
     const failure = await tryExecutable(draft);
     if (failure !== undefined) return `what it has made does not work: ${failure}`;
     await Deno.rename(draft, out);
+    console.error(nativeLimits);
     return undefined;
   } finally {
     await Deno.remove(folder, { recursive: true });
@@ -56,7 +61,10 @@ export function compileArgs(folder: string, files: Files, out: string): string[]
     "compile",
     ...options,
     "--no-lock",
+    // The flags hold for every process, and --node-modules-dir would let a sandbox read those folders.
     "--no-npm",
+    // A package's worker runs without our module hooks, and may be CommonJS.
+    "--unstable-detect-cjs",
     "--no-remote",
     engineFlags,
     `--import-map=${join(folder, IMPORT_MAP)}`,

@@ -1,12 +1,16 @@
-// Tries an executable as a new user would: writes an agent, checks, simulates and tests it, and asks it in a real box.
+// Tries an executable as a new user would: writes an agent, checks, simulates and tests it. Then it stores an entity,
+// runs an activity that uses packages, and checks that a sandbox is closed.
 // Printing a version proves little: in what `deno compile` makes, plugins, tests and child processes take other paths.
 //   deno run -A tools/binary/trial.ts FILE ...
 
+import { globSync } from "node:fs";
+import { DatabaseSync } from "node:sqlite";
 import { getAvailablePort } from "@std/net";
-import { join, resolve } from "@std/path";
+import { dirname, join, resolve } from "@std/path";
 import { version } from "../../cli/shell/self.ts";
 import { readArguments } from "../arguments.ts";
 import { conclude } from "../files.ts";
+import { activityResult, trialFiles } from "./trial_files.ts";
 
 /** The time limit for each command. */
 const commandMsMax = 60_000;
@@ -14,23 +18,8 @@ const commandMsMax = 60_000;
 const stopMsMax = 5_000;
 
 const grid = "counter.json";
-
-/** An agent that prints the result of an activity, and ends its grid. */
-const callerFiles = {
-  "calls.ts": 'export default { call: () => "the activity has run" };',
-  "caller.ts": `import { defineAgent } from "ovid"; import { z } from "zod";
-export default defineAgent({
-  type: "caller", protocol: {}, on: {}, devices: ["terminal"], onDevice: { terminal() {} },
-  activities: { call: { input: z.null(), output: z.string() } },
-  start: (_state, ctx) => void ctx.run("call", null),
-  onResult: {
-    call(_state, { value, error }, ctx) {
-      ctx.output("terminal", { type: "print", text: value ?? error });
-      ctx.stop();
-    },
-  },
-});`,
-};
+const storedGrid = "tally.json";
+const dataFolder = "data";
 
 /** Returns the first thing that the executable cannot do, or undefined if it passes. */
 export async function tryExecutable(path: string): Promise<string | undefined> {
@@ -42,26 +31,23 @@ export async function tryExecutable(path: string): Promise<string | undefined> {
     await ovid(["check", grid], "counter");
     await ovid(["sim", grid, "1", "--runs", "4"], "fine 4,");
     await ovid(["test"], "| 0 failed");
-    const text = await Deno.readTextFile(join(cwd, grid));
     const box = `127.0.0.1:${getAvailablePort()}`;
-    await Deno.writeTextFile(join(cwd, grid), text.replace(/127\.0\.0\.1:\d+/, box));
-    const status = ["status", grid, box, "--ready", `--wait=${commandMsMax * 0.75}`];
-    const add = JSON.stringify({ type: "add", amount: 2 });
-    const send = ["send", grid, "counter", add, `--timeout=${commandMsMax / 2}`];
-    await besideBox(path, cwd, async (cancel) => {
-      await run(path, status, `${box} is ready`, cwd, cancel);
-      await run(path, send, '"total":2', cwd, cancel);
-    });
-    const caller = { type: "./caller.ts", activities: "./calls.ts", box };
-    for (
-      const [name, text] of Object.entries({
-        ...callerFiles,
-        "caller.json": JSON.stringify({ caller }),
-      })
-    ) {
+    for (const [name, text] of Object.entries(trialFiles(cwd, box))) {
+      await Deno.mkdir(dirname(join(cwd, name)), { recursive: true });
       await Deno.writeTextFile(join(cwd, name), text);
     }
-    await ovid(["box", "caller.json"], "the activity has run");
+    const status = ["status", storedGrid, box, "--ready", `--wait=${commandMsMax * 0.75}`];
+    const add = JSON.stringify({ type: "add", name: "a", amount: 2 });
+    const send = ["send", storedGrid, "tally", add, `--timeout=${commandMsMax / 2}`];
+    await besideBox(path, cwd, box, async (cancel) => {
+      await run(path, status, `${box} is ready`, cwd, cancel);
+      await run(path, send, '"total":2', cwd, cancel);
+      // A compaction moves the entity from the journal to its store.
+      await run(path, ["compact", storedGrid], "", cwd, cancel);
+    });
+    if (!hasStoredEntity(join(cwd, dataFolder))) return "ovid box wrote no entity to a store";
+    await ovid(["box", "caller.json"], activityResult);
+    await ovid(["check", "confined.json", "--sandbox"], "confined");
     return undefined;
   } catch (error) {
     if (error instanceof Error) return error.message;
@@ -69,6 +55,14 @@ export async function tryExecutable(path: string): Promise<string | undefined> {
   } finally {
     await Deno.remove(cwd, { recursive: true });
   }
+}
+
+/** Whether a store below `folder` has an entity. */
+function hasStoredEntity(folder: string): boolean {
+  return globSync("**/store-*.sqlite", { cwd: folder }).some((file) => {
+    using store = new DatabaseSync(join(folder, file), { readOnly: true });
+    return store.prepare("select 1 from entity").get() !== undefined;
+  });
 }
 
 /** Runs a command, which must succeed and print `expected`. */
@@ -90,8 +84,11 @@ async function run(
   const command = `ovid ${args[0]}`;
   if (timeout.aborted) throw new Error(`${command} took more than ${commandMsMax / 1000} s`);
   if (!output.success) throw new Error(`${command} ${endOf(output)}`);
-  if (!new TextDecoder().decode(output.stdout).includes(expected)) {
-    throw new Error(`${command} did not print ${JSON.stringify(expected.trim())}`);
+  const printed = new TextDecoder().decode(output.stdout);
+  if (!printed.includes(expected)) {
+    const [first] = printed.trim().split("\n", 1);
+    const instead = first ? `, but: ${first}` : "";
+    throw new Error(`${command} did not print ${JSON.stringify(expected.trim())}${instead}`);
   }
 }
 
@@ -99,10 +96,11 @@ async function run(
 async function besideBox(
   path: string,
   cwd: string,
+  address: string,
   work: (cancel: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const box = new Deno.Command(path, {
-    args: ["box", grid],
+    args: ["box", storedGrid, address, `--data=${dataFolder}`],
     cwd,
     env: { NO_COLOR: "1" },
     stdin: "null",
@@ -127,7 +125,7 @@ async function besideBox(
 function endOf({ code, stdout, stderr }: Deno.CommandOutput): string {
   const decoder = new TextDecoder();
   const lines = (decoder.decode(stdout) + decoder.decode(stderr)).trim().split("\n");
-  const why = lines.find((line) => /^ovid: |error/i.test(line)) ?? lines.at(-1);
+  const why = lines.find((line) => /^ovid: |error|cannot /i.test(line)) ?? lines.at(-1);
   return `ended with exit code ${code}${why ? `: ${why.trim()}` : ""}`;
 }
 
