@@ -21,6 +21,7 @@ import {
 } from "../shell/command.ts";
 import { accessWarning } from "./access_warning.ts";
 import { isGatewayType } from "./network_policy.ts";
+import { exportAlerts } from "./alerts.ts";
 import { backupFlags, readBackupPlan } from "./backup_plan.ts";
 import { attachFlag, type Deployment, deploymentName } from "./deployment.ts";
 import { lockWarning, writeDockerFiles } from "./dockerfile.ts";
@@ -40,7 +41,7 @@ import { gridFlags, requireGrid } from "../grid/file.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { print, printError } from "../shell/output.ts";
 
-const systems = ["compose", "kubernetes", "systemd", "folder", "dockerfile"];
+const systems = ["compose", "kubernetes", "systemd", "folder", "dockerfile", "alerts"];
 
 /** The flags with a value that only one system has. */
 const ownFlags = {
@@ -54,7 +55,7 @@ const backupDropped =
 
 export const command: Command = {
   name: "export",
-  synopsis: "compose|kubernetes|systemd|folder|dockerfile GRID",
+  synopsis: "compose|kubernetes|systemd|folder|dockerfile GRID | alerts",
   doc: `The first lines of the file say what is left to do, and how to use the grid.
 
 compose: each box is a service in a private network. Only boxes with activities or a
@@ -63,6 +64,7 @@ kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a S
 systemd: each box is an instance of one unit. It expects this program and the grid where they are now, on each machine.
 folder: a copy of the grid, its plugins, activities and packages, but no keys and no "simulation". It runs without the project, and can be exported in turn.
 dockerfile: a Dockerfile and a .dockerignore for the grid's project, which uses npm, pnpm or Yarn. ovid new service writes those for npm.
+alerts: alert rules for Prometheus, which are the same for every grid.
 
 Give the grid certificates first, with ovid keys. Without them, containers run with --insecure, and only Compose's network
 or a NetworkPolicy keeps others out. Under systemd, the boxes of one machine then share a secret.
@@ -77,7 +79,7 @@ backup in each export. For systemd, export once for the boxes, and once with --b
 With that Dockerfile, containers run the project's image, whose tag is a hash of its files. Without it they run Ovid's own
 image, and get the code from mounts or a ConfigMap. Secrets and settings come from .env, which no export copies.`,
   words: systems,
-  operands: [2, 2],
+  operands: [1, 2],
   alternatives: [["change", "new"]],
   flags: {
     "--out FILE": "Output file, or the folder to write; default: standard output",
@@ -102,9 +104,11 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     "ovid export kubernetes examples/gobby/grid.json --backup-every 10s --backup-keep 7d":
       "With a pod that backs the grid up",
     "ovid export folder examples/own_agent/grid.json --out release": "To copy to other machines",
+    "ovid export alerts --out ovid_alerts.yml": "For rule_files in prometheus.yml",
   },
   async run(call) {
     const [what = "", path = ""] = call.operands;
+    if (what === "alerts") return await exportAlerts(call, command);
     requireFlags(what, call);
     const system = what === "compose" || what === "kubernetes" ? what : undefined;
     const out = call.value("out");
@@ -179,6 +183,9 @@ function fileWarnings(
 
 function requireFlags(what: string, call: Call): void {
   if (!systems.includes(what)) throw new UsageError(unknownWord(what, what, systems));
+  if (call.operands.length < 2) {
+    throw new UsageError(`Cannot export ${what} without a grid, expected ovid export ${what} GRID`);
+  }
   if (call.value("plugins") !== undefined) {
     throw new UsageError("Cannot use --plugins, expected the plugins in the grid's folder");
   }

@@ -2,9 +2,11 @@
 // between `<!-- deno task docs: NAME -->` and `<!-- end -->` is replaced.
 
 import { join } from "@std/path";
+import { alertsFile, realDurations } from "../../cli/export/alerts.ts";
 import { readArguments } from "../arguments.ts";
 import { ROOT, runDeno } from "../files.ts";
 import { agentBlocks } from "./agents.ts";
+import { alertBlocks } from "./alerts.ts";
 import { commandBlocks } from "./commands.ts";
 import { contractBlocks } from "./contract.ts";
 import { formatBlocks } from "./formats.ts";
@@ -15,6 +17,7 @@ type Blocks = Readonly<Record<string, string>>;
 
 const pages: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   "docs/agents.md": agentBlocks,
+  "docs/alerts.md": alertBlocks,
   "docs/commands.md": commandBlocks,
   "docs/contract.md": contractBlocks,
   "docs/formats.md": formatBlocks,
@@ -44,6 +47,7 @@ export function fillBlocks(path: string, page: string, blocks: Blocks): string {
 export async function staleReferences(): Promise<Map<string, string>> {
   const read = (path: string) => Deno.readTextFileSync(join(ROOT, path));
   const fresh = new Map([["docs/grid.schema.json", gridSchemaText()]]);
+  fresh.set("docs/alerts.yml", await runDeno(["fmt", "--ext=yml", "-"], alertsFile(realDurations)));
   for (const [path, blocks] of Object.entries(pages)) {
     const filled = fillBlocks(path, read(path), await blocks());
     fresh.set(path, await runDeno(["fmt", "--ext=md", "-"], filled));

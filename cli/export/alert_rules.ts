@@ -1,0 +1,271 @@
+// The alert rules for Prometheus, over the metrics of box/metrics/catalog.ts.
+//
+// Leaders and executors move between boxes. So a rule about an agent or a group drops the labels of the box, or each
+// move would restart its wait.
+
+export interface AlertRule {
+  readonly name: string;
+  /** With `critical`, calls fail or data are in danger now. */
+  readonly severity: "critical" | "warning";
+  readonly expression: string;
+  /** How long the expression must hold before the alert fires. */
+  readonly minutes: number;
+  /** A word in braces stands for the value of that label. */
+  readonly summary: string;
+  readonly action: string;
+  /** The page of the manual that says more. */
+  readonly page: string;
+}
+
+/** Writes the durations in expressions, so that a test can shorten them. */
+export interface Durations {
+  range(minutes: number): string;
+  seconds(minutes: number): number;
+}
+
+/** The labels that tell grids apart. In Kubernetes, two namespaces may have jobs of the same name. */
+const grid = "job, namespace";
+const agent = `${grid}, agent`;
+const group = `${agent}, group`;
+
+export function alertRules(durations: Durations): AlertRule[] {
+  return [requestRules, workRules, groupRules, boxRules, diskRules, backupRules]
+    .flatMap((rules) => rules(durations));
+}
+
+function requestRules({ range }: Durations): AlertRule[] {
+  const count = (labels: string, series: string, minutes: number) =>
+    `sum by (${labels}) (increase(${series}[${range(minutes)}]))`;
+  const requests = (outcome: string) => `ovid_requests_total{outcome="${outcome}"}`;
+  const ofType = (outcome: string, minutes: number) =>
+    count(`${agent}, type`, requests(outcome), minutes);
+  return [{
+    name: "OvidHandlerThrows",
+    severity: "critical",
+    // Each type is judged alone, since healthy reads would hide a broken write. The second half is for rare requests.
+    expression: `${ofType("error", 5)} >= 5
+      and ${ofType("error", 5)} > ${ofType("ok", 5)}
+      or ${ofType("error", 60)} >= 3
+      and ${ofType("ok", 60)} == 0`,
+    minutes: 2,
+    summary: "Most {type} requests to {agent} throw",
+    action: "Read the error in the log, and fix the handler or go back to the previous code",
+    page: "upgrades.md#go-back",
+  }, {
+    name: "OvidHandlerErrors",
+    severity: "warning",
+    expression: `${count(agent, "ovid_handler_errors_total", 5)} > 0
+      unless on (${agent}) ALERTS{alertname="OvidHandlerThrows"}`,
+    minutes: 15,
+    summary: "Handlers of {agent} throw again and again",
+    action: "Read the errors in the log, and fix the handlers",
+    page: "monitoring.md#logs",
+  }, {
+    name: "OvidOverloaded",
+    severity: "critical",
+    expression: `max by (${agent}) (max_over_time(ovid_agent_overloaded[${range(2)}])) > 0
+      or ${count(agent, requests("overloaded"), 2)} > 0`,
+    minutes: 5,
+    summary: "{agent} gets more calls than it can answer",
+    action: "Move computation to activities, or add shards",
+    page: "overload.md#what-to-do",
+  }, {
+    name: "OvidRequestsRefused",
+    severity: "warning",
+    expression: `${count(agent, requests("unavailable"), 5)} > 0`,
+    minutes: 15,
+    summary: "{agent} refuses valid requests",
+    action: "Look up the error code that its callers get",
+    page: "services/requests.md",
+  }, {
+    name: "OvidGatewayErrors",
+    severity: "warning",
+    expression: `${count(agent, 'ovid_http_responses_total{code=~"5.."}', 5)}
+      / ${count(agent, "ovid_http_responses_total", 5)} > 0.05`,
+    minutes: 15,
+    summary: "Over 5% of the answers of {agent} are server errors",
+    action: "Find the failing agent with `ovid status`",
+    page: "monitoring.md#status",
+  }];
+}
+
+function workRules(): AlertRule[] {
+  return [{
+    name: "OvidAgentFailed",
+    severity: "critical",
+    expression: "ovid_agent_failed == 1",
+    minutes: 1,
+    summary: "{agent} was stopped on {box}",
+    action: "Fix the error in the log, and restart the box",
+    page: "monitoring.md#logs",
+  }, {
+    name: "OvidRunStuck",
+    severity: "warning",
+    expression: `sum by (${agent}) (ovid_runs_stuck) > 0`,
+    minutes: 5,
+    summary: "Runs of {agent} are stuck",
+    action: "Find the line with `ovid entity`, and deploy a fix",
+    page: "services/workflows.md#change-the-code",
+  }, {
+    name: "OvidWorkFailing",
+    severity: "warning",
+    // A stuck run also counts as failing work.
+    expression: `sum by (${agent}) (ovid_work_failing - ovid_runs_stuck) > 0`,
+    minutes: 30,
+    summary: "Pending work of {agent} keeps failing",
+    action: "Read its errors in `ovid status`, and retry, resolve or cancel it",
+    page: "repair.md#repair-its-work",
+  }];
+}
+
+function groupRules({ range, seconds }: Durations): AlertRule[] {
+  return [{
+    name: "OvidNoLeader",
+    severity: "critical",
+    expression: `max by (${group}) (ovid_group_has_leader) == 0`,
+    minutes: 2,
+    summary: "{group} has no leader",
+    action: "Bring back a majority of its boxes",
+    page: "recovery.md#a-lost-majority",
+  }, {
+    name: "OvidReplicaLost",
+    severity: "warning",
+    // In a rolling restart, every scrape may find some member down. So the start of a member restarts the wait.
+    expression: `min by (${group}) (ovid_group_replicas - ovid_group_replicas_up) > 0
+      unless on (${group})
+      (ovid_group_has_leader and on (${grid}, box) ovid_uptime_seconds < ${seconds(2)})`,
+    minutes: 5,
+    summary: "{group} lacks a replica",
+    action: "Find its box with `ovid status`, and start or replace it",
+    page: "recovery.md",
+  }, {
+    name: "OvidReplicaBehind",
+    severity: "warning",
+    expression: `max by (${group}) (ovid_group_lag_operations) > 10000`,
+    minutes: 30,
+    summary: "A replica of {group} is over 10,000 operations behind",
+    action: "Check its disk and network with `ovid status --watch`",
+    page: "monitoring.md#status",
+  }, {
+    name: "OvidFrequentElections",
+    severity: "warning",
+    // A rolling restart may cause two elections for each member.
+    expression: `sum by (${group}) (increase(ovid_elections_total[${range(30)}])) > 20`,
+    minutes: 5,
+    summary: "{group} had over 20 elections in half an hour",
+    action: "Look for slow handlers, disks and links",
+    page: "overload.md#how-a-box-shares-its-time",
+  }, {
+    name: "OvidReplicasDiffer",
+    severity: "critical",
+    expression: `max by (${group}) (ovid_replica_differs) == 1`,
+    minutes: 1,
+    summary: "The replicas of {group} have different states",
+    action: "Stop any deploy, and read `replicas.differ` in the log",
+    page: "upgrades.md#replicas-that-differ",
+  }];
+}
+
+function boxRules({ range }: Durations): AlertRule[] {
+  return [{
+    name: "OvidBoxDown",
+    severity: "critical",
+    // Every target of Prometheus has `up`. A box is known by the name of its job, or by what it has reported.
+    expression: `up{job=~"ovid.*"} == 0
+      or up == 0 and on (${grid}, instance) last_over_time(ovid_ready[${range(24 * 60)}])`,
+    minutes: 5,
+    summary: "The box at {instance} does not answer Prometheus",
+    action: "Read the end of its log, and start it with `--metrics`",
+    page: "operations.md#start-and-stop",
+  }, {
+    name: "OvidBoxUnreachable",
+    severity: "warning",
+    expression: `count by (${grid}, peer) (ovid_link_up == 0)`,
+    minutes: 10,
+    summary: "Other boxes have no link to {peer}",
+    action: "Check that box, its certificate and the network",
+    page: "monitoring.md#status",
+  }, {
+    name: "OvidBoxRestarts",
+    severity: "warning",
+    expression: `resets(ovid_uptime_seconds[${range(30)}]) >= 5`,
+    minutes: 1,
+    summary: "{box} restarted five times in half an hour",
+    action: "Read its log, and check its limit of memory",
+    page: "operations.md#sizing",
+  }, {
+    name: "OvidBoxNotReady",
+    severity: "warning",
+    expression: "ovid_ready == 0",
+    minutes: 15,
+    summary: "{box} is not ready",
+    action: "See what it waits for in `ovid status`",
+    page: "monitoring.md#status",
+  }, {
+    name: "OvidBoxTrouble",
+    severity: "warning",
+    expression: "ovid_troubles > 0",
+    minutes: 10,
+    summary: "{box} needs an operator, as for a damaged store or a wrong clock",
+    action: "Do what `ovid status` says",
+    page: "troubleshooting.md",
+  }];
+}
+
+function diskRules({ range, seconds }: Durations): AlertRule[] {
+  const has = (trouble: string) => `ovid_disk_trouble{trouble="${trouble}"} == 1`;
+  const speed = { action: "Check or replace the disk", page: "overload.md#a-slow-disk" };
+  const room = { action: "Enlarge the disk, or delete data", page: "full_disk.md" };
+  return [{
+    name: "OvidDiskStalled",
+    severity: "critical",
+    expression: has("stalled"),
+    minutes: 1,
+    summary: "The disk of {box} hangs",
+    ...speed,
+  }, {
+    name: "OvidDiskSlow",
+    severity: "warning",
+    expression: has("slow"),
+    minutes: 10,
+    summary: "The disk of {box} is slow",
+    ...speed,
+  }, {
+    name: "OvidDiskFilling",
+    severity: "warning",
+    expression: `predict_linear(ovid_disk_free_bytes[${range(60)}], ${seconds(6 * 60)}) < 0`,
+    minutes: 60,
+    summary: "The disk of {box} will be full within six hours",
+    ...room,
+  }, {
+    name: "OvidDiskLow",
+    severity: "warning",
+    expression: has("low"),
+    minutes: 2,
+    summary: "The disk of {box} is nearly full",
+    ...room,
+  }, {
+    name: "OvidDiskFull",
+    severity: "critical",
+    expression: has("full"),
+    minutes: 1,
+    summary: "The disk of {box} is full, and new data are refused",
+    ...room,
+  }];
+}
+
+function backupRules({ seconds }: Durations): AlertRule[] {
+  // A box does not learn of the points that were made while it was down.
+  const age = `min by (${grid}) (ovid_backup_age_seconds)`;
+  const interval = `max by (${grid}) (ovid_backup_interval_seconds)`;
+  return [{
+    name: "OvidBackupOld",
+    severity: "warning",
+    expression: `${age} > 2 * ${interval} + ${seconds(10)}
+      or ${age} > ${seconds(26 * 60)} unless ${interval}`,
+    minutes: 5,
+    summary: "The last backup of {job} is old",
+    action: "Read the output of `ovid backup`, and start it again",
+    page: "backup.md",
+  }];
+}

@@ -1,0 +1,41 @@
+// `ovid export alerts`: writes the alert rules as a rule file of Prometheus.
+
+import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { printOrWrite } from "../shell/files.ts";
+import { alertRules, type Durations } from "./alert_rules.ts";
+import { comments, yaml } from "./escape.ts";
+
+export const realDurations: Durations = {
+  range: (minutes) => minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`,
+  seconds: (minutes) => 60 * minutes,
+};
+
+export function alertsFile(durations: Durations): string {
+  const rules = alertRules(durations).map((rule) => ({
+    alert: rule.name,
+    expr: rule.expression.replaceAll(/\n +/g, "\n"),
+    for: durations.range(rule.minutes),
+    labels: { severity: rule.severity },
+    annotations: {
+      summary: rule.summary.replaceAll(/\{(\w+)\}/g, (_, label) => `{{ $labels.${label} }}`),
+      description: `${rule.action}. See ${rule.page} in Ovid's manual.`,
+    },
+  }));
+  return comments([
+    "Alert rules for Prometheus, written by ovid export alerts. List this file under rule_files.",
+    'Scrape every box, with one job for each grid, and begin the name of the job with "ovid".',
+  ]) + yaml({ groups: [{ name: "ovid", rules }] });
+}
+
+export async function exportAlerts(call: Call, { flags }: Command): Promise<number> {
+  const names = Object.keys(flags).map((flag) => flag.replaceAll(/^--| .*/g, ""));
+  const flag = names.find((name) =>
+    name !== "out" && (call.has(name) || call.value(name) !== undefined)
+  );
+  if (flag !== undefined || call.operands.length > 1) {
+    const given = flag === undefined ? "a grid" : `--${flag}`;
+    throw new UsageError(`Cannot use ${given} with alerts, which are the same for every grid`);
+  }
+  await printOrWrite(call.value("out"), alertsFile(realDurations));
+  return exitCodes.fine;
+}

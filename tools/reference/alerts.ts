@@ -1,0 +1,17 @@
+// The table of docs/alerts.md, from the rules that `ovid export alerts` writes.
+
+import { alertRules } from "../../cli/export/alert_rules.ts";
+import { realDurations } from "../../cli/export/alerts.ts";
+
+export function alertBlocks(): Record<string, string> {
+  const rows = alertRules(realDurations).map((rule) => [
+    `[${rule.name}](${rule.page})`,
+    rule.severity,
+    realDurations.range(rule.minutes),
+    rule.summary.replaceAll(/\{(\w+)\}/g, (_, label) => label.toUpperCase()),
+    rule.action,
+  ]);
+  const head = ["alert", "severity", "after", "meaning", "what to do"];
+  const lines = [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`);
+  return { alerts: lines.join("\n") };
+}
