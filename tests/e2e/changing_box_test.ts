@@ -69,6 +69,8 @@ Deno.test("a change is finished though a box is killed whenever it enters a stag
     await add(agent, [box], agent);
   }
   await says(site.start("next.json", c), "stands by");
+  // As `ovid apply` does, which gives the new box the secret.
+  shareFolder({ from: old.path, to: next.path, boxes: [a, b], added: [c] });
   const proposer = new Proposer(old, next);
   const change = await proposer.draft();
   await proposer.propose(change);
