@@ -7,7 +7,11 @@ import type { AgentId } from "../id.ts";
 import type { Envelope } from "./envelope.ts";
 import { isSameTrace } from "./traceparent.ts";
 
-/** Makes the spans of a box. Each string is a `traceparent`. @internal */
+/**
+ * Makes the spans of a box. Each string is a `traceparent`.
+ *
+ * @internal
+ */
 export interface SpanMaker {
   /** The traces of activities, durable questions and runs, for all hosts of the box. It may forget old ones. */
   readonly kept: {
@@ -24,7 +28,11 @@ export interface SpanMaker {
   httpOutput(agent: AgentId, output: Json): void;
 }
 
-/** The trace context of one host. Its methods do nothing without telemetry. @internal */
+/**
+ * The trace context of one host. Its methods do nothing without telemetry.
+ *
+ * @internal
+ */
 export class TraceContext {
   /** What the mail of the running handler gets as its `trace`. */
   current: string | undefined;

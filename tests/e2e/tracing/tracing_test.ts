@@ -115,10 +115,13 @@ Deno.test("one trace goes from a caller to the fetch of an activity", async (t) 
             "GET",
           ]);
           assertEquals(callsOf(key).map(({ step }) => step), ["first", "first", "second"]);
-          assert(
-            spansOf(key).some((span) =>
-              span.name === "paid" && attribute(span, "ovid.to") === "web"
-            ),
+          await eventually(
+            "the span of the answer",
+            () =>
+              spansOf(key).some((span) =>
+                span.name === "paid" && attribute(span, "ovid.to") === "web"
+              ),
+            waitMs,
           );
           assert(!spansOf(key).some(({ name }) => name === "prepare" || name === "step"));
         }
