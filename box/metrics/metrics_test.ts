@@ -212,3 +212,19 @@ Deno.test("docs/metrics.md names all metrics, and no others", () => {
   const manual = Deno.readTextFileSync(new URL("../../docs/metrics.md", import.meta.url));
   assertEquals(new Set(manual.match(/\bovid_\w+/g)), new Set(catalog.map(prometheusName)));
 });
+
+virtualTimeTest(
+  "malformed mail in a proxy's form is not counted, and harms no box",
+  async (clock) => {
+    await using grid = await start(clock, { type: "note", ...placements.box });
+    const guest = grid.boxes[0].addGuest("guest", () => {});
+    const unprintable = { toString: 0 };
+    const tagged = (type) => ({ type, "ovid.request": [1, 0, 0, { shard: 0 }] });
+    guest.send("it", { type: "ovid.mail", from: "a", message: tagged(unprintable) });
+    guest.send("it", { type: "ovid.mail", from: unprintable, message: tagged("put") });
+    const message = { type: "done", "ovid.answer": 1, "ovid.shard": unprintable };
+    grid.boxes[0].host.meter.released({ from: "it", to: "a", message });
+    await grid.ask({ type: "put", key: "a", text: "x" });
+    assertEquals([grid.sum("requests_total"), grid.sum("request_wait_seconds_count")], [1, 1]);
+  },
+);

@@ -13,6 +13,9 @@ export const openMsMax = 600_000;
 /** More requests than can be queued are mostly such ones. */
 const openMax = 1.25 * callerLimits.count;
 
+/** Bounds the memory that the names of callers take. */
+const callerLengthMax = 1024;
+
 interface OpenRequest {
   readonly counts: TypeCounts;
   readonly arrivedAt: number;
@@ -21,7 +24,7 @@ interface OpenRequest {
 
 /** Each shard of a caller numbers its own requests. */
 const callerKey = (caller: unknown, shard: unknown): unknown =>
-  shard === undefined ? caller : `${caller} ${shard}`;
+  typeof shard === "number" && typeof caller === "string" ? `${caller} ${shard}` : caller;
 
 export class OpenRequests {
   readonly #counts: AgentCounts;
@@ -36,6 +39,9 @@ export class OpenRequests {
   }
 
   arrived(caller: unknown, message: AnyMessage): void {
+    // No schema has checked the mail of a proxy yet, and any client can send mail of that form.
+    if (typeof caller !== "string" || caller.length > callerLengthMax) return;
+    if (typeof message.type !== "string") return;
     const tag = requestTagOf(message);
     // A box sees an agent's questions to itself only in some placements. Health checks and operators are no users.
     if (tag === undefined || caller === this.#counts.agent || needsControl(message.type)) return;
