@@ -48,12 +48,22 @@ export type Cause = {
 /** How many characters of a name or a code are stored, and how many nested errors are searched for a code. */
 const causeLimits = { length: 100, depth: 8 };
 
+/**
+ * A name or code of this form is redacted only if all of it is a secret. Workflows compare it, so `INVALID_PASSWORD` must
+ * stay even if a password is "password".
+ */
+const wordsOnly = /^(?=.{1,40}$)([A-Z_]+|[a-z_]+|([A-Z][a-z]+)+)$/;
+
 /** The name of a thrown value, and the first code in its chain of causes; undefined if it has neither. */
 export function causeOf(
   thrown: unknown,
   redact = (text: string): string => text,
 ): Cause | undefined {
-  const stored = (text: string) => redact(text).slice(0, causeLimits.length);
+  const stored = (text: string) => {
+    const redacted = redact(text);
+    const isKept = wordsOnly.test(text) && !/^\[[^\]]*\]$/.test(redacted);
+    return (isKept ? text : redacted).slice(0, causeLimits.length);
+  };
   const name = readField(thrown, "name");
   const named = typeof name === "string" ? { name: stored(name) } : undefined;
   let error = thrown;

@@ -10,6 +10,15 @@ import { rig } from "../../sim/stories/rig.ts";
 
 const coded = (code: unknown): Error => Object.assign(new RangeError("no"), { code });
 
+Deno.test("causeOf() redacts a code, but no word within a constant", () => {
+  const redact = (text: string) => text.replace(/password/gi, "[DB]");
+  assertEquals(
+    ["INVALID_PASSWORD", "PasswordError", "password", "bad: password"]
+      .map((code) => causeOf({ code }, redact)?.code),
+    ["INVALID_PASSWORD", "PasswordError", "[DB]", "bad: [DB]"],
+  );
+});
+
 Deno.test("causeOf() has the outer name and the first code, of any thrown value", () => {
   const circular = new Error("no");
   circular.cause = circular;
