@@ -504,6 +504,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
 
   #linked(place: number, { serves, subscribes, inspects, spans }: Welcome): void {
     if (spans === true) this.#takesTraces.add(place);
+    else this.#takesTraces.delete(place);
     const lack = inspects === false
       ? `has no agent ${this.#options.agent} with entities or work; a service such as Gobby has neither`
       : "runs an earlier release of Ovid, which cannot list or inspect; upgrade it";
