@@ -192,6 +192,7 @@ Deno.test({
     site.start("old.json", b);
     await add("list", [b], "red");
     await says(site.start("next.json", a), "stands by");
+    shareFolder({ from: old.path, to: next.path, boxes: [b], added: [a] });
     await new Proposer(old, next).apply();
     assertEquals(await add("list", [a], "blue"), ["red", "blue"]);
   },
