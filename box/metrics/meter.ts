@@ -15,6 +15,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Envelope, Fault, Note } from "../../core/messages/envelope.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { AgentCounts, type Forward, type RequestStatus } from "./agent_counts.ts";
+import { BurstClock } from "./burst_clock.ts";
 import { Histogram } from "./histogram.ts";
 import { openMsMax, OpenRequests } from "./open_requests.ts";
 
@@ -32,6 +33,7 @@ export class Meter implements MailMeter {
   readonly syncs: Histogram = new Histogram();
   readonly #box: BoxId;
   readonly #clock: Pick<Clock, "now">;
+  readonly #burstClock: BurstClock;
   readonly #forward: Forward | undefined;
   #open: ReadonlyMap<AgentId, OpenRequests> = new Map();
   #whole = new WholeAgents([]);
@@ -40,6 +42,7 @@ export class Meter implements MailMeter {
   constructor(box: BoxId, clock: Pick<Clock, "now">, forward?: Forward) {
     this.#box = box;
     this.#clock = clock;
+    this.#burstClock = new BurstClock(clock);
     this.#forward = forward;
   }
 
@@ -56,7 +59,7 @@ export class Meter implements MailMeter {
       );
       const definition = definitions.get(wholeType(type));
       if (definition !== undefined) counts.follow(definition);
-      open.set(id, this.#open.get(id) ?? new OpenRequests(counts, this.#clock));
+      open.set(id, this.#open.get(id) ?? new OpenRequests(counts, this.#burstClock));
     }
     this.agents = agents;
     this.#open = open;

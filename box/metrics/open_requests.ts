@@ -4,8 +4,8 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { answerField, optionsOf, requestTagOf, shardField } from "../../core/contract/tags.ts";
 import { callerLimits } from "../../core/host/caller_queues.ts";
 import { needsControl } from "../../core/messages/inspection.ts";
-import type { Clock } from "../../transport/clock.ts";
 import { type AgentCounts, outcomeOf, type TypeCounts } from "./agent_counts.ts";
+import type { BurstClock } from "./burst_clock.ts";
 
 /** Some requests are never answered. One is forgotten after this time, and its next copy counts as new. */
 export const openMsMax = 600_000;
@@ -28,12 +28,15 @@ const callerKey = (caller: unknown, shard: unknown): unknown =>
 
 export class OpenRequests {
   readonly #counts: AgentCounts;
-  readonly #clock: Pick<Clock, "now">;
+  readonly #clock: Pick<BurstClock, "now">;
   /** By their callers, and then by their numbers, oldest first. */
   readonly #open = new Map<unknown, Map<unknown, OpenRequest>>();
   #size = 0;
+  /** The last caller that was found. Comparing its name is faster than hashing it. */
+  #lastCaller: unknown;
+  #lastOpen: Map<unknown, OpenRequest> | undefined;
 
-  constructor(counts: AgentCounts, clock: Pick<Clock, "now">) {
+  constructor(counts: AgentCounts, clock: Pick<BurstClock, "now">) {
     this.#counts = counts;
     this.#clock = clock;
   }
@@ -44,40 +47,50 @@ export class OpenRequests {
     if (typeof message.type !== "string") return;
     const tag = requestTagOf(message);
     // A box sees an agent's questions to itself only in some placements. Health checks and operators are no users.
-    if (tag === undefined || caller === this.#counts.agent || needsControl(message.type)) return;
+    if (tag === undefined || caller === this.#counts.agent) return;
+    const known = this.#counts.types.get(message.type);
+    if (known === undefined && needsControl(message.type)) return;
     if (this.#size >= openMax) this.forget(Infinity);
     const key = callerKey(caller, optionsOf(tag)?.shard);
-    const open = this.#open.get(key) ?? this.#open.getOrInsert(key, new Map());
+    const open = this.#of(key) ?? this.#open.getOrInsert(key, new Map());
     if (open.has(tag[0])) return;
-    const counts = this.#counts.ofType(message.type);
-    open.set(tag[0], { counts, arrivedAt: this.#clock.now(), hasBegun: false });
+    const counts = known ?? this.#counts.ofType(message.type);
+    open.set(tag[0], { counts, arrivedAt: this.#clock.now("arrived"), hasBegun: false });
     this.#size++;
   }
 
   /** It is the turn of a request. */
   begun(caller: unknown, message: AnyMessage): void {
     const tag = requestTagOf(message);
-    const request = tag && this.#open.get(callerKey(caller, optionsOf(tag)?.shard))?.get(tag[0]);
+    const request = tag && this.#of(callerKey(caller, optionsOf(tag)?.shard))?.get(tag[0]);
     if (request === undefined || request.hasBegun) return;
     request.hasBegun = true;
-    this.#counts.wait.add(this.#clock.now() - request.arrivedAt);
+    this.#counts.wait.add(this.#clock.now("begun") - request.arrivedAt);
   }
 
   answered(caller: unknown, answer: AnyMessage): void {
     const number = answer[answerField];
-    const open = this.#open.get(callerKey(caller, answer[shardField]));
+    if (typeof number !== "number") return;
+    const open = this.#of(callerKey(caller, answer[shardField]));
     const request = open?.get(number);
     if (request === undefined) return;
     open?.delete(number);
     this.#size--;
-    const now = this.#clock.now();
+    const now = this.#clock.now("answered");
     request.counts.add(outcomeOf(answer), now);
     // Instant refusals would make an overloaded agent look fast.
     if (request.hasBegun) this.#counts.duration.add(now - request.arrivedAt);
   }
 
+  #of(caller: unknown): Map<unknown, OpenRequest> | undefined {
+    if (this.#lastOpen !== undefined && caller === this.#lastCaller) return this.#lastOpen;
+    this.#lastCaller = caller;
+    return this.#lastOpen = this.#open.get(caller);
+  }
+
   /** Forgets the requests that arrived before a time, and the callers that have none left. */
   forget(before: number): void {
+    this.#lastOpen = undefined;
     for (const [caller, open] of this.#open) {
       for (const [number, { arrivedAt }] of open) {
         if (arrivedAt >= before) break;
