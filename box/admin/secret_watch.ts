@@ -6,7 +6,7 @@ import { join } from "@std/path";
 import { messageOf } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { ifThere, isFolder } from "../if_there.ts";
+import { ifThere } from "../if_there.ts";
 import { isLocked } from "../journal/data_lock.ts";
 import { dataFolder, gridFolder } from "./folders.ts";
 import { findSecret, makeSecret } from "./secret.ts";
@@ -18,11 +18,11 @@ export interface SecretWatch extends Disposable {
 }
 
 /**
- * Creates the secret of a grid if it has none, and if that cuts off no box. Call it once `box` has opened its data.
+ * Call it once `box` has opened its data.
  *
- * @param doubtful The boxes that may use another folder than the grid's, and so must have started there once.
+ * @param creates Whether it creates the secret of a grid that has none, if that cuts off no box.
  */
-export function watchForSecret(grid: Grid, box: BoxId, doubtful: readonly BoxId[]): SecretWatch {
+export function watchForSecret(grid: Grid, box: BoxId, creates: boolean): SecretWatch {
   const held = new DisposableStack();
   const watch = (obstacle?: string) => ({ obstacle, [Symbol.dispose]: () => held.dispose() });
   if (grid.security !== undefined || findSecret(grid) !== undefined) return watch();
@@ -31,7 +31,7 @@ export function watchForSecret(grid: Grid, box: BoxId, doubtful: readonly BoxId[
     const path = join(dataFolder(grid.file, box), "lock");
     const lock = ifThere(() => Deno.openSync(path, { write: true, create: true, mode: 0o600 }));
     held.use(lock)?.lockSync(true);
-    const obstacle = findObstacle(grid, doubtful);
+    const obstacle = creates ? findObstacle(grid) : "no box has created one";
     if (obstacle === undefined) makeSecret(grid);
     return watch(obstacle);
   } catch (error) {
@@ -40,12 +40,8 @@ export function watchForSecret(grid: Grid, box: BoxId, doubtful: readonly BoxId[
   }
 }
 
-function findObstacle({ file }: Grid, doubtful: readonly BoxId[]): string | undefined {
+function findObstacle({ file }: Grid): string | undefined {
   const home = gridFolder(file);
-  const absent = doubtful.find((box) => !isFolder(dataFolder(file, box)));
-  if (absent !== undefined) {
-    return `box ${absent} has no data in ${home}`;
-  }
   const unaware = ifThere(() => [...Deno.readDirSync(home)])?.find(({ name, isFile }) =>
     !isFile && isLocked(join(home, name, "journal")) && !isLocked(join(home, name))
   );

@@ -21,34 +21,28 @@ function twoBoxes(stack: DisposableStack) {
       Deno.mkdirSync(journal, { recursive: true });
       stack.use(Deno.createSync(join(journal, "lock"))).lockSync(true);
     },
-    watch: (box: BoxId, doubtful: readonly BoxId[]) =>
-      stack.use(watchForSecret(grid, box, doubtful)).obstacle ?? "",
+    watch: (box: BoxId, creates: boolean) =>
+      stack.use(watchForSecret(grid, box, creates)).obstacle ?? "",
   };
 }
 
-Deno.test("the last box that starts in a folder creates the secret, and a running box takes it up", () => {
+Deno.test("only a box that is asked to creates the secret, and a running box takes it up", () => {
   using stack = new DisposableStack();
   const { grid, open, watch } = twoBoxes(stack);
   const first = followSecret(grid);
   open(boxA);
-  assertMatch(watch(boxA, grid.boxes), /has no data in/);
+  assertMatch(watch(boxA, false), /no box has created/);
   assertEquals(first(), undefined);
   open(boxB);
-  assertEquals(watch(boxB, grid.boxes), "");
+  assertEquals(watch(boxB, true), "");
   assertEquals([first()?.length, first()], [64, findSecret(grid)]);
-});
-
-Deno.test("the first box creates the secret if all are known to share its folder", () => {
-  using stack = new DisposableStack();
-  const { grid, watch } = twoBoxes(stack);
-  assertEquals([watch(boxA, []), findSecret(grid)?.length], ["", 64]);
 });
 
 Deno.test("a rolling upgrade creates the secret only when no box of a release runs", () => {
   using stack = new DisposableStack();
   const { grid, open, watch } = twoBoxes(stack);
   grid.boxes.forEach(open);
-  assertMatch(watch(boxA, []), /would not notice/);
+  assertMatch(watch(boxA, true), /would not notice/);
   assertEquals(findSecret(grid), undefined);
-  assertEquals([watch(boxB, []), findSecret(grid)?.length], ["", 64]);
+  assertEquals([watch(boxB, true), findSecret(grid)?.length], ["", 64]);
 });

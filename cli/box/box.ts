@@ -41,7 +41,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--new": "Start replicas with an empty disk; only for the very first start of their group",
     "--join": "Run no agent until ovid apply adds this box to a running grid",
     "--secret":
-      "Create the grid's secret without waiting for the other boxes, which must use this grid file",
+      "Create the grid's secret, which keeps other users out; all boxes must use this grid file",
     "--drop-lost ID,...": "Delete what a damaged store has lost; ovid status gives the id",
     "--hold-work": "Run no activity, alarm or durable question, as for trying out a backup",
     "--debug": "Log the agents' debug notes",

@@ -2,9 +2,10 @@
 
 import { findSecret } from "../../box/admin/secret.ts";
 import { watchForSecret } from "../../box/admin/secret_watch.ts";
-import type { BoxLog, BoxOptions } from "../../box/box_options.ts";
+import type { BoxLog } from "../../box/box_options.ts";
 import { unlessThrown } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
+import type { BoxId } from "../../core/id.ts";
 import { startTimer, stopTimer } from "../../transport/timer.ts";
 import { usesSecret } from "../grid/secret.ts";
 import type { Call } from "../shell/command.ts";
@@ -16,13 +17,14 @@ const warningMs = 10_000;
 const goOvidType = /^(chat|dummy|kvs_(client|replica|tty)|paxos_(client|controller|replica))$/;
 
 /**
- * Creates the secret if it can. Dispose of the result when the box ends.
+ * Creates the secret only with `--secret`, since released scripts may reach a box from any folder. Dispose of the result
+ * when the box ends.
  *
  * @param grid That of the file. The box may run another version.
  */
 export function provideSecret(
   grid: Grid,
-  running: Pick<BoxOptions, "box" | "grid">,
+  box: BoxId,
   call: Call,
   log: BoxLog,
 ): Disposable | undefined {
@@ -32,8 +34,7 @@ export function provideSecret(
     grid.agents.values().every(({ type }) => goOvidType.test(type));
   if (!usesSecret(call) || (isExempt && !isAsked)) return undefined;
   const held = new DisposableStack();
-  const doubtful = isAsked ? [] : [...grid.boxes, ...running.grid.boxes];
-  const { obstacle } = held.use(watchForSecret(grid, running.box, doubtful));
+  const { obstacle } = held.use(watchForSecret(grid, box, isAsked));
   // A box that joins gets the secret of the running grid.
   if (obstacle === undefined || call.has("join")) return held;
   const warn = () => {

@@ -121,7 +121,7 @@ export async function runOneBox(
     log,
     debug: call.has("debug"),
   });
-  using _secret = provideSecret(grid, options, call, log);
+  using _secret = provideSecret(grid, box, call, log);
   const reload = call.has("watch") ? await import("./plugin_reload.ts") : undefined;
   const activities = { ...options.activities };
   const { types } = present;

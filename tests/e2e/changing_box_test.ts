@@ -69,8 +69,6 @@ Deno.test("a change is finished though a box is killed whenever it enters a stag
     await add(agent, [box], agent);
   }
   await says(site.start("next.json", c), "stands by");
-  // As `ovid apply` does, which gives the new box the secret.
-  shareFolder({ from: old.path, to: next.path, boxes: [a, b], added: [c] });
   const proposer = new Proposer(old, next);
   const change = await proposer.draft();
   await proposer.propose(change);
@@ -192,7 +190,6 @@ Deno.test({
     site.start("old.json", b);
     await add("list", [b], "red");
     await says(site.start("next.json", a), "stands by");
-    shareFolder({ from: old.path, to: next.path, boxes: [b], added: [a] });
     await new Proposer(old, next).apply();
     assertEquals(await add("list", [a], "blue"), ["red", "blue"]);
   },

@@ -95,7 +95,7 @@ async function startSite(stack: AsyncDisposableStack, hasCertificates: boolean) 
   for (const right of hasCertificates ? rights : []) {
     await fine("keys", "--client", right, "--may", right);
   }
-  const running = stack.use(new Running(["box", "g.json", box, "--new"], { cwd }));
+  const running = stack.use(new Running(["box", "g.json", box, "--new", "--secret"], { cwd }));
   await eventually("the box is up, or has failed", () => /up, seed|ovid: /.test(running.stderr));
   assertMatch(running.stderr, /up, seed/);
   await fine("gobby", "put", "1", "one", "--timeout=60000");
@@ -222,7 +222,7 @@ Deno.test("each certificate may do what security.md says, and no more", async (t
   }
 });
 
-Deno.test("a box that is started alone has a secret, which guards what security.md says", async (test) => {
+Deno.test("the secret guards what security.md says", async (test) => {
   await using stack = new AsyncDisposableStack();
   const site = await startSite(stack, false);
   const [secret, hidden] = [site.workspace.file(".ovid/g/secret"), site.workspace.file("hidden")];
