@@ -451,3 +451,13 @@ Deno.test("gateway refuses every token while no box has read its variable", () =
   const { post } = site(undefined, { token: { env: "TOKEN" } });
   assertEquals(post("/counter/get", { name: "a" }, { authorization: "Bearer TOKEN" })[0], 401);
 });
+
+Deno.test("gateway serves /metrics only with its token, and unless that is turned off", () => {
+  const token = "0123456789abcdef";
+  const statusOf = (attrs, headers = {}, method = "GET") =>
+    site(undefined, attrs).post("/metrics", "", headers, { method })[0];
+  assertEquals(statusOf({ token }, { authorization: `Bearer ${token}` }), 200);
+  assertEquals(statusOf({ token }), 401);
+  assertEquals(statusOf({}, {}, "POST"), 405);
+  assertEquals(statusOf({ metrics: false }), 404);
+});

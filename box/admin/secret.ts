@@ -50,11 +50,7 @@ export function makeSecret(grid: Grid): void {
   const folder = gridFolder(grid.file);
   Deno.mkdirSync(folder, { recursive: true });
   // Boxes that start together must not each draw their own.
-  using lock = Deno.openSync(join(dirname(folder), ".lock"), {
-    write: true,
-    create: true,
-    ...ownerOnly,
-  });
+  using lock = Deno.openSync(join(dirname(folder), ".lock"), { write: true, create: true });
   lock.lockSync(true);
   if (findSecret(grid) !== undefined) return;
   removeSecret(folder);
