@@ -29,6 +29,7 @@ const known = {
     get: (name: string) => process.env[name],
     set: (name: string, value: string) => void (process.env[name] = value),
     delete: (name: string) => void delete process.env[name],
+    toObject: () => ({ ...process.env }),
   },
   errors: {
     IsADirectory: withCode("EISDIR"),
@@ -37,6 +38,7 @@ const known = {
     PermissionDenied: withCode("EACCES"),
   },
   lstatSync: (path: string) => infoOf(lstatSync(path)),
+  permissions: { querySync: () => ({ state: "granted" }) },
   async *readDir(path: string) {
     yield* readDirSync(path);
   },
