@@ -1,6 +1,8 @@
 // The smallest host for a workflow whose children are runs of the same workflow. In a `rig`, a crash changes ids, seeds
 // and the times of retries. Here it changes only what is in memory, so a test can compare runs with and without crashes.
 
+import { TraceContext } from "../../core/messages/trace_context.ts";
+
 const copy = (value) => JSON.parse(JSON.stringify(value));
 
 export class FlowHost {
@@ -44,6 +46,7 @@ export class FlowHost {
       key,
       format: this.format,
       wallNow: 1000,
+      tracing: new TraceContext(undefined),
       random: () => ++this.#ids / 2 ** 48,
       targets: (route) => [route],
       note: log,
