@@ -55,16 +55,31 @@ async function listen(address: string): Promise<Listener> {
 async function dial(address: string, signal: AbortSignal): Promise<Connection> {
   const { hostname, port } = parseAddress(address);
   try {
-    const connection = new TcpConnection(
-      // Deno tries all addresses of a name such as localhost, unless told not to. A box has only one of them.
-      await Deno.connect({ hostname, port, signal }),
-    );
+    const connection = new TcpConnection(await connect(hostname, port, signal));
     if (connection.local !== connection.remote) return connection;
     await reset(connection);
   } catch (error) {
     throw addressError("dial", address, error);
   }
   throw addressError("dial", address, refusedError());
+}
+
+/** `Deno.connect` checks its signal once more when it has connected, and would then lose the socket without closing it. */
+async function connect(hostname: string, port: number, signal: AbortSignal): Promise<Deno.TcpConn> {
+  signal.throwIfAborted();
+  const own = new AbortController();
+  own.signal.throwIfAborted = () => {};
+  const abort = () => own.abort();
+  signal.addEventListener("abort", abort);
+  try {
+    // Deno tries all addresses of a name such as localhost, unless told not to. A box has only one of them.
+    const connection = await Deno.connect({ hostname, port, signal: own.signal });
+    if (signal.aborted) connection.close();
+    return connection;
+  } finally {
+    signal.removeEventListener("abort", abort);
+    signal.throwIfAborted();
+  }
 }
 
 // Closes a socket that is connected to itself. A normal close would block its port for a minute, although a box is

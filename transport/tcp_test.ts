@@ -92,3 +92,19 @@ Deno.test("tcp: reads from its peers while many connections wait to be accepted"
   assertLess(await reading ?? waiting, waiting);
   for (const end of [...ends, listener]) end?.close();
 });
+
+Deno.test("tcp: a dial that is aborted just as it connects leaves no socket open", async () => {
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const address = `127.0.0.1:${listener.addr.port}`;
+  // The timer and the dial are due in the same turn. A few rounds in 100 meet the race, and the sanitizer finds the socket.
+  for (let round = 0; round < 200; round++) {
+    const end = new AbortController();
+    const dialled = tcp.dial(address, end.signal).then(
+      (connection) => connection.close(),
+      (error) => assertEquals(error.cause, end.signal.reason),
+    );
+    const aborted = new Promise((resolve) => setTimeout(() => resolve(end.abort())));
+    for (const until = performance.now() + 2; performance.now() < until;);
+    await Promise.all([dialled, aborted]);
+  }
+});
