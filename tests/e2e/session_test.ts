@@ -51,7 +51,8 @@ for (const name of [...foldersIn(""), ...foldersIn("workflows/")]) {
       if (stays) {
         await stack.use(new Running(here, { cwd: workspace.path })).up();
         // Boxes with activities come up later than the first box of a whole grid.
-        if (here.length === 2) await ovid(["status", here[1], "--wait", "60000"]);
+        const isWholeGrid = here.filter((arg) => arg !== "--new").length === 2;
+        if (isWholeGrid) await ovid(["status", here[1], "--wait", "60000"]);
         continue;
       }
       const { stdout, stderr } = await ovid(here, { stdin, cwd: workspace.path });
