@@ -42,6 +42,14 @@ const yearMs = 365 * 24 * 3_600_000;
 
 type State = { durable: unknown };
 
+/**
+ * Is told of each handler of a service before it runs. The result gets the calls of its context, unless it throws. Both
+ * are called in the middle of a step, so they must neither throw nor change the world.
+ *
+ * @internal
+ */
+export type StepObserver = (call: HandlerCall) => ((uses: readonly Use[]) => void) | undefined;
+
 /** A step that can be repeated. */
 interface Recorded {
   readonly who: string;
@@ -60,6 +68,7 @@ function textOf(data: unknown): string | undefined {
 
 /** The checks of one run. */
 export class StepChecks {
+  readonly observers: StepObserver[] = [];
   readonly #shared = new SharedObjects();
   readonly #recorded: Recorded[] = [];
   readonly #counts = new Map<string, number>();
@@ -79,6 +88,7 @@ export class StepChecks {
     const who = `${name} of ${owner}`;
     const [context, tape] = recording(step);
     const check = this.#begin(call, step, owner);
+    const observing = this.observers.map((observer) => observer(call));
     let result: unknown;
     try {
       result = handler(...args.with(contextAt, context));
@@ -93,6 +103,7 @@ export class StepChecks {
       }
     }
     if (!tape.isBroken && !(result instanceof Promise)) check?.(who, tape);
+    for (const end of observing) end?.(tape.uses);
     return result;
   };
 

@@ -330,6 +330,7 @@ class Run {
       count: this.#count,
       violated,
       unjudged: (what) => void (unjudged ??= what),
+      observeSteps: (observer) => void this.#steps.observers.push(observer),
     });
     const injector = new Injector(world, exposure, this.#count, play);
     injector.plan(schedule.filter((step) => !isAimed(step)));

@@ -13,6 +13,7 @@ import type { Model } from "../checker/model.ts";
 import type { Aim } from "../faults/aimed.ts";
 import type { Aiming, Count, Quorum } from "../faults/injector.ts";
 import type { Chase, Climate, Groups, Isolation, WrongFile } from "../faults/schedule.ts";
+import type { StepObserver } from "../purity/step_checks.ts";
 import type { WorldEvent } from "../world/event.ts";
 import type { Course } from "../world/staging.ts";
 import type { StandIns } from "../world/stand_in.ts";
@@ -80,6 +81,8 @@ export interface Stage<S extends string> {
   violated(what: string): never;
   /** Says that something was too hard to judge. The run goes on, and is `unknown` unless another check fails. */
   readonly unjudged?: (what: string) => void;
+  /** @internal */
+  readonly observeSteps?: (observer: StepObserver) => void;
 }
 
 /**
