@@ -28,7 +28,7 @@ import { type BoxLink, BoxLinks, type Welcome } from "./box_links.ts";
 import { ById } from "./by_id.ts";
 import { possibleMs } from "./durations.ts";
 import { Lane, type Links } from "./lane.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import {
   errorOfFailure,
   errorOfOverload,

@@ -11,7 +11,7 @@ import { type AgentDefinition, defineAgent } from "../core/definitions/define.ts
 import { MemoryNetwork } from "../transport/memory.ts";
 import { type TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
 import { AgentClient } from "./agent_client.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 const counter = defineAgent({
   type: "counter",

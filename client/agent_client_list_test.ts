@@ -6,7 +6,7 @@ import { Box } from "../box/box.ts";
 import { defineAgent } from "../core/definitions/define.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { AgentClient } from "./agent_client.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 const address = "127.0.0.1:1";
 

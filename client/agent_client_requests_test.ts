@@ -18,7 +18,7 @@ import { MemoryNetwork } from "../transport/memory.ts";
 import { type TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
 import { FaultyTransport } from "../tests/rigs/faulty_transport.ts";
 import { AgentClient, type AgentClientOptions } from "./agent_client.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import { errorOfFailure } from "./question.ts";
 
 const till = defineAgent({

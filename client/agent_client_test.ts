@@ -5,7 +5,7 @@ import { type TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
 import { Grounds } from "../tests/rigs/boxes.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { AgentClient, type AgentClientOptions } from "./agent_client.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 const box = "box-1" as BoxId;
 

@@ -5,7 +5,7 @@ import type { AnyMessage } from "../core/contract/agent.ts";
 import { copyJson } from "../core/data/data.ts";
 import { failureCodeOf } from "./failure_code.ts";
 import type { ClientHost } from "./client_host.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 interface Failed {
   readonly kind: "failed";

@@ -47,7 +47,7 @@ import {
   type InvokeOptions,
   type ReconfigureOptions,
 } from "./group_client.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import { nameOf } from "./client_host.ts";
 
 /** A client that holds a lock. */

@@ -13,7 +13,7 @@ import { Calls } from "./calls.ts";
 import { longestMs, possibleMs } from "./durations.ts";
 import { RefusedError, SessionError } from "./gobby_error.ts";
 import { type GobbySession, SafeSession, type SessionRecord } from "./gobby_session.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import { ClientHost } from "./client_host.ts";
 
 export interface ChannelOptions {

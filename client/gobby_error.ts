@@ -2,7 +2,7 @@
 
 import { describeRefusal } from "../agents/gobby/machine/describe_refusal.ts";
 import type { Refusal } from "../agents/gobby/machine/result.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 /** Gobby has refused an operation, and changed nothing. */
 export class RefusedError extends OperationError {

@@ -8,7 +8,7 @@ import { possibleMs } from "./durations.ts";
 import type { GobbyChannel } from "./gobby_channel.ts";
 import { NotFreeError } from "./gobby_error.ts";
 import type { GobbySession } from "./gobby_session.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 /** The options of a lock. */
 export interface LockOptions {

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { GobbyClient } from "./gobby.ts";
 import { isTaken, RefusedError, SessionError } from "./gobby_error.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import { barrier, type GobbyPermit } from "./gobby_recipes.ts";
 import { Place } from "../tests/gobby/place.ts";
 import type { Connection, Listener, Transport } from "../transport/transport.ts";

@@ -17,7 +17,7 @@ import type {
   WriteOptions,
 } from "./gobby_options.ts";
 import type { GobbySession } from "./gobby_session.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import type { GobbyWatch, WatchOptions } from "./gobby_watch.ts";
 
 /** How recipes release what they hold, see {@linkcode GobbyChannel}. */

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { GobbyClient } from "./gobby.ts";
 import { CompactedError, RefusedError, SessionError } from "./gobby_error.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import { Place } from "../tests/gobby/place.ts";
 import { virtualTimeTest } from "../tests/rigs/clock.ts";
 

@@ -7,7 +7,7 @@ import { gobbyClientProtocol } from "../agents/gobby/protocol.ts";
 import { quickParse } from "../core/schemas/quick_check.ts";
 import type { GobbyChannel, WatchMessage } from "./gobby_channel.ts";
 import { CompactedError } from "./gobby_error.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 /** How many events may wait for a slow program. */
 const bufferMax = 4096;

@@ -11,7 +11,7 @@ import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { Calls } from "./calls.ts";
 import { ClientHost } from "./client_host.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 /** The options of a client. */
 export interface GroupClientOptions {

@@ -5,7 +5,7 @@ import { Grounds, type Watched } from "../tests/rigs/boxes.ts";
 import type { BoxId } from "../core/id.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { GroupClient } from "./group_client.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import { KvClient } from "./kv.ts";
 
 const names = ["r0", "r1", "r2"];

@@ -36,7 +36,7 @@ export {
   type InvokeOptions,
   type ReconfigureOptions,
 } from "./group_client.ts";
-export { OperationError, type OperationErrorCode } from "./operation_error.ts";
+export { OperationError, type OperationErrorCode } from "../core/messages/operation_error.ts";
 export type { SubscribeOptions, Subscription } from "./subscription.ts";
 export type { Emitted } from "../core/activities/emitted.ts";
 export type { Missed } from "../core/messages/events.ts";

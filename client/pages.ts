@@ -14,7 +14,7 @@ import {
   type CountProgress,
   type ListQuery,
 } from "../core/messages/list_steps.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 /** @param report Is told the number of items before each step but the first. */
 export async function fillPage<Query extends ListQuery, Item>(

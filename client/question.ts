@@ -10,7 +10,7 @@ import { type OpenReport, withReport } from "../core/messages/open_report.ts";
 import type { Served } from "../core/contract/definition.ts";
 import { requestField } from "../core/contract/tags.ts";
 import type { Asked } from "./lane.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import { inspections, isInspection } from "../core/messages/inspection.ts";
 
 /** A question without an answer so far. */

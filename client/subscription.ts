@@ -3,7 +3,7 @@
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { type Missed, missed } from "../core/messages/events.ts";
 import { Queue } from "../core/host/queue.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 
 /** The options of a subscription. */
 export interface SubscribeOptions {

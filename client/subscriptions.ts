@@ -19,7 +19,7 @@ import {
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { BoxLinks } from "./box_links.ts";
 import { possibleMs } from "./durations.ts";
-import { OperationError } from "./operation_error.ts";
+import { OperationError } from "../core/messages/operation_error.ts";
 import { Inbox, type SubscribeOptions } from "./subscription.ts";
 
 /** What subscriptions need of their client. */

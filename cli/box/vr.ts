@@ -2,7 +2,7 @@
 
 import { join } from "@std/path";
 import { GroupClient } from "../../client/group_client.ts";
-import { OperationError } from "../../client/operation_error.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
 import { isLoopback, parseBox } from "../../core/config/address.ts";
 import { crc32c } from "../../core/data/crc.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";

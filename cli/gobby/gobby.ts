@@ -2,7 +2,7 @@
 
 import { GobbyClient } from "../../client/gobby.ts";
 import { unlessAborted } from "../../client/gobby_lock.ts";
-import { OperationError } from "../../client/operation_error.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
 import { messageOf } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { AgentClient } from "../../client/agent_client.ts";
-import { OperationError } from "../../client/operation_error.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
 import { countAll, fillPage } from "../../client/pages.ts";
 import { messageOf } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";

@@ -1,7 +1,7 @@
 // What `ovid entities`, `ovid entity` and `ovid work` share: their flags, and their link to the agent as an operator.
 
 import { AgentClient } from "../../client/agent_client.ts";
-import { OperationError } from "../../client/operation_error.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
 import {
   type Inspections,
   type InspectionType,

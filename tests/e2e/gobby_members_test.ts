@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { GobbyClient } from "../../client/gobby.ts";
-import { OperationError } from "../../client/operation_error.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
 import { GobbyBoxes } from "./gobby_support.ts";
 import { freePorts, ovid, Running } from "./support.ts";
 import { eventually } from "../eventually.ts";

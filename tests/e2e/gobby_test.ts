@@ -11,7 +11,7 @@ import {
 } from "@std/assert";
 import type { GobbyEvent } from "../../agents/gobby/machine/event.ts";
 import { RefusedError } from "../../client/gobby_error.ts";
-import { OperationError } from "../../client/operation_error.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
 import { assertInTime } from "../rigs/real_time.ts";
 import { eventually } from "../eventually.ts";
 import { GobbyBoxes, leaseMs, roundMs } from "./gobby_support.ts";

@@ -4,7 +4,7 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { replicaAttrs } from "../../agents/group/attrs.ts";
 import { builtInMachines } from "../../agents/machines.ts";
-import { OperationError } from "../../client/operation_error.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
 import type { Json } from "../../core/data/data.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { History } from "../../sim/checker/history.ts";

@@ -1,7 +1,7 @@
 // The agent contract on real boxes: the rows of promises.ts, and those about clients, logs and the status.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { OperationError } from "../../../client/operation_error.ts";
+import { OperationError } from "../../../core/messages/operation_error.ts";
 import { faultsMax } from "../../../core/host/host.ts";
 import { deployments, Real } from "../deployments.ts";
 import { add, everywhere, keep, look, type Rows, sumOf } from "../promises.ts";
