@@ -81,3 +81,14 @@ export function randomInteger(random: Random, min: number, max: number): number 
 export function pick<T>(random: Random, among: readonly T[]): T | undefined {
   return among[randomInteger(random, 0, among.length - 1)];
 }
+
+/** A random element of a list, with a chance in proportion to its weight; undefined if no weight is above 0. */
+export function pickWeighted<T>(
+  random: Random,
+  among: readonly T[],
+  weightOf: (each: T) => number,
+): T | undefined {
+  const weights = among.map(weightOf);
+  let rest = random() * weights.reduce((sum, each) => sum + each, 0);
+  return among.find((_, index) => (rest -= weights[index] ?? 0) < 0);
+}

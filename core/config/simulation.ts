@@ -95,7 +95,7 @@ const generated = z.strictObject({
   mayThrow: types.describe("The types of requests and queries whose handlers may throw"),
   mayWait,
   clients,
-  requests,
+  requests: requests.unwrap().default([1, 60]),
   keys: range(simulationLimits.keysMax, "How many keys are in use at a time").default([1, 3]),
 }).describe("Requests and queries that are generated from their schemas");
 

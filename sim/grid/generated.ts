@@ -4,14 +4,15 @@ import type { GeneratedSettings } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import type { Grid } from "../../core/grid/grid.ts";
+import { type Offer, offersOf } from "../generated/offers.ts";
+import { GeneratedRequests } from "../generated/requests.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { askerType } from "../world/plain_grid.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
-import { openRunsIn } from "../world/workflow_runs.ts";
 import { makeAsker } from "./asker.ts";
+import { effectMark } from "./effects.ts";
 import { askerOf, GeneratedClient, type GeneratedSizes, type Run } from "./generated_client.ts";
-import { GeneratedRequests, type Offer, offersOf } from "./generated_requests.ts";
 import { OpenRequests } from "./open_requests.ts";
 import { Rivals } from "./rivals.ts";
 import { playOf, type Workload } from "./workload.ts";
@@ -63,15 +64,17 @@ export function generatedWorkload(
         settings,
         stackOf: versions.at(-1)?.stackOf,
         offers: () => isUpgraded?.(stage.world) ? late : early,
-        requests: new GeneratedRequests(
-          stage.random,
-          stage.sizes.keys,
+        requests: new GeneratedRequests({
+          random: stage.random,
+          keys: stage.sizes.keys,
+          offers: [...early, ...late],
           keyFields,
-          (agent) => openRunsIn(stage.world, agent),
-        ),
+          onEffect: ({ agent, type }) => stage.count(effectMark(agent, type)),
+        }),
         open: new OpenRequests(stage, settings.mayWait),
         rivals: new Rivals(stage),
       };
+      stage.observeSteps?.(run.requests.observe);
       const { clients: length } = stage.sizes;
       const asking = Array.from({ length }, (_, index) => new GeneratedClient(index + 1, run));
       run.rivals.clients.push(...asking);

@@ -1,11 +1,14 @@
 // A client of the generated workload. It makes one request after the other, at a pace that the seed decides.
 
+import { randomInteger } from "../../core/random.ts";
+import type { Aim } from "../generated/knowledge.ts";
+import type { Offer } from "../generated/offers.ts";
+import type { GeneratedRequest } from "../generated/requests.ts";
 import type { Stage } from "../runs/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
-import type { Offer } from "./generated_requests.ts";
 import { isPresent } from "./open_requests.ts";
 import { askerOn, RequestSender, type Sending } from "./request_sender.ts";
-import type { Aim, Rival } from "./rivals.ts";
+import type { Rival } from "./rivals.ts";
 import { paceOf } from "./typist.ts";
 import type { Client } from "./workload.ts";
 
@@ -14,7 +17,11 @@ export type GeneratedSizes = "clients" | "requests" | "keys";
 /** For how long after the faults clients go on. Each request may wait, and all must fit into the time for liveness. */
 const afterFaultsMs = 5000;
 
-const thinkMsMax = 2000;
+/** The longest pause between requests while faults last, and after them. */
+const thinkMsMax = { faults: 2000, healed: 40 };
+
+/** After its own requests, a client makes a few more whenever it is called, as when days have passed. */
+const burst = { requests: 8, ms: 1000 };
 
 export const askerOf = (client: number): string => askerOn(`client${client}`);
 
@@ -31,16 +38,23 @@ export class GeneratedClient implements Client, Rival {
   readonly #think: () => number;
   /** How many more requests it makes. */
   #left: number;
+  /** How many it may still add to those. */
+  #spare: number;
+  /** Infinity while faults last. */
   #endsAt = Infinity;
+  #latest: GeneratedRequest | undefined;
   /** Counts the plans to ask: those before the last one are ignored. */
   #plans = 0;
 
   constructor(number: number, run: Run) {
     const { random, sizes, safetyMs } = run.stage;
     this.box = `client${number}`;
-    this.#sender = new RequestSender(this.box, run, { onFree: () => this.#plan() });
+    this.#sender = new RequestSender(this.box, run, {
+      onFree: () => this.#plan(),
+      movesOn: () => this.#latest?.isWaiting === true,
+    });
     this.#run = run;
-    this.#left = sizes.requests;
+    this.#left = this.#spare = sizes.requests;
     this.#think = paceOf(random, sizes.requests, safetyMs);
     this.#plan();
   }
@@ -58,11 +72,17 @@ export class GeneratedClient implements Client, Rival {
   }
 
   askNow(): void {
-    if (this.#sender.isFree) this.#ask();
+    if (!this.#sender.isFree) return;
+    if (this.#endsAt < Infinity) {
+      this.#extend(randomInteger(this.#run.stage.random, 1, burst.requests));
+    }
+    this.#ask();
   }
 
   askAt(aim: Aim): boolean {
-    if (!this.#sender.isFree || this.#left <= 0) return false;
+    if (!this.#sender.isFree) return false;
+    this.#extend(1);
+    if (this.#left <= 0) return false;
     this.#ask(aim);
     return true;
   }
@@ -77,12 +97,23 @@ export class GeneratedClient implements Client, Rival {
     this.#sender.see(event);
   }
 
+  /** Lets a client that has made all its requests make some more. */
+  #extend(requests: number): void {
+    if (this.#left > 0) return;
+    this.#left = Math.min(requests, this.#spare);
+    this.#spare -= this.#left;
+    this.#endsAt = Math.max(this.#endsAt, this.#run.stage.world.now + burst.ms);
+  }
+
   #plan(): void {
     const { world } = this.#run.stage;
     const plan = ++this.#plans;
     if (world.now > this.#endsAt) this.#left = 0;
     if (this.#left <= 0) return;
-    world.at(world.now + Math.min(this.#think(), thinkMsMax), () => {
+    const thinkMs = this.#endsAt === Infinity
+      ? Math.min(this.#think(), thinkMsMax.faults)
+      : this.#think() % thinkMsMax.healed;
+    world.at(world.now + thinkMs, () => {
       if (plan === this.#plans) this.#ask();
     });
   }
@@ -94,6 +125,7 @@ export class GeneratedClient implements Client, Rival {
     const present = offers().filter(({ agent }) => isPresent(agent, this.#sender.asker, world));
     const drawn = requests.next(present, world.clock(this.box).wallNow(world.nowUs), aim);
     if (drawn === undefined) return this.#plan();
+    this.#latest = drawn;
     this.#sender.send(drawn);
   }
 }

@@ -42,7 +42,14 @@ function activityOf(outputs: readonly Schema<unknown>[]) {
   function drawOutcome(random: Random): Outcome {
     if (random() < refusedShare) return { error: "the other system refused" };
     const key = () => randomInteger(random, 1, 1_000_000);
-    const supply = { random, key, keyFields, wallNow: firstWallMs, boundaryShare: 0.1 };
+    const supply = {
+      random,
+      key,
+      keyFields,
+      wallNow: firstWallMs,
+      boundaryShare: 0.1,
+      wideShare: 0.3,
+    };
     for (const draw of [forAll, forNewest]) {
       const value = draw(supply);
       if (value !== undefined || outputs.every((each) => validate(each, value).ok)) {

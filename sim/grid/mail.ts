@@ -30,7 +30,8 @@ import type { Grid } from "../../core/grid/grid.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { formatRequest, makeAsker, numberIn, parseMessage } from "./asker.ts";
 import { isPresent, OpenRequests, retryMsDefault, withheld } from "./open_requests.ts";
-import { type Aim, type Rival, Rivals } from "./rivals.ts";
+import type { Aim } from "../generated/knowledge.ts";
+import { type Rival, Rivals } from "./rivals.ts";
 import { hasShards } from "./replicated.ts";
 
 export { formatRequest, makeAsker, parseMessage };

@@ -8,11 +8,12 @@ import { assert, messageOf } from "../../core/error.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import { typeOf } from "../../core/grid/grid.ts";
 import { anyResult } from "../checker/history.ts";
+import type { Aim } from "../generated/knowledge.ts";
+import type { GeneratedRequests } from "../generated/requests.ts";
 import type { Stage } from "../runs/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { describeThrown, type StackOf } from "../world/thrown.ts";
 import { formatRequest, numberIn, parseMessage } from "./asker.ts";
-import type { Drawn, GeneratedRequests } from "./generated_requests.ts";
 import { isPresent, type OpenRequest, type OpenRequests, retryMsDefault } from "./open_requests.ts";
 import type { Rivals } from "./rivals.ts";
 
@@ -24,6 +25,11 @@ const blameless: readonly unknown[] = ["tooOld", "clockAhead", "deleted"];
 
 /** The agent through which the client on this box sends. */
 export const askerOn = (box: string): string => `${box}/1`;
+
+/** A request, and the entity that it is for. */
+export interface Drawn extends Aim {
+  readonly message: AnyMessage;
+}
 
 /** What the senders of a run share. */
 export interface Sending {
@@ -43,6 +49,8 @@ export interface SenderHooks {
   onFree?(): void;
   /** Whether to go on repeating after the usual number of copies; default: no. */
   persists?(): boolean;
+  /** Whether to stop repeating before that; default: no. */
+  movesOn?(): boolean;
 }
 
 export class RequestSender {
@@ -83,7 +91,7 @@ export class RequestSender {
 
   send(drawn: Drawn): void {
     assert(this.isFree, "a client sends one request at a time");
-    const { stage: { world, history, count }, requests, rivals } = this.#run;
+    const { stage: { world, history, count }, rivals } = this.#run;
     const { agent, message } = drawn;
     const call = history.invoke(`${this.#box}.${this.#lives}`, message as Json, world.nowUs);
     // A model describes only the new code.
@@ -98,7 +106,6 @@ export class RequestSender {
         else judgeFailure(drawn, reply, this.#run);
       } else {
         count(`answered.${message.type}`);
-        requests.learn(drawn, reply);
         history.answer(call, isEarly ? anyResult : reply as Json, world.nowUs);
       }
       this.#hooks.onReply?.(reply);
@@ -113,7 +120,7 @@ export class RequestSender {
     if (sent !== this.#sent) return;
     const { stage: { world }, open } = this.#run;
     const hasSentAll = copies >= copiesMax && !this.#hooks.persists?.();
-    if (hasSentAll || !isPresent(agent, sent.asker, world)) {
+    if (hasSentAll || this.#hooks.movesOn?.() || !isPresent(agent, sent.asker, world)) {
       this.#lives++;
       open.add(sent);
       return this.#free();

@@ -1,17 +1,12 @@
 // Aims a second request at an entity while it waits. Such a wait takes a few milliseconds, so chance seldom hits it.
 
 import { ownNameOf } from "../../core/grid/grid.ts";
+import type { Aim } from "../generated/knowledge.ts";
 import type { Stage } from "../runs/scenario.ts";
-
-/** An entity, or an agent that has none. */
-export interface Aim {
-  readonly agent: string;
-  readonly key: string | undefined;
-}
 
 /** A client that can be aimed. */
 export interface Rival {
-  /** Makes its next request now, unless it is busy or has made all. Returns whether it has. */
+  /** Makes its next request now, unless it is busy or has made too many. Returns whether it has. */
   askAt(aim: Aim): boolean;
 }
 

@@ -12,7 +12,9 @@ import {
   toJsonSchema,
   validate,
 } from "../../core/schemas/schema.ts";
-import { drawNumber, drawText, type ScalarRule, type Supply } from "./scalars.ts";
+import { subjectOf } from "./field_names.ts";
+import { drawNumber, drawText, type Field, type ScalarRule, type Supply } from "./scalars.ts";
+import { timeIn } from "./times.ts";
 import { bodyFor } from "../../core/fields/message.ts";
 
 /** The keywords of JSON Schema 2020-12 that guide a draw. */
@@ -56,7 +58,7 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
     let issues: readonly SchemaIssue[] = [];
     for (let turn = 0; turn < tries.whole + tries.repairs; turn++) {
       if (turn === 0 || (root !== undefined && turn < tries.whole)) {
-        value = draw(root ?? {}, { root, supply, field: "", depth: 0 });
+        value = draw(root ?? {}, { root, supply, field: "", depth: 0, drawn: {} });
       } else for (const issue of issues) value = repaired(value, stepsOf(issue), "", supply);
       if (fixed !== undefined) value = { ...fixed, ...objectIn(value), ...fixed };
       issues = schemas.flatMap((schema) => {
@@ -73,6 +75,30 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
   };
 }
 
+/** The places of a schema for numbers and texts that it does not list. */
+export function fieldsIn(schema: Schema<unknown> | undefined): Field[] {
+  const root = ruleOf(schema);
+  const visit = (rule: Rule, name: string, depth: number): Field[] => {
+    if (depth > depths.lean || (rule.const ?? rule.enum) !== undefined) return [];
+    const { $ref, anyOf = [], oneOf = [], allOf = [], prefixItems = [], items = [] } = rule;
+    const parts = [$ref ? resolve($ref, root) : [], anyOf, oneOf, allOf, prefixItems, items].flat();
+    return [
+      ...[rule.type ?? []].flat().filter(isScalarType).map((type) => ({ name, type, rule })),
+      ...parts.flatMap((part) => visit(part, name, depth + 1)),
+      ...Object.entries(rule.properties ?? {})
+        .flatMap(([field, part]) => visit(part, nameWithin(name, field), depth + 1)),
+    ];
+  };
+  return visit(root ?? {}, "", 0);
+}
+
+const isScalarType = (type: string): type is Field["type"] =>
+  type === "string" || type === "integer" || type === "number";
+
+/** The `id` of an `item` is an `item.id`. */
+const nameWithin = (outer: string, field: string) =>
+  outer !== "" && subjectOf(field).length === 0 ? `${outer}.${field}` : field;
+
 function ruleOf(schema: Schema<unknown> | undefined): Rule | undefined {
   return schema && toJsonSchema(schema);
 }
@@ -88,7 +114,10 @@ function repaired(
   supply: Supply,
 ): Json {
   if (step === undefined) {
-    const scalars = [drawText({}, field, supply), drawNumber({}, true, field, supply)];
+    const scalars = [
+      drawText({ name: field, type: "string", rule: {} }, supply),
+      drawNumber({ name: field, type: "integer", rule: {} }, supply),
+    ];
     return pick<Json>(supply.random, [...scalars, supply.random() < 0.5, [], {}, null]) ?? null;
   }
   if (Array.isArray(value)) {
@@ -103,18 +132,20 @@ interface Place {
   readonly supply: Supply;
   readonly field: string;
   readonly depth: number;
+  /** Shared by all places of a value: the latest time that it has got. */
+  readonly drawn: { time?: number | undefined };
 }
 
 function draw(rule: Rule, outer: Place): Json {
   if (outer.depth > depths.max) return null;
   const place = { ...outer, depth: outer.depth + 1 };
-  const { supply, supply: { random }, field } = place;
+  const { random } = place.supply;
   const { $ref, anyOf, oneOf, allOf = [], ...own } = rule;
   if (own.const !== undefined) return own.const;
   const listed = pick(random, own.enum ?? own.examples ?? []);
   if (listed !== undefined) return listed;
   const others = [
-    $ref === undefined ? [] : resolve($ref, place),
+    $ref === undefined ? [] : resolve($ref, place.root),
     pick(random, anyOf ?? oneOf ?? []) ?? [],
     allOf,
   ].flat();
@@ -127,18 +158,25 @@ function draw(rule: Rule, outer: Place): Json {
       return random() < 0.6;
     case "integer":
     case "number":
-      return supply.recall?.(field, "number") ?? drawNumber(own, type === "integer", field, supply);
+      return drawScalar({ name: place.field, type, rule: own }, place);
     case "array":
       return drawList(own, place);
     case "object":
       return drawObject(own, place);
     default:
-      return supply.recall?.(field, "string") ?? drawText(own, field, supply);
+      return drawScalar({ name: place.field, type: "string", rule: own }, place);
   }
 }
 
+function drawScalar(field: Field, { supply, drawn }: Place): Json {
+  const value = supply.recall?.(field) ??
+    (field.type === "string" ? drawText : drawNumber)(field, supply, drawn.time);
+  drawn.time = timeIn(value) ?? drawn.time;
+  return value;
+}
+
 /** See RFC 6901. */
-function resolve(pointer: string, { root }: Place): Rule {
+function resolve(pointer: string, root: Rule | undefined): Rule {
   const steps = pointer.split("/").slice(1)
     .map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
   return steps.reduce((at, step) => fieldsOf(at[step]), fieldsOf(root));
@@ -175,12 +213,15 @@ function drawObject(rule: Rule, place: Place): Json {
   );
   const free = propertyNames === undefined ? [] : Array.from(
     { length: drawLength({}, place) },
-    () => String(draw(propertyNames, { ...place, field: "key" })),
+    () => String(draw(propertyNames, { ...place, field: nameWithin(place.field, "key") })),
   );
   return Object.fromEntries(
     Array.from(new Set([...named, ...required, ...free]), (field) => [
       field,
-      draw(properties[field] ?? (additionalProperties || {}), { ...place, field }),
+      draw(properties[field] ?? (additionalProperties || {}), {
+        ...place,
+        field: nameWithin(place.field, field),
+      }),
     ]),
   );
 }

@@ -17,6 +17,7 @@ function drawnWith(fixed: { type: string } | undefined, schemas: Schema<unknown>
     key,
     wallNow: firstWallMs,
     boundaryShare: 0.4,
+    wideShare: 0.4,
     keyFields: new Set(["seat"]),
   };
   const draw = drawerOf(schemas);

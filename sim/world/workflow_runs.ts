@@ -3,13 +3,9 @@
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { ownNameOf } from "../../core/grid/grid.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
-import { roleOf } from "../../core/grid/parts.ts";
 import { rewindType } from "../../core/workflow/protocol.ts";
 import { isOpen, type Run } from "../../core/workflow/run.ts";
-import type { World } from "./world.ts";
 
 /** An agent or a shard that runs. */
 interface Running {
@@ -29,15 +25,4 @@ export const isRetention = ({ definition }: Running, work: Work): boolean =>
 export function openRunsOf({ definition, state }: Running): [key: string, run: Run][] {
   if (!isWorkflow(definition)) return [];
   return [...fieldsOf(state).durable as Map<string, Run>].filter(([, run]) => isOpen(run));
-}
-
-/** Those of an agent of the grid file, on any box that runs it now. */
-export function openRunsIn(world: World, agent: string): [key: string, run: Run][] {
-  return [...world.grid.agents.values()].flatMap((entry) => {
-    const role = roleOf(entry.type);
-    if ((role ?? "executor") !== "executor" || ownNameOf(entry) !== agent) return [];
-    const outer = world.inspect(entry.id);
-    const running = outer?.status === "running" && (role ? agentIn(outer.state) : outer);
-    return running ? openRunsOf(running) : [];
-  });
 }
