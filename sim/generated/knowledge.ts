@@ -17,7 +17,7 @@ import type { StepObserver } from "../purity/step_checks.ts";
 import type { Use } from "../purity/tape.ts";
 import { subjectOf } from "../values/field_names.ts";
 import type { Scalar } from "../values/scalars.ts";
-import { type Fact, FactReader } from "./facts.ts";
+import { type Fact, FactReader, type Value } from "./facts.ts";
 import { phaseOf, phaseOfRun } from "./phase.ts";
 
 /** An entity, or an agent that has none. */
@@ -36,6 +36,12 @@ export interface Entity extends Aim {
   readonly seen: Fact[];
 }
 
+/** A fact with values that are new, and that no client has sent. */
+export interface News {
+  readonly fact: Fact;
+  readonly made: readonly Value[];
+}
+
 /** A handler that has returned. */
 export interface Observation {
   readonly entity: Entity;
@@ -47,8 +53,7 @@ export interface Observation {
   readonly isNew: boolean;
   readonly hasEffect: boolean;
   readonly hasAnswered: boolean;
-  /** The facts with values that are new, and that no client has sent. */
-  readonly news: readonly Fact[];
+  readonly news: readonly News[];
 }
 
 /** How many entities of an agent, and how many facts of an entity's steps, are remembered. */
@@ -78,8 +83,8 @@ export class Knowledge {
   readonly #unchanged: Entity[] = [];
   /** Each value that a step has had. */
   readonly #values = new Set<Scalar>();
-  /** The values that came from a service or from an activity before any client sent them. */
-  readonly #made = new Set<Scalar>();
+  /** The values that came from a service or from an activity before any client sent them, each with its subject then. */
+  readonly #made = new Map<Scalar, readonly string[]>();
   readonly #tell: (observation: Observation) => void;
 
   constructor(tell: (observation: Observation) => void) {
@@ -101,9 +106,9 @@ export class Knowledge {
     return this.entitiesOf(agent).find(isIt) ?? this.#unchanged.find(isIt);
   }
 
-  /** Whether a value came from a service or an activity, so that no client could have guessed it. */
-  isMade(value: Scalar): boolean {
-    return this.#made.has(value);
+  /** The first subject of a value that no client could have guessed; undefined for one that a client has made up. */
+  originOf(value: Scalar): readonly string[] | undefined {
+    return this.#made.get(value);
   }
 
   readonly observe: StepObserver = (call) => {
@@ -148,7 +153,7 @@ export class Knowledge {
   };
 
   /** Remembers the values of a step. Returns the facts that have news. */
-  #read(entity: Entity, { call, uses, message, about, hasEffect }: Reading): Fact[] {
+  #read(entity: Entity, { call, uses, message, about, hasEffect }: Reading): News[] {
     const reader = new FactReader();
     // The plain `id` in the answer to `addComment` is that of a comment.
     const subject = [...new Set([...subjectOf(message?.type ?? "").slice(1), ...about])];
@@ -166,13 +171,13 @@ export class Knowledge {
       const args = readJson(use.text) as unknown[];
       reader.read(args[at], use.method === "run" ? subjectOf(String(args[0])) : subject);
     }
-    const news = [...reader.facts, ...entity.state].filter((fact) => {
-      const fresh = fact.filter(({ value }) => !this.#values.has(value));
-      for (const { value } of fresh) {
+    const news = [...reader.facts, ...entity.state].flatMap((fact) => {
+      const made = fact.filter(({ value }) => !this.#values.has(value));
+      for (const { value, subject } of made) {
         this.#values.add(value);
-        this.#made.add(value);
+        this.#made.getOrInsert(value, subject);
       }
-      return fresh.length > 0;
+      return made.length > 0 ? { fact, made } : [];
     });
     // The values of a refused request are no use to the next one.
     if (hasEffect || news.length > 0) {

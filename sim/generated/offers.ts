@@ -21,6 +21,8 @@ export interface Offer {
   readonly draw: Drawer;
 }
 
+export const isStart = ({ isOfWorkflow, type }: Offer): boolean => isOfWorkflow && type === "start";
+
 /** The types of the requests and queries that clients may send. */
 export function offeredBy(
   { requests, queries, fromClients }: Pick<AgentDefinition, "requests" | "queries" | "fromClients">,

@@ -7,6 +7,7 @@ import { type Field, fits, type Scalar } from "../values/scalars.ts";
 import { dayMs, timeIn } from "../values/times.ts";
 import type { Fact, Value } from "./facts.ts";
 import type { Entity, Knowledge } from "./knowledge.ts";
+import type { Offer } from "./offers.ts";
 
 /** A fact, and the entity that it is about. */
 export interface Anchor {
@@ -42,10 +43,11 @@ export interface RecallOptions {
   readonly random: Random;
   readonly knowledge: Knowledge;
   readonly keyFields: ReadonlySet<string>;
+  readonly offer: Offer;
   readonly receiver: Entity | undefined;
   readonly anchor?: Anchor | undefined;
-  /** How well a source has served a field so far; 1 if it is untried. */
-  meritOf(field: string, source: string): number;
+  /** How well a source has served so far, as `Recall.sources` names it; 1 if it is untried. */
+  meritOf(source: string): number;
 }
 
 /** The values that one source has for a field, the latest last. */
@@ -55,107 +57,139 @@ interface Source {
 }
 
 export class Recall {
-  /** For each field so far, the name of its source. */
-  readonly sources = new Map<string, string>();
   /** Whether the latest field is to get a key that no request has had. */
   wantsUnused = false;
   readonly #options: RecallOptions;
   readonly #anchors: Anchor[];
+  /** For each field so far, its latest source and value. */
+  readonly #chosen = new Map<string, { source: string; value: Scalar | undefined }>();
 
   constructor(options: RecallOptions) {
     this.#options = options;
     this.#anchors = options.anchor ? [options.anchor] : [];
   }
 
+  /** For each field so far, its name and that of its source. */
+  get sources(): string[] {
+    return Array.from(this.#chosen, ([field, { source }]) => `${field} from ${source}`);
+  }
+
   /** Undefined if the field is to get a new value. */
   valueFor(field: Field): Scalar | undefined {
     const { random, keyFields, meritOf } = this.#options;
-    const isOfOthers = isReference(field, keyFields);
-    const sources = this.#sourcesFor(field, isOfOthers);
-    for (const [name, weight] of Object.entries(novelties[isOfOthers ? "reference" : "other"])) {
+    const isReferring = isReference(field, keyFields);
+    const sources = this.#sourcesFor(field, isReferring);
+    for (const [name, weight] of Object.entries(novelties[isReferring ? "reference" : "other"])) {
       sources.set(name, { weight, found: [] });
     }
-    const [name = "few", { found = [] } = {}] = pickWeighted(
+    const [source = "few", { found = [] } = {}] = pickWeighted(
       random,
       [...sources],
-      ([name, { weight }]) => weight * meritOf(field.name, name),
-    ) ??
-      [];
-    this.sources.set(field.name, name);
-    this.wantsUnused = name === "unused";
+      ([name, { weight }]) => weight * meritOf(`${field.name} from ${name}`),
+    ) ?? [];
     const chosen = random() < 0.5 ? found.at(-1) : pick(random, found);
+    this.#chosen.set(field.name, { source, value: chosen?.value });
+    this.wantsUnused = source === "unused";
     if (chosen === undefined) return undefined;
-    if (isOfOthers) this.#anchors.push(chosen);
-    return isOfOthers ? chosen.value : nearby(field, chosen.value, random);
+    if (!isReferring) return nearby(field, chosen.value, random);
+    this.#anchors.push(chosen);
+    return chosen.value;
   }
 
-  #sourcesFor(field: Field, isOfOthers: boolean): Map<string, Source> {
+  #sourcesFor(field: Field, isReferring: boolean): Map<string, Source> {
     const { knowledge, receiver } = this.#options;
-    const subject = subjectOf(field.name);
+    const want = {
+      field,
+      subject: subjectOf(field.name),
+      isReferring,
+      hasTime: isTimeField(field),
+    };
     const sources = new Map<string, Source>();
-    const add = (entity: Entity, fact: Fact, place: keyof typeof places, kind: string) => {
+    const add = (entity: Entity, fact: Fact, place: Place, kind: string) => {
       for (const each of fact) {
-        const value = convert(field, each.value);
+        const affinity = this.#affinityOf(want, each, place === "other");
+        const value = affinity > 0 ? valueAs(field, each.value) : undefined;
         if (value === undefined) continue;
-        const affinity = this.#affinityOf(field, subject, isOfOthers, each, place === "other");
-        if (affinity === 0 || !fits(field, value)) continue;
-        const isMade = isOfOthers && knowledge.isMade(each.value);
         const name = `${place} ${kind} ${each.subject.join("_")}`;
         const source = sources.getOrInsertComputed(name, () => ({ weight: 0, found: [] }));
-        source.weight = Math.max(source.weight, places[place] * affinity * (isMade ? 2 : 1));
+        source.weight = Math.max(source.weight, places[place] * affinity);
         source.found.push({ entity, fact, value });
       }
     };
     for (const entity of knowledge.entities) {
-      const place = entity === receiver
-        ? "receiver"
-        : this.#anchors.some((each) => each.entity === entity)
-        ? "anchor"
-        : "other";
+      const isAnchored = this.#anchors.some((each) => each.entity === entity);
+      const place = entity === receiver ? "receiver" : isAnchored ? "anchor" : "other";
       // A request has the key of its receiver already. Another field, such as `to`, mostly means another entity.
       add(entity, entity.identity, entity === receiver ? "other" : place, "key");
       for (const fact of entity.state) add(entity, fact, place, "state");
       for (const fact of entity.seen) add(entity, fact, place, "message");
     }
-    for (const { entity, fact } of this.#anchors) add(entity, fact, "fact", "");
+    for (const { entity, fact } of this.#anchors) add(entity, fact, "fact", "used");
     return sources;
   }
 
-  /** From 0 to 1: how well a value suits a field, by their names and forms. */
-  #affinityOf(
-    { name, rule }: Field,
-    subject: readonly string[],
-    isOfOthers: boolean,
-    { subject: other, value, isPart }: Value,
-    isFar: boolean,
-  ): number {
+  /** How well a value suits a field, by their names and forms; 1 for equal names. */
+  #affinityOf(want: Want, { subject, value, isPart }: Value, isFar: boolean): number {
+    const { field, isReferring } = want;
     const hasTime = timeIn(value) !== undefined;
-    if (hasTime !== (isTime(name) || /^date/.test(rule.format ?? ""))) return 0;
-    if (typeof value === "number" && !hasTime && Math.abs(value) > amountMax && !isOfOthers) {
-      return 0;
+    if (hasTime || want.hasTime) return hasTime && want.hasTime && !isFar ? 0.15 : 0;
+    const likeness = isPart ? 0 : likenessOf(want.subject, subject);
+    const { knowledge, offer } = this.#options;
+    if (field.name === offer.keyedBy && field.isOfMessage) return likeness > 0.5 ? likeness : 0;
+    const origin = knowledge.originOf(value);
+    if (!isReferring) {
+      if (typeof value === "number" && Math.abs(value) > amountMax) return 0;
+      // An amount is often compared with one of the entity's own, such as its balance. A name may be that of a person.
+      const byForm = typeof value === "number" ? 0.15 : isToken(value) && !origin ? 0.1 : 0;
+      return isFar
+        ? Math.max(likeness, typeof value === "number" ? 0 : byForm) / 4
+        : Math.max(likeness, byForm);
     }
-    const likeness = isPart ? 0 : likenessOf(subject, other);
-    if (hasTime) return isFar ? 0 : 0.15;
+    if (origin !== undefined && isToken(value)) {
+      // What a service has made is of one kind, under whatever name clients have sent it since.
+      const first = isPart ? 0 : likenessOf(want.subject, origin);
+      if (first > 0.5) return 2 * first;
+      const isForOther = offer.fields.some(({ name }) => likenessOf(subjectOf(name), origin) > 0.5);
+      return isForOther && !isPart
+        ? 0.002
+        : isCredential(field.name)
+        ? 0.5
+        : Math.max(0.03, likeness / 4);
+    }
+    if (likeness > 0.5) return likeness;
     if (typeof value === "number") {
-      // An amount is often compared with one of the entity's own, such as its balance.
-      return isFar && !isOfOthers
-        ? likeness / 4
-        : Math.max(likeness, isFar ? 0 : isOfOthers ? 0.02 : 0.15);
+      return isFar ? likeness : Math.max(likeness, origin ? 0.05 : 0.02);
     }
-    if (!isToken(value)) return isOfOthers || !isFar ? likeness : likeness / 4;
-    const isMade = this.#options.knowledge.isMade(value);
+    if (!isToken(value)) return likeness;
     // Where names differ, as `by` and `owner` do, a format is the better hint.
-    const hasForm = (rule.format ?? rule.pattern) !== undefined;
-    const byForm = !isOfOthers ? 0.1 : isMade && isCredential(name) ? 0.5 : hasForm ? 0.15 : 0.08;
-    return Math.max(likeness, isFar ? byForm / 2 : byForm);
+    const byForm = (field.rule.format ?? field.rule.pattern) === undefined ? 0.08 : 0.15;
+    const isUsed = this.#chosen.values().some((each) => each.value === value);
+    return Math.max(likeness, byForm) / (isFar ? 2 : 1) / (isUsed ? 10 : 1);
   }
 }
 
-/** A code that was mailed as a text may come back as a number, and the other way round. */
-function convert({ name, type }: Field, value: Scalar): Scalar | undefined {
-  if ((typeof value === "string") === (type === "string")) return value;
-  if (typeof value === "number") return isCredential(name) ? String(value) : undefined;
-  return /^\d{1,15}$/.test(value) ? Number(value) : undefined;
+type Place = keyof typeof places;
+
+/** A field, and what follows from its name and its rule. */
+interface Want {
+  readonly field: Field;
+  readonly subject: readonly string[];
+  readonly isReferring: boolean;
+  readonly hasTime: boolean;
+}
+
+const isTimeField = ({ name, rule }: Field) => isTime(name) || /^date/.test(rule.format ?? "");
+
+/** A value in the form of a field; undefined if it does not fit. A code may be mailed as a text, and wanted as a number. */
+export function valueAs(field: Field, value: Scalar): Scalar | undefined {
+  const converted = (typeof value === "string") === (field.type === "string")
+    ? value
+    : typeof value === "number"
+    ? isCredential(field.name) || isId(field.name) ? String(value) : undefined
+    : /^\d{1,15}$/.test(value)
+    ? Number(value)
+    : undefined;
+  return converted !== undefined && fits(field, converted) ? converted : undefined;
 }
 
 /** Often the value itself, and otherwise one beside it, where a comparison may be off by one. */

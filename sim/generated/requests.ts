@@ -2,28 +2,15 @@
 // with the entities that have just changed, try what is untried in their phases, repeat what has had an effect, and follow
 // up the values that a service gives out. They learn within one run only, so that a seed repeats its run by itself.
 
-import type { AnyMessage } from "../../core/contract/agent.ts";
-import type { Json } from "../../core/data/data.ts";
-import { fieldsOf } from "../../core/data/record.ts";
-import { entityKeyOf } from "../../core/definitions/entities.ts";
-import { pick, pickWeighted, type Random, randomInteger } from "../../core/random.ts";
+import { pick, pickWeighted, type Random } from "../../core/random.ts";
 import type { StepObserver } from "../purity/step_checks.ts";
-import { likenessOf, subjectOf } from "../values/field_names.ts";
-import { fits, type Supply } from "../values/scalars.ts";
+import { Composer, type Fields, type GeneratedRequest } from "./composer.ts";
+import { drawHabits, type Habits, weightOfType } from "./habits.ts";
 import { type Aim, type Entity, Knowledge, type Observation } from "./knowledge.ts";
-import type { Offer } from "./offers.ts";
+import { type Lead, Leads } from "./leads.ts";
+import { isStart, type Offer } from "./offers.ts";
 import { awaitsSignal, isOpenPhase } from "./phase.ts";
-import { type Anchor, isReference, isToken, Recall } from "./recall.ts";
-import { drawTastes, type Tastes, weightOfType } from "./tastes.ts";
-
-export interface GeneratedRequest extends Aim {
-  readonly offer: Offer;
-  readonly message: AnyMessage;
-  /** For each field, the source of its value. */
-  readonly sources: ReadonlyMap<string, string>;
-  /** Set once a handler has taken it without answering. */
-  isWaiting?: true;
-}
+import { Scores } from "./scores.ts";
 
 /** A request that could be next. Without an entity, it is for a key that has none yet. */
 interface Choice {
@@ -33,22 +20,11 @@ interface Choice {
   readonly lead?: Lead;
 }
 
-/** A fact with a value that a service has given out, and a type of request with a field for that. */
-interface Lead extends Anchor {
-  readonly offer: Offer;
-  uses: number;
-}
+/** How many requests are remembered that have had an effect, and that no handler has seen yet. */
+const limits = { effective: 12, sent: 16 };
 
-/** How often something was tried, and how often with an effect. */
-interface Score {
-  tries: number;
-  effects: number;
-}
-
-const untried: Readonly<Score> = { tries: 0, effects: 0 };
-
-/** How many leads, requests with an effect, and requests that no handler has seen are remembered. */
-const limits = { leads: 16, effective: 12, sent: 16 };
+/** The share of the requests to a busy entity that repeat the one before, as a second click does. */
+const secondClickShare = 0.4;
 
 export interface RequestsOptions {
   readonly random: Random;
@@ -65,31 +41,32 @@ export interface RequestsOptions {
 /** The requests of one run. */
 export class GeneratedRequests {
   readonly #options: RequestsOptions;
-  readonly #random: Random;
-  readonly #tastes: Tastes;
+  readonly #habits: Habits;
   readonly #knowledge = new Knowledge((observation) => this.#learn(observation));
-  /** By agent and type; also with a phase, or with a field and its source. */
-  readonly #scores = new Map<string, Score>();
+  readonly #scores = new Scores();
+  readonly #leads: Leads;
+  readonly #composer: Composer;
   /** For each entity, the latest type of request that has changed it. */
   readonly #latest = new WeakMap<Entity, Offer>();
-  /** For each agent, the phase of a key without an entity, and how many such keys it was sent. */
-  readonly #newPhases = new Map<string, string>();
-  readonly #newKeys = new Map<string, number>();
-  #leads: Lead[] = [];
-  #effective: GeneratedRequest[] = [];
-  #sent: GeneratedRequest[] = [];
-  /** The number of the latest key that was drawn as unused. */
-  #unused: number;
+  /** For each agent, the phase of a key without an entity. */
+  readonly #firstPhases = new Map<string, string>();
+  #effective: readonly GeneratedRequest[] = [];
+  #sent: readonly GeneratedRequest[] = [];
   /** The entity that has changed last. */
   #changed: Entity | undefined;
   /** Must be told of each step of the run. */
   readonly observe: StepObserver = this.#knowledge.observe;
 
   constructor(options: RequestsOptions) {
-    this.#options = options;
-    this.#random = options.random;
-    this.#tastes = drawTastes(options.random, options.offers);
-    this.#unused = Math.max(100, options.keys);
+    const { random, offers, keyFields } = this.#options = options;
+    const habits = this.#habits = drawHabits(random, offers);
+    this.#leads = new Leads(offers, keyFields);
+    this.#composer = new Composer({
+      ...options,
+      habits,
+      knowledge: this.#knowledge,
+      scores: this.#scores,
+    });
   }
 
   /**
@@ -98,77 +75,86 @@ export class GeneratedRequests {
    * @param aim An entity that is in the middle of something.
    */
   next(offers: readonly Offer[], wallNow: number, aim?: Aim): GeneratedRequest | undefined {
-    const random = this.#random;
-    const isRepeated = random() < (aim === undefined ? this.#tastes.repeatShare : 0.4);
-    const drawn = (isRepeated ? this.#repeat(offers, wallNow, aim) : undefined) ??
-      this.#drawAmong(this.#choicesFor(offers, aim), wallNow, aim?.key);
-    if (drawn !== undefined) this.#sent = [...this.#sent, drawn].slice(-limits.sent);
-    return drawn;
+    const isRepeated = this.#options.random() < (aim ? secondClickShare : this.#habits.repeatShare);
+    const request = (isRepeated ? this.#repeat(offers, wallNow, aim) : undefined) ??
+      this.#choose(aim ? this.#choicesAt(offers, aim) : this.#choices(offers), wallNow, aim?.key);
+    if (request !== undefined) this.#sent = [...this.#sent, request].slice(-limits.sent);
+    return request;
   }
 
-  /** Sends a request again that has had an effect, as a second click does; or the same with one field changed. */
+  /** Sends a request again that has had an effect; or the same with one field changed. */
   #repeat(
     offers: readonly Offer[],
     wallNow: number,
     aim: Aim | undefined,
   ): GeneratedRequest | undefined {
-    const random = this.#random;
+    const { random } = this.#options;
     const all = [...this.#effective, ...aim ? this.#sent : []].filter(({ offer, agent, key }) =>
       offers.includes(offer) && !offer.isRead &&
       (aim === undefined || (aim.agent === agent && aim.key === key))
     );
     const earlier = aim !== undefined || random() < 0.5 ? all.at(-1) : pick(random, all);
     if (earlier === undefined) return undefined;
-    const { offer, agent, key, message } = earlier;
+    const { offer, message } = earlier;
     const fields = Object.keys(message).filter((field) => field !== "type");
-    const changed = random() < 0.5 ? pick(random, fields) : undefined;
-    const kept = Object.entries(message).filter(([field]) => field !== changed);
-    const entity = changed === offer.keyedBy ? undefined : this.#knowledge.find({ agent, key });
-    return this.#draw({ offer, entity, weight: 1 }, wallNow, Object.fromEntries(kept) as Fields);
+    const changed = random() < 0.5
+      ? (isStart(offer) ? offer.keyedBy : pick(random, fields))
+      : undefined;
+    const fixed = Object.fromEntries(
+      Object.entries(message).filter(([field]) => field !== changed),
+    );
+    const isElsewhere = changed !== undefined && changed === offer.keyedBy;
+    const entity = isElsewhere ? undefined : this.#knowledge.find(earlier);
+    return this.#composer.compose({ offer, entity, fixed: fixed as Fields }, wallNow);
   }
 
-  #drawAmong(
-    choices: readonly Choice[],
-    wallNow: number,
-    key?: string,
-  ): GeneratedRequest | undefined {
-    const choice = pickWeighted(this.#random, choices, ({ weight }) => weight);
+  #choose(choices: readonly Choice[], wallNow: number, key?: string): GeneratedRequest | undefined {
+    const choice = pickWeighted(this.#options.random, choices, ({ weight }) => weight);
     if (choice === undefined) return undefined;
     const { offer, offer: { keyedBy }, entity, lead } = choice;
-    if (lead !== undefined) lead.uses++;
-    const given = entity?.identity[0]?.value ?? key;
+    const given = entity?.identity[0]?.value ?? this.#sentKey(offer, key);
     const fixed = keyedBy === undefined || given === undefined ? {} : { [keyedBy]: given };
-    const drawn = this.#draw(choice, wallNow, fixed);
-    if (drawn !== undefined) return drawn;
-    this.#score(`${offer.agent} ${offer.type} ${entity?.phase}`).tries++;
-    return this.#drawAmong(choices.filter((each) => each.offer !== offer), wallNow, key);
+    const request = this.#composer.compose({ offer, entity, fixed, anchor: lead }, wallNow);
+    if (request !== undefined) {
+      this.#leads.use(offer, request.message, lead);
+      return request;
+    }
+    // Such a search takes long, and is likely to fail again.
+    this.#scores.add(offer, `in ${this.#phaseOf(offer, entity)}`, false);
+    return this.#choose(choices.filter((each) => each.offer !== offer), wallNow, key);
   }
 
-  #choicesFor(offers: readonly Offer[], aim: Aim | undefined): Choice[] {
-    if (aim !== undefined) {
-      const entity = this.#knowledge.find(aim);
-      return offers.filter(({ agent }) => agent === aim.agent)
-        .map((offer) => ({ offer, entity, weight: this.#weightOf(offer, entity) }));
-    }
+  /** A key as its latest request had it, which may be a number. */
+  #sentKey({ agent, keyedBy = "" }: Offer, key: string | undefined): Fields[string] | undefined {
+    if (key === undefined) return undefined;
+    const sent = this.#sent.findLast((each) => each.agent === agent && each.key === key);
+    return sent?.message[keyedBy] ?? key;
+  }
+
+  #choicesAt(offers: readonly Offer[], aim: Aim): Choice[] {
+    const entity = this.#knowledge.find(aim);
+    return offers.filter(({ agent }) => agent === aim.agent)
+      .map((offer) => ({ offer, entity, weight: this.#weightOf(offer, entity) }));
+  }
+
+  #choices(offers: readonly Offer[]): Choice[] {
     const choices: Choice[] = [];
-    for (const [agent, own] of Map.groupBy(offers, (each) => each.agent)) {
-      const entities = this.#knowledge.entitiesOf(agent).toReversed();
-      for (const offer of own) {
-        for (const [index, entity] of entities.entries()) {
-          const share = index < this.#options.keys ? 1 / (1 + index) : 0.1 / index;
-          const focus = entity === this.#changed ? this.#tastes.focus : 1;
-          choices.push({ offer, entity, weight: share * focus * this.#weightOf(offer, entity) });
-        }
-        const weight = this.#shareOfNew(offer, entities) * this.#weightOf(offer, undefined);
-        choices.push({ offer, entity: undefined, weight });
+    for (const offer of offers) {
+      const entities = this.#knowledge.entitiesOf(offer.agent).toReversed();
+      for (const [index, entity] of entities.entries()) {
+        const share = index < this.#options.keys ? 1 / (1 + index) : 0.1 / index;
+        const focus = entity === this.#changed ? this.#habits.focus : 1;
+        choices.push({ offer, entity, weight: share * focus * this.#weightOf(offer, entity) });
       }
+      const weight = this.#shareOfNew(offer, entities) * this.#weightOf(offer, undefined);
+      choices.push({ offer, entity: undefined, weight });
     }
-    for (const lead of this.#leads.filter(({ offer }) => offers.includes(offer))) {
+    for (const lead of this.#leads.among(offers)) {
       const { offer, uses } = lead;
       const entity = offer.agent === lead.entity.agent && !isStart(offer) ? lead.entity : undefined;
-      const weight = this.#tastes.lead * weightOfType(this.#tastes, offer) *
-        (offer.isRead ? 0.2 : 1);
-      choices.push({ offer, entity, lead, weight: weight / (1 + 6 * uses * uses) });
+      const weight = this.#habits.lead * weightOfType(this.#habits, offer) *
+        (offer.isRead ? 0.1 : 1);
+      choices.push({ offer, entity, lead, weight: weight / (1 + 30 * uses * uses * uses) });
     }
     return choices;
   }
@@ -177,148 +163,62 @@ export class GeneratedRequests {
   #shareOfNew({ keyedBy, isOfWorkflow }: Offer, entities: readonly Entity[]): number {
     if (keyedBy === undefined) return entities.length === 0 ? 1 : 0;
     const inUse = entities.filter(({ phase }) => !isOfWorkflow || isOpenPhase(phase));
-    return inUse.length < this.#options.keys ? 1 / (1 + inUse.length) : this.#tastes.turnover;
+    return inUse.length < this.#options.keys ? 1 / (1 + inUse.length) : this.#habits.turnover;
+  }
+
+  #phaseOf({ agent }: Offer, entity: Entity | undefined): string {
+    return entity?.phase ?? this.#firstPhases.get(agent) ?? "";
   }
 
   #weightOf(offer: Offer, entity: Entity | undefined): number {
-    const { agent, type, order } = offer;
-    const phase = entity?.phase ?? this.#newPhases.get(agent) ?? "";
-    const taste = weightOfType(this.#tastes, offer);
-    if (offer.isRead) return taste * (entity === undefined ? 0.02 : 0.1);
-    if (offer.isOfWorkflow) return taste * weightInRun(offer, entity && phase);
-    const { tries, effects } = this.#scores.get(`${agent} ${type} ${phase}`) ?? untried;
-    const all = this.#scores.get(`${agent} ${type}`) ?? untried;
-    // Authors tend to declare requests in the order of their use.
-    const isNext = order === ((entity && this.#latest.get(entity)?.order) ?? -1) + 1;
-    const promise = tries === 0 ? 1.5 : (effects + 0.25) / (tries + 0.25);
-    return taste * promise * (isNext ? this.#tastes.order : 1) / Math.sqrt(1 + all.effects);
-  }
-
-  #draw(
-    { offer, entity, lead }: Choice,
-    wallNow: number,
-    fixed: Fields,
-    isRetry = false,
-  ): GeneratedRequest | undefined {
-    const { agent, type, keyedBy } = offer;
-    const random = this.#random;
-    const { keyFields } = this.#options;
-    const recall = new Recall({
-      random,
-      knowledge: this.#knowledge,
-      keyFields,
-      receiver: entity,
-      anchor: lead,
-      meritOf: (field, source) => {
-        const { tries, effects } = this.#scores.get(`${agent} ${type} ${field} ${source}`) ??
-          untried;
-        return (1 + Math.min(3, 2 * effects)) * (effects + 1) / (tries + 1);
-      },
-    });
-    let newKey: number | undefined;
-    let isNumbered: number | undefined;
-    const supply: Supply = {
-      random,
-      wallNow,
-      boundaryShare: this.#tastes.boundaryShare,
-      wideShare: this.#tastes.wideShare,
-      keyFields,
-      // Other fields must be able to name another entity.
-      key: () =>
-        newKey ??
-          (recall.wantsUnused
-            ? ++this.#unused
-            : randomInteger(random, 1, Math.max(2, this.#options.keys))),
-      recall: (field) => {
-        newKey = undefined;
-        if (field.name !== keyedBy) return recall.valueFor(field);
-        if (Object.hasOwn(fixed, keyedBy)) return undefined;
-        const key = offer.isOfWorkflow && lead === undefined ? undefined : recall.valueFor(field);
-        const isNew = key !== undefined && !this.#knowledge.entitiesOf(agent)
-          .some((each) => each.key === String(key));
-        if (isNew || (key !== undefined && lead !== undefined && !isStart(offer))) return key;
-        newKey = isNumbered = this.#newKeys.get(agent) ?? 1;
-        return undefined;
-      },
-    };
-    const message = offer.draw(supply, { ...fixed, type }) as AnyMessage | undefined;
-    const key = keyedBy === undefined ? undefined : entityKeyOf(fieldsOf(message)[keyedBy]);
-    if (message === undefined || (keyedBy !== undefined && key === undefined)) return undefined;
-    if (
-      isNumbered !== undefined && this.#knowledge.entitiesOf(agent).some((each) => each.key === key)
-    ) {
-      this.#newKeys.set(agent, isNumbered + 1);
-      if (!isRetry) {
-        return this.#draw({ offer, entity, weight: 1, ...lead && { lead } }, wallNow, fixed, true);
-      }
+    const habit = weightOfType(this.#habits, offer);
+    if (offer.isRead) {
+      const { tries } = this.#scores.of(offer, `in ${this.#phaseOf(offer, entity)}`);
+      return habit * (entity === undefined ? 0.02 : offer.isOfWorkflow ? 0.04 : 0.2) / (1 + tries);
     }
-    // With `force`, a run skips its compensation. No workflow can be right under that.
-    const isCancel = offer.isOfWorkflow && type === "cancel";
-    const { sources } = recall;
-    return { offer, agent, key, sources, message: isCancel ? { type, key: key ?? "" } : message };
+    const rarity = 1 / Math.sqrt(1 + this.#scores.of(offer).effects);
+    if (offer.isOfWorkflow) return habit * weightInRun(offer, entity?.phase, rarity);
+    const { tries, effects } = this.#scores.of(offer, `in ${this.#phaseOf(offer, entity)}`);
+    const promise = tries === 0 ? 1.5 : (effects + 0.25) / (tries + 0.25);
+    // Authors tend to declare requests in the order of their use.
+    const isNext = offer.order === ((entity && this.#latest.get(entity)?.order) ?? -1) + 1;
+    return habit * promise * rarity * (isNext ? this.#habits.order : 1);
   }
 
   #learn({ entity, message, phase, isNew, hasEffect, hasAnswered, news }: Observation): void {
     const { agent, key } = entity;
-    if (isNew && !this.#newPhases.has(agent)) this.#newPhases.set(agent, phase);
+    if (isNew) this.#firstPhases.getOrInsert(agent, phase);
     if (hasEffect) this.#changed = entity;
-    for (const fact of news) this.#follow({ entity, fact });
+    for (const each of news) this.#leads.add(entity, each);
     const offer = this.#options.offers.find((each) =>
       each.agent === agent && each.type === message?.type
     );
     if (offer === undefined) return;
-    const drawn = this.#sent.find((each) =>
-      each.agent === agent && each.key === key && each.message.type === offer.type
+    const request = this.#sent.find((each) =>
+      each.agent === agent && each.key === key && each.offer.type === offer.type
     );
-    this.#sent = this.#sent.filter((each) => each !== drawn);
-    const sources = Array.from(drawn?.sources ?? [], ([field, source]) => ` ${field} ${source}`);
-    for (const suffix of ["", ` ${phase}`, ...offer.isRead ? [] : sources]) {
-      const score = this.#score(`${agent} ${offer.type}${suffix}`);
-      score.tries++;
-      if (hasEffect) score.effects++;
-    }
-    if (drawn !== undefined && !hasAnswered) drawn.isWaiting = true;
+    this.#sent = this.#sent.filter((each) => each !== request);
+    // A read has no effect, and a run starts, whatever their fields are.
+    const sources = offer.isRead || offer.isOfWorkflow ? [] : request?.sources ?? [];
+    for (const when of ["", `in ${phase}`, ...sources]) this.#scores.add(offer, when, hasEffect);
+    if (request !== undefined && !hasAnswered) request.isWaiting = true;
     if (!hasEffect) return;
     this.#options.onEffect(offer);
     this.#latest.set(entity, offer);
-    if (drawn !== undefined) this.#effective = [...this.#effective, drawn].slice(-limits.effective);
-  }
-
-  /** Notes the requests that have a field for a value which a service has given out. */
-  #follow({ entity, fact }: Anchor): void {
-    const made = fact.filter(({ value }) => this.#knowledge.isMade(value));
-    for (const offer of this.#options.offers) {
-      const isOwn = offer.agent === entity.agent;
-      const takesOne = offer.fields.some((field) =>
-        isReference(field, this.#options.keyFields) && !(isOwn && field.name === offer.keyedBy) &&
-        made.some(({ subject, value }) =>
-          (likenessOf(subjectOf(field.name), subject) > 0.5 || (isOwn && isToken(value))) &&
-          fits(field, value)
-        )
-      );
-      if (takesOne) {
-        this.#leads = [...this.#leads, { offer, entity, fact, uses: 0 }].slice(-limits.leads);
-      }
+    if (request !== undefined) {
+      this.#effective = [...this.#effective, request].slice(-limits.effective);
     }
-  }
-
-  #score(name: string): Score {
-    return this.#scores.getOrInsertComputed(name, () => ({ ...untried }));
   }
 }
 
-type Fields = { readonly [field: string]: Json };
-
-const isStart = ({ isOfWorkflow, type }: Offer) => isOfWorkflow && type === "start";
-
 /**
- * A key runs once, and any signal is recorded. So for a workflow, the effects of earlier requests say little.
+ * A key runs once, and any signal is recorded. So for a workflow, what a run waits for says more than earlier effects.
  *
  * @param phase Undefined for a key without a run.
  */
-function weightInRun(offer: Offer, phase: string | undefined): number {
-  if (phase === undefined) return isStart(offer) ? 1 : 0.03;
-  if (!isOpenPhase(phase)) return 0.02;
-  if (offer.type === "cancel") return 0.4;
+function weightInRun(offer: Offer, phase: string | undefined, rarity: number): number {
+  if (phase === undefined) return isStart(offer) ? rarity * rarity : 0.02;
+  if (!isOpenPhase(phase)) return 0.01;
+  if (offer.type === "cancel") return 0.3 * rarity;
   return awaitsSignal(phase, offer.type) ? 5 : 0.1;
 }

@@ -3,7 +3,7 @@
 import { randomInteger } from "../../core/random.ts";
 import type { Aim } from "../generated/knowledge.ts";
 import type { Offer } from "../generated/offers.ts";
-import type { GeneratedRequest } from "../generated/requests.ts";
+import type { GeneratedRequest } from "../generated/composer.ts";
 import type { Stage } from "../runs/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { isPresent } from "./open_requests.ts";

@@ -58,7 +58,7 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
     let issues: readonly SchemaIssue[] = [];
     for (let turn = 0; turn < tries.whole + tries.repairs; turn++) {
       if (turn === 0 || (root !== undefined && turn < tries.whole)) {
-        value = draw(root ?? {}, { root, supply, field: "", depth: 0, drawn: {} });
+        value = draw(root ?? {}, { root, supply, field: "", depth: 0, objects: 0, drawn: {} });
       } else for (const issue of issues) value = repaired(value, stepsOf(issue), "", supply);
       if (fixed !== undefined) value = { ...fixed, ...objectIn(value), ...fixed };
       issues = schemas.flatMap((schema) => {
@@ -132,6 +132,8 @@ interface Place {
   readonly supply: Supply;
   readonly field: string;
   readonly depth: number;
+  /** How many objects are around it. */
+  readonly objects: number;
   /** Shared by all places of a value: the latest time that it has got. */
   readonly drawn: { time?: number | undefined };
 }
@@ -155,20 +157,22 @@ function draw(rule: Rule, outer: Place): Json {
     case "null":
       return null;
     case "boolean":
-      return random() < 0.6;
+      return random() < (place.supply.trueShare ?? 0.6);
     case "integer":
     case "number":
-      return drawScalar({ name: place.field, type, rule: own }, place);
+      return drawScalar(type, own, place);
     case "array":
       return drawList(own, place);
     case "object":
-      return drawObject(own, place);
+      return drawObject(own, { ...place, objects: place.objects + 1 });
     default:
-      return drawScalar({ name: place.field, type: "string", rule: own }, place);
+      return drawScalar("string", own, place);
   }
 }
 
-function drawScalar(field: Field, { supply, drawn }: Place): Json {
+function drawScalar(type: Field["type"], rule: Rule, place: Place): Json {
+  const { supply, drawn } = place;
+  const field = { name: place.field, type, rule, isOfMessage: place.objects === 1 };
   const value = supply.recall?.(field) ??
     (field.type === "string" ? drawText : drawNumber)(field, supply, drawn.time);
   drawn.time = timeIn(value) ?? drawn.time;

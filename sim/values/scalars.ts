@@ -28,12 +28,16 @@ export interface Field {
   readonly name: string;
   readonly type: "string" | "integer" | "number";
   readonly rule: ScalarRule;
+  /** Set if it is a field of the value itself, and of no object within that. */
+  readonly isOfMessage?: boolean;
 }
 
 /** What values are drawn from. */
 export interface Supply extends TimeSupply {
   /** The share of values that are at a bound. */
   readonly boundaryShare: number;
+  /** The share of flags that are true; default 0.6. */
+  readonly trueShare?: number;
   /** The fields by which agents are keyed. */
   readonly keyFields: ReadonlySet<string>;
   /** Draws the number of a key, from 1. */

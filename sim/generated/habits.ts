@@ -4,10 +4,12 @@
 import { pick, type Random } from "../../core/random.ts";
 import type { Offer } from "./offers.ts";
 
-export interface Tastes {
+export interface Habits {
   /** The shares of values that are at a bound, and that are anywhere in their range. */
   readonly boundaryShare: number;
   readonly wideShare: number;
+  /** The share of flags that are true. */
+  readonly trueShare: number;
   /** The share of requests that repeat an earlier one. */
   readonly repeatShare: number;
   /** The weights of the entity that has changed last, of the request that is declared next, and of a lead. */
@@ -20,11 +22,12 @@ export interface Tastes {
   readonly types: ReadonlyMap<string, number>;
 }
 
-export function drawTastes(random: Random, offers: readonly Offer[]): Tastes {
+export function drawHabits(random: Random, offers: readonly Offer[]): Habits {
   const among = (...values: number[]) => pick(random, values) ?? 0;
   return {
     boundaryShare: among(0, 0.1, 0.3),
     wideShare: among(0.05, 0.25, 0.6),
+    trueShare: among(0.5, 0.7, 0.9),
     repeatShare: among(0.03, 0.1, 0.2),
     focus: among(1, 3, 6),
     order: among(1, 4, 10),
@@ -34,5 +37,5 @@ export function drawTastes(random: Random, offers: readonly Offer[]): Tastes {
   };
 }
 
-export const weightOfType = ({ types }: Tastes, { agent, type }: Offer): number =>
+export const weightOfType = ({ types }: Habits, { agent, type }: Offer): number =>
   types.get(`${agent} ${type}`) ?? 1;

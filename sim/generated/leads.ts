@@ -1,0 +1,66 @@
+// A lead is a value that a service has given out, such as an id or a mailed code, with a type of request that has a field
+// for it. People use such a value soon, and so do generated clients.
+
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { likenessOf, subjectOf } from "../values/field_names.ts";
+import type { Scalar } from "../values/scalars.ts";
+import { FactReader, type Value } from "./facts.ts";
+import type { Entity, News } from "./knowledge.ts";
+import type { Offer } from "./offers.ts";
+import { type Anchor, isReference, isToken, valueAs } from "./recall.ts";
+
+export interface Lead extends Anchor {
+  readonly offer: Offer;
+  /** The values that the offer has fields for. */
+  readonly values: readonly Scalar[];
+  /** How often it was followed, or one of its values was sent. */
+  uses: number;
+}
+
+const leadsMax = 16;
+
+export class Leads {
+  #all: readonly Lead[] = [];
+  readonly #offers: readonly Offer[];
+  readonly #keyFields: ReadonlySet<string>;
+
+  constructor(offers: readonly Offer[], keyFields: ReadonlySet<string>) {
+    this.#offers = offers;
+    this.#keyFields = keyFields;
+  }
+
+  /** The leads for these offers, the latest last. */
+  among(offers: readonly Offer[]): Lead[] {
+    return this.#all.filter(({ offer }) => offers.includes(offer));
+  }
+
+  add(entity: Entity, { fact, made }: News): void {
+    for (const offer of this.#offers) {
+      const values = made.filter((each) => this.#takes(offer, entity, each)).map(({ value }) =>
+        value
+      );
+      if (values.length === 0) continue;
+      this.#all = [...this.#all, { offer, entity, fact, values, uses: 0 }].slice(-leadsMax);
+    }
+  }
+
+  /** Call it for each request that is sent, with the lead that it follows, if it does. */
+  use(offer: Offer, message: AnyMessage, followed: Lead | undefined): void {
+    const reader = new FactReader();
+    reader.read(message, []);
+    const sent = new Set(reader.facts.flat().map(({ value }) => String(value)));
+    for (const lead of this.among([offer])) {
+      if (lead.values.some((value) => sent.has(String(value)))) lead.uses++;
+      else if (lead === followed) lead.uses += 0.3;
+    }
+  }
+
+  #takes(offer: Offer, { agent }: Entity, { subject, value }: Value): boolean {
+    const isOwn = offer.agent === agent;
+    return offer.fields.some((field) =>
+      isReference(field, this.#keyFields) && !(isOwn && field.name === offer.keyedBy) &&
+      (likenessOf(subjectOf(field.name), subject) > 0.5 || (isOwn && isToken(value))) &&
+      valueAs(field, value) !== undefined
+    );
+  }
+}
