@@ -64,10 +64,19 @@ export const partType = (type: string, kind: Kind): string => type + suffixes[ki
 /** The type of the agent that a part belongs to; any other type as it is. */
 export const wholeType = (type: string): string => type.replace(typePattern, "");
 
+/** The role of each type that was asked for, or null. A simulation asks for all agents after most events. */
+// deno-lint-ignore ovid/pure -- A role follows from its type alone, so this cache cannot influence a result.
+const roles = new Map<string, Role | null>();
+const rolesMax = 1000;
+
 /** What parts of a type do; undefined for other types. */
 export function roleOf(type: string): Role | undefined {
+  const known = roles.get(type);
+  if (known !== undefined) return known ?? undefined;
   const kind = kinds.get(typePattern.exec(type)?.[0]);
-  return kind === "vr" || kind === "paxos" ? "replica" : kind;
+  const role = kind === "vr" || kind === "paxos" ? "replica" : kind;
+  if (roles.size < rolesMax) roles.set(type, role ?? null);
+  return role;
 }
 
 /** The protocol of the replicas of a type; undefined for other types. */

@@ -1,5 +1,5 @@
 // What must always be true of a simulated grid: a user's own checks on the states of agents, run after
-// every handler and every event. They only read.
+// every handler, and every event that may have changed what they read. They only read.
 
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/contract/agent.ts";
@@ -10,9 +10,11 @@ import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { Mismatch } from "../checker/expected.ts";
-import { fieldsOf, isObject } from "../../core/data/record.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
+import { ReadOnly } from "./read_only.ts";
 import { statesToShow } from "./shown_states.ts";
+import { StateChanges } from "./state_changes.ts";
 import type { StandIn } from "../world/stand_in.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
@@ -67,11 +69,14 @@ export interface Invariant<M = unknown> {
   readonly doc: string;
   /** What it remembers from one check to the next; new for each run. Steps that a crash has undone are not held against it. */
   memory?(): M;
-  /** Checks the grid after every handler and every event, and throws an error if it finds something that must never happen. */
+  /**
+   * Checks the grid after every handler, and after every event that may have changed what it has read of the view. Throws
+   * an error if it finds something that must never happen.
+   */
   always?(view: View, memory: M): Done;
   /**
-   * True once everything that must happen has; before that false, or what is missing, in words. Called after every event
-   * once the faults are over and all is answered.
+   * True once everything that must happen has; before that false, or what is missing, in words. Called as often as
+   * `always`, once the faults are over and all is answered.
    */
   eventually?(view: View, memory: M): boolean | string;
   /** Checks the grid for the last time, and throws as `always` does. */
@@ -137,7 +142,7 @@ export interface NamedInvariant {
 /** What the invariants of a run look at. */
 export type Watched =
   & Pick<World, "grid" | "types" | "now" | "wallNow" | "inspect" | "printed" | "observe">
-  & Partial<Pick<World, "handlers">>
+  & Partial<Pick<World, "handlers" | "staging">>
   & { readonly skippedMs?: number; readonly activities: Pick<World["activities"], "states"> };
 
 /** What invariants see of the state of an agent that runs this definition; undefined if they do not see the agent. */
@@ -151,7 +156,25 @@ interface Kept extends NamedInvariant {
   memory: unknown;
   /** The `PastViews.revision` that the memory follows from. */
   revision: number;
+  /** The last answer of each part that would still be the same, unless the counts have grown. */
+  readonly answers: { [when in When]: Answer | undefined };
 }
+
+/** What a part of an invariant has returned, with the counts of `StateChanges` that it depends on. */
+interface Answer {
+  readonly value: unknown;
+  readonly states: number;
+  readonly syncs: number | undefined;
+}
+
+/** What a check has read of its view. Each level includes the lower ones. */
+const reading = {
+  nothing: 0,
+  states: 1,
+  synced: 2,
+  /** The time, or the states of Ovid's own agents. */
+  anything: 3,
+} as const;
 
 /** Checks the invariants of one run. */
 export class InvariantWatch {
@@ -169,6 +192,10 @@ export class InvariantWatch {
   readonly #grid: Grid;
   readonly #violated: (what: string, mismatch?: Mismatch) => never;
   readonly #kept: readonly Kept[];
+  /** Undefined without invariants. */
+  readonly #changes: StateChanges | undefined;
+  /** What the running check has read so far, as a level of `reading`. */
+  #read: number = reading.nothing;
   /** Undefined unless an invariant has a memory. */
   #past: PastViews<When> | undefined;
   /** What a check in the middle of a step has thrown. A host would take it for a fault of its agent. */
@@ -204,8 +231,11 @@ export class InvariantWatch {
       ...each,
       memory: memories[index],
       revision: 0,
+      answers: { always: undefined, eventually: undefined, atEnd: undefined },
     }));
-    if (invariants.length > 0) world.observe((event) => this.#onEvent(event));
+    if (invariants.length === 0) return;
+    world.observe((event) => this.#onEvent(event));
+    this.#changes = new StateChanges(world, (agent) => this.#isOwn(agent));
     if (invariants.some(({ invariant }) => invariant.always)) this.#watchHandlers();
   }
 
@@ -232,7 +262,7 @@ export class InvariantWatch {
 
   /** Whether the grid file names an agent, and it is no replica. One with `boxes` has no entry of its own. */
   #isOwn(agent: AgentId): boolean {
-    return this.#own.getOrInsertComputed(agent, () => {
+    return this.#own.get(agent) ?? this.#own.getOrInsertComputed(agent, () => {
       const { agents } = this.#world.grid;
       if (!this.#grid.agents.has(agent)) return !agents.has(agent);
       return !new WholeAgents(agents.values()).isPart(agent) &&
@@ -254,12 +284,14 @@ export class InvariantWatch {
 
   /** The first invariant whose `eventually` is not true yet; undefined if all are true. */
   waitsFor(): string | undefined {
-    if (!this.#kept.some(({ invariant }) => invariant.eventually)) return undefined;
-    const view = this.#look("eventually");
+    let view: View | undefined;
     for (const kept of this.#kept) {
       const { name, invariant } = kept;
       if (invariant.eventually === undefined) continue;
-      const found = this.#run(kept, () => this.#ask(kept, "eventually", view));
+      const known = this.#knownAnswer(kept, "eventually");
+      const found = known
+        ? known.value
+        : this.#check(kept, "eventually", view ??= this.#look("eventually"));
       if (found === true) continue;
       const missing = typeof found === "string" ? found : undefined;
       this.broken = { expected: invariant.doc, seen: missing ?? "it never came true" };
@@ -279,9 +311,42 @@ export class InvariantWatch {
   #checkAll(when: "always" | "atEnd", stepping?: string, actingAgent?: string): void {
     if (this.#failure !== undefined) throw this.#failure.error;
     this.broken = undefined;
-    if (!this.#kept.some(({ invariant }) => invariant[when])) return;
-    const view = this.#look(when, stepping, actingAgent);
-    for (const kept of this.#kept) this.#run(kept, () => this.#ask(kept, when, view));
+    let view: View | undefined;
+    for (const kept of this.#kept) {
+      if (kept.invariant[when] === undefined || this.#knownAnswer(kept, when)) continue;
+      this.#check(kept, when, view ??= this.#look(when, stepping, actingAgent));
+      // It may have changed the memory, and in the middle of a step nothing is shown as synced.
+      if (kept.memory !== undefined) kept.answers.eventually = undefined;
+      if (stepping && kept.answers.always?.syncs !== undefined) kept.answers.always = undefined;
+    }
+  }
+
+  /** The last answer, if nothing that it was made of has changed since. */
+  #knownAnswer({ answers }: Kept, when: When): Answer | undefined {
+    const answer = answers[when];
+    if (answer === undefined || answer.states !== this.#changes?.states) return undefined;
+    return answer.syncs === undefined || answer.syncs === this.#changes.syncs ? answer : undefined;
+  }
+
+  #check(kept: Kept, when: When, view: View): unknown {
+    kept.answers[when] = undefined;
+    this.#read = reading.nothing;
+    const value = this.#run(kept, () => this.#ask(kept, when, view));
+    const [read, changes] = [this.#read, this.#changes];
+    // A check that reads nothing of its view has other sources.
+    if (read === reading.nothing || read === reading.anything || changes === undefined) {
+      return value;
+    }
+    // The past must learn which steps are synced.
+    const syncs = read === reading.synced || this.#past ? changes.syncs : undefined;
+    if (when !== "atEnd") kept.answers[when] = { value, states: changes.states, syncs };
+    return value;
+  }
+
+  /** Notes that the running check reads `value`. */
+  #reads<T>(level: number, value: T): T {
+    this.#read = Math.max(this.#read, level);
+    return value;
   }
 
   /** An invariant that objects is asked once more, if its memory has steps that were undone. */
@@ -356,36 +421,45 @@ export class InvariantWatch {
       agents ??= scene.agents().map(({ id, box, type, state, synced }) => (
         { id, box, type, state: this.#readOnly.show(state), synced }
       ));
-    const view: View = {
-      now: scene.now,
-      wallNow: scene.wallNow,
+    const ofType = <S>({ type }: AgentDefinition<S>, level: number) => {
+      const found = all().filter((each) => each.type === type);
+      // Its box may be down. But an invariant that looks at nothing in all runs would always hold.
+      if (found.length === 0 && !world.types.has(type)) {
+        throw new TypeError(`the grid has no agent whose definition has the type "${type}"`);
+      }
+      const areOwn = found.every(({ id }) => this.#isOwn(id as AgentId));
+      // A definition's type names its states.
+      return this.#reads(areOwn ? level : reading.anything, found as readonly AgentView<S>[]);
+    };
+    const unwatched = <T>(value: T) => this.#reads(reading.anything, value);
+    return {
+      get now() {
+        return unwatched(scene.now);
+      },
+      get wallNow() {
+        return unwatched(scene.wallNow);
+      },
       get agents() {
-        return all();
+        return unwatched(all());
       },
-      of<S>({ type }: AgentDefinition<S>): readonly AgentView<S>[] {
-        const found = all().filter((each) => each.type === type);
-        // Its box may be down. But an invariant that looks at nothing in all runs would always hold.
-        if (found.length === 0 && !world.types.has(type)) {
-          throw new TypeError(`the grid has no agent whose definition has the type "${type}"`);
-        }
-        // A definition's type names its states.
-        return found as readonly AgentView<S>[];
-      },
+      of: (definition) => ofType(definition, reading.synced),
       entities<D>(definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>) {
         if (definition.keyedBy === undefined) {
           throw new TypeError(`the type "${definition.type}" has no keyedBy`);
         }
-        const entries = view.of(definition).flatMap(({ state }) => [...state.durable]);
-        return new Map(entries) as Map<string, DeepReadonly<D>>;
+        const entities = new Map<string, unknown>();
+        for (const { state } of ofType(definition, reading.states)) {
+          for (const [key, entity] of state.durable) entities.set(key, entity);
+        }
+        return entities as Map<string, DeepReadonly<D>>;
       },
       standIn: <S>({ name }: StandIn<S>) => {
         const states = scene.standIns;
         if (!states.has(name)) throw new TypeError(`the grid names no stand-in "${name}"`);
-        return this.#readOnly.show(states.get(name) as S);
+        return this.#reads(reading.states, this.#readOnly.show(states.get(name) as S));
       },
-      printed: (agent) => [...scene.printed(agent)],
+      printed: (agent) => this.#reads(reading.states, [...scene.printed(agent)]),
     };
-    return view;
   }
 
   /** @param stepping The box that is in the middle of a step, whose records are not even appended yet. */
@@ -458,87 +532,3 @@ export class InvariantWatch {
 }
 
 const typeOf = ({ type, keyedBy }: AgentDefinition) => ({ type, isKeyed: keyedBy !== undefined });
-
-// Read-only views of data, for code that is shown the states of running agents. Types alone would not do, since a
-// plugin may be JavaScript.
-
-/** The read-only methods of Maps and Sets, which return parts of them. */
-const readers: ReadonlySet<PropertyKey> = new Set([
-  "get",
-  "has",
-  "keys",
-  "values",
-  "entries",
-  "forEach",
-  Symbol.iterator,
-]);
-
-/** A proxy must return the very parts of a frozen target, so it gets a copy, which never goes stale. */
-function thawed(data: object): object {
-  if (
-    !Object.isFrozen(data) || data instanceof Map || data instanceof Set || data instanceof Date
-  ) return data;
-  return Array.isArray(data) ? [...data] : { ...data };
-}
-
-/** Shows plain data, and refuses changes. One for each run: it remembers what it has shown. */
-export class ReadOnly {
-  readonly #shown = new WeakMap<object, object>();
-
-  /** A view of `data`: any change throws a TypeError. The same part always gives the same object. */
-  show<T>(data: T): DeepReadonly<T>;
-  show(data: unknown): unknown {
-    if (!isObject(data)) return data;
-    const known = this.#shown.get(data);
-    if (known !== undefined) return known;
-    const proxy = new Proxy(thawed(data), this.#traps());
-    this.#shown.set(data, proxy);
-    return proxy;
-  }
-
-  #traps(): ProxyHandler<object> {
-    const refuse = (): never => {
-      throw new TypeError("Cannot change the state of an agent: it is here to be looked at");
-    };
-    return {
-      get: (target, key) => this.#get(target, key, refuse),
-      set: refuse,
-      defineProperty: refuse,
-      deleteProperty: refuse,
-      setPrototypeOf: refuse,
-      preventExtensions: refuse,
-    };
-  }
-
-  #get(target: object, key: PropertyKey, refuse: () => never): unknown {
-    // The methods of Maps, Sets and bytes work only on the object itself, not on its proxy.
-    const value: unknown = Reflect.get(target, key, target);
-    if (target instanceof Map || target instanceof Set) {
-      if (typeof value !== "function") return value;
-      return readers.has(key) ? this.#reader(target, key) : refuse;
-    }
-    if (target instanceof Uint8Array) {
-      return typeof value === "function" ? value.bind(target.slice()) : value;
-    }
-    if (target instanceof Date && typeof value === "function" && key !== "constructor") {
-      return value.bind(structuredClone(target));
-    }
-    return typeof value === "function" ? value : this.show(value);
-  }
-
-  #reader(target: Map<unknown, unknown> | Set<unknown>, key: PropertyKey): unknown {
-    const show = (part: unknown) => this.show(part);
-    if (key === "has") return (part: unknown) => target.has(part);
-    if (key === "get") return (part: unknown) => target instanceof Map ? show(target.get(part)) : 0;
-    if (key === "forEach") {
-      return (act: (value: unknown, key: unknown) => void) =>
-        target.forEach((value: unknown, key: unknown) => act(show(value), show(key)));
-    }
-    const isPairs = target instanceof Map ? key !== "keys" && key !== "values" : key === "entries";
-    const parts = key === "keys" ? target.keys() : key === "values" ? target.values() : target;
-    return function* () {
-      const each = isPairs ? target.entries() : parts;
-      for (const part of each) yield isPairs && Array.isArray(part) ? part.map(show) : show(part);
-    };
-  }
-}

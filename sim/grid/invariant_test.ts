@@ -2,13 +2,8 @@ import { assert, assertEquals, assertStrictEquals, assertThrows } from "@std/ass
 import { z } from "zod";
 import { encodeData } from "../../core/data/data.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import {
-  defineInvariant,
-  type Invariant,
-  InvariantWatch,
-  ReadOnly,
-  type View,
-} from "./invariant.ts";
+import { defineInvariant, type Invariant, InvariantWatch, type View } from "./invariant.ts";
+import { ReadOnly } from "./read_only.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { World } from "../world/world.ts";
 
@@ -267,4 +262,25 @@ Deno.test("an invariant cannot look at agents that the grid does not have", () =
   const why = "Invariant ./it.ts is broken: TypeError: the grid has no agent whose definition has";
   assertThrows(() => seen(world, (view) => view.of(other)), Error, why);
   assertEquals(seen(world, (view) => view.of(keeper)), []);
+});
+
+Deno.test("an invariant is checked again only if what it has read may have changed", () => {
+  const checksWhileIdle = (look: (view: View) => unknown) => {
+    const world = makeWorld();
+    let checks = 0;
+    const always = (view: View) => void (checks++, look(view));
+    const watching = watch(world, defineInvariant({ doc: "Looks.", always }));
+    world.start();
+    for (let ms = 0; ms < 5; ms++) {
+      world.runFor(1);
+      watching.checkAlways();
+    }
+    return checks;
+  };
+  assertEquals(checksWhileIdle((view) => view.of(keeper)), 1);
+  assertEquals(checksWhileIdle((view) => view.printed("a")), 1);
+  assertEquals(checksWhileIdle((view) => [view.of(keeper), view.now]), 5);
+  assertEquals(checksWhileIdle((view) => [view.of(keeper), view.wallNow]), 5);
+  assertEquals(checksWhileIdle((view) => view.agents), 5);
+  assertEquals(checksWhileIdle(() => {}), 5);
 });

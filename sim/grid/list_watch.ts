@@ -19,6 +19,7 @@ import {
   validateUnique,
 } from "./list_checks.ts";
 import type { Listed } from "./plain_list.ts";
+import { StateChanges } from "./state_changes.ts";
 import type { Runner } from "./work_checks.ts";
 
 /** The longest pause between two lists. */
@@ -57,6 +58,9 @@ export class ListWatch {
   readonly #runners: () => readonly Runner[];
   readonly #random: Random;
   readonly #unique: readonly string[];
+  readonly #changes: StateChanges;
+  /** The count of changed states at the last look. */
+  #lookedAt: number | undefined;
   #reading: Reading | undefined;
   #phase: "faults" | "healed" | "finished" = "faults";
 
@@ -71,6 +75,7 @@ export class ListWatch {
     this.#stage = stage;
     this.#runners = () =>
       runners().filter((each) => each.agent === agent && each.definition?.index);
+    this.#changes = new StateChanges(stage.world, (each) => each === agent);
     this.#random = seededRandom(deriveSeed(stage.world.seed, `lists of ${agent}`));
     // Other code may leave duplicates, which are allowed to stay.
     const hasOneCode = stage.world.oldBoxes.length === 0 &&
@@ -86,8 +91,9 @@ export class ListWatch {
 
   /** Call it after every event. */
   look(): void {
-    const { samples } = this.#reading ?? {};
-    if (samples === undefined) return;
+    if (this.#reading === undefined || this.#lookedAt === this.#changes.states) return;
+    this.#lookedAt = this.#changes.states;
+    const { samples } = this.#reading;
     for (const now of this.#runners()) {
       const isKnown = samples.some(({ runner }) =>
         runner.state === now.state && runner.term === now.term
@@ -98,6 +104,8 @@ export class ListWatch {
 
   heal(): void {
     this.#phase = "healed";
+    // Only the healed boxes count from now on, and one of them may run an earlier term.
+    this.#lookedAt = undefined;
   }
 
   /** Begins the last list, and returns whether it and its count are over. */

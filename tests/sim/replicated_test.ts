@@ -22,7 +22,7 @@ import { slow } from "../rigs/slow.ts";
 
 const file = new URL("../rigs/plain_counter/grid.json", import.meta.url);
 
-function scenarioOf(agent: AgentDefinition = counter) {
+function scenarioOf(agent: AgentDefinition = counter, checks = [looks]) {
   const { grid, draft } = parseGrid(Deno.readTextFileSync(file), "grid.json");
   assert(grid !== undefined);
   const own = new Map<string, AgentDefinition>([["./counter.ts", agent], [
@@ -31,7 +31,7 @@ function scenarioOf(agent: AgentDefinition = counter) {
   ]]);
   const simulation = simulationSchema.parse(draft.simulation);
   const definitions = withParts(own, grid);
-  const invariants = [{ name: "looks", invariant: looks }];
+  const invariants = checks.map((invariant) => ({ name: "looks", invariant }));
   return gridScenario({ name: "survivor", grid, definitions, simulation, invariants });
 }
 
@@ -64,6 +64,30 @@ Deno.test("an agent on three boxes counts as one on a safe disk would, whatever 
   }
   assert(elected > seeds, `${elected} view changes`);
   assert(seen > 0, "the invariant has seen no total");
+});
+
+Deno.test("an invariant that is spared idle events sees all that one with a clock sees", () => {
+  const recording = (readsClock: boolean) => {
+    const log = { checks: 0, views: [] as string[] };
+    const invariant = defineInvariant({
+      doc: "Records each view that differs from the one before.",
+      always(view) {
+        if (readsClock) assert(view.now >= 0);
+        const shown = view.of(counter).map(({ box, state, synced }) =>
+          `${box} ${state.durable.value} ${synced}`
+        ).join();
+        if (shown !== log.views.at(-1)) log.views.push(shown);
+        log.checks++;
+      },
+    });
+    return { log, invariant };
+  };
+  const [spared, clocked] = [recording(false), recording(true)];
+  const scenario = scenarioOf(counter, [spared.invariant, clocked.invariant]);
+  for (let seed = 1n; seed <= searchSize(4, 200); seed++) runScenario(scenario, seed);
+  assertEquals(spared.log.views, clocked.log.views);
+  assert(spared.log.views.length > 40, `${spared.log.views.length} views`);
+  assert(spared.log.checks < clocked.log.checks / 3, `${spared.log.checks} checks`);
 });
 
 /** A counter that spreads its total over 700 entries, which take three slices to copy. */

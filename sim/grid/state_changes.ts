@@ -1,0 +1,89 @@
+// Counts what may have changed the states of a user's agents. Most events of a run on several boxes are heartbeats,
+// votes and lost messages, and a check that has seen the states need not look again after those.
+
+import { fieldsOf } from "../../core/data/record.ts";
+import { roleOf } from "../../core/grid/parts.ts";
+import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { WorldEvent } from "../world/event.ts";
+import type { World } from "../world/world.ts";
+
+/** What an executor shows of the agent that it runs. */
+interface Execution {
+  /** Undefined unless it runs the agent. */
+  state: object | undefined;
+  term: number | undefined;
+  isSynced: boolean;
+}
+
+export class StateChanges {
+  #states = 0;
+  #syncs = 0;
+  readonly #world: Pick<World, "inspect">;
+  readonly #executions = new Map<AgentId, Execution>();
+  /** The boxes of the agents that have no replicas. */
+  readonly #boxes = new Set<string>();
+  /** A change of the grid adds and removes agents without any handler or event. */
+  readonly #isAlwaysChanging: boolean;
+
+  /**
+   * Make it before the observers of handlers that read it.
+   *
+   * @param counts Whether the state of an agent matters. One with `boxes` has its own name.
+   */
+  constructor(
+    world:
+      & Pick<World, "grid" | "inspect" | "observe">
+      & Partial<Pick<World, "handlers" | "staging">>,
+    counts: (agent: AgentId) => boolean,
+  ) {
+    this.#world = world;
+    this.#isAlwaysChanging = world.handlers === undefined || world.staging !== undefined;
+    if (this.#isAlwaysChanging) return;
+    const whole = new WholeAgents(world.grid.agents.values());
+    for (const { id, type, box } of world.grid.agents.values()) {
+      if (!whole.isPart(id)) this.#boxes.add(box);
+      if (roleOf(type) !== "executor") continue;
+      this.#executions.set(id, { state: undefined, term: undefined, isSynced: false });
+    }
+    world.observe((event) => this.#onEvent(event));
+    world.handlers?.observe({
+      ended: (_box, agent) => {
+        const execution = this.#executions.get(agent);
+        if (execution !== undefined) return this.#follow(agent, execution);
+        if (!counts(agent)) return;
+        this.#states++;
+        this.#syncs++;
+      },
+    });
+  }
+
+  /** Grows whenever a state, a stand-in, the printed lines or the set of running agents may have changed. */
+  get states(): number {
+    return this.#isAlwaysChanging ? ++this.#states : this.#states;
+  }
+
+  /** Grows whenever a state may have become synced, or unsynced. */
+  get syncs(): number {
+    return this.#syncs;
+  }
+
+  #onEvent(event: WorldEvent): void {
+    const { kind } = event;
+    if (kind === "mail" || kind === "wake") return;
+    if (kind === "append" || kind === "sync") {
+      if (this.#boxes.has(event.box)) this.#syncs++;
+    } else if (kind !== "note" || event.note.event === "activity.acts") this.#states++;
+  }
+
+  #follow(executor: AgentId, execution: Execution): void {
+    const own = this.#world.inspect(executor)?.state;
+    const running = own && agentIn(own);
+    if (execution.state !== running?.state || execution.term !== running?.term) this.#states++;
+    const isSynced = running?.isCommitted === true && !fieldsOf(own).gathers;
+    if (execution.isSynced !== isSynced) this.#syncs++;
+    execution.state = running?.state;
+    execution.term = running?.term;
+    execution.isSynced = isSynced;
+  }
+}
