@@ -72,6 +72,7 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox"> {
   readonly runPlugins?: boolean;
   readonly sandbox?: LoaderOptions["sandbox"];
   readonly importModule?: LoaderOptions["importModule"];
+  readonly rewriter?: LoaderOptions["rewriter"];
   /** Gets the plugins that use more of Ovid than a sandbox has; without it, each is an error. */
   readonly skipped?: Set<string> | undefined;
   readonly running?: LoaderOptions["running"];
@@ -208,6 +209,7 @@ function loaderOptions(
   const { sandbox, skipped, bundled, pluginFolders = [], nameOption = asInCode } = options;
   return {
     importModule: options.importModule,
+    rewriter: options.rewriter,
     running: options.running,
     imported: options.imported,
     builtIns,

@@ -1,7 +1,12 @@
 // Imports users' files with their packages. The runtime finds and runs what is in node_modules. Its module hooks add what
 // it cannot know: the running Ovid, and the project's own configuration (see resolver.ts).
 
-import Module, { createRequire, registerHooks, stripTypeScriptTypes } from "node:module";
+import Module, {
+  createRequire,
+  type LoadHookSync,
+  registerHooks,
+  stripTypeScriptTypes,
+} from "node:module";
 import { fromFileUrl } from "@std/path";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import { exists } from "../if_there.ts";
@@ -17,6 +22,8 @@ const known = new Set<string>();
 let hooks: { deregister(): void } | undefined;
 /** Whether the resolve hook is running. Deno panics if it is removed meanwhile. */
 let isResolving = false;
+/** Loads the modules that the runtime can import as they are, while an import rewrites them. */
+let rewriting: LoadHookSync | undefined;
 /** CommonJS files, by the URL of the ES module that stands for each. */
 const wrapped = new Map<string, string>();
 
@@ -45,6 +52,19 @@ export async function importWithPackages(
   for (const each of packages) known.add(each);
   await loadAll(url);
   return await import(url);
+}
+
+/** Imports a module as {@linkcode importWithPackages} does, with a load hook. Only one such import runs at a time. */
+export async function importRewriting(
+  url: string,
+  hook: LoadHookSync,
+): Promise<{ default?: unknown }> {
+  rewriting = hook;
+  try {
+    return await importWithPackages(url);
+  } finally {
+    rewriting = undefined;
+  }
 }
 
 /** Loads a module and its imports, and runs only the CommonJS files. It leaves errors to the import that follows. */
@@ -102,7 +122,7 @@ function register(): void {
     load(url, context, next) {
       const isScript = known.has(url) && context.importAttributes?.type === undefined;
       const source = isScript ? sourceOf(url) : undefined;
-      if (source === undefined) return next(url, context);
+      if (source === undefined) return rewriting?.(url, context, next) ?? next(url, context);
       return { format: "module", source, shortCircuit: true };
     },
   });

@@ -4,13 +4,42 @@
 import { fromFileUrl, toFileUrl } from "@std/path";
 import { importsIn, ownFiles } from "./own_files.ts";
 import { isInstalled, isPath, Projects } from "./project.ts";
+import type { Rewriter } from "./rewriter.ts";
 import { essentials, mapped, needsOnlyEssentials, shortcut, whole } from "./shortcut.ts";
 
 const unreadableImport = /\bimport\(\s*[^\s"')]|\brequire\(["']|\bmodule\.exports\b/;
 const alwaysThere = /^(?:ovid(?:\/\w+)?|@std\/assert|node:.*)$/;
 
+/** The imports that rewrite, which take turns: the runtime's hooks are those of the whole process. */
+let rewritings: Promise<unknown> = Promise.resolve();
+
 /** Imports a user's file. It and its imports get the project's packages, and what {@linkcode shortcut} says. */
-export async function importFromProject(file: string): Promise<{ default?: unknown }> {
+export async function importFromProject(
+  file: string,
+  rewriter?: Rewriter,
+): Promise<{ default?: unknown }> {
+  if (rewriter === undefined) return await importWithHooks(file);
+  const imported = rewritings.then(() => importRewritten(file, rewriter));
+  rewritings = imported.catch(() => {});
+  return await imported;
+}
+
+async function importRewritten(file: string, rewriter: Rewriter): Promise<{ default?: unknown }> {
+  const { isUnderCoverage, rewritingHook, underCoverage } = await import("./rewriter.ts");
+  if (isUnderCoverage()) {
+    // Deno would lay its counts for the rewritten code over the original.
+    rewriter.skip(file, underCoverage);
+    return await importWithHooks(file);
+  }
+  const load = rewritingHook(file, rewriter);
+  if (needsOf(file).packages) {
+    return await (await import("./hooks.ts")).importRewriting(toFileUrl(file).href, load);
+  }
+  const hooks = (await import("node:module")).registerHooks({ load });
+  return await importWithHooks(file).finally(() => hooks.deregister());
+}
+
+async function importWithHooks(file: string): Promise<{ default?: unknown }> {
   const url = toFileUrl(file).href;
   const usual = mapped();
   // Another program's runtime has that program's configuration, and finds its packages by itself.

@@ -11,6 +11,7 @@ import { exists } from "../if_there.ts";
 import type { BundleOptions, PluginBundle } from "./bundle.ts";
 import { importFromProject } from "./import.ts";
 import { Projects } from "./project.ts";
+import type { Rewriter } from "./rewriter.ts";
 import { PluginSource } from "./source.ts";
 import { importBlob } from "./import_blob.ts";
 import { redact } from "../../transport/redaction.ts";
@@ -40,7 +41,11 @@ export interface LoadOptions {
    */
   readonly imported?: Set<string> | undefined;
   /** Imports a file that is not bundled, in a runtime that cannot import TypeScript itself. @ignore */
-  readonly importModule?: ((file: string) => Promise<{ default?: unknown }>) | undefined;
+  readonly importModule?:
+    | ((file: string, rewriter?: Rewriter) => Promise<{ default?: unknown }>)
+    | undefined;
+  /** Changes the code of a file that is not bundled, and of the user's files that it imports. @ignore */
+  readonly rewriter?: Rewriter | undefined;
 }
 
 /**
@@ -93,7 +98,7 @@ export interface ImportedModule extends Omit<LoadedPlugin, "definition"> {
 export async function importFile(
   file: string,
   what: string,
-  { bundled = false, imported, importModule = importFromProject, texts }:
+  { bundled = false, imported, importModule = importFromProject, rewriter, texts }:
     & LoadOptions
     & Pick<BundleOptions, "texts">,
 ): Promise<ImportedModule> {
@@ -104,7 +109,7 @@ export async function importFile(
       return await importBundle(await bundlePlugin(file, { texts }), what);
     }
     imported?.add(file);
-    const module: { default?: unknown } = await importModule(file);
+    const module: { default?: unknown } = await importModule(file, rewriter);
     return { value: module.default, source };
   });
 }

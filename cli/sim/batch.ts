@@ -11,6 +11,7 @@ import { type Origin, originArguments } from "../../sim/runs/repeat_command.ts";
 import { type Result, runScenario } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { isFailure } from "../../sim/runs/summary.ts";
+import type { Hits, LineCoverage } from "../../sim/simulate/lines/line_coverage.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import { selfCommand } from "../shell/self.ts";
 import { type Interruption, isStopCode } from "../shell/signals.ts";
@@ -37,6 +38,8 @@ export interface Batch {
   readonly showsParts?: boolean;
   /** Chooses runs besides the new seeds; default: there are only those. */
   readonly guide?: Guide | undefined;
+  /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
+  readonly lines?: LineCoverage | undefined;
   /** Ends the batch early. */
   readonly interruption: Interruption;
 }
@@ -47,10 +50,16 @@ const inFlight = 4;
 /** How many failures of a batch are run again before they are reported: as many as are listed. */
 const confirmedMax = 10;
 
-/** A result, and what a guide learns from the run. */
-type Covered = Result & { readonly moments?: readonly Moment[] };
+/** A result, and what a guide and the count of lines learn from the run. */
+type Covered = Result & { readonly moments?: readonly Moment[]; readonly hits?: Hits };
 
-function runOne({ scenario, twice, guide }: Batch, { seed, changes }: Trial): Covered {
+function runOne(batch: Batch, trial: Trial): Covered {
+  const { lines } = batch;
+  if (lines === undefined) return runTrial(batch, trial);
+  return { ...lines.during(() => runTrial(batch, trial)), hits: lines.takeNews() };
+}
+
+function runTrial({ scenario, twice, guide }: Batch, { seed, changes }: Trial): Covered {
   const run = twice ? checkDeterminism : runScenario;
   if (guide === undefined) return run(scenario, seed, { changes });
   const coverage = new Coverage();
@@ -76,7 +85,8 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
   let count = 0;
   let seeds = 0;
   let failures = 0;
-  const recordResult = async ({ moments = [], ...result }: Covered) => {
+  const recordResult = async ({ moments = [], hits = [], ...result }: Covered) => {
+    batch.lines?.add(hits);
     if (result.verdict === "fine") batch.guide?.learn(trialOf(batch, result), moments);
     if (!isFailure(result) || batch.interruption.signal.aborted) return show(result);
     show(failures++ < confirmedMax ? await confirm(batch, result) : result);
@@ -107,14 +117,18 @@ async function confirm(batch: Batch, failed: Result): Promise<Result> {
   if (failed.verdict === "determinism") return failed;
   const trials = [trialOf(batch, failed)];
   let confirmed = failed;
-  await runWorker({ ...batch, twice: true }, () => trials.pop(), ({ moments: _, ...again }) => {
-    confirmed = confirmFailure(failed, again);
-  });
+  await runWorker(
+    { ...batch, twice: true },
+    () => trials.pop(),
+    ({ moments: _, hits: _hits, ...again }) => {
+      confirmed = confirmFailure(failed, again);
+    },
+  );
   return confirmed;
 }
 
 async function runWorker(
-  { name, from, changes, twice, guide, interruption: { signal } }: Batch,
+  { name, from, changes, twice, guide, lines, interruption: { signal } }: Batch,
   next: () => Trial | undefined,
   recordResult: (result: Covered) => Promise<void> | void,
 ): Promise<void> {
@@ -123,6 +137,7 @@ async function runWorker(
     ...formatChanges(changes),
     ...twice ? ["--check-determinism"] : [],
     ...guide ? ["--guided"] : [],
+    ...lines ? ["--count-lines"] : [],
   ];
   const { command, args } = selfCommand(["sim", name, "--worker", ...flags]);
   const child = new Deno.Command(command, { args, stdin: "piped", stdout: "piped", signal })

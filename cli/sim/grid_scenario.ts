@@ -1,13 +1,14 @@
 // Builds the scenario of a grid file, with the user's code under a watch.
 
-import { type GridFile, refused } from "../../box/admin/grid_file.ts";
+import { type GridFile, inspectGrid, refused } from "../../box/admin/grid_file.ts";
 import { sourcesOf } from "../../box/admin/load.ts";
 import { definitionsOf, type Loaded } from "../../box/loader.ts";
+import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { requireSimulation } from "../../sim/simulate/simulation_file.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
-import { readGridFile } from "../grid/file.ts";
+import { readGridOptions } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import type { Call } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
@@ -21,11 +22,15 @@ export function leaveAllToSeed(): void {
 }
 
 /** Reads a grid file whose agents are to be simulated, with its plugins. */
-export async function readSimulatedGrid(path: string, call: Call): Promise<GridFile> {
+export async function readSimulatedGrid(
+  path: string,
+  call: Call,
+  rewriter?: Rewriter,
+): Promise<GridFile> {
   leaveAllToSeed();
   // Simulated boxes do not listen on real addresses.
   const quiet = { ...call, has: (flag: string) => flag === "insecure" };
-  const file = await readGridFile(path, quiet, true, "ignored");
+  const file = await inspectGrid(path, { ...readGridOptions(quiet), sandbox: "ignored", rewriter });
   const asked = [...file.draft.agents.values()].filter(({ sandbox }) => sandbox);
   if (asked.length > 0) {
     const ids = asked.map(({ id }) => id).join(", ");
@@ -35,8 +40,8 @@ export async function readSimulatedGrid(path: string, call: Call): Promise<GridF
 }
 
 /** Reads a grid file that is to be simulated; throws what {@linkcode requireSimulation} throws. */
-export async function readScenarioFile(path: string, call: Call) {
-  const read = await requireSimulation(path, await readSimulatedGrid(path, call));
+export async function readScenarioFile(path: string, call: Call, file?: GridFile) {
+  const read = await requireSimulation(path, file ?? await readSimulatedGrid(path, call));
   await requireRightTasks(path, read.file);
   return read;
 }
@@ -51,11 +56,16 @@ export async function requireRightTasks(path: string, { loaded }: GridFile): Pro
 /**
  * What a grid file says of its simulation, with all modules.
  *
+ * @param file The grid file, if it has been read.
  * @throws {OvidError} as {@linkcode readScenarioFile} does.
  */
-export async function readGridSimulation(path: string, call: Call): Promise<GridSimulation> {
+export async function readGridSimulation(
+  path: string,
+  call: Call,
+  file?: GridFile,
+): Promise<GridSimulation> {
   const watch = new HandlerWatch();
-  const simulation = watchedSimulation(await readScenarioFile(path, call), watch);
+  const simulation = watchedSimulation(await readScenarioFile(path, call, file), watch);
   await watch.start();
   return simulation;
 }

@@ -46,6 +46,8 @@ import {
 import { Progress } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
 import { runComparison } from "./compare.ts";
+import { loadUntested, objectTo } from "./untested.ts";
+import type { Untested } from "../../sim/simulate/untested.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";
 
 const verdictCodes: Readonly<Record<Verdict, number>> = {
@@ -90,11 +92,11 @@ languages.
 
 Exit codes: 0 fine, 10 something happened that must never happen, 11 something that must happen did not, 12 a seed
 does not always give the same run, 1 a history is too hard to judge or a batch of ${sometimesRunsMin} seeds and more has not
-reached what it should, 2 wrong usage, such as a bad seed.`,
+reached what it should, or with --fail-on-untested something is untested, 2 wrong usage, such as a bad seed.`,
   words: [...builtInScenarios.keys(), ...caseScenarios.keys(), "compare"],
   operands: [1, 8],
   alternatives: [["guided", "steps"], ["from", "apply-to"]],
-  repeatable: ["accept-loss"],
+  repeatable: ["accept-loss", "accept-untested"],
   flags: {
     "--seed N": "Seed of a comparison, or in place of SEED; default: random",
     "--from OLD_GRID":
@@ -109,6 +111,10 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     "--guided": "Aim more faults at moments that few runs have reached; for long searches",
     "--until-failure":
       "Stop after the first failure; go on after a history that is too hard to judge",
+    "--fail-on-untested KIND":
+      "Fail if `lines` of handlers never ran, or `requests` never changed anything; or for `all`",
+    "--accept-untested ITEM,...":
+      "With --fail-on-untested: let these pass, each FILE, FILE:LINE, FILE:FIRST-LAST or AGENT.REQUEST",
     "--jobs N": "Number of processes; default: one per processor",
     "--shrink": "Shorten a failure as far as possible; another seed may show it in a shorter run",
     "--check-determinism": "Run each seed twice, and show the first step that differs",
@@ -128,6 +134,8 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     "--sandbox": "Not supported: simulated plugins run in this program, with your permissions",
     // Runs the seeds that come in, a line each.
     "--worker": "",
+    // A worker also reports the lines that its runs reach.
+    "--count-lines": "",
   },
   examples: {
     "ovid sim kvs": "One run of the key-value store, with a random seed",
@@ -150,7 +158,11 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
     refuseSandbox(call, "in a simulation, whose steps cannot wait for another process");
     const from = readOrigin(call);
     if (name === "compare") {
-      refuseFlags(call, ["from", "apply-to"], "in a comparison");
+      refuseFlags(
+        call,
+        ["from", "apply-to", "fail-on-untested", "accept-untested"],
+        "in a comparison",
+      );
       for (const flag of given(call, notCompared)) warnIgnored(flag, "in a comparison");
       return runComparison(call);
     }
@@ -159,12 +171,16 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
       throw new UsageError(`Cannot use ${call.operands[2]}, expected one SEED`);
     }
     const first = seed === undefined ? drawSeed() : readSeed(seed);
+    const untested = await loadUntested(name, from, call);
     const scenario = from === undefined
-      ? await findScenario(name, call)
+      ? untested?.scenario ?? await findScenario(name, call)
       : "from" in from
       ? await (await import("./rehearsal.ts")).loadRehearsal(name, from, call)
       : await (await import("./change.ts")).loadChange(name, from, call);
-    const batch = readBatch(call, { scenario, name, from, first });
+    const batch = {
+      ...readBatch(call, { scenario, name, from, first }),
+      lines: untested?.coverage,
+    };
     if (call.has("worker")) {
       await (call.has("shrink") ? screenForPool : work)(batch);
       return exitCodes.fine;
@@ -173,7 +189,9 @@ reached what it should, 2 wrong usage, such as a bad seed.`,
       throw new UsageError("Cannot use --guided for one run: add --runs N or --seconds S");
     }
     requirePlan(scenario, first, batch.changes);
-    const code = batch.runsMax === 1 ? await runSeed(batch, call) : await runSeeds(batch, call);
+    const code = batch.runsMax === 1
+      ? await runSeed(batch, call)
+      : await runSeeds(batch, call, untested);
     return batch.interruption.code ?? code;
   },
 };
@@ -296,7 +314,7 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   return verdictCodes[result.verdict];
 }
 
-async function runSeeds(batch: Batch, call: Call): Promise<number> {
+async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined): Promise<number> {
   const { scenario, name, from, first, guide } = batch;
   const changesOf = (result: Result) => trialOf(batch, result).changes;
   const single = ["trace", "history", "against", "mermaid"];
@@ -338,7 +356,11 @@ async function runSeeds(batch: Batch, call: Call): Promise<number> {
     }
   } else if (summary.missed.length > 0) printError(`ovid: ${formatMissed(summary.missed)}`);
   if (failure === undefined) {
-    return summary.missed.length + unjudged.length > 0 ? exitCodes.failure : exitCodes.fine;
+    const isUntested = untested !== undefined && !batch.interruption.signal.aborted &&
+      objectTo(untested, summary, call);
+    return isUntested || summary.missed.length + unjudged.length > 0
+      ? exitCodes.failure
+      : exitCodes.fine;
   }
   const shrunk = shrinks ? await tellShrunk(batch, failure, print) : undefined;
   const drawn = shrunk ?? trialOf(batch, failure);

@@ -8,11 +8,14 @@ import type { GeneratedSettings, Simulation } from "../../core/config/simulation
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
+import { rewindType } from "../../core/workflow/protocol.ts";
 import { answeredNumberOf } from "../../core/contract/tags.ts";
 import { ownAgentsOf } from "../world/activities.ts";
+import { effectMark } from "./effects.ts";
 import { offersIn } from "./generated.ts";
 import { waitingMark } from "./open_requests.ts";
 import { declaredSteps, reportingSteps } from "./workflow_coverage.ts";
+import { wrappedList } from "./wrapped_list.ts";
 
 interface Simulated {
   readonly grid: Grid;
@@ -102,6 +105,33 @@ export class Coverage {
   }
 }
 
+/** The requests of every workflow that only read, or that are an operator's. */
+const notChanging: readonly string[] = ["result", rewindType];
+
+/** The mark of each request that should have an effect, by its name; undefined unless the workload is generated. */
+function effectMarks(parts: Simulated): Map<string, string> | undefined {
+  const { workload } = parts.simulation;
+  if (typeof workload === "string" || workload.type !== "generated") return undefined;
+  const agents = ownAgentsOf(parts.grid, parts.definitions);
+  const changing = offersIn(workload, [parts]).filter(({ agent, type, isQuery, isOfWorkflow }) =>
+    // A change to a state that is not durable leaves no trace.
+    !isQuery && agents.get(agent)?.durable !== undefined &&
+    !(isOfWorkflow && notChanging.includes(type))
+  );
+  return new Map(changing.map(({ agent, type }) => [`${agent}.${type}`, effectMark(agent, type)]));
+}
+
+/** The requests that should have an effect, as `AGENT.TYPE`; undefined if the workload does not tell. */
+export function changingRequests(parts: Simulated): string[] | undefined {
+  const marks = effectMarks(parts);
+  return marks && [...marks.keys()];
+}
+
+/** Those of them that never had one. */
+export function idleRequests(parts: Simulated, isReached: (mark: string) => boolean): string[] {
+  return [...effectMarks(parts) ?? []].flatMap(([name, mark]) => isReached(mark) ? [] : [name]);
+}
+
 /** The last lines of a summary. */
 export function adviceFor(
   parts: Simulated,
@@ -122,8 +152,9 @@ export function adviceFor(
     [...ownAgentsOf(parts.grid, parts.definitions)].find(([name, definition]) =>
       Object.keys(definition.activities ?? {}).length > 0 && !Object.hasOwn(activities, name)
     ) ?? [];
+  const idle = idleRequests(parts, isReached);
   const steps = [
-    unreached.length > 0 &&
+    unreached.length + idle.length > 0 &&
     '"workload", or `examples` in the schemas, if more seeds do not reach those',
     invariants.length === 0 && model === undefined &&
     '"invariants": ["./invariant.ts"], with defineInvariant: what must be true of your data',
@@ -132,6 +163,7 @@ export function adviceFor(
   ].flatMap((step) => step ? `  ${step}` : []);
   return [
     "The requests were generated from the schemas.",
+    ...wrappedList("Requests that never changed anything:", idle),
     ...unreached,
     ...waiting.length > 0 ? [`Still waiting at the end of a run: ${waiting.join(", ")}`] : [],
     ...steps.length > 0 ? ['Next, add to the "simulation" of the grid:', ...steps] : [],

@@ -4,6 +4,11 @@ import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
 import { oneOf, perhaps, show } from "../../core/config/wording.ts";
 import { parseSeed } from "../../core/random.ts";
 
+/** What runs can leave untested: lines of handlers that never ran, and requests that never changed anything. */
+export type UntestedKind = "lines" | "requests";
+
+export const untestedKinds: readonly UntestedKind[] = ["lines", "requests"];
+
 /** How {@linkcode simulate} searches. */
 export interface SimulateOptions {
   /** How many seeds to run. Default: 100. */
@@ -16,6 +21,10 @@ export interface SimulateOptions {
   readonly shrink?: boolean | undefined;
   /** Ends the search after the current run. `simulate` then throws the signal's reason, or the failure that it has found. */
   readonly signal?: AbortSignal | undefined;
+  /** Fails if a line of a handler never ran, or a request never changed anything; `true` is both. Default: false. */
+  readonly failOnUntested?: boolean | "lines" | "requests" | undefined;
+  /** What may stay untested, such as `"listing.ts:60-62"`, `"listing.ts"` or `"listings.remove"`. Default: nothing. */
+  readonly acceptUntested?: readonly string[] | undefined;
 }
 
 /** The same, checked and with their defaults. */
@@ -25,9 +34,25 @@ export interface Settings {
   readonly without: readonly FaultKind[];
   readonly shrink: boolean;
   readonly signal: AbortSignal | undefined;
+  readonly demand: Demand;
 }
 
-const names: readonly (keyof SimulateOptions)[] = ["runs", "seed", "without", "shrink", "signal"];
+/** What must have been tested. */
+export interface Demand {
+  readonly kinds: readonly UntestedKind[];
+  /** The exceptions: `FILE`, `FILE:LINE`, `FILE:FIRST-LAST`, an agent type without counted lines, or `AGENT.REQUEST`. */
+  readonly accepted: readonly string[];
+}
+
+const names: readonly (keyof SimulateOptions)[] = [
+  "runs",
+  "seed",
+  "without",
+  "shrink",
+  "signal",
+  "failOnUntested",
+  "acceptUntested",
+];
 
 /** @throws {TypeError} for an unknown option, or a value that cannot be used. */
 export function readOptions(options: SimulateOptions): Settings {
@@ -47,7 +72,26 @@ export function readOptions(options: SimulateOptions): Settings {
   if (signal !== undefined && typeof signal?.throwIfAborted !== "function") {
     refuse("signal", signal, "an AbortSignal");
   }
-  return { runs, first: parseSeed(String(seed)), without: kinds, shrink, signal };
+  return {
+    runs,
+    first: parseSeed(String(seed)),
+    without: kinds,
+    shrink,
+    signal,
+    demand: readDemand(options),
+  };
+}
+
+function readDemand({ failOnUntested = false, acceptUntested }: SimulateOptions): Demand {
+  const kinds = untestedKinds.filter((kind) => failOnUntested === true || failOnUntested === kind);
+  if (kinds.length === 0 && failOnUntested !== false) {
+    refuse("failOnUntested", failOnUntested, 'true, false, "lines" or "requests"');
+  }
+  const accepted = acceptUntested ?? [];
+  if (!Array.isArray(accepted) || accepted.some((each) => typeof each !== "string")) {
+    refuse("acceptUntested", accepted, 'a list such as ["agent.ts:12", "orders.remove"]');
+  }
+  return { kinds, accepted };
 }
 
 function refuse(name: string, value: unknown, wanted: string): never {

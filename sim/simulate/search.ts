@@ -4,26 +4,28 @@ import { fromFileUrl, relative } from "@std/path";
 import { inspectGrid } from "../../box/admin/grid_file.ts";
 import { sourcesOf } from "../../box/admin/load.ts";
 import { definitionsOf } from "../../box/loader.ts";
+import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { plural, show } from "../../core/config/wording.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { seedAfter } from "../../core/random.ts";
-import { gridScenario } from "../grid/scenario.ts";
+import { gridScenario, type GridSimulation } from "../grid/scenario.ts";
 import { checkDeterminism, confirmFailure } from "../runs/determinism.ts";
 import type { Changes } from "../runs/plan.ts";
 import { repeatCommand } from "../runs/repeat_command.ts";
 import { formatFailure, formatMissed, tellFailure } from "../runs/report.ts";
 import { type Result, runScenario } from "../runs/run.ts";
-import type { Scenario } from "../runs/scenario.ts";
 import { placeOfFailure, shrink, shrunkStoryLines } from "../runs/shrink.ts";
 import { isFailure, Summary } from "../runs/summary.ts";
 import { guardHandlers } from "../world/ambient.ts";
 import { SimulationError } from "./error.ts";
 import { type GridObject, type GridSource, sourceOfObject } from "./grid_object.ts";
+import { LineCoverage } from "./lines/line_coverage.ts";
 import { readOptions, type Settings, type SimulateOptions } from "./options.ts";
 import { requireSimulation } from "./simulation_file.ts";
 import { Stretches } from "./stretches.ts";
+import { Untested } from "./untested.ts";
 import { openUserModules, type UserModules } from "./user_modules.ts";
 
 /** What {@linkcode simulate} has run, all without a failure. */
@@ -40,7 +42,7 @@ export interface SimulationSummary {
   readonly hash: string;
   /** How often each mark was reached, such as `fault.kill`. */
   readonly reached: { readonly [mark: string]: number };
-  /** With a generated workload: the handlers that were never reached, and what to write next, as lines to print. */
+  /** What was not tested, such as the lines that never ran, and what to write next, as lines to print. */
   readonly advice?: readonly string[];
 }
 
@@ -52,10 +54,16 @@ export async function search(
   options: SimulateOptions,
 ): Promise<SimulationSummary> {
   const settings = readOptions(options);
-  const { runs, first, without, signal } = settings;
+  const { runs, first, without, signal, demand } = settings;
   const source = sourceOf(grid);
-  using modules = openUserModules();
-  const scenario = await loadScenario(source, modules);
+  using modules = openUserModules(demand.kinds.includes("lines"));
+  const coverage = new LineCoverage();
+  const untested = new Untested(source.path, await load(source, modules, coverage), coverage);
+  const problem = untested.problemWith(demand);
+  if (problem !== undefined) {
+    throw new TypeError(`Cannot tell what is untested in ${source.path}: ${problem}`);
+  }
+  const { scenario } = untested;
   const changes = { without };
   const summary = new Summary(scenario);
   using stretches = new Stretches({ isMuted: runs > 1 });
@@ -63,7 +71,9 @@ export async function search(
   for (let index = 0; index < runs && failed === undefined; index++) {
     await stretches.next();
     signal?.throwIfAborted();
-    const result = runScenario(scenario, seedAfter(first, index), { changes });
+    const result = coverage.during(() =>
+      runScenario(scenario, seedAfter(first, index), { changes })
+    );
     summary.add(result);
     if (isFailure(result)) failed = inOwnFiles(result, modules);
   }
@@ -76,6 +86,15 @@ export async function search(
     throw new OvidError("sim.unreached", message);
   }
   const { events, virtualMs, hash, tallies, advice } = summary;
+  const objections = untested.objections(demand, (mark) => tallies.has(mark));
+  if (objections.length > 0) {
+    const message = [
+      `${plural(runs, "seed")} of ${source.path} left something untested`,
+      ...objections,
+      'Run more seeds, add a workload or examples that reach it, or list it in "acceptUntested".',
+    ];
+    throw new OvidError("sim.untested", message.join("\n"));
+  }
   const reached = Object.fromEntries(Array.from(tallies, ([mark, { count }]) => [mark, count]));
   return {
     runs,
@@ -100,22 +119,21 @@ function sourceOf(grid: string | URL | GridObject): GridSource {
   );
 }
 
-async function loadScenario(
+async function load(
   { path, given, ...content }: GridSource,
   { importModule }: UserModules,
-): Promise<Scenario> {
+  coverage?: LineCoverage,
+): Promise<GridSimulation> {
   const release = guardHandlers();
   try {
     // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
-    const file = await inspectGrid(path, {
-      ...content,
-      insecure: true,
-      sandbox: "ignored",
-      importModule,
-    });
+    const options = { ...content, insecure: true, sandbox: "ignored", importModule } as const;
+    const read = (rewriter?: Rewriter) => inspectGrid(path, { ...options, rewriter });
+    const givenTypes = content.definitions?.map(({ type }) => type);
+    const file = await (coverage?.load(read, givenTypes) ?? read());
     const { grid, parts } = await requireSimulation(path, file, { importModule, given });
     const sources = sourcesOf(file.loaded.types);
-    return gridScenario({
+    return {
       ...parts,
       invariants: parts.invariants.map((each) =>
         given?.has(each.name) ? { ...each, name: each.name.replace(/\.ts$/, "") } : each
@@ -124,7 +142,7 @@ async function loadScenario(
       definitions: definitionsOf(file.loaded),
       stackOf: (type, error) =>
         sources.get(type)?.stackOf(error) ?? (given && stackWithUrls(error)),
-    });
+    };
   } finally {
     release();
   }
@@ -152,14 +170,18 @@ async function explain(
   const { path } = source;
   const call = source.given && repeatCall(failed.seed, settings);
   using modules = openUserModules();
-  const scenario = await loadScenario(source, modules);
+  const scenario = gridScenario(await load(source, modules));
   using stretches = new Stretches({ isMuted: true });
   const seed = BigInt(failed.seed);
   let changes: Changes = { without };
   await stretches.next();
-  let result = failed.verdict === "determinism"
-    ? failed
-    : confirmFailure(failed, inOwnFiles(checkDeterminism(scenario, seed, { changes }), modules));
+  let result = failed;
+  if (failed.verdict !== "determinism") {
+    const again = inOwnFiles(checkDeterminism(scenario, seed, { changes }), modules);
+    // A failure in a copy of a module, whose lines were counted, does not name its place.
+    const isSame = again.hash === failed.hash && again.verdict === failed.verdict;
+    result = isSame ? again : confirmFailure(failed, again);
+  }
   let isShrunk = false;
   const notes = modules.needsNpx && call === undefined
     ? ["In your project, put npx before ovid."]

@@ -21,7 +21,8 @@ import type { SimulationSummary } from "./search.ts";
  *
  * @param grid The file, relative to the current folder; or its content, in which types may be imported definitions.
  * @throws {SimulationError} with the seed that failed, its shortest story, and the command that repeats it.
- * @throws {OvidError} `grid.unreadable` or `grid.invalid`; `sim.unreached` if the runs have missed a mark of "sometimes".
+ * @throws {OvidError} `grid.unreadable` or `grid.invalid`; `sim.unreached` if the runs have missed a mark of "sometimes";
+ * `sim.untested` if they have left out what `failOnUntested` asks for.
  * @throws {TypeError} for an unknown option, or a value that cannot be used.
  */
 export async function simulate(

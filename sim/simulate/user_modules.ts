@@ -1,18 +1,37 @@
 // How `simulate` runs the modules that a grid names. Deno imports TypeScript itself. The npm package has another file in
 // place of this one: tools/npm/node/user_modules.ts.
 
+import { importFromProject } from "../../box/plugins/import.ts";
 import type { LoadOptions } from "../../box/plugins/load.ts";
+import { isUnderCoverage, underCoverage } from "../../box/plugins/rewriter.ts";
+import type { ModuleCopies } from "./lines/module_copies.ts";
 
 /** The user's modules, for one search. */
 export interface UserModules extends Disposable {
-  /** Runs one; default: as a box does. */
-  readonly importModule?: LoadOptions["importModule"];
+  /** Runs one. */
+  readonly importModule: LoadOptions["importModule"];
   /** Whether Ovid is a package of the user's project, whose command is not on the path. */
   readonly needsNpx?: boolean;
   /** Replaces each place in the code that was run by that in the user's file. */
   inOwnFiles(text: string): string;
 }
 
-export function openUserModules(): UserModules {
-  return { inOwnFiles: (text) => text, [Symbol.dispose]() {} };
+/** @param needsLines Whether a rewriter goes before the runtime's own coverage, which does not see copies. */
+export function openUserModules(needsLines = false): UserModules {
+  let copies: ModuleCopies | undefined;
+  return {
+    async importModule(file, rewriter) {
+      const original = await importFromProject(file);
+      if (rewriter === undefined) return original;
+      if (isUnderCoverage() && !needsLines) {
+        rewriter.skip(file, underCoverage);
+        return original;
+      }
+      const { ModuleCopies } = await import("./lines/module_copies.ts");
+      copies ??= new ModuleCopies(rewriter);
+      return await copies.import(file) ?? original;
+    },
+    inOwnFiles: (text) => text,
+    [Symbol.dispose]: () => copies?.[Symbol.dispose](),
+  };
 }

@@ -14,11 +14,12 @@ import { exists } from "../../../box/if_there.ts";
 import { describeBuildError } from "../../../box/plugins/bundle.ts";
 import { isInstalled } from "../../../box/plugins/project.ts";
 import { Resolver } from "../../../box/plugins/resolver.ts";
+import type { Rewriter } from "../../../box/plugins/rewriter.ts";
 import { messageOf } from "../../../core/error.ts";
 import type { UserModules } from "../../../sim/simulate/user_modules.ts";
 import { CLIENT, ESBUILD, NODE_MODULES } from "./modules.ts";
 
-export function openUserModules(): UserModules {
+export function openUserModules(_needsLines?: boolean): UserModules {
   return new CompiledModules();
 }
 
@@ -31,11 +32,17 @@ class CompiledModules implements UserModules {
   readonly #resolver = new Resolver();
   readonly #maps = new Map<string, string>();
 
-  readonly importModule = async (path: string): Promise<{ default?: unknown }> => {
+  readonly importModule = async (
+    path: string,
+    rewriter?: Rewriter,
+  ): Promise<{ default?: unknown }> => {
     const entry = realpathSync(path);
     const needed = new Set([entry]);
     for (const file of needed) {
-      const compiled = this.#compiled.getOrInsertComputed(file, () => this.#compile(file));
+      const compiled = this.#compiled.getOrInsertComputed(
+        file,
+        () => this.#compile(file, rewriter),
+      );
       const { imports, map } = await compiled;
       this.#maps.set(file, map);
       for (const each of imports) needed.add(each);
@@ -76,7 +83,7 @@ class CompiledModules implements UserModules {
   }
 
   /** Writes the module of a file. Returns its source map, and the user's files that it imports. */
-  async #compile(file: string): Promise<{ imports: string[]; map: string }> {
+  async #compile(file: string, rewriter?: Rewriter): Promise<{ imports: string[]; map: string }> {
     const imports: string[] = [];
     const outfile = fileURLToPath(this.#urlOf(file));
     const urlOf = (own: string) => (imports.push(own), this.#urlOf(own));
@@ -104,8 +111,12 @@ class CompiledModules implements UserModules {
       throw new Error(describeBuildError(error, dirname(file)));
     });
     const text = (end: string) => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
-    await writeFile(outfile, text(".mjs"));
-    return { imports, map: text(".map") };
+    const built = JSON.parse(text(".map"));
+    const sources = built.sources.map((source: string) => new URL(source, this.#urlOf(file)).href);
+    const script = { file, code: text(".mjs"), map: JSON.stringify({ ...built, sources }) };
+    const { code, map } = rewriter?.rewrite({ ...script, imports }) ?? script;
+    await writeFile(outfile, code);
+    return { imports, map };
   }
 }
 

@@ -1,0 +1,214 @@
+// Counts the lines of the user's agents that runs reach. It rewrites their modules as they load, so that each statement
+// sets a flag in one global array. No run can see that array, so a seed does the same with and without it.
+
+import type { Loaded } from "../../../box/loader.ts";
+import { realPath } from "../../../box/plugins/project.ts";
+import { Resolver } from "../../../box/plugins/resolver.ts";
+import type { Rewriter, Rewritten, Script } from "../../../box/plugins/rewriter.ts";
+import { messageOf, unlessThrown } from "../../../core/error.ts";
+import { instrument, type Site } from "./instrument.ts";
+
+/** Whether each line of handlers ran, by the path of its file and its number, both in order. */
+export type Lines = ReadonlyMap<string, ReadonlyMap<number, boolean>>;
+
+/** Who ran each site, as a sum of the flags below, by the key of the site. */
+export type Hits = readonly (readonly [key: string, by: number])[];
+
+const byHandlers = 1;
+/** Invariants and stand-ins. */
+const byOthers = 2;
+/** Code that runs at import, such as a function that makes a definition. */
+const byLoading = 4;
+
+/** The name of the global array. Its first element says who runs now, and each other one who has run a site. */
+const flagsName = "__ovidLines";
+
+interface Module {
+  /** The index of its first site in the global array. */
+  readonly first: number;
+  readonly sites: readonly Site[];
+  /** The user's files that it imports. */
+  readonly imports: readonly string[];
+}
+
+/** How many grids are being loaded. */
+let loadings = 0;
+
+const givenAsValue = "the grid has the definition, and not its path";
+const notRewritten = "only ES modules are";
+
+/** The lines of one grid's handlers. Load the grid by its `load`, and then run seeds by its `during`. */
+export class LineCoverage implements Rewriter {
+  /** Why the lines of a file or of an agent type are not counted, by its path or its name. */
+  readonly uncounted = new Map<string, string>();
+  readonly #flags = globalFlags();
+  readonly #resolver = new Resolver();
+  readonly #wanted = new Set<string>();
+  /** By file. A string says why one has no probes. */
+  readonly #rewritten = new Map<string, Module | string>();
+  readonly #modules: Module[] = [];
+  readonly #hits = new Map<string, number>();
+  #news: [string, number][] = [];
+
+  /**
+   * Loads a grid, and finds its modules.
+   *
+   * @param read Reads the grid file with this rewriter.
+   * @param givenTypes The types that the grid has as values.
+   */
+  async load<File extends { readonly loaded: Loaded }>(
+    read: (rewriter: Rewriter) => Promise<File>,
+    givenTypes: readonly string[] = [],
+  ): Promise<File> {
+    for (const type of givenTypes) this.uncounted.set(type, givenAsValue);
+    loadings++;
+    this.#flags[0] = byLoading;
+    try {
+      const file = await read(this);
+      this.#findModules(file.loaded);
+      return file;
+    } finally {
+      if (--loadings === 0) this.#flags[0] = 0;
+    }
+  }
+
+  wants(file: string): boolean {
+    return this.#wanted.has(file);
+  }
+
+  skip(file: string, why: string): void {
+    this.#rewritten.set(file, why);
+  }
+
+  rewrite(script: Script): Rewritten | undefined {
+    const { file } = script;
+    const flags = this.#flags;
+    const first = flags.length;
+    try {
+      const noteOf = (index: number) => `${flagsName}[${first + index}]|=${flagsName}[0]`;
+      const { sites, imports: specifiers, ...rewritten } = instrument(script, noteOf);
+      for (const _ of sites) flags.push(0);
+      const imports = (script.imports ?? specifiers.flatMap((each) => this.#resolve(each, file)))
+        .filter((each) => this.#isUsers(each));
+      for (const each of imports) this.#wanted.add(each);
+      this.#rewritten.set(file, { first, sites, imports });
+      return rewritten;
+    } catch (error) {
+      this.skip(file, `the code cannot be read (${messageOf(error)})`);
+    }
+  }
+
+  /** Counts the lines that `run` reaches. */
+  during<T>(run: () => T): T {
+    const flags = this.#flags;
+    const [before = 0] = flags;
+    flags[0] = byHandlers;
+    try {
+      return run();
+    } finally {
+      flags[0] = before;
+      this.#collect();
+    }
+  }
+
+  /** A copy of an object whose functions are no handlers: the lines that they call do not count as run. */
+  apart<T extends object>(part: T): T {
+    const flags = this.#flags;
+    const wrapped = Object.entries(part).filter(([, value]) => typeof value === "function")
+      .map(([key, act]) => [key, function (this: unknown, ...args: unknown[]) {
+        const before = flags[0] ?? 0;
+        flags[0] = byOthers;
+        try {
+          return Reflect.apply(act, this, args);
+        } finally {
+          flags[0] = before;
+        }
+      }]);
+    return { ...part, ...Object.fromEntries(wrapped) };
+  }
+
+  /** The hits since the last call, for another process to add. */
+  takeNews(): Hits {
+    const news = this.#news;
+    this.#news = [];
+    return news;
+  }
+
+  add(hits: Hits): void {
+    for (const [key, by] of hits) this.#hits.set(key, by | (this.#hits.get(key) ?? 0));
+  }
+
+  /** The user's files whose lines are counted. */
+  get files(): string[] {
+    const files = this.#modules.flatMap(({ sites }) => sites.map(({ file }) => file));
+    return [...new Set(files)].filter((file) => this.#isUsers(file));
+  }
+
+  /** A line ran if handlers ran each of its sites. A function that ran, but never for a handler, does not count. */
+  get lines(): Lines {
+    const hitsOf = (site: Site) => this.#hits.get(keyOf(site)) ?? 0;
+    const counted = this.#modules
+      .flatMap(({ sites }) => [...Map.groupBy(sites, ({ owner }) => owner).values()])
+      .filter((sites) => {
+        const by = sites.reduce((by, site) => by | hitsOf(site), 0);
+        return by === 0 || (by & byHandlers) !== 0;
+      })
+      .flat().filter(({ file }) => this.#isUsers(file))
+      .sort((a, b) => a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1);
+    const files = new Map<string, Map<number, boolean>>();
+    for (const site of counted) {
+      const lines = files.getOrInsertComputed(site.file, () => new Map());
+      lines.set(site.line, (lines.get(site.line) ?? true) && (hitsOf(site) & byHandlers) !== 0);
+    }
+    return files;
+  }
+
+  #findModules({ types }: Loaded): void {
+    const files = new Set([...types.values()].flatMap(({ file }) => file ?? []));
+    for (const file of files) {
+      if (!this.#isUsers(file)) continue;
+      const module = this.#rewritten.get(file) ?? this.#rewritten.get(realPath(file)) ??
+        notRewritten;
+      if (typeof module === "string") this.uncounted.set(file, module);
+      else {
+        this.#modules.push(module);
+        for (const each of module.imports) files.add(each);
+      }
+    }
+  }
+
+  #collect(): void {
+    for (const { first, sites } of this.#modules) {
+      for (const [index, site] of sites.entries()) {
+        const by = this.#flags[first + index] ?? 0;
+        const key = by === 0 ? undefined : keyOf(site);
+        if (key === undefined || (by & ~(this.#hits.get(key) ?? 0)) === 0) continue;
+        this.add([[key, by]]);
+        this.#news.push([key, by]);
+      }
+    }
+  }
+
+  #resolve(specifier: string, importer: string): string[] {
+    const found = unlessThrown(() =>
+      this.#resolver.resolve(specifier, importer, ["node", "import"])
+    );
+    return found?.module === undefined ? [] : [found.module];
+  }
+
+  #isUsers(file: string): boolean {
+    return /\.[cm]?[jt]sx?$/.test(file) && !this.#resolver.isPackaged(file);
+  }
+}
+
+/** The same in each process, and in each copy of a module. */
+function keyOf({ file, line, column }: Site): string {
+  return `${file}:${line}:${column}`;
+}
+
+function globalFlags(): number[] {
+  // deno-lint-ignore ovid/virtual -- Rewritten modules only write to this array.
+  const all = globalThis;
+  if (!(flagsName in all)) Reflect.defineProperty(all, flagsName, { value: [0] });
+  return Reflect.get(all, flagsName);
+}

@@ -1,0 +1,160 @@
+// What the runs of a grid have not tested: the lines of handlers that never ran, and the requests that never changed
+// anything. It adds them to the advice, and can object to them.
+
+import { dirname, isAbsolute, relative, resolve } from "@std/path";
+import { realPath } from "../../box/plugins/project.ts";
+import { textOf } from "../../box/plugins/shortcut.ts";
+import { oneOf, perhaps, show } from "../../core/config/wording.ts";
+import { changingRequests, idleRequests } from "../grid/coverage.ts";
+import { gridScenario, type GridSimulation } from "../grid/scenario.ts";
+import { wrappedList } from "../grid/wrapped_list.ts";
+import { defineScenario, type Scenario } from "../runs/scenario.ts";
+import { ownAgentsOf } from "../world/activities.ts";
+import type { LineCoverage } from "./lines/line_coverage.ts";
+import { formatUnrun } from "./lines/line_ranges.ts";
+import type { Demand } from "./options.ts";
+
+type IsReached = (mark: string) => boolean;
+
+/** The comment that accepts its line. */
+const acceptingComment = /\/[/*]\s*ovid: untested\b/;
+
+/** The scenario of a grid whose lines are counted, and what its runs have left out. */
+export class Untested {
+  readonly scenario: Scenario;
+  /** Each run must go through its `during`. */
+  readonly coverage: LineCoverage;
+  readonly #parts: GridSimulation;
+  readonly #folder: string;
+
+  /** @param path That of the grid file. Files are named from its folder. */
+  constructor(path: string, parts: GridSimulation, coverage: LineCoverage) {
+    this.coverage = coverage;
+    this.#parts = parts;
+    this.#folder = dirname(resolve(path));
+    const plain = gridScenario(withOthersApart(parts, coverage));
+    this.scenario = defineScenario({
+      ...plain,
+      advice: (isReached) => [
+        ...this.#adviceOnLines(),
+        ...plain.advice?.(isReached) ?? [],
+        ...adviceOnActivities(parts),
+      ],
+    });
+  }
+
+  /** Why a demand cannot be checked for this grid, whatever its runs do; undefined if it can. */
+  problemWith({ kinds, accepted }: Demand): string | undefined {
+    const requests = changingRequests(this.#parts);
+    if (requests === undefined && kinds.includes("requests")) {
+      return 'only a generated workload knows what its requests change, so ask for "lines" alone';
+    }
+    const files = this.coverage.files.map((file) => this.#nameOf(file));
+    const uncounted = [...this.coverage.uncounted.keys()].map((name) => this.#nameOf(name));
+    for (const text of accepted) {
+      const { name, first, last } = parseAccepted(text);
+      const known = last === Infinity ? [...files, ...uncounted, ...requests ?? []] : files;
+      if (!known.includes(name)) {
+        const advice = perhaps(name, known) ??
+          (known.length === 0 ? "there is none" : `expected ${oneOf(known)}`);
+        return `${show(text)} names no file of handlers and no request, ${advice}`;
+      }
+      if (first > last) return `the lines of ${show(text)} end before they begin`;
+    }
+    const missing = kinds.includes("lines") ? this.#uncounted(accepted) : [];
+    return missing.length === 0 ? undefined : missing.join(" ");
+  }
+
+  /** What the runs have left out against a demand, as lines to print. */
+  objections({ kinds, accepted }: Demand, isReached: IsReached): string[] {
+    const ranges = accepted.map(parseAccepted);
+    const unrun = this.#unrun((file) => {
+      const own = ranges.filter(({ name }) => name === this.#nameOf(file));
+      const texts = textOf(file)?.split("\n") ?? [];
+      return (line) =>
+        own.some(({ first, last }) => first <= line && line <= last) ||
+        acceptingComment.test(texts[line - 1] ?? "");
+    });
+    const idle = idleRequests(this.#parts, isReached).filter((each) => !accepted.includes(each));
+    return [
+      ...kinds.includes("lines") ? wrappedList("Lines that never ran:", unrun) : [],
+      ...kinds.includes("requests")
+        ? wrappedList("Requests that never changed anything:", idle)
+        : [],
+    ];
+  }
+
+  #adviceOnLines(): string[] {
+    const all = [...this.coverage.lines.values()].flatMap((lines) => [...lines.values()]);
+    const ran = all.filter(Boolean).length;
+    const count = `${ran} of ${all.length} lines of handlers ran`;
+    return [
+      ...all.length === 0
+        ? []
+        : ran === all.length
+        ? [`${count}.`]
+        : wrappedList(`${count}. Never ran:`, this.#unrun(() => () => false)),
+      ...this.#uncounted([]),
+    ];
+  }
+
+  /** The lines that never ran, as items of a list. */
+  #unrun(acceptedIn: (file: string) => (line: number) => boolean): string[] {
+    return [...this.coverage.lines].flatMap(([file, lines]) => {
+      const isAccepted = acceptedIn(file);
+      const left = new Map(Array.from(lines, ([line, ran]) => [line, ran || isAccepted(line)]));
+      return formatUnrun(this.#nameOf(file), left);
+    });
+  }
+
+  #uncounted(accepted: readonly string[]): string[] {
+    const left = Array.from(
+      this.coverage.uncounted,
+      ([name, why]) => ({ name: this.#nameOf(name), why }),
+    )
+      .filter(({ name }) => !accepted.some((text) => parseAccepted(text).name === name));
+    return Array.from(
+      Map.groupBy(left, ({ why }) => why),
+      ([why, all]) =>
+        `The lines of ${all.map(({ name }) => name).join(", ")} are not counted: ${why}.`,
+    );
+  }
+
+  /** @param name The path of a file, or an agent type. */
+  #nameOf(name: string): string {
+    return isAbsolute(name) ? relative(realPath(this.#folder), realPath(name)) : name;
+  }
+}
+
+/** The lines of `FILE` or `FILE:FIRST-LAST`. The name of a request stays whole. */
+function parseAccepted(text: string): { name: string; first: number; last: number } {
+  const [, name = text, first, last = first] = /^(.+):(\d+)(?:-(\d+))?$/.exec(text) ?? [];
+  return {
+    name: name.replace(/^\.\//, ""),
+    first: Number(first ?? 1),
+    last: Number(last ?? Infinity),
+  };
+}
+
+/** An invariant or a stand-in may call a function of an agent's module, which does not test the agent. */
+function withOthersApart(parts: GridSimulation, coverage: LineCoverage): GridSimulation {
+  const invariants = parts.invariants.map((each) => ({
+    ...each,
+    invariant: coverage.apart(each.invariant),
+  }));
+  const standIns = parts.standIns && Object.fromEntries(
+    Object.entries(parts.standIns).map(([agent, each]) => [
+      agent,
+      { ...each, activities: coverage.apart(each.activities) },
+    ]),
+  );
+  return { ...parts, invariants, ...standIns && { standIns } };
+}
+
+function adviceOnActivities({ grid, definitions }: GridSimulation): string[] {
+  const agents = [...ownAgentsOf(grid, definitions)]
+    .flatMap(([name, { activities = {} }]) => Object.keys(activities).length > 0 ? [name] : []);
+  return agents.length === 0 ? [] : [
+    `The real activities of ${agents.join(", ")} did not run: test them with checkActivities.`,
+  ];
+}
