@@ -10,7 +10,7 @@ import type { QuickChecks } from "../schemas/quick_check.ts";
 import type { Schema } from "../schemas/schema.ts";
 import type { Difference } from "../state/differences.ts";
 import type { IndexedFields } from "./index_fields.ts";
-import type { TimelineEntry } from "./timeline.ts";
+import type { CodeLines, TimelineEntry } from "./timeline.ts";
 
 /**
  * The parts of an agent that keep their types when those of its handlers are erased.
@@ -217,6 +217,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~withInner"?: (change: (inner: AgentDefinition) => AgentDefinition) => AgentDefinition;
+  /**
+   * For a workflow: replays a run that has not ended, and says where it is in the code.
+   *
+   * @internal
+   */
+  readonly "~lines"?: (run: object, key: string) => CodeLines;
   /** See {@linkcode Agent.activities}. */
   readonly activities?: ActivityDeclarations;
   /** See {@linkcode Agent.onResult}. */

@@ -15,3 +15,17 @@ export type TimelineEntry = {
   /** Anything else worth knowing, such as an error. */
   readonly detail?: string;
 };
+
+/**
+ * Where a run of a workflow is in its code. A line reads `trip.ts:12:5`, and is undefined if no stack has it.
+ *
+ * @internal
+ */
+export type CodeLines = {
+  /** The line that has begun each step. */
+  readonly steps: readonly (string | undefined)[];
+  /** The line at which the code throws, or gets stuck. */
+  readonly end: string | undefined;
+  /** Why it gets stuck, if it does. */
+  readonly trouble: string | undefined;
+};

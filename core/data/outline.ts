@@ -8,6 +8,8 @@ export interface OutlineRoom {
   readonly depthMax: number;
   /** How many entries of each list, map or object are shown. */
   readonly entriesMax: number;
+  /** How many characters of a text are shown; default 200. */
+  readonly textLengthMax?: number;
   /** How many parts are shown in all; counts down. */
   parts: number;
 }
@@ -15,10 +17,9 @@ export interface OutlineRoom {
 /** The room for a whole state. */
 export const wholeState: OutlineRoom = { depthMax: 12, entriesMax: Infinity, parts: Infinity };
 
-const textLengthMax = 200;
-
 /** A state as JSON, as far as there is room. Of long lists, the end is shown. */
 export function outline(value: unknown, room: OutlineRoom, depth = 0): Json {
+  const { textLengthMax = 200 } = room;
   if (typeof value === "string" && value.length > textLengthMax) {
     return `${value.slice(0, textLengthMax)}…`;
   }

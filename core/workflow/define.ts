@@ -8,6 +8,7 @@ import type { Indexed } from "../contract/index_types.ts";
 import { mapValues } from "../data/record.ts";
 import { defineAgent, type Defined } from "../definitions/define.ts";
 import { describeMismatch, type Schema } from "../schemas/schema.ts";
+import { Execution } from "./execution.ts";
 import type { Children, Returned, RunResult, Workflow } from "./flow.ts";
 import { clientHandlers, parentHandlers, type RequestHandler, stepHandlers } from "./handlers.ts";
 import {
@@ -130,6 +131,7 @@ export function agentOf(workflow: Workflow): object {
     sortable: ["startedAt"],
     timeline: timelineOf,
     verify: (run: Run, key: string) => verifyRun(workflow, run, key),
+    "~lines": (run: Run, key: string) => Execution.linesOf(workflow, run, key),
     on: { ...on, ...parentHandlers(workflow, runner) },
     ...stepHandlers(workflow, asks, runner),
   };

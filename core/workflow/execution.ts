@@ -2,9 +2,10 @@
 // that the code no longer fits the steps that are recorded. A box keeps it, so that a step need not replay the earlier ones.
 
 import type { AnyMessage } from "../contract/agent.ts";
+import type { CodeLines } from "../contract/timeline.ts";
 import type { Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import { assert } from "../error.ts";
+import { assert, stackOf } from "../error.ts";
 import { describeIssues } from "../schemas/schema.ts";
 import { endingWith, failureOf } from "./ending.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
@@ -91,6 +92,19 @@ export class Execution implements Steps, GeneratorObserver {
     const traced = new Execution(workflow, run, key, true);
     traced.findTrouble();
     return lineOf(traced.#traces[step ?? -1] ?? traced.#traces.at(-1));
+  }
+
+  /** Replays a run, to find the lines of its steps and of its end. */
+  static linesOf(workflow: Workflow, run: Run, key: string): CodeLines {
+    const traced = new Execution(workflow, run, key, true);
+    const stuck = traced.findTrouble();
+    const { outcome } = traced.#scheduler;
+    const thrownAt = outcome?.ok === false ? lineOf(outcome.error) : undefined;
+    return {
+      steps: Array.from(traced.#traces, (trace) => lineOf(trace)),
+      end: stuck === undefined ? thrownAt : Execution.lineOf(stuck, workflow, run, key),
+      trouble: stuck?.message,
+    };
   }
 
   get isFormat4(): boolean {
@@ -210,8 +224,12 @@ export class Execution implements Steps, GeneratorObserver {
   #outcomeOf(command: Command, event: StepEnd): Outcome {
     const [, , step] = event;
     switch (event[0]) {
-      case "failed":
-        return { ok: false, error: new StepFailedError(command.name, event[3], event[4]) };
+      case "failed": {
+        const error = new StepFailedError(command.name, event[3], event[4]);
+        // The error's own stack has none of the user's code.
+        if (command.trace !== undefined) error.stack = stackOf(command.trace);
+        return { ok: false, error };
+      }
       case "due":
         return nothing;
       case "refused": {

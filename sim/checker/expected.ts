@@ -3,6 +3,7 @@
 // answered there is what was expected. It needs nothing of a model but `apply`, so it holds for any.
 
 import type { Json } from "../../core/data/data.ts";
+import { type Cut, shortenerOf } from "../narrative/abbreviations.ts";
 import { anyResult, type Call, isObject } from "./history.ts";
 import { equalJson, type Model } from "./model.ts";
 
@@ -26,7 +27,7 @@ const stepsMaxDefault = 100_000;
 
 /** How many possible answers are listed, and how long each may be. */
 const listedMax = 4;
-const valueLengthMax = 120;
+const valueCut: Cut = { lengthMax: 120, start: 80, end: 30 };
 
 /**
  * The first wrong answer of a history that is not linearizable.
@@ -162,33 +163,36 @@ export function compareAnswers(
     }
   }
   const subject = path.length === 0 ? "" : `${path.join(".")} to be `;
-  return { expected: subject + describeValues(possible, seen), seen: show(seen) };
+  const all = [seen, ...possible.slice(0, listedMax + 1)];
+  return { expected: subject + describeValues(possible, seen), seen: show(seen, all) };
 }
 
 function describeValues(values: readonly Json[], seen: Json): string {
-  if (!values.every((value) => typeof value === "number")) return listValues(values);
+  if (!values.every((value) => typeof value === "number")) return listValues(values, seen);
   const sorted = values.toSorted((a, b) => a - b);
   const [least = 0, most = 0] = [sorted[0], sorted.at(-1)];
-  if (typeof seen !== "number" || least === most) return listValues(sorted);
+  if (typeof seen !== "number" || least === most) return listValues(sorted, seen);
   if (seen < least) return `at least ${least}`;
   if (seen > most) return `at most ${most}`;
-  if (sorted.length <= listedMax) return listValues(sorted);
+  if (sorted.length <= listedMax) return listValues(sorted, seen);
   const above = sorted.findIndex((value) => value > seen);
   return `one of ${sorted.length} values, of which ${sorted[above - 1]} and ${
     sorted[above]
   } are nearest`;
 }
 
-function listValues(values: readonly Json[]): string {
-  const listed = values.slice(0, listedMax).map(show);
+function listValues(values: readonly Json[], seen: Json): string {
+  const first = values.slice(0, listedMax + 1);
+  const listed = first.map((value) => show(value, [seen, ...first]));
   const more = values.length - listedMax;
-  const last = more > 1 ? `one of ${more} others` : more === 1 ? show(values.at(-1)) : listed.pop();
+  if (more > 1) listed[listedMax] = `one of ${more} others`;
+  const last = listed.pop();
   return listed.length === 0 ? `${last}` : `${listed.join(", ")} or ${last}`;
 }
 
-function show(value: Json | undefined): string {
-  const text = JSON.stringify(value);
-  return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}...` : text;
+/** A value as short JSON, which differs from that of each other value among `all`. */
+function show(value: Json, all: readonly Json[] = [value]): string {
+  return shortenerOf(all.map((each) => JSON.stringify(each)), valueCut)(JSON.stringify(value));
 }
 
 /** A wrong answer as a line. */

@@ -83,3 +83,10 @@ Deno.test("compareAnswers() names a field only if the answers differ in no other
   assertEquals(expected([{ a: 1 }], {}), '{"a":1}');
   assertEquals(expected([..."abcdef"], "z"), '"a", "b", "c", "d" or one of 2 others');
 });
+
+Deno.test("compareAnswers() shows where two long values differ", () => {
+  const long = (middle: string) => `${"x".repeat(200)}${middle}${"y".repeat(200)}`;
+  const { expected, seen } = compareAnswers([long("ann")], long("bob"));
+  assert(expected.includes("ann") && seen.includes("bob"), `${expected}, ${seen}`);
+  assert(seen.length < 140);
+});

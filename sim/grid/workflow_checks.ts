@@ -6,7 +6,7 @@ import { readCaller } from "../../core/host/requests/requests.ts";
 import { stuckNote } from "../../core/workflow/runner.ts";
 import type { Stage } from "../runs/scenario.ts";
 import { inHandlers, muted } from "../world/ambient.ts";
-import { openRunsOf } from "../world/workflow_runs.ts";
+import { linesOfRun, openRunsOf } from "../world/workflow_runs.ts";
 import type { Runner } from "./work_checks.ts";
 
 /** A run with more steps than this counts as a loop. */
@@ -30,10 +30,7 @@ export class StuckWatch {
       // The upgrade may be what mends it. If it is not, `conclude` finds the run.
       if (world.oldBoxes.includes(event.box)) return;
       const { key, error, line } = fieldsOf(event.note.detail);
-      this.#fail(
-        `${event.note.agent} ${JSON.stringify(key)}`,
-        line ? `${error} (${line})` : String(error),
-      );
+      this.#fail(`${event.note.agent} ${JSON.stringify(key)}`, String(error), line);
     });
   }
 
@@ -42,14 +39,17 @@ export class StuckWatch {
     for (const runner of runners) {
       for (const [key, run] of openRunsOf(runner)) {
         const error = muted(() => inHandlers(() => runner.definition?.verify?.(run, key, {})));
-        if (error !== undefined) this.#fail(`${runner.agent} ${JSON.stringify(key)}`, error);
+        if (error === undefined) continue;
+        const line = linesOfRun(runner.definition, run, key)?.end;
+        this.#fail(`${runner.agent} ${JSON.stringify(key)}`, error, line);
       }
     }
   }
 
-  #fail(run: string, error: string): never {
+  #fail(run: string, error: string, line: unknown): never {
+    const place = line ? ` (${line})` : "";
     const advice = error.includes("takes another path") ? `\n${this.#advice}` : "";
-    return this.#stage.violated(`A workflow gets stuck, in ${run}: ${error}${advice}`);
+    return this.#stage.violated(`A workflow gets stuck, in ${run}: ${error}${place}${advice}`);
   }
 }
 

@@ -2,7 +2,8 @@
 
 import { outline } from "../../core/data/outline.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { shorten } from "../diagram/mermaid.ts";
+import { childTypes } from "../../core/workflow/protocol.ts";
+import { stringCut } from "./abbreviations.ts";
 
 /** An entity, or an agent without `keyedBy`. A run has one object for each. */
 export interface Entity {
@@ -22,8 +23,8 @@ export interface Loss {
 
 /** See the top of this file. */
 export interface Entry {
-  /** `step`: a handler has run. `attempt`: of an activity. `delay`: what held up a message. */
-  readonly kind: "step" | "attempt" | "delay" | "fault" | "remark";
+  /** `step`: a handler has run. `attempt`: of an activity. `delay`: what held up a message. `wait`: of an open run. */
+  readonly kind: "step" | "attempt" | "delay" | "fault" | "remark" | "wait";
   readonly atUs: number;
   /** How much time the run had skipped by then. */
   readonly skippedMs: number;
@@ -53,26 +54,36 @@ export interface Entry {
   readonly losses: Loss[];
 }
 
-const keyColumnsMax = 24;
-const valueColumnsMax = 90;
+/** The fields between a workflow and its child that only Ovid reads. */
+const childFields = ["refusesOtherInput", "isUndoFailed", "cause"];
 
-/** `orders key1`. */
+const isOfChild = (type: unknown): boolean => Object.values<unknown>(childTypes).includes(type);
+
+/** The type of a message. Those between a workflow and its child are named as a client knows them. */
+export const nameOfType = (type: unknown): string =>
+  isOfChild(type) ? `${type}`.replace("workflow.", "") : `${type}`;
+
+/** `orders key1`. A long key is quoted, so that it is shortened as in a message. */
 export function nameOf({ agent, key }: Entity): string {
   if (key === undefined) return agent;
-  return `${agent} ${shorten(/^[\w.@-]+$/.test(key) ? key : JSON.stringify(key), keyColumnsMax)}`;
+  const quoted = JSON.stringify(key);
+  const isPlain = /^[\w.@-]+$/.test(key) && quoted.length <= stringCut.lengthMax;
+  return `${agent} ${isPlain ? key : quoted}`;
 }
 
-/** A value as short JSON. */
+/** A value as JSON, without its deep parts. Its strings are whole: they are shortened once all of a story are known. */
 export function formatValue(value: unknown): string {
-  const json = outline(value, { depthMax: 4, entriesMax: 12, parts: 40 });
-  return shorten(JSON.stringify(json), valueColumnsMax);
+  const room = { depthMax: 4, entriesMax: 12, parts: 40, textLengthMax: Infinity };
+  return JSON.stringify(outline(value, room));
 }
 
 /** A message without its tags, and without the field that names its entity. */
 export function formatMessage(message: unknown, keyedBy?: string): string {
   const { type, ...body } = fieldsOf(message);
   const own = Object.entries(body).filter(([name]) =>
-    name !== keyedBy && !name.startsWith("ovid.")
+    name !== keyedBy && !name.startsWith("ovid.") &&
+    !(isOfChild(type) && childFields.includes(name))
   );
-  return own.length === 0 ? `${type}` : `${type} ${formatValue(Object.fromEntries(own))}`;
+  const name = nameOfType(type);
+  return own.length === 0 ? name : `${name} ${formatValue(Object.fromEntries(own))}`;
 }

@@ -17,15 +17,17 @@ import { answeredNumberOf, withoutTags } from "../../core/contract/tags.ts";
 import { describeEvent, type WorldEvent } from "../world/event.ts";
 import type { StandIns } from "../world/stand_in.ts";
 import type { World } from "../world/world.ts";
+import type { Run } from "../../core/workflow/run.ts";
 import { asRun } from "../../core/workflow/views.ts";
+import { type RunEnd, WorkflowEnds } from "./workflow_ends.ts";
 import { tellWorkflowCall } from "./workflow_words.ts";
 import { Attempts } from "./attempts.ts";
-import { type Entity, type Entry, formatMessage, nameOf } from "./entry.ts";
+import { type Entity, type Entry, formatMessage, nameOf, nameOfType } from "./entry.ts";
 import { type Life, Lives, versionOf } from "./lives.ts";
 import { Log } from "./log.ts";
 import { Messages, type Sent } from "./messages.ts";
 import { addNote } from "./notes.ts";
-import { describeChange, type Snapshot, snapshotOf } from "./state_change.ts";
+import { describeChange, describeUpdate, type Snapshot, snapshotOf } from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
 import type { ContextCall, HandlerCall, Tracer } from "./traced.ts";
 
@@ -53,12 +55,18 @@ interface Served {
 /** A request without an answer at the end of a run may simply be under way, unless it is this old. */
 const unansweredUs = 5_000_000;
 
+export interface Recording {
+  readonly entries: readonly Entry[];
+  readonly runEnds: ReadonlyMap<Entity, RunEnd>;
+}
+
 export class Recorder {
   readonly log: Log;
   readonly #agents: ReadonlyMap<string, AgentDefinition>;
   readonly #lives: Lives;
   readonly #attempts: Attempts;
   readonly #messages: Messages;
+  readonly #workflowEnds: WorkflowEnds;
   readonly #questions = new Map<string, Sent & { readonly to: string }>();
   readonly #served = new Map<string, Served>();
   /** The steps that have last set each timer and alarm. */
@@ -72,6 +80,7 @@ export class Recorder {
     this.#lives = new Lives(this.log);
     this.#attempts = new Attempts(this.log, this.#lives, standIns);
     this.#messages = new Messages(this.log);
+    this.#workflowEnds = new WorkflowEnds(this.log, agents);
     world.observe((event) => this.#onEvent(event));
   }
 
@@ -103,7 +112,7 @@ export class Recorder {
   };
 
   /** Call it once, when the run is over. */
-  conclude(): readonly Entry[] {
+  conclude(): Recording {
     this.#attempts.settle();
     for (const { name, text, first, last, answers } of this.#served.values()) {
       if (first.isUndone || last.thrown || answers.some(({ isUndone }) => !isUndone)) continue;
@@ -112,7 +121,7 @@ export class Recorder {
       last.isUnusual = true;
       last.unanswered = text;
     }
-    return this.log.entries;
+    return { entries: this.log.entries, runEnds: this.#workflowEnds.conclude() };
   }
 
   /** Says why the handler runs. Returns the number of the question whose outcome it takes, if it does. */
@@ -150,7 +159,7 @@ export class Recorder {
     const sender = sent ? nameOf(sent.entity) : this.log.clientOf(from) ?? from;
     step.head = `${sender}: ${formatMessage(message, instance.definition.keyedBy)}`;
     if (scope?.caller !== undefined) {
-      const name = `${message.type} of ${sender}`;
+      const name = `${nameOfType(message.type)} of ${sender}`;
       this.#served.set(requestId(ctx, scope.caller), {
         name,
         text: JSON.stringify(message),
@@ -171,45 +180,50 @@ export class Recorder {
   #enter(running: Running, state: object): void {
     running.step.entity = this.log.entity(running.ctx.self, running.ctx.key);
     running.seen = { state, ...snapshotsOf(state) };
+    const run = runOf(running);
+    if (run !== undefined) this.#workflowEnds.enter(run);
     const id = `${nameOf(running.step.entity)} ${running.step.head}`;
     running.step.cause ??= this.#setters.get(id);
     running.life.volatile.delete(id);
   }
 
   #onCall(running: Running, call: ContextCall): void {
-    const { step, ctx, life } = running;
+    const { step, ctx, life, seen } = running;
     const { method, args: [first, second, third], result } = call;
     if (method === "enterEntity" || method === "enterTimer") {
       return this.#enter(running, fieldsOf([result].flat()[0]));
     }
     const { entity } = step;
     if (entity === undefined) return;
-    const run = isWorkflow(ctx.instance.definition) && fieldsOf(running.seen?.state).durable;
-    if (run && tellWorkflowCall(step, call, asRun(run))) return;
-    const effect = describeEffect(call, ctx);
+    const timer = (key: unknown) =>
+      `${method.endsWith("Alarm") ? "alarm" : "timer"} ${timerName(first, key)}`;
+    const timerId = (key: unknown) => `${nameOf(entity)} ${timer(key)}`;
+    if (method === "setAlarm" || method === "setTimer") this.#setters.set(timerId(third), step);
+    const run = runOf(running);
+    if (run !== undefined) this.#workflowEnds.follow(step, ctx.instance.definition, run);
+    if (run !== undefined && tellWorkflowCall(step, call, run)) return;
+    const effect = method === "update" && seen !== undefined
+      ? `update ${describeUpdate(first, seen.durable, fieldsOf(seen.state).durable)}`
+      : describeEffect(call, ctx);
     if (effect !== undefined) step.effects.push(effect);
     // A record may leave the state as it is.
     const isRecord = method === "append" || method === "update";
     step.changes ||= effect !== undefined && !isRecord;
     step.hasRecords ||= isRecord || method === "delete";
-    const timer = (key: unknown) =>
-      `${method.endsWith("Alarm") ? "alarm" : "timer"} ${timerName(first, key)}`;
     switch (method) {
       case "run":
         return this.#attempts.begin(String(result), { name: String(first), entity, step });
       case "delete":
         return forgetVolatile(life, entity);
-      case "setAlarm":
-      case "setTimer": {
-        const id = `${nameOf(entity)} ${timer(third)}`;
-        if (method === "setTimer") {
-          life.volatile.set(id, { entity, what: `the ${timer(third)}`, step });
-        }
-        return void this.#setters.set(id, step);
-      }
+      case "setTimer":
+        return void life.volatile.set(timerId(third), {
+          entity,
+          what: `the ${timer(third)}`,
+          step,
+        });
       case "clearAlarm":
       case "clearTimer":
-        if (life.volatile.delete(`${nameOf(entity)} ${timer(second)}`)) step.changes = true;
+        if (life.volatile.delete(timerId(second))) step.changes = true;
         return void step.effects.push(`${method} ${timerName(first, second)}`);
       case "answer":
       case "reply":
@@ -324,6 +338,11 @@ export class Recorder {
     if (last?.atUs !== this.log.world.nowUs) return;
     if (!steps.some(({ thrown, atUs }) => thrown && atUs === last.atUs)) markThrown(last, error);
   }
+}
+
+function runOf({ ctx, seen }: Running): Run | undefined {
+  const run = isWorkflow(ctx.instance.definition) && fieldsOf(seen?.state).durable;
+  return run ? asRun(run) : undefined;
 }
 
 function requestId({ self }: RecordingContext, { agent, number, shard, id }: Caller): string {

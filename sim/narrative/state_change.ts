@@ -1,5 +1,6 @@
-// Says what has changed in a state that has no records, such as that of a stand-in.
+// Says what has changed in a state, such as that of a stand-in.
 
+import { fieldsOf } from "../../core/data/record.ts";
 import { formatValue } from "./entry.ts";
 
 /** A copy of a state to compare with: its parts by their names, or a text to compare. */
@@ -10,6 +11,7 @@ export interface Snapshot {
 
 const depthMax = 8;
 const changesMax = 3;
+const wholeUpdateLengthMax = 90;
 
 export function snapshotOf(value: unknown, depth = 0): Snapshot {
   const isPlain = typeof value !== "object" || value === null || value instanceof Date;
@@ -34,13 +36,27 @@ export function describeChange(
   after: Snapshot,
   rename = (name: string): string => name,
 ): string | undefined {
-  const changes = changesOf(before, after, []).map(([path, now]) => {
-    const place = path.map(rename).join(".");
-    if (now === undefined) return `no ${place}`;
-    return `${place} = ${formatValue(now.value)}`;
-  });
+  const changes = changesOf(before, after, []).map(([path, now]) =>
+    formatChange(path.map(rename), now)
+  );
   if (changes.length > changesMax) changes.splice(changesMax, Infinity, "…");
   return changes.join(", ") || undefined;
+}
+
+/** The fields of an update. A long one is told by what it changes: most of a collection is usually as it was. */
+export function describeUpdate(fields: unknown, before: Snapshot, durable: unknown): string {
+  const whole = formatValue(fields);
+  if (whole.length <= wholeUpdateLengthMax) return whole;
+  const changes = changesOf(before, snapshotOf(durable), [])
+    .filter(([[name = ""]]) => Object.hasOwn(fieldsOf(fields), name));
+  const text = changes.map(([path, now]) => formatChange(path, now)).join(", ");
+  const isWithinField = changes.some(([path]) => path.length > 1);
+  return isWithinField && text.length < whole.length ? text : whole;
+}
+
+function formatChange(path: readonly string[], now: Snapshot | undefined): string {
+  const place = path.join(".");
+  return now === undefined ? `no ${place}` : `${place} = ${formatValue(now.value)}`;
 }
 
 function changesOf(

@@ -30,7 +30,7 @@ export function describeTrigger({ part, name, args, ctx }: HandlerCall): string 
   return `${activity} gives up after ${plural((work?.failures ?? 0) + 1, "attempt")}: ${error}`;
 }
 
-/** A call that changes or begins something, other than a message; undefined for any other. */
+/** A call that changes or begins something, other than a message or an update; undefined for any other. */
 export function describeEffect(
   { method, args, result }: ContextCall,
   ctx: RecordingContext,
@@ -38,8 +38,7 @@ export function describeEffect(
   const [first, second, third] = args;
   switch (method) {
     case "append":
-    case "update":
-      return `${method} ${formatValue(first)}`;
+      return `append ${formatValue(first)}`;
     case "delete":
     case "stop":
       return method;

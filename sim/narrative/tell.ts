@@ -3,8 +3,8 @@
 import { plural } from "../../core/config/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { formatSpan } from "../../core/text/span.ts";
-import { shorten } from "../diagram/mermaid.ts";
 import { formatMs } from "../world/event.ts";
+import { type Cut, idPattern, nameCut, shortenerOf } from "./abbreviations.ts";
 import { type Entity, type Entry, nameOf } from "./entry.ts";
 import type { Lapse } from "./focus.ts";
 
@@ -14,8 +14,12 @@ const linesMax = 30;
 /** How many lines may be of steps that changed nothing, unless the failure points to them. */
 const idleLinesMax = 3;
 
-const columnsMax = 320;
-const errorColumnsMax = 60;
+/** How many open runs a story ends with. */
+const waitsMax = 4;
+
+/** For a line, and for each message, effect or error in it. */
+const lineCut: Cut = { lengthMax: 360, start: 260, end: 90 };
+const partCut: Cut = { lengthMax: 160, start: 110, end: 40 };
 
 const ranks = { none: 0, query: 1, idle: 2, context: 3, change: 4, unusual: 5, failure: 6 };
 
@@ -30,6 +34,10 @@ export interface TellOptions {
   readonly isSudden: boolean;
   /** For an invariant that points to no entity. */
   readonly lapse?: Lapse | undefined;
+  /** Where open runs stand in the end. Those are told that have a part in the story. */
+  readonly waits: readonly Entry[];
+  /** Shortens the ids and the long strings of a text. */
+  readonly abbreviate: (text: string) => string;
 }
 
 /** Entries that are told together, in the place of the first. */
@@ -40,31 +48,46 @@ interface Line {
 
 /** A title, and the lines. */
 export function tell(all: readonly Entry[], options: TellOptions): string[] {
-  const { focus, room, lapse } = options;
+  const { focus, room, lapse, abbreviate } = options;
   const isOwn = (entity: Entity | undefined) =>
     entity !== undefined && (focus.length === 0 || focus.includes(entity));
   const ranked = rank(all, isOwn, options);
   if (lapse !== undefined) lowerUnrelated(ranked, lapse);
   const lines = fold(all, ranked, isOwn);
+  const waits = waitsOf(lines, options);
   const needed = lines.filter((line) => line.rank >= ranks.change).length;
   const useful = lines.filter((line) => line.rank > ranks.idle).length;
   // The cause of a failure that is seen at once is near its end.
   const isWorthMore = options.steps.length === 0 && (needed < linesMax || !options.isSudden);
   const count = Math.min(
-    linesMax - 1,
+    linesMax - 1 - waits.length,
     useful + idleLinesMax,
-    Math.max(room - 1, isWorthMore ? needed : 0),
+    Math.max(room - 1 - waits.length, isWorthMore ? needed : 0),
   );
   const kept = new Set(byPriority(lines, lapse?.heldAtUs).slice(0, count));
   const omitted = lines.filter((line) =>
     !kept.has(line) &&
     line.entries.some(({ changes, isUndone, entity }) => changes && !isUndone && isOwn(entity))
   ).length;
-  const names = focus.length > 4 ? `${focus.length} entities` : focus.map(nameOf).join(", ");
+  const own = focus.map(nameOf);
+  const names = own.length > 4
+    ? `${own.length} entities`
+    : own.map(shortenerOf(own, nameCut)).join(", ");
   const title = `What happened${names && ` to ${names}`}${
     omitted === 0 ? "" : ` (${plural(omitted, "more change")} not shown)`
   }:`;
-  return [title, ...format(lines.filter((line) => kept.has(line)), isOwn)].map(printable);
+  const shown = [...lines.filter((line) => kept.has(line)), ...waits];
+  return [title, ...format(shown, isOwn, abbreviate)].map(printable);
+}
+
+/** The waits of the runs that the failure is about, and then of those with a line that matters. */
+function waitsOf(lines: readonly Line[], { waits, focus }: TellOptions): Line[] {
+  const told = lines.filter(({ rank }) => rank >= ranks.context).map(({ entries }) =>
+    entries[0].entity
+  );
+  return [...new Set([...focus, ...told.reverse()])]
+    .flatMap((entity) => waits.filter((wait) => wait.entity === entity))
+    .slice(0, waitsMax).map((wait) => ({ entries: [wait], rank: ranks.failure }));
 }
 
 type IsOwn = (entity: Entity | undefined) => boolean;
@@ -185,7 +208,7 @@ function byPriority(lines: readonly Line[], heldAtUs = Infinity): Line[] {
   const lastChange = lines.findLast(({ rank }) => rank >= ranks.change)?.entries[0].atUs ?? 0;
   return nearest.map((line) => {
     const [{ head, effects, atUs }] = line.entries;
-    const sort = `${head} ${effects}`.replaceAll(/#\w+|[\d.]+/g, "");
+    const sort = `${head} ${effects}`.replaceAll(idPattern, "").replaceAll(/#\w+|[\d.]+/g, "");
     const count = counts.get(sort) ?? 0;
     counts.set(sort, count + 1);
     const isCleared = heldAtUs !== Infinity && !isLater(line);
@@ -201,26 +224,45 @@ function byPriority(lines: readonly Line[], heldAtUs = Infinity): Line[] {
   }).sort((a, b) => b.priority - a.priority).map(({ line }) => line);
 }
 
-function format(lines: readonly Line[], isOwn: IsOwn): string[] {
-  const names = lines.map(({ entries: [{ entity }] }) => entity ? nameOf(entity) : "");
+function format(
+  lines: readonly Line[],
+  isOwn: IsOwn,
+  abbreviate: TellOptions["abbreviate"],
+): string[] {
+  const brief = (text: string): string => abbreviate(text).replaceAll(/\s+/gu, " ");
+  const parts = lines.flatMap(({ entries }) => entries.flatMap(partsOf)).map(brief);
+  const shortenPart = shortenerOf(parts, partCut);
+  const texts = lines.map(({ entries }) =>
+    textOf(entries, isOwn, (part) => shortenPart(brief(part)))
+  );
+  const shortTexts = texts.map(shortenerOf(texts, lineCut));
+  const names = lines.map(({ entries: [{ entity }] }) => entity ? abbreviate(nameOf(entity)) : "");
   const width = Math.max(0, ...names.map(({ length }) => length));
   return lines.map(({ entries }, index) => {
     const [{ atUs, skippedMs, entity }] = entries;
     const ms = skippedMs - (lines[index - 1]?.entries[0].skippedMs ?? skippedMs);
-    const text = `${ms >= 1 ? `(${formatSpan(ms)} pass) ` : ""}${textOf(entries, isOwn)}`;
-    const name = entity ? `${nameOf(entity).padEnd(width)}  ` : "";
-    return `${formatMs(atUs).padStart(12)}  ${name}${shorten(text, columnsMax)}`;
+    const text = `${ms >= 1 ? `(${formatSpan(ms)} pass) ` : ""}${shortTexts[index]}`;
+    const name = entity ? `${names[index]?.padEnd(width)}  ` : "";
+    return `${formatMs(atUs).padStart(12)}  ${name}${text}`;
   });
 }
 
-function textOf(entries: Line["entries"], isOwn: IsOwn): string {
+/** The head of an entry, its effects, and its error, unless that is why its run is stuck. */
+export function partsOf({ head, effects, thrown }: Entry): [head: string, ...effects: string[]] {
+  const isTold = (error: string): boolean =>
+    effects.some((effect) => effect.startsWith("STUCK") && effect.includes(error));
+  return [head, ...effects, ...thrown && !isTold(thrown) ? [`THROWS ${thrown}`] : []];
+}
+
+function textOf(
+  entries: Line["entries"],
+  isOwn: IsOwn,
+  shorten = (part: string): string => part,
+): string {
   const [first] = entries;
-  const { kind, head, thrown, isUndone } = first;
+  const { kind, isUndone } = first;
+  const [head, ...effects] = partsOf(first).map(shorten);
   if (kind === "step") {
-    const effects = [
-      ...first.effects,
-      ...thrown ? [`THROWS ${shorten(thrown, errorColumnsMax)}`] : [],
-    ];
     return times(
       `${isUndone ? "(lost) " : ""}${head} => ${effects.join("; ") || "nothing"}`,
       entries.length,
@@ -230,10 +272,12 @@ function textOf(entries: Line["entries"], isOwn: IsOwn): string {
     ? Array.from(
       Map.groupBy(lossesOf(first, isOwn), ({ entity }) => entity),
       ([entity, losses]) =>
-        `${nameOf(entity)} loses ${counted(losses.map(({ what }) => what)).join(", and ")}`,
+        shorten(
+          `${nameOf(entity)} loses ${counted(losses.map(({ what }) => what)).join(", and ")}`,
+        ),
     )
-    : counted(entries.flatMap(({ effects }) => effects));
-  const text = parts.length === 0 ? head : `${head}: ${parts.join("; ")}`;
+    : counted(entries.flatMap(({ effects }) => effects).map(shorten));
+  const text = parts.length === 0 ? `${head}` : `${head}: ${parts.join("; ")}`;
   return kind === "fault" ? times(text, entries.length) : text;
 }
 

@@ -2,11 +2,20 @@
 
 import { formatSpan } from "../../core/text/span.ts";
 import { nameOfStep } from "../../core/workflow/execution.ts";
-import type { Run, RunRecord } from "../../core/workflow/run.ts";
+import type { Run, RunRecord, RunStatus } from "../../core/workflow/run.ts";
 import { type Entry, formatValue } from "./entry.ts";
 import type { ContextCall } from "./traced.ts";
 
-function nameStep({ steps }: Run, at: number): string {
+/** ` at trip.ts:12:5`, or nothing. */
+export const atLine = (line: string | undefined): string => line === undefined ? "" : ` at ${line}`;
+
+export const describeStuck = (error: string, line: string | undefined): string =>
+  `STUCK${atLine(line)}: ${error}`;
+
+export const describeFailure = (status: RunStatus, error: string, line?: string): string =>
+  `ends as ${status}${atLine(line)}: ${error}`;
+
+export function nameStep({ steps }: Run, at: number): string {
   return `step ${at + 1}${steps[at] ? ` (${nameOfStep(steps[at])})` : ""}`;
 }
 
@@ -35,14 +44,14 @@ export function tellWorkflowCall(
     effects.push(`${record[2].name} ${record[2].status}`);
     entry.isUnusual = true;
   } else if (record[0] === "stuck") {
-    effects.push("STUCK");
+    effects.push(describeStuck(record[2], record[3]));
     entry.isUnusual = true;
   } else if (record[0] === "ended") {
     const [, , end] = record;
     effects.push(
       end.status === "done"
         ? `returns ${formatValue(end.output ?? null)}`
-        : `ends as ${end.status}: ${end.error}`,
+        : describeFailure(end.status, end.error),
     );
   }
   return true;
@@ -62,6 +71,8 @@ function tellSteps(
     const limit = step.dueAt === undefined ? "" : ` for ${formatSpan(step.dueAt - step.since)}`;
     const own = step.work === undefined
       ? `${step.kind === "signal" ? "await " : ""}${nameOfStep(step)}${limit}`
+      : step.kind === "child"
+      ? told.shift()?.replace(/^ask/, "child")
       : told.shift();
     return [first + at, `step ${first + at + 1}: ${own}`];
   });

@@ -7,7 +7,9 @@ import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
 import { formatStep } from "../faults/schedule.ts";
-import { shorten } from "../diagram/mermaid.ts";
+import { abbreviatorOf, type Cut, nameCut, shortenerOf } from "../narrative/abbreviations.ts";
+import type { Entity } from "../narrative/entry.ts";
+import { withoutInternals } from "../narrative/workflow_ends.ts";
 import { countTable } from "./count_table.ts";
 import { ownEventsOf } from "./own_story.ts";
 import { type ServiceStory, serviceStoryOf } from "./service_story.ts";
@@ -28,7 +30,7 @@ export interface Named {
 
 /** How many states a failure shows, and how long the line of each may be. */
 const statesMax = 12;
-const stateLengthMax = 160;
+const stateCut: Cut = { lengthMax: 200, start: 120, end: 70 };
 
 /** The length that the failure of a service aims at. The other lines are blank, or say how to repeat it. */
 const serviceReport = { lines: 30, otherLines: 5, storyLinesMin: 12, statesMax: 4 };
@@ -91,12 +93,10 @@ function sparing({ counters }: Result): string[] {
 }
 
 /** The failure of a wrong answer says both already. */
-function mismatchLines({ expected, seen, call, states = {} }: Result, statesMax: number): string[] {
+function mismatchLines(result: Result, statesMax: number, service?: ServiceStory): string[] {
+  const { expected, seen, call } = result;
   if (expected === undefined || call?.returnUs !== undefined) return [];
-  const rows = Object.entries(states).map(([name, state]) => [
-    `    ${printable(name)}`,
-    shorten(JSON.stringify(state), stateLengthMax),
-  ]);
+  const rows = stateRows(result, service);
   return [
     `  expected: ${expected}`,
     `  seen:     ${seen}`,
@@ -160,8 +160,7 @@ export function tellFailure(
   const what = [describeVerdict[verdict], ...failure.split("\n").map((line) => `  ${line}`)];
   const service = showsParts ? undefined : serviceStoryOf(scenario, result, changes);
   if (service !== undefined) {
-    const states = statesOf(service.focus, result);
-    const head = [...what, ...mismatchLines({ ...result, states }, serviceReport.statesMax)];
+    const head = [...what, ...mismatchLines(result, serviceReport.statesMax, service)];
     const room = serviceReport.lines - serviceReport.otherLines - head.length;
     return { head, story: service.tell(Math.max(serviceReport.storyLinesMin, room)) };
   }
@@ -177,14 +176,31 @@ export function tellFailure(
   return { head, story: tellEvents(named, result, changes) };
 }
 
-/** The states of these entities, or all if the result has none of them. The story has what stand-ins did for them. */
-function statesOf(
-  focus: ServiceStory["focus"],
-  { states = {} }: Result,
-): NonNullable<Result["states"]> {
-  const names = focus.map(({ agent, key }) => key === undefined ? agent : `${agent} ${key}`);
-  const own = Object.entries(states).filter(([name]) => names.includes(name));
-  return own.length === 0 ? states : Object.fromEntries(own);
+/** The name and the text of each state. */
+function stateRows({ states = {} }: Result, service: ServiceStory | undefined): string[][] {
+  const ends = new Map(Array.from(service?.runEnds ?? [], ([run, end]) => [stateNameOf(run), end]));
+  const names = namesToShow(Object.keys(states), service?.focus ?? []);
+  const whole = names.map((name) =>
+    JSON.stringify(withoutInternals(states[name] ?? null, ends.get(name)))
+  );
+  const texts = whole.map(service?.abbreviate ?? abbreviatorOf([...names, ...whole]));
+  const shortNames = names.map(shortenerOf(names, nameCut));
+  return texts.map(shortenerOf(texts, stateCut))
+    .map((text, index) => [`    ${printable(shortNames[index] ?? "")}`, text]);
+}
+
+const stateNameOf = ({ agent, key }: Entity): string =>
+  key === undefined ? agent : `${agent} ${key}`;
+
+/**
+ * The states of these entities: the story has what stand-ins did for them. If there are none, all states, with one of
+ * each agent and stand-in first, since the list may be cut.
+ */
+function namesToShow(names: readonly string[], focus: readonly Entity[]): string[] {
+  const own = names.filter((name) => focus.map(stateNameOf).includes(name));
+  if (own.length > 0) return own;
+  const byAgent = [...Map.groupBy(names, (name) => name.split(" ", 1)[0]).values()];
+  return [...byAgent.flatMap((all) => all.slice(0, 1)), ...byAgent.flatMap((all) => all.slice(1))];
 }
 
 /** Which counts a summary has. */

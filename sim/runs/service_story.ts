@@ -2,11 +2,13 @@
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Call } from "../checker/history.ts";
-import type { Entity, Entry } from "../narrative/entry.ts";
+import { abbreviatorOf } from "../narrative/abbreviations.ts";
+import { type Entity, type Entry, nameOf } from "../narrative/entry.ts";
 import { focusOf, type InvariantReads, type Lapse } from "../narrative/focus.ts";
-import { Recorder } from "../narrative/recorder.ts";
-import { tell } from "../narrative/tell.ts";
+import { Recorder, type Recording } from "../narrative/recorder.ts";
+import { partsOf, tell } from "../narrative/tell.ts";
 import { isService, type Tracer, tracing } from "../narrative/traced.ts";
+import type { RunEnd } from "../narrative/workflow_ends.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { definitionsOf } from "../world/definitions.ts";
 import { type Changes, makePlan } from "./plan.ts";
@@ -16,6 +18,10 @@ import type { Scenario } from "./scenario.ts";
 export interface ServiceStory {
   /** The entities that the failure is about; empty if it points to none. */
   readonly focus: readonly Entity[];
+  /** What is known of the runs of workflows beside their states. */
+  readonly runEnds: ReadonlyMap<Entity, RunEnd>;
+  /** Shortens the ids and the long strings in a state of the result, as the story does. */
+  readonly abbreviate: (text: string) => string;
   /** Its title and lines, if possible no more than `room`. */
   tell(room: number): string[];
 }
@@ -28,7 +34,7 @@ export function serviceStoryOf(
 ): ServiceStory | undefined {
   const repeated = repeat(scenario, BigInt(result.seed), changes);
   if (repeated === undefined) return undefined;
-  const { again, all, clash, wasRead } = repeated;
+  const { again, entries: all, runEnds, clash, wasRead } = repeated;
 
   // If the second run differs, the story is still about the entities that the report names.
   const [{ failure = "", seen }, { call }] = [result, again];
@@ -50,11 +56,28 @@ export function serviceStoryOf(
   const isVague = isOfInvariant && focus.length === 0 && result.verdict === "liveness";
   const lapse = isVague ? lapseOf(scenario, result, changes) : undefined;
   if (lapse !== undefined) addHeld(entries, lapse.heldAtUs);
+  const isSudden = result.verdict !== "liveness";
+  const waits = [...runEnds].flatMap(([entity, { entry }]) =>
+    entry && (!isSudden || (entry.isUnusual && focus.includes(entity))) ? [entry] : []
+  );
+  const abbreviate = abbreviatorOf([
+    failure,
+    ...Object.entries(result.states ?? {}).flatMap((
+      [name, state],
+    ) => [name, JSON.stringify(state)]),
+    ...Array.from(runEnds.values(), ({ output, error }) => JSON.stringify([output, error])),
+    ...[...entries, ...waits].flatMap((entry) => [
+      ...entry.entity ? [nameOf(entry.entity)] : [],
+      ...partsOf(entry),
+    ]),
+  ]);
   return {
     focus,
+    runEnds,
+    abbreviate,
     tell(room) {
-      const isSudden = result.verdict !== "liveness";
-      const [title = "", ...lines] = tell(entries, { focus, steps, room, isSudden, lapse });
+      const options = { focus, steps, room, isSudden, lapse, waits, abbreviate };
+      const [title = "", ...lines] = tell(entries, options);
       return [again.hash === result.hash ? title : `${title.slice(0, -1)}, ${differs}:`, ...lines];
     },
   };
@@ -76,7 +99,7 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   const agents = ownAgentsOf(grid, definitions);
   if (!agents.values().some(isService)) return undefined;
   let recorder: Recorder | undefined;
-  let all: readonly Entry[] = [];
+  let recording: Recording = { entries: [], runEnds: new Map() };
   let clash: readonly Call[] = [];
   const reads: InvariantReads = { entities: [], looksEarly: false };
   const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
@@ -85,11 +108,11 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
     world: (world) => recorder = new Recorder(world, agents, scenario.standIns ?? {}),
     // Further runs may follow, which are not told.
     history: (_all, calls) =>
-      [clash, all, recorder] = [calls, recorder?.conclude() ?? [], undefined],
+      [clash, recording, recorder] = [calls, recorder?.conclude() ?? recording, undefined],
   });
   const wasRead = ({ agent, key }: Entity) =>
     reads.entities.some((read) => read.key === key && read.type === agents.get(agent)?.type);
-  return all.length === 0 ? undefined : { again, all, clash, wasRead };
+  return recording.entries.length === 0 ? undefined : { again, ...recording, clash, wasRead };
 }
 
 /** Runs it a third time, to see when its `eventually` has become false. */
