@@ -123,7 +123,7 @@ export interface Context<
   /** Monotonic milliseconds, the same value for the whole step. Never store them or compare them between boxes. */
   readonly now: number;
   /**
-   * The time of day in milliseconds. It can be set, so do not measure durations with it. Unlike `now`, it goes on while
+   * The time of day in whole milliseconds. It can be set, so do not measure durations with it. Unlike `now`, it goes on while
    * the machine is suspended.
    */
   readonly wallNow: number;

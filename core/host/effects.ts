@@ -316,7 +316,7 @@ export class Effects {
   }
 
   get wallNow(): number {
-    return this.#options.wallNow?.() ?? this.now;
+    return this.#options.wallNow?.() ?? Math.floor(this.now);
   }
 
   /** Begins a step. Empties the reused batch, if there is one. */

@@ -303,7 +303,7 @@ function watchedIn(
     types: typesIn(grid, definitions),
     // The time of day of an explored box is its own time.
     now,
-    wallNow: now,
+    wallNow: Math.floor(now),
     activities: { states: outside.states },
     printed: (agent) => printed[agent] ?? [],
     observe: () => {},

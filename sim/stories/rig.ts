@@ -221,7 +221,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     const answers = this.#answers;
     const number = answers.size + 1;
     const { key } = options;
-    const tag = [number, Math.floor(this.wallNow), 0, ...key === undefined ? [] : [{ key }]];
+    const tag = [number, this.wallNow, 0, ...key === undefined ? [] : [{ key }]];
     const repeat = () => {
       answers.set(number, undefined);
       this.deliver(from, { ...message, [requestField]: tag });
@@ -342,7 +342,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   readonly #inspect = (question: AnyMessage): AnyMessage => {
     this.#operator = { number: this.#operator.number + 1 };
     const { number } = this.#operator;
-    const message = { ...question, [requestField]: [number, Math.floor(this.wallNow), number - 1] };
+    const message = { ...question, [requestField]: [number, this.wallNow, number - 1] };
     const envelope = { from: operatorName, to: this.#id, message };
     const batch = inHandlers(() => this.#host.step(this.#nowMs, [{ kind: "mail", envelope }]));
     // A list names an entity whose query throws in `failed`, so the rig must not throw that error.
@@ -406,7 +406,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
       const isUnderWay = work.at <= this.wallNow && !work.result &&
         (this.#attempts.running.has(id) || timers.some(({ key }) => key === id));
       if (work.isHeld || (work.isGivenUp && skipsGivenUp)) hasSkipped = true;
-      else if (!isUnderWay) at = Math.min(at, Math.ceil(work.at - this.#aheadMs));
+      else if (!isUnderWay) at = Math.min(at, Math.ceil(Math.ceil(work.at) - this.#aheadMs));
     }
     if (at < Infinity) return Math.max(at, this.#wakeAt);
     return hasSkipped ? undefined : this.#wakeAt;
@@ -480,9 +480,9 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     return this.#nowMs;
   }
 
-  /** The time of day that it sees. */
+  /** The time of day that it sees, in whole milliseconds. */
   get wallNow(): number {
-    return this.#nowMs + this.#aheadMs;
+    return Math.floor(this.#nowMs + this.#aheadMs);
   }
 
   /** In how many milliseconds its next timer is due; undefined if none is armed. */

@@ -55,9 +55,12 @@ export class Clock {
     return this.#showsUs(worldUs) / 1000;
   }
 
-  /** The time of day. It runs as the monotonic clock does, and goes on while the machine is suspended. */
+  /**
+   * The time of day in whole milliseconds, as `Date.now()` gives it. It runs as the monotonic clock does, and goes on
+   * while the machine is suspended.
+   */
   wallNow(worldUs: number): number {
-    return (this.#showsUs(worldUs) + this.#aheadUs + this.#losesUs(worldUs)) / 1000;
+    return Math.floor((this.#showsUs(worldUs) + this.#aheadUs + this.#losesUs(worldUs)) / 1000);
   }
 
   /** The first moment of the world at which the clock shows `ms` or more. */
@@ -73,8 +76,7 @@ export class Clock {
 
   /** The first moment of the world at which the wall clock shows `ms` or more, to the microsecond. */
   wallReaches(ms: number): number {
-    // A time of day is too large to hold a fraction of a microsecond.
-    const monotonicMs = (Math.round(1000 * ms) - this.#aheadUs) / 1000;
+    const monotonicMs = (1000 * Math.ceil(ms) - this.#aheadUs) / 1000;
     if (this.#driftPpm > suspendedPpm) return this.reaches(monotonicMs);
     return this.#sinceUs + Math.round(1000 * monotonicMs - this.#shownUs);
   }

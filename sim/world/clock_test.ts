@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { seededRandom } from "../../core/random.ts";
-import { Clock, standstillPpm } from "./clock.ts";
+import { Clock, firstWallMs, standstillPpm } from "./clock.ts";
 
 Deno.test("Clock.reaches(): is the first moment at which the clock shows the time", () => {
   const ms = fc.double({ min: 0, max: 1e7, noNaN: true });
@@ -52,21 +52,34 @@ Deno.test("Clock.jump(): goes forward at once, and timers come due", () => {
 Deno.test("Clock.wallNow(): goes on while the machine is suspended, and drifts as now() does", () => {
   const clock = new Clock(seededRandom(1n), 0, -100_000);
   const start = clock.now(0);
-  assertEquals(clock.wallNow(1_000_000), clock.now(1_000_000));
+  const passed = (us: number) => [clock.now(us) - start, clock.wallNow(us) - Math.floor(start)];
+  assertEquals(clock.wallNow(1_000_000), Math.floor(clock.now(1_000_000)));
   clock.drift(1_000_000, -500_000);
-  assertEquals([clock.now(3_000_000) - start, clock.wallNow(3_000_000) - start], [1900, 2900]);
+  assertEquals(passed(3_000_000), [1900, 2900]);
   clock.drift(3_000_000, 0);
-  assertEquals([clock.now(4_000_000) - start, clock.wallNow(4_000_000) - start], [2900, 3900]);
+  assertEquals(passed(4_000_000), [2900, 3900]);
+});
+
+Deno.test("Clock.wallNow(): is a whole number, and wallReaches() knows when it changes", () => {
+  const ppm = fc.integer({ min: -100_000, max: 100_000 });
+  const ms = fc.double({ min: 0.01, max: 1e6, noNaN: true });
+  fc.assert(fc.property(ppm, fc.nat(10_000_000), ms, (driftPpm, us, waitMs) => {
+    const clock = new Clock(seededRandom(1n), 0, driftPpm, firstWallMs + 0.417);
+    assert(Number.isInteger(clock.wallNow(us)));
+    const wanted = clock.wallNow(us) + waitMs;
+    const reached = clock.wallReaches(wanted);
+    assert(clock.wallNow(reached) >= wanted && clock.wallNow(reached - 1) < wanted);
+  }));
 });
 
 Deno.test("Clock.wallReaches(): is when the wall clock shows the time, awake or suspended", () => {
-  const clock = new Clock(seededRandom(1n), 0, 10_000);
-  const start = clock.wallNow(0);
+  const clock = new Clock(seededRandom(1n), 0, 10_000, firstWallMs);
+  const [now, start] = [clock.now(0), clock.wallNow(0)];
   const reaches = (ms: number, us: number) =>
     assert(Math.abs(clock.wallReaches(start + ms) - us) <= 1, `${ms} ms`);
   reaches(1010, 1_000_000);
   clock.drift(1_000_000, standstillPpm);
-  assertEquals([clock.reaches(start), clock.reaches(start + 1011)], [1_000_000, Infinity]);
+  assertEquals([clock.reaches(now), clock.reaches(now + 1011)], [1_000_000, Infinity]);
   reaches(2010, 2_000_000);
   clock.drift(3_000_000, 0);
   reaches(4010, 4_000_000);

@@ -105,7 +105,7 @@ export class Operator {
    */
   ask(agent: string, question: AnyMessage, then: (answer: AnyMessage) => void): () => void {
     const [world, number] = [this.#world, ++this.#number];
-    const message = { ...question, [requestField]: [number, Math.floor(world.wallNow), 0] };
+    const message = { ...question, [requestField]: [number, world.wallNow, 0] };
     const send = () => {
       if (!this.#open.has(number)) return;
       const boxes = this.#boxesOf(agent).filter((box) =>

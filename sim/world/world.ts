@@ -166,9 +166,9 @@ export class World {
     return this.#timeline.nowUs;
   }
 
-  /** The true time of day, with all that was skipped. The clock of each box is a little off. */
+  /** The true time of day in whole milliseconds, with all that was skipped. The clock of each box is a little off. */
   get wallNow(): number {
-    return firstWallMs + (this.#timeline.nowUs + this.#skippedUs) / 1000;
+    return firstWallMs + Math.floor((this.#timeline.nowUs + this.#skippedUs) / 1000);
   }
 
   /** How much time {@linkcode skip} has let pass. */

@@ -166,9 +166,12 @@ export class GobbyJudge {
   #endOf(box: string, { until }: ClientSession): number {
     const { world, rules = gobbyRules } = this.#options;
     const clock = world.clock(box);
+    // The two clocks do not tick together, so each is asked by itself.
     const [now, wallNow] = [clock.now(world.nowUs), clock.wallNow(world.nowUs)];
-    const leftMs = rules.leftMs(until, { now, wallNow });
-    return Math.min(clock.reaches(now + leftMs), clock.wallReaches(wallNow + leftMs));
+    return Math.min(
+      clock.reaches(now + rules.leftMs(until, { now, wallNow: -Infinity })),
+      clock.wallReaches(wallNow + rules.leftMs(until, { now: -Infinity, wallNow })),
+    );
   }
 
   /** A replica has carried out an event. */

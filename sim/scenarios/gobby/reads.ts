@@ -228,7 +228,8 @@ export class GobbyReads {
     // While its machine is suspended, only its wall clock goes on.
     const suspendedMs = clock.wallNow(world.nowUs) - clock.now(world.nowUs);
     const sinceMs = suspendedMs - (at.wallNow - at.now);
-    return clock.reaches(at.now) - Math.round(1000 * sinceMs);
+    // A wall clock shows whole milliseconds, so a suspension may have lasted up to one more.
+    return clock.reaches(at.now) - Math.round(1000 * (sinceMs + 1));
   }
 
   #judgeAge(
