@@ -11,6 +11,7 @@ import type { WorldEvent } from "../../world/event.ts";
 import type { World } from "../../world/world.ts";
 import type { GobbyView } from "../../../agents/gobby/machine/state.ts";
 import { LeaseWatch } from "../lease/judge.ts";
+import type { GobbyEvent } from "../../../agents/gobby/machine/event.ts";
 import type { GobbyLog, Happened } from "./log.ts";
 import { GobbyOrder } from "./order.ts";
 
@@ -227,6 +228,15 @@ export class GobbyJudge {
         return this.#judgeCounter(key, value);
       }
     }
+  }
+
+  /** A crash has undone an event. What the master of such a term has said has never left its box. */
+  undone(event: GobbyEvent): void {
+    this.#options.count("event undone by a crash");
+    if (event.kind !== "termBegun") return;
+    this.#masters.delete(event.term);
+    const last = [...this.#masters].at(-1);
+    this.#latest = last && { server: last[1], term: last[0] };
   }
 
   /** Nothing expires too early, however fast the master's clock is. */

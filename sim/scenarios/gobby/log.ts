@@ -1,5 +1,6 @@
 // What has really happened to Gobby: every event in order, and when the first replica carried it out. Clients know
-// only what they are told, and their answers are checked against this log.
+// only what they are told, and their answers are checked against this log. Events that a crash has undone before they
+// could leave their box are taken out again, so a client that is told of one fails the run.
 
 import type { GobbyEvent } from "../../../agents/gobby/machine/event.ts";
 import { isOf } from "../../../agents/gobby/machine/history.ts";
@@ -8,6 +9,7 @@ import { type GobbyView, initialState } from "../../../agents/gobby/machine/stat
 import type { ServiceState } from "../../../agents/gobby/service.ts";
 import { countBefore } from "../../../core/data/binary_search.ts";
 import type { Stage } from "../../runs/scenario.ts";
+import { Unsynced } from "./unsynced.ts";
 
 /** An event of Gobby, and when it happened: not before `sinceUs`, and not after `atUs`. */
 export interface Happened {
@@ -19,28 +21,52 @@ export interface Happened {
 export interface GobbyLogOptions extends Stage<never> {
   /** The replicas, of any protocol. */
   readonly replicas: readonly string[];
+  /** Called for each event in order, once no crash can undo it. */
   readonly happened: (happened: Happened) => void;
+  /** Called for each event that a crash has undone. */
+  readonly undone?: (event: GobbyEvent) => void;
 }
 
 interface Replica {
   readonly application?: { readonly state: ServiceState };
 }
 
+interface Watched {
+  readonly box: string;
+  readonly probe: { readonly state: Replica | undefined };
+  /** The latest revision that it has reached since its box started. */
+  revision: number;
+}
+
 export class GobbyLog {
   readonly #options: GobbyLogOptions;
   readonly #events: GobbyEvent[] = [];
+  /** The last of the events, which a crash could still undo. */
+  readonly #tentative: Happened[] = [];
   #revision = 0;
+  /** No crash can undo the revisions up to this one. */
+  #keptRevision = 0;
   /** The state of the first replica that has reached this revision. */
   #state: GobbyView = initialState();
+  /** Whether that state has events that were undone. */
+  #isStateUndone = false;
   #lookedUs = 0;
-  readonly #replicas: readonly { readonly state: Replica | undefined }[];
+  readonly #replicas: readonly Watched[];
+  readonly #unsynced = new Unsynced();
 
   constructor(options: GobbyLogOptions) {
-    this.#options = options;
-    this.#replicas = options.replicas.map((replica) => options.world.probe(replica));
-    // A step tells its notes first. Those who judge them need to know what it has done.
-    options.world.observe(({ kind, atUs }) => {
-      if (kind === "note") this.#lookAtAll(atUs);
+    const { world, replicas } = this.#options = options;
+    this.#replicas = replicas.map((replica) => (
+      { box: world.boxOf(replica), probe: world.probe(replica), revision: 0 }
+    ));
+    world.observe((event) => {
+      // A step tells its notes first. Those who judge them need to know what it has done.
+      if (event.kind === "note") this.#lookAtAll(event.atUs);
+      else if (event.kind === "append") this.#lookAtEach(event.atUs);
+      else if (event.kind === "crash") {
+        for (const replica of this.#replicas) if (replica.box === event.box) replica.revision = 0;
+      }
+      this.#unsynced.see(event);
     });
   }
 
@@ -81,11 +107,29 @@ export class GobbyLog {
   }
 
   #lookAtAll(atUs: number): void {
-    for (const { state } of this.#replicas) {
-      const gobby = state?.application?.state.gobby;
-      if (gobby !== undefined && gobby.revision > this.#revision) this.#catchUp(gobby, atUs);
-    }
+    this.#lookAtEach(atUs);
     this.#lookedUs = atUs;
+  }
+
+  #lookAtEach(atUs: number): void {
+    for (const replica of this.#replicas) {
+      const gobby = replica.probe.state?.application?.state.gobby;
+      if (gobby === undefined) continue;
+      const { revision } = gobby;
+      if (revision > this.#revision) this.#catchUp(gobby, atUs);
+      else if (revision === this.#revision && this.#isStateUndone) this.#takeState(gobby);
+      if (revision <= Math.max(replica.revision, this.#keptRevision)) continue;
+      replica.revision = revision;
+      this.#unsynced.follow(replica.box, {
+        kept: () => this.#keep(revision),
+        undone: () => this.#undo(),
+      });
+    }
+  }
+
+  #takeState(gobby: GobbyView): void {
+    this.#state = gobby;
+    this.#isStateUndone = false;
   }
 
   #catchUp(gobby: ServiceState["gobby"], atUs: number): void {
@@ -96,10 +140,28 @@ export class GobbyLog {
     let first = events.length;
     while (first > 0 && (events[first - 1]?.revision ?? 0) > this.#revision) first--;
     this.#revision = gobby.revision;
-    this.#state = gobby;
+    this.#takeState(gobby);
     for (const event of events.slice(first)) {
       this.#events.push(event);
-      this.#options.happened({ event, sinceUs: this.#lookedUs, atUs });
+      this.#tentative.push({ event, sinceUs: this.#lookedUs, atUs });
     }
+  }
+
+  #keep(revision: number): void {
+    this.#keptRevision = Math.max(this.#keptRevision, revision);
+    const kept = this.#tentative.filter(({ event }) => event.revision <= revision);
+    this.#tentative.splice(0, kept.length);
+    for (const happened of kept) this.#options.happened(happened);
+  }
+
+  /** Takes out the events that no replica has any more. */
+  #undo(): void {
+    const left = Math.max(this.#keptRevision, ...this.#replicas.map(({ revision }) => revision));
+    if (left >= this.#revision) return;
+    this.#revision = left;
+    this.#isStateUndone = true;
+    const undone = this.#events.splice(this.#indexOf(left + 1));
+    this.#tentative.length -= undone.length;
+    for (const event of undone) this.#options.undone?.(event);
   }
 }

@@ -11,6 +11,7 @@ import type { Stage } from "../../runs/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { Told } from "./script_runner.ts";
 import type { GobbyLog } from "./log.ts";
+import { Unsynced } from "./unsynced.ts";
 
 export interface GobbyReadsOptions extends Stage<never> {
   /** The gobby_askers. */
@@ -43,9 +44,10 @@ export class GobbyReads {
   /** The answer to an old read that came last, and how old its state was then, at least. */
   #aged = { box: "", atUs: 0, ms: 0 };
   /** Each time a master knew of a later place in the log than any before: which, and when. */
-  readonly #places: { readonly place: number; readonly atUs: number }[] = [];
+  #places: { readonly place: number; readonly atUs: number }[] = [];
   /** Each time a user was told of a later revision than any user before: which, and when. */
   readonly #told: { readonly revision: number; readonly atUs: number }[] = [];
+  readonly #unsynced = new Unsynced();
 
   constructor(options: GobbyReadsOptions) {
     this.#options = options;
@@ -57,6 +59,7 @@ export class GobbyReads {
     const { users } = this.#options;
     const server = this.#servers.get("box" in event ? event.box : event.to);
     if (server !== undefined) this.#inspectServer(server, event.kind === "note");
+    this.#unsynced.see(event);
     if (event.kind === "input" && users.has(event.agent)) {
       const { device, event: input } = event.event;
       if (device !== "terminal" || input.type !== "line") return;
@@ -185,7 +188,12 @@ export class GobbyReads {
     const { phase, place, look } = state;
     if (!isAfterStep) this.#known.set(server, look?.knownPlace ?? place);
     if (phase === "serving" && place > (this.#places.at(-1)?.place ?? 0)) {
-      this.#places.push({ place, atUs: this.#options.world.nowUs });
+      const { world } = this.#options;
+      const known = { place, atUs: world.nowUs };
+      this.#places.push(known);
+      this.#unsynced.follow(world.boxOf(server), {
+        undone: () => this.#places = this.#places.filter((each) => each !== known),
+      });
     }
     this.#judgeEvidence(server, state);
   }

@@ -249,6 +249,7 @@ function startJudges(
       const { event } = happened;
       if (event.kind === "sessionEnded" && event.how === "expired") times.expired(event.session);
     },
+    undone: (event) => judge.undone(event),
   });
   judge.watchSessions(log);
   new GobbyReads({ ...stage, users: new Set(names), servers, log, driftPpm });

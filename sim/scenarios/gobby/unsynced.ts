@@ -1,0 +1,49 @@
+// Follows what judges have seen in the memory of a box while it had unsynced records. A primary counts itself into a
+// quorum before its own disk has the entry. Nothing of such a step leaves its box before the sync, and a crash undoes it.
+
+import type { WorldEvent } from "../../world/event.ts";
+
+/** What becomes of something that was seen on a box. One of the two is called, once. */
+export interface Outcome {
+  /** The records before it are on disk, so other boxes may hear of it. */
+  kept?(): void;
+  /** The box has crashed before that. */
+  undone(): void;
+}
+
+interface Held {
+  /** How many records must still be synced. */
+  records: number;
+  readonly outcome: Outcome;
+}
+
+export class Unsynced {
+  /** By box, how many records a crash could still take. */
+  readonly #records = new Map<string, number>();
+  readonly #held = new Map<string, Held[]>();
+
+  /** Call it before `see` gets the appends of the step that was seen: what that step sends need not wait for those. */
+  follow(box: string, outcome: Outcome): void {
+    const records = this.#records.get(box) ?? 0;
+    if (records === 0) outcome.kept?.();
+    else this.#held.getOrInsertComputed(box, () => []).push({ records, outcome });
+  }
+
+  /** Call it with every event. */
+  see(event: WorldEvent): void {
+    if (event.kind === "append") this.#add(event.box, 1);
+    else if (event.kind === "sync") {
+      this.#add(event.box, -event.records);
+      const held = this.#held.get(event.box) ?? [];
+      for (const each of held) each.records -= event.records;
+      while (held[0] !== undefined && held[0].records <= 0) held.shift()?.outcome.kept?.();
+    } else if (event.kind === "crash") {
+      this.#records.delete(event.box);
+      for (const { outcome } of this.#held.get(event.box)?.splice(0) ?? []) outcome.undone();
+    }
+  }
+
+  #add(box: string, records: number): void {
+    this.#records.set(box, (this.#records.get(box) ?? 0) + records);
+  }
+}
