@@ -3,7 +3,8 @@ import { z } from "zod";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import type { Schema } from "../../core/schemas/schema.ts";
 import { firstWallMs } from "../world/clock.ts";
-import { drawerOf } from "./drawer.ts";
+import { drawerOf, fieldsIn } from "./drawer.ts";
+import { dayMs } from "./times.ts";
 
 function drawn(...schemas: Schema<unknown>[]): unknown[] {
   return drawnWith(undefined, schemas);
@@ -68,7 +69,7 @@ Deno.test("drawerOf() finds values for the schemas that services have", () => {
 
 Deno.test("drawerOf() reaches declared bounds, and not those of a machine type", () => {
   assert(new Set(drawn(z.int().min(-20).max(5000))).isSupersetOf(new Set([-20, 0, 5000])));
-  assert(drawn(z.int()).every((value) => Math.abs(Number(value)) <= 100));
+  assert(drawn(z.int()).every((value) => Math.abs(Number(value)) <= 10_000));
   assert(drawn(z.string()).includes(""));
   assert(drawn(z.array(z.int())).some((value) => String(value) === ""));
 });
@@ -78,7 +79,45 @@ Deno.test("drawerOf() keeps to few keys, to examples, and to the present", () =>
   assertEquals(new Set(seats.map((each) => JSON.stringify(each))).size, 3);
   assertEquals(new Set(drawn(z.string().meta({ examples: ["a", "b"] }))), new Set(["a", "b"]));
   const timed = z.object({ remindAt: z.number() });
-  assert(drawn(timed).every((each) => timed.parse(each).remindAt >= firstWallMs - 1000));
+  const days = drawn(timed).map((each) => (timed.parse(each).remindAt - firstWallMs) / dayMs);
+  assert(days.every((each) => Math.abs(each) < 402));
+  assert(days.filter((each) => each >= 0 && each < 8).length > 60);
+});
+
+Deno.test("drawerOf() spreads numbers over their range", () => {
+  const hasAmong = (schema, least, most) =>
+    drawn(schema).some((value) => Number(value) > least && Number(value) < most);
+  const price = z.int().min(2000).max(200_000);
+  assert(hasAmong(price, 2100, 10_000) && hasAmong(price, 100_000, 199_000));
+  assert(hasAmong(z.int().positive(), 100, 10_000));
+  assert(hasAmong(z.int().negative(), -10_000, -100));
+  assert(drawn(z.object({ cents: z.int() })).some((each) => Object(each).cents > 100_000));
+  assert(drawn(z.int()).every((value) => !Object.is(value, -0)));
+});
+
+Deno.test("drawerOf() draws periods of all lengths, mostly in order and ahead", () => {
+  for (const day of [z.iso.date(), z.iso.datetime(), z.string().regex(/^\d{4}-\d\d-\d\d$/)]) {
+    const periods = drawn(z.object({ first: day, last: day })).map((each) =>
+      Object.values(Object(each)).map((text) => (Date.parse(String(text)) - firstWallMs) / dayMs)
+    );
+    assert(periods.filter(([first, last]) => first >= -1 && last > first).length > 60);
+    assert(periods.some(([first]) => first < -1) && periods.some(([first]) => first > 30));
+    assert(periods.some(([first, last]) => last - first > 7));
+  }
+  const born = drawn(z.object({ birthDate: z.iso.date() })).map((each) => Object(each).birthDate);
+  assert(born.some((each) => each < "2000") && born.some((each) => each > "2010"));
+});
+
+Deno.test("fieldsIn() finds the texts and numbers at any depth, and names a plain id", () => {
+  const schema = z.object({
+    items: z.array(z.object({ id: z.uuid(), units: z.int() })),
+    size: z.enum(["s", "m"]),
+    note: z.string().nullable(),
+  });
+  assertEquals(
+    fieldsIn(schema).map(({ name, type }) => `${name} ${type}`),
+    ["items.id string", "units integer", "note string"],
+  );
 });
 
 Deno.test("drawerOf() follows the complaints of a library without JSON Schema", () => {
