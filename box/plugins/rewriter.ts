@@ -56,7 +56,7 @@ export function scriptOf(file: string, code: string): Script {
 }
 
 /** Code with its source map in a last comment. */
-export function withInlineMap({ code, map }: Rewritten): string {
+function withInlineMap({ code, map }: Rewritten): string {
   const encoded = new TextEncoder().encode(map).toBase64();
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
 }

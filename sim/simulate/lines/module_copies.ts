@@ -3,14 +3,18 @@
 // only if the test cannot tell them apart.
 
 import { registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:module";
+import { parse } from "@babel/parser";
 import { basename, fromFileUrl, toFileUrl } from "@std/path";
 import { importBlob } from "../../../box/plugins/import_blob.ts";
 import { Resolver, urlOf } from "../../../box/plugins/resolver.ts";
-import { type Rewriter, scriptOf, withInlineMap } from "../../../box/plugins/rewriter.ts";
+import { type Rewriter, type Script, scriptOf } from "../../../box/plugins/rewriter.ts";
 import { messageOf, unlessThrown } from "../../../core/error.ts";
 import { keepsState } from "./module_state.ts";
 
 type Module = { default?: unknown };
+
+/** For a `blob:` module, Deno asks the hooks only about URLs whose scheme it does not know. */
+const scheme = "ovid-import:";
 
 /** How deep the exports of a copy are compared with those of its original. */
 const depthMax = 4;
@@ -46,9 +50,10 @@ export class ModuleCopies implements Disposable {
   async #import(file: string): Promise<Module> {
     const needed = new Set([toFileUrl(file).href]);
     const copy = this.#copyOf(toFileUrl(file).href);
-    const resolve: ResolveHookSync = (specifier, context, next) => {
+    const resolve: ResolveHookSync = (marked, context, next) => {
       const parentURL = this.#originals.get(context.parentURL ?? "");
-      if (parentURL === undefined) return next(specifier, context);
+      if (parentURL === undefined || !marked.startsWith(scheme)) return next(marked, context);
+      const specifier = decodeURIComponent(marked.slice(scheme.length));
       const { module, external } =
         unlessThrown(() =>
           this.#resolver.resolve(specifier, fromFileUrl(parentURL), ["node", "import"])
@@ -95,11 +100,23 @@ export class ModuleCopies implements Disposable {
     if (keepsState(script.code)) throw new Error(`${name} has variables that the test may share`);
     const rewritten = this.#rewriter.rewrite(script);
     if (rewritten === undefined) throw new Error(`${name} cannot be read`);
-    return withInlineMap(rewritten);
+    return withMarkedImports(rewritten.code);
   }
 }
 
-function compiled(file: string, text: string) {
+function withMarkedImports(code: string): string {
+  const { body } = parse(code, { sourceType: "module", attachComment: false }).program;
+  return body.flatMap((each) => "source" in each && each.source ? [each.source] : [])
+    .reduceRight(
+      (text, { start, end, value }) =>
+        `${text.slice(0, start ?? 0)}"${scheme}${encodeURIComponent(value)}"${
+          text.slice(end ?? 0)
+        }`,
+      code,
+    );
+}
+
+function compiled(file: string, text: string): Script {
   const script = scriptOf(file, stripTypeScriptTypes(text, { mode: "transform", sourceMap: true }));
   const sources = [toFileUrl(file).href];
   return { ...script, map: JSON.stringify({ ...JSON.parse(script.map ?? "{}"), sources }) };
