@@ -8,7 +8,6 @@ import type { GeneratedSettings, Simulation } from "../../core/config/simulation
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
-import { rewindType } from "../../core/workflow/protocol.ts";
 import { answeredNumberOf } from "../../core/contract/tags.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { effectMark } from "./effects.ts";
@@ -105,19 +104,14 @@ export class Coverage {
   }
 }
 
-/** The requests of every workflow that only read, or that are an operator's. */
-const notChanging: readonly string[] = ["result", rewindType];
-
 /** The mark of each request that should have an effect, by its name; undefined unless the workload is generated. */
 function effectMarks(parts: Simulated): Map<string, string> | undefined {
   const { workload } = parts.simulation;
   if (typeof workload === "string" || workload.type !== "generated") return undefined;
   const agents = ownAgentsOf(parts.grid, parts.definitions);
-  const changing = offersIn(workload, [parts]).filter(({ agent, type, isQuery, isOfWorkflow }) =>
-    // A change to a state that is not durable leaves no trace.
-    !isQuery && agents.get(agent)?.durable !== undefined &&
-    !(isOfWorkflow && notChanging.includes(type))
-  );
+  // A change to a state that is not durable leaves no trace.
+  const changing = offersIn(workload, [parts])
+    .filter(({ agent, isRead }) => !isRead && agents.get(agent)?.durable !== undefined);
   return new Map(changing.map(({ agent, type }) => [`${agent}.${type}`, effectMark(agent, type)]));
 }
 

@@ -22,14 +22,14 @@ export function openUserModules(needsLines = false): UserModules {
   return {
     async importModule(file, rewriter) {
       const original = await importFromProject(file);
-      if (rewriter === undefined) return original;
+      if (rewriter === undefined) return await copies?.ofOther(file) ?? original;
       if (isUnderCoverage() && !needsLines) {
         rewriter.skip(file, underCoverage);
         return original;
       }
       const { ModuleCopies } = await import("./lines/module_copies.ts");
       copies ??= new ModuleCopies(rewriter);
-      return await copies.import(file) ?? original;
+      return await copies.ofAgent(file) ?? original;
     },
     inOwnFiles: (text) => text,
     [Symbol.dispose]: () => copies?.[Symbol.dispose](),

@@ -6,7 +6,8 @@ import { registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:
 import { parse } from "@babel/parser";
 import { basename, fromFileUrl, toFileUrl } from "@std/path";
 import { importBlob } from "../../../box/plugins/import_blob.ts";
-import { Resolver, urlOf } from "../../../box/plugins/resolver.ts";
+import { importsIn } from "../../../box/plugins/own_files.ts";
+import { type Resolved, Resolver, urlOf } from "../../../box/plugins/resolver.ts";
 import { type Rewriter, type Script, scriptOf } from "../../../box/plugins/rewriter.ts";
 import { messageOf, unlessThrown } from "../../../core/error.ts";
 import { keepsState } from "./module_state.ts";
@@ -26,6 +27,8 @@ export class ModuleCopies implements Disposable {
   /** The URL of each copy, by that of its original, and the reverse. */
   readonly #copies = new Map<string, string>();
   readonly #originals = new Map<string, string>();
+  /** The files whose copies are not rewritten. */
+  readonly #others = new Set<string>();
   /** Hooks are those of the whole process, so imports take turns. */
   #imports: Promise<unknown> = Promise.resolve();
 
@@ -33,18 +36,39 @@ export class ModuleCopies implements Disposable {
     this.#rewriter = rewriter;
   }
 
-  /** The copy of a file that has been imported. If it can have none, the rewriter is told why. */
-  import(file: string): Promise<Module | undefined> {
-    const imported = this.#imports.then(() => this.#import(file)).catch((error) => {
+  /** The rewritten copy of an agent's file, which has been imported. If it can have none, the rewriter is told why. */
+  ofAgent(file: string): Promise<Module | undefined> {
+    return this.#inTurn(file).catch((error) => {
       const [why] = messageOf(error).replace(/^(?:Type)?Error: /, "").split("\n", 1);
       return void this.#rewriter.skip(file, `${why}; ovid sim counts them`);
     });
-    this.#imports = imported;
-    return imported;
+  }
+
+  /**
+   * The copy of another file, such as an invariant, if it imports one of the copies. The functions that only it calls
+   * are then known to be no part of a handler.
+   */
+  async ofOther(file: string): Promise<Module | undefined> {
+    const isCopied = (specifier: string) =>
+      this.#copies.has(urlOf(this.#resolve(specifier, file).module ?? file));
+    if (!importsIn(Deno.readTextFileSync(file)).some(isCopied)) return undefined;
+    this.#others.add(file);
+    return await this.#inTurn(file).catch(() => undefined);
   }
 
   [Symbol.dispose](): void {
     for (const url of this.#originals.keys()) URL.revokeObjectURL(url);
+  }
+
+  #inTurn(file: string): Promise<Module> {
+    const imported = this.#imports.then(() => this.#import(file));
+    this.#imports = imported.catch(() => {});
+    return imported;
+  }
+
+  #resolve(specifier: string, importer: string): Partial<Resolved> {
+    return unlessThrown(() => this.#resolver.resolve(specifier, importer, ["node", "import"])) ??
+      {};
   }
 
   async #import(file: string): Promise<Module> {
@@ -54,11 +78,10 @@ export class ModuleCopies implements Disposable {
       const parentURL = this.#originals.get(context.parentURL ?? "");
       if (parentURL === undefined || !marked.startsWith(scheme)) return next(marked, context);
       const specifier = decodeURIComponent(marked.slice(scheme.length));
-      const { module, external } =
-        unlessThrown(() =>
-          this.#resolver.resolve(specifier, fromFileUrl(parentURL), ["node", "import"])
-        ) ?? {};
-      if (module !== undefined && this.#rewriter.wants(module)) {
+      const { module, external } = this.#resolve(specifier, fromFileUrl(parentURL));
+      if (
+        module !== undefined && (this.#rewriter.wants(module) || this.#copies.has(urlOf(module)))
+      ) {
         needed.add(urlOf(module));
         return { url: this.#copyOf(urlOf(module)), shortCircuit: true };
       }
@@ -98,7 +121,7 @@ export class ModuleCopies implements Disposable {
     const script = file.endsWith("js") ? { file, code: text } : compiled(file, text);
     if (script.code.includes("import.meta")) throw new Error(`${name} uses import.meta`);
     if (keepsState(script.code)) throw new Error(`${name} has variables that the test may share`);
-    const rewritten = this.#rewriter.rewrite(script);
+    const rewritten = this.#others.has(file) ? script : this.#rewriter.rewrite(script);
     if (rewritten === undefined) throw new Error(`${name} cannot be read`);
     return withMarkedImports(rewritten.code);
   }
