@@ -78,6 +78,14 @@ export {
   type Shown,
   type View,
 } from "./grid/invariant.ts";
+export {
+  defineScriptedClient,
+  type ScriptedAgents,
+  type ScriptedClient,
+  type ScriptedContext,
+  type ScriptedStep,
+} from "./grid/scripted_client.ts";
+export { OperationError, type OperationErrorCode } from "../core/messages/operation_error.ts";
 export { type Asked, defineWorkload, type Workload } from "./grid/workload.ts";
 export { gridScenario, type GridSimulation } from "./grid/scenario.ts";
 export { type CheckedSimulation, checkSimulation } from "./grid/check.ts";

@@ -35,8 +35,8 @@ const modulePath = z.string().min(1).max(gridLimits.nameLengthMax)
   .regex(/\.[jt]s$/, { error: "expected the path of a .ts or .js file", abort: true });
 const millis = z.int().min(1).max(60_000);
 
-function range(most: number, what: string) {
-  const part = z.int().min(1).max(most);
+function range(most: number, what: string, least = 1) {
+  const part = z.int().min(least).max(most);
   return z.tuple([part, part], { error: "expected two numbers, the least and the most" })
     .refine(([least, most]) => least <= most, "expected the least before the most")
     .describe(`${what}: the least and the most; the seed picks a number between them`);
@@ -94,7 +94,11 @@ const generated = z.strictObject({
   to: receivers.optional().describe("The agent that receives requests, or a list; default: all"),
   mayThrow: types.describe("The types of requests and queries whose handlers may throw"),
   mayWait,
-  clients,
+  clients: range(
+    simulationLimits.clientsMax,
+    "How many generated clients ask at once, from 0 beside scripted ones",
+    0,
+  ).default([1, 4]),
   requests: requests.unwrap().default([1, 60]),
   keys: range(simulationLimits.keysMax, "How many keys are in use at a time").default([1, 3]),
 }).describe("Requests and queries that are generated from their schemas");
@@ -140,6 +144,8 @@ export const simulationSchema = z.strictObject({
     .describe(
       "The clients' requests: the workload generated, mail or terminal, or a module with defineWorkload",
     ),
+  scriptedClients: z.array(modulePath).max(simulationLimits.clientsMax).optional()
+    .describe("Modules with defineScriptedClient: clients that run beside the generated ones"),
   model: z.union([z.enum(modelNames), modulePath]).optional()
     .describe(
       "The model that the answers must match: a built-in one, or a module whose default export is a Model",

@@ -78,9 +78,16 @@ export function rehearsalOfChange(
     scenario: isIdle ? { ...scenario, advice: () => [] } : scenario,
     isIdle,
     whyIdle,
-    before: () => scenarioBefore({ ...old, ...parts }),
+    before: () => scenarioBefore(withFittingClients({ ...old, ...parts }, next)),
     after: () => next.parts && gridScenario({ ...next, ...next.parts }),
   };
+}
+
+/** Scripted clients may ask any agent of the new grid, so they cannot run in one that lacks some. */
+function withFittingClients(old: GridSimulation, next: Rehearsed): GridSimulation {
+  const agents = ownAgentsOf(old.grid, old.definitions);
+  if (ownAgentsOf(next.grid, next.definitions).keys().every((name) => agents.has(name))) return old;
+  return { ...old, scriptedClients: [], simulation: { ...old.simulation, scriptedClients: [] } };
 }
 
 function scenarioBefore(parts: GridSimulation): Scenario | undefined {

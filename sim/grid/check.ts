@@ -45,9 +45,10 @@ export function checkSimulation(draft: Draft, source: Source, lookUp: LookUp): C
     problems.add(source.locate([root, ...path], part), finding);
   const checking = { draft, lookUp, report };
   const read = readBy(simulationSchema, draft.simulation, "a simulation", [], report);
-  const simulation = read && withDeclaredAnswers(read, checking);
+  const simulation = read && withOptionalClients(withDeclaredAnswers(read, checking), draft);
   if (simulation !== undefined) {
     const { workload } = simulation;
+    checkScripted(simulation, checking);
     if (typeof workload !== "string" && workload.type === "generated") {
       checkGenerated(simulation, workload, checking);
     } else if (typeof workload !== "string") {
@@ -110,8 +111,31 @@ function withDeclaredAnswers(simulation: Simulation, checking: Checking): Simula
   return { ...simulation, workload: { ...workload, messages } };
 }
 
+/** By default some runs have only the scripted clients, and shrinking can remove all others. */
+function withOptionalClients(simulation: Simulation, draft: Draft): Simulation {
+  const { workload, scriptedClients = [] } = simulation;
+  if (typeof workload === "string" || workload.type !== "generated") return simulation;
+  const { clients: written } = fieldsOf(fieldsOf(draft.simulation).workload);
+  if (scriptedClients.length === 0 || written !== undefined) return simulation;
+  return { ...simulation, workload: { ...workload, clients: [0, workload.clients[1]] } };
+}
+
+function checkScripted({ workload, scriptedClients = [] }: Simulation, { report }: Checking): void {
+  const isGenerated = typeof workload !== "string" && workload.type === "generated";
+  if (scriptedClients.length > 0 && !isGenerated) {
+    const own = typeof workload === "string" ? quote(workload) : workload.type;
+    report(["scriptedClients"], {
+      found: `cannot run beside the workload ${own}`,
+      wanted: 'no "workload", or one of the type generated',
+    });
+  } else if (scriptedClients.length === 0 && isGenerated && workload.clients[0] === 0) {
+    const wanted = 'at least 1, since there are no "scriptedClients"';
+    report(["workload", "clients", 0], { found: "is 0", wanted });
+  }
+}
+
 function checkGenerated(
-  { model }: Simulation,
+  { model, scriptedClients = [] }: Simulation,
   { to, mayThrow, mayWait }: GeneratedSettings,
   checking: Checking,
 ): void {
@@ -119,7 +143,8 @@ function checkGenerated(
     const found = `is ${quote(model ?? "")}, which knows no generated requests`;
     checking.report(["model"], { found, wanted: 'a module, or a "workload" with operations' });
   }
-  const offered = [to ?? [...checking.draft.agents.keys()]].flat().map((id) => {
+  const everyone = [...checking.draft.agents.keys()];
+  const offered = [to ?? everyone].flat().map((id) => {
     const shape = checkAgent(id, ["workload", "to"], checking);
     // A plugin that was not loaded may offer anything.
     const types = shape?.on && offeredBy(shape);
@@ -129,6 +154,11 @@ function checkGenerated(
     }
     return types;
   });
+  // Scripted clients may ask any agent.
+  for (const id of to !== undefined && scriptedClients.length > 0 ? everyone : []) {
+    const shape = checkAgent(id, [], checking);
+    offered.push(shape?.on && offeredBy(shape));
+  }
   if (offered.includes(undefined)) return;
   const types = offered.flatMap((each) => each ?? []);
   checkTypes("mayThrow", mayThrow, types, checking);

@@ -1,6 +1,7 @@
 // The workload of a grid that describes none: clients send the requests and queries that its agents declare.
+// Its scripted clients run beside them.
 
-import type { GeneratedSettings } from "../../core/config/simulation.ts";
+import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -12,15 +13,22 @@ import type { StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import { makeAsker } from "./asker.ts";
 import { effectMark } from "./effects.ts";
-import { askerOf, GeneratedClient, type GeneratedSizes, type Run } from "./generated_client.ts";
+import { GeneratedClient, type GeneratedSizes, type Run } from "./generated_client.ts";
 import { OpenRequests } from "./open_requests.ts";
+import { askerOn } from "./request_sender.ts";
 import { Rivals } from "./rivals.ts";
+import type { ScriptedClient } from "./scripted_client.ts";
+import { scriptedBoxes, scriptedSizes, withScripted } from "./scripted_play.ts";
+import { ScriptedTargets } from "./scripted_targets.ts";
 import { playOf, type Workload } from "./workload.ts";
 
 interface Version {
   readonly grid: Grid;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   readonly stackOf?: StackOf;
+  readonly simulation?: Simulation | undefined;
+  /** Only those of the last version run. */
+  readonly scriptedClients?: readonly ScriptedClient[];
 }
 
 /** What clients may send to all of these versions of a grid. */
@@ -42,22 +50,32 @@ export function generatedWorkload(
 ): Workload {
   const early = offersIn(settings, versions);
   const late = isUpgraded ? offersIn(settings, versions.slice(-1)) : [];
-  const all = [...early, ...late];
-  if (all.length === 0) return { sizes: {}, play: () => ({ ...playOf([]), committed: () => 1 }) };
+  const { scriptedClients: definitions = [], simulation } = versions.at(-1) ?? {};
+  if (early.length + late.length + definitions.length === 0) {
+    return {
+      sizes: {},
+      play: () => ({ ...playOf([]), committed: () => 1 }),
+    };
+  }
   const keyFields = new Set(
     versions.flatMap(({ definitions }) => [...definitions.values()])
       .flatMap(({ keyedBy }) => keyedBy ?? []),
   );
   const { clients, requests, keys } = settings;
-  const answers = [...all.flatMap(({ answers }) => answers), failureType];
+  const targets = new ScriptedTargets(
+    versions.map((each) => ownAgentsOf(each.grid, each.definitions)),
+  );
+  const { requestTypes, answerTypes } = targets;
   const workload: Workload<GeneratedSizes> = {
-    sizes: { clients, requests, keys },
-    definitions: [makeAsker(askerType, all.map(({ type }) => type), answers, { keepsOpen: true })],
-    agents: ({ clients: length }) =>
-      Object.fromEntries(Array.from({ length }, (_, index) => [
-        askerOf(index + 1),
-        { type: askerType, box: `client${index + 1}`, isClient: true },
-      ])),
+    sizes: { clients, requests, keys, ...scriptedSizes(definitions) },
+    definitions: [
+      makeAsker(askerType, requestTypes, [...answerTypes, failureType], { keepsOpen: true }),
+    ],
+    agents: (sizes) =>
+      Object.fromEntries([
+        ...Array.from({ length: sizes.clients }, (_, index) => `client${index + 1}`),
+        ...definitions.flatMap((each) => scriptedBoxes(each, sizes)),
+      ].map((box) => [askerOn(box), { type: askerType, box, isClient: true }])),
     play(stage) {
       const run: Run = {
         stage,
@@ -83,7 +101,10 @@ export function generatedWorkload(
       });
       const play = playOf(asking);
       // A run without any answer is fine here: all of its requests may rightly wait.
-      return run.open.awaitedBy({ ...play, committed: () => 1 + play.committed() });
+      const generated = { ...play, committed: () => 1 + play.committed() };
+      return definitions.length === 0
+        ? run.open.awaitedBy(generated)
+        : withScripted(generated, { definitions, targets, simulation, isUpgraded }, run);
     },
   };
   return workload;

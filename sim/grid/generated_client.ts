@@ -7,7 +7,7 @@ import type { GeneratedRequest } from "../generated/composer.ts";
 import type { Stage } from "../runs/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { isPresent } from "./open_requests.ts";
-import { askerOn, RequestSender, type Sending } from "./request_sender.ts";
+import { RequestSender, type Sending } from "./request_sender.ts";
 import type { Rival } from "./rivals.ts";
 import { paceOf } from "./typist.ts";
 import type { Client } from "./workload.ts";
@@ -22,8 +22,6 @@ const thinkMsMax = { faults: 2000, healed: 40 };
 
 /** After its own requests, a client makes a few more whenever it is called, as when days have passed. */
 const burst = { requests: 8, ms: 1000 };
-
-export const askerOf = (client: number): string => askerOn(`client${client}`);
 
 /** What the clients of a run share. */
 export interface Run extends Sending {

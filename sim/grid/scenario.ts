@@ -32,6 +32,8 @@ import { withGeneratedStandIns } from "./generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "./mail.ts";
 import { operated, workFaultsOf } from "./operated.ts";
 import { PendingWatch } from "./pending.ts";
+import type { ScriptedClient } from "./scripted_client.ts";
+import { type SkippingPlay, unendedAdvice } from "./scripted_play.ts";
 import { terminalWorkload } from "./terminal.ts";
 import type { Workload } from "./workload.ts";
 
@@ -47,6 +49,8 @@ export interface GridSimulation {
   readonly simulation: Simulation;
   /** The module that `workload` names, if it names one. */
   readonly workload?: Workload;
+  /** The modules that `scriptedClients` names. */
+  readonly scriptedClients?: readonly ScriptedClient[];
   /** The module that `model` names, if it names one. */
   readonly model?: Model<unknown>;
   /** The modules that `invariants` names. */
@@ -71,7 +75,10 @@ export function gridScenario(given: GridSimulation): Scenario {
   const plain = scenarioOf({ ...parts, definitions: (coverage ?? parts).definitions });
   return defineScenario({
     ...plain,
-    advice: (isReached) => adviceFor(parts, workload, isReached, coverage?.unreached(isReached)),
+    advice: (isReached) => [
+      ...unendedAdvice(parts.scriptedClients ?? [], isReached),
+      ...adviceFor(parts, workload, isReached, coverage?.unreached(isReached)),
+    ],
     play(stage) {
       coverage?.begin(stage.count);
       return plain.play(stage);
@@ -82,6 +89,8 @@ export function gridScenario(given: GridSimulation): Scenario {
 function scenarioOf(parts: GridSimulation): Scenario {
   const { name, grid, definitions, simulation, stackOf, standIns } = parts;
   const { livenessMs = livenessMsDefault } = simulation;
+  const missing = simulation.scriptedClients?.[parts.scriptedClients?.length ?? 0];
+  if (missing !== undefined) throw new TypeError(`Cannot simulate: no ${missing} is given`);
   const workload = workloadOf(parts);
   const model = modelOf(parts);
   const types = new Map(definitions);
@@ -220,12 +229,13 @@ function homesOf(name: string, { agents }: Grid): BoxId[] {
 
 /** A play with its invariants. `done` is called after every event, so they are checked there. */
 export function watched(
-  play: Play,
+  play: SkippingPlay,
   watch: InvariantWatch,
   replicated: Pick<Replicated, "bridged" | "mayLose" | "isWhole" | "conclude">,
   pending: PendingWatch,
 ): Play {
   let core: readonly string[] = [];
+  play.watchWork?.(pending);
   return {
     bridged: () => replicated.bridged(core),
     call: (box) => play.call?.(box),

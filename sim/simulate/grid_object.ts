@@ -5,6 +5,7 @@ import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { type AgentDefinition, validateDefinition } from "../../core/definitions/define.ts";
 import type { Model } from "../checker/model.ts";
 import type { Invariant } from "../grid/invariant.ts";
+import type { ScriptedClient } from "../grid/scripted_client.ts";
 import type { Workload } from "../grid/workload.ts";
 import type { StandIn } from "../world/stand_in.ts";
 
@@ -23,6 +24,7 @@ export interface GridObject {
       readonly type: string;
       readonly [key: string]: unknown;
     };
+    readonly scriptedClients?: readonly (string | ScriptedClient)[];
     readonly model?: string | Model<unknown>;
     readonly invariants?: readonly (string | Invariant)[];
     readonly activities?: { readonly [agent: string]: string | StandIn };
@@ -73,7 +75,7 @@ export function sourceOfObject(grid: GridObject): GridSource {
     if (key === "model" || (key === "workload" && "play" in fieldsOf(value))) {
       return asPath(value, key);
     }
-    if (key !== "invariants" && key !== "activities") return value;
+    if (!["scriptedClients", "invariants", "activities"].includes(key)) return value;
     return mapParts(value, (each, name) => asPath(each, `${key}[${name}]`));
   });
   const text = JSON.stringify({ ...grid, agents, simulation }, undefined, 2);

@@ -14,6 +14,8 @@ import { checkSimulation } from "../grid/check.ts";
 import { type Invariant, type NamedInvariant, validateInvariant } from "../grid/invariant.ts";
 import { validateMessages, validateOperations } from "../grid/operations.ts";
 import type { GridSimulation } from "../grid/scenario.ts";
+import { type ScriptedClient, validateScriptedClient } from "../grid/scripted_client.ts";
+import { validateAgents } from "../grid/scripted_targets.ts";
 import { validateWorkload, type Workload } from "../grid/workload.ts";
 import { type StandIn, unplayed, validateStandIn } from "../world/stand_in.ts";
 
@@ -21,7 +23,10 @@ import { type StandIn, unplayed, validateStandIn } from "../world/stand_in.ts";
 export interface SimulationFile {
   /** Undefined if there are errors. */
   readonly parts:
-    | Pick<GridSimulation, "simulation" | "workload" | "model" | "invariants" | "standIns">
+    | Pick<
+      GridSimulation,
+      "simulation" | "workload" | "scriptedClients" | "model" | "invariants" | "standIns"
+    >
     | undefined;
   readonly problems: readonly Problem[];
   /** Modules that were found but not run. */
@@ -37,6 +42,7 @@ export interface ModuleOptions extends LoadOptions {
 /** What modules export, by kind. */
 interface Exports {
   readonly workload: Workload;
+  readonly "scripted client": ScriptedClient;
   readonly model: Model<unknown>;
   readonly invariant: Invariant;
   readonly "stand-in": StandIn;
@@ -45,6 +51,10 @@ interface Exports {
 /** How modules of each kind export it, and what is wrong with something else. */
 const kinds = {
   workload: { form: "defineWorkload({ ... })", validateDefinition: validateWorkload },
+  "scripted client": {
+    form: "defineScriptedClient({ ... })",
+    validateDefinition: validateScriptedClient,
+  },
   model: { form: "{ initial, apply, encode }", validateDefinition: validateModel },
   invariant: { form: "defineInvariant({ ... })", validateDefinition: validateInvariant },
   "stand-in": { form: "defineStandIn({ ... })", validateDefinition: validateStandIn },
@@ -106,8 +116,10 @@ async function loadParts(
     const standIn = await modules.loadStandIn(agent, path);
     if (standIn !== undefined) standIns.push([agent, standIn]);
   }
+  const scriptedClients = await modules.loadScriptedClients(simulation.scriptedClients ?? []);
   return {
     simulation,
+    ...scriptedClients.length > 0 && { scriptedClients },
     ...standIns.length > 0 && { standIns: Object.fromEntries(standIns) },
     invariants: kept,
     ...own === undefined ? {} : { workload: own },
@@ -129,6 +141,29 @@ class Modules {
     this.#run = run;
     this.#gridFile = gridFile;
     this.#file = file;
+  }
+
+  /** Those that have names of their own, and whose agents are the grid's. */
+  async loadScriptedClients(paths: readonly string[]): Promise<ScriptedClient[]> {
+    const types = new Map(Array.from(this.#file.draft.agents, ([id, { type = "" }]) => {
+      const shape = this.#file.lookUp(type);
+      return [id, shape && !("error" in shape) ? shape.type : undefined];
+    }));
+    const all: ScriptedClient[] = [];
+    const validateUse = (client: ScriptedClient) =>
+      all.some(({ name }) => name === client.name)
+        ? `an earlier one has the name ${client.name} too`
+        : validateAgents(client, types);
+    for (const [index, path] of paths.entries()) {
+      const client = await this.load(
+        "scripted client",
+        path,
+        ["scriptedClients", index],
+        validateUse,
+      );
+      if (client !== undefined) all.push(client);
+    }
+    return all;
   }
 
   /** The stand-in of an agent; undefined unless it plays all of its activities. */

@@ -1,0 +1,288 @@
+// Runs the generator of one scripted client from step to step, under the guards of handlers, and finds the mistakes in it.
+// It sends nothing and lets no time pass: scripted_player.ts carries out its instructions.
+
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { show } from "../../core/config/wording.ts";
+import { copyJson } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { messageOf } from "../../core/error.ts";
+import { resultType } from "../../core/messages/inspection.ts";
+import { failureType, readFailure } from "../../core/messages/failure.ts";
+import {
+  countCall,
+  type ErrorOf,
+  type ListCall,
+  listCall,
+} from "../../core/messages/list_calls.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
+import { withoutTags } from "../../core/contract/tags.ts";
+import { type Random, randomInteger } from "../../core/random.ts";
+import { AmbientError, inHandlers, takeRefusal } from "../world/ambient.ts";
+import { describeThrown, type StackOf } from "../world/thrown.ts";
+import type { World } from "../world/world.ts";
+import type { ScriptedClient, ScriptedContext, ScriptedStep } from "./scripted_client.ts";
+import type { ScriptedTargets } from "./scripted_targets.ts";
+
+/** What the code of a client waits for. The first two are resumed with the reply. */
+export type Instruction =
+  | { readonly kind: "ask" | "inspect"; readonly agent: string; readonly message: AnyMessage }
+  | { readonly kind: "sleep"; readonly ms: number; readonly endsEarly?: () => boolean };
+
+/** How far the code has come when it stops. */
+export type Progress =
+  | Instruction
+  | { readonly kind: "end" }
+  | { readonly kind: "failure"; readonly error: unknown; readonly place: string | undefined };
+
+export interface CodeOptions {
+  readonly name: string;
+  readonly world: Pick<World, "wallNow" | "activities">;
+  readonly random: Random;
+  readonly targets: ScriptedTargets;
+  readonly stackOf: StackOf | undefined;
+}
+
+/** A loop without an end reaches this within seconds of real time. */
+export const stepsMax = 2000;
+
+type Steps<T> = Generator<Instruction, T, unknown>;
+
+/** A step that the code has made. */
+interface Made {
+  readonly method: string;
+  /** Its stack says where. */
+  readonly site: Error;
+  isBegun: boolean;
+}
+
+/** What a scripted client has in place of the advice for handlers. */
+const replacements = [
+  ["a handler must", "a scripted client must"],
+  ["ctx.random()", "client.random() or client.uuid()"],
+  [/ctx\.(?:wallNow|now)/, "client.wallNow"],
+  ["ctx.setTimer()", "client.sleep()"],
+  [/messages to a program outside the grid|attrs or the file device/, "a stand-in"],
+] as const;
+
+export class ScriptedCode {
+  readonly #options: CodeOptions;
+  readonly #begin: () => Generator<unknown, unknown, unknown>;
+  #generator: Generator<unknown, unknown, unknown> | undefined;
+  #latest: Made | undefined;
+  #steps = 0;
+  /** The instruction that a step is about to yield. Anything else comes from a `yield` without a star. */
+  #instruction: Instruction | undefined;
+  /** The first mistake. It fails the run even if the code catches it. */
+  #mistake: Error | undefined;
+
+  constructor(definition: ScriptedClient, options: CodeOptions) {
+    this.#options = options;
+    this.#begin = () => definition.run(this.#context());
+  }
+
+  /** The file and line of its latest step. */
+  get place(): string | undefined {
+    return this.#placeOf(this.#latest?.site);
+  }
+
+  /** Runs the code up to its next instruction. */
+  resume(reply?: AnyMessage): Progress {
+    this.#instruction = undefined;
+    let next: IteratorResult<unknown>;
+    try {
+      next = inHandlers(() => (this.#generator ??= this.#begin()).next(reply));
+    } catch (error) {
+      return this.#failure(this.#foundMistake() ?? error);
+    }
+    if (!next.done && (next.value !== this.#instruction || next.value === undefined)) {
+      const error = new TypeError(
+        "this yield has no star: write yield* client.ask(...) or the like",
+      );
+      return { kind: "failure", error, place: this.place };
+    }
+    const mistake = this.#foundMistake();
+    if (mistake !== undefined) return this.#failure(mistake);
+    return this.#instruction ?? { kind: "end" };
+  }
+
+  #foundMistake(): Error | undefined {
+    const refusal = takeRefusal();
+    if (refusal === undefined) return this.#mistake ?? this.#unbegun();
+    const text = replacements.reduce((all, [from, to]) => all.replace(from, to), refusal.message);
+    return Object.assign(new AmbientError(text), { stack: refusal.stack ?? "" });
+  }
+
+  /** The mistake of a step that was made and dropped. */
+  #unbegun(): Error | undefined {
+    if (this.#latest?.isBegun !== false) return undefined;
+    const { method, site: { stack = "" } } = this.#latest;
+    const error = new TypeError(`client.${method} was called without yield*, so it never ran`);
+    return Object.assign(error, { stack });
+  }
+
+  #failure(error: unknown): Progress {
+    return { kind: "failure", error, place: this.#placeOf(error) };
+  }
+
+  #placeOf(error: unknown): string | undefined {
+    const stack = String(this.#options.stackOf?.("", error) ?? fieldsOf(error).stack);
+    const outer = stack.split("\n").filter((frame) => !frame.includes("/grid/scripted_code.ts:"));
+    return describeThrown("", outer.join("\n")).slice(" at ".length) || undefined;
+  }
+
+  #refuse(why: string): never {
+    throw this.#mistake ??= new TypeError(why);
+  }
+
+  #step<T>(method: string, steps: () => Steps<T>): ScriptedStep<T> {
+    this.#mistake ??= this.#unbegun();
+    if (this.#mistake !== undefined) throw this.#mistake;
+    if (++this.#steps > stepsMax) {
+      this.#refuse(
+        `it has taken ${stepsMax} steps without ending. Give its loop a limit; to wait for an alarm, sleep a second or more`,
+      );
+    }
+    const made = this.#latest = { method, site: new Error(), isBegun: false as boolean };
+    return {
+      [Symbol.iterator]: () => {
+        if (made.isBegun) this.#refuse(`a step gets a second yield*: call client.${method} again`);
+        made.isBegun = true;
+        return steps();
+      },
+    };
+  }
+
+  *#await(instruction: Instruction): Steps<AnyMessage> {
+    return (yield this.#instruction = instruction) as AnyMessage;
+  }
+
+  #context(): ScriptedContext {
+    const { name, world, random } = this.#options;
+    const context = {
+      name,
+      get wallNow() {
+        return Math.floor(world.wallNow);
+      },
+      random: () => random(),
+      integer: (least: number, most: number) => this.#integer(least, most),
+      pick: (choices: readonly unknown[]) => this.#pick(choices),
+      uuid: () => uuidOf(random),
+      standIn: (standIn: unknown) => this.#standIn(standIn),
+      ask: (agent: string, message: unknown) => this.#step("ask", () => this.#ask(agent, message)),
+      list: (agent: string, options = {}) =>
+        this.#step("list", () => this.#inspect(agent, (errorOf) => listCall(options, errorOf))),
+      count: (agent: string, options = {}) =>
+        this.#step("count", () => this.#inspect(agent, (errorOf) => countCall(options, errorOf))),
+      sleep: (ms: number) => this.#step("sleep", () => this.#sleep(ms)),
+      until: (check: () => unknown, options?: unknown) =>
+        this.#step("until", () => this.#until(check, fieldsOf(options).timeoutMs)),
+    };
+    // The types of answers follow from definitions that only the user's module knows.
+    return Object.freeze(context) as ScriptedContext;
+  }
+
+  #integer(least: number, most: number): number {
+    if (!Number.isSafeInteger(least) || !Number.isSafeInteger(most) || least > most) {
+      this.#refuse(
+        `client.integer got ${show(least)} and ${
+          show(most)
+        }, expected two whole numbers, the least first`,
+      );
+    }
+    return randomInteger(this.#options.random, least, most);
+  }
+
+  #pick(choices: readonly unknown[]): unknown {
+    if (!Array.isArray(choices) || choices.length === 0) {
+      this.#refuse("client.pick has nothing to choose from, expected a list such as [1, 2, 3]");
+    }
+    return choices[this.#integer(0, choices.length - 1)];
+  }
+
+  #standIn(standIn: unknown): unknown {
+    const [{ states }, { name }] = [this.#options.world.activities, fieldsOf(standIn)];
+    if (typeof name !== "string") this.#refuse("client.standIn needs the result of defineStandIn");
+    if (!states.has(name)) this.#refuse(`the grid names no stand-in "${name}" under "activities"`);
+    return structuredClone(states.get(name));
+  }
+
+  *#ask(agent: string, given: unknown): Steps<AnyMessage> {
+    const { targets } = this.#options;
+    let message: AnyMessage;
+    try {
+      message = copyJson(given) as AnyMessage;
+    } catch (error) {
+      this.#refuse(`its message to ${show(agent)} is not JSON: ${messageOf(error)}`);
+    }
+    const problem = targets.validateRequest(agent, message);
+    if (problem !== undefined) this.#refuse(problem);
+    const reply = yield* this.#await({ kind: "ask", agent, message });
+    if (reply.type !== failureType) return copyJson(reply);
+    const kind = targets.isQuery(agent, message.type) ? "query" : "request";
+    // Any request may have been repeated.
+    const { certain, why, code } = readFailure(agent, { type: message.type, kind, sent: 2 }, reply);
+    throw new OperationError(certain, why, code, reply.field?.toString());
+  }
+
+  *#inspect<T>(agent: string, begin: (errorOf: ErrorOf) => ListCall<T>): Steps<T> {
+    const problem = this.#options.targets.validateList(agent);
+    if (problem !== undefined) this.#refuse(problem);
+    const call = begin((why, code) =>
+      new OperationError(true, `Cannot list ${agent}: ${why}`, code)
+    );
+    let step = call.next();
+    while (!step.done) {
+      const reply = yield* this.#await({ kind: "inspect", agent, message: step.value });
+      const { type, ...result } = copyJson(withoutTags(reply));
+      if (type !== resultType) {
+        const { why, code } = readFailure(agent, { type: "a list", kind: "query", sent: 1 }, reply);
+        throw new OperationError(true, why, code);
+      }
+      step = call.next(result);
+    }
+    return step.value;
+  }
+
+  *#sleep(ms: unknown): Steps<void> {
+    yield* this.#await({ kind: "sleep", ms: this.#duration("client.sleep got", ms) });
+  }
+
+  *#until(check: () => unknown, timeoutMs: unknown): Steps<unknown> {
+    if (typeof check !== "function") this.#refuse("client.until needs a function, as in () => ...");
+    const { world } = this.#options;
+    const endsAt = world.wallNow +
+      (timeoutMs === undefined ? Infinity : this.#duration("timeoutMs is", timeoutMs));
+    const endsEarly = () => {
+      try {
+        return Boolean(inHandlers(check)) || this.#latest?.isBegun === false;
+      } catch {
+        // The loop below calls it again, and so throws within the user's code.
+        return true;
+      }
+    };
+    for (;;) {
+      const found = check();
+      if (found instanceof Promise || /Generator\]$/.test(Object.prototype.toString.call(found))) {
+        this.#refuse("the check of client.until cannot wait. To poll, loop over ask and sleep");
+      }
+      if (found) return found;
+      if (world.wallNow >= endsAt) return undefined;
+      yield* this.#await({ kind: "sleep", ms: endsAt - world.wallNow, endsEarly });
+    }
+  }
+
+  #duration(what: string, ms: unknown): number {
+    if (typeof ms === "number" && ms >= 0 && ms <= sleepMsMax) return ms;
+    return this.#refuse(`${what} ${show(ms)}, expected milliseconds from 0 to 10 years`);
+  }
+}
+
+/** A longer sleep is most likely a time of day in place of a duration. */
+const sleepMsMax = 3653 * 86_400_000;
+
+function uuidOf(random: Random): string {
+  const hex = (length: number) =>
+    Array.from({ length }, () => randomInteger(random, 0, 15).toString(16)).join("");
+  const variant = randomInteger(random, 8, 11).toString(16);
+  return `${hex(8)}-${hex(4)}-4${hex(3)}-${variant}${hex(3)}-${hex(12)}`;
+}
