@@ -17,7 +17,7 @@ import {
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { withoutTags } from "../../core/contract/tags.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
-import { AmbientError, inHandlers, takeRefusal } from "../world/ambient.ts";
+import { AmbientError, inHandlers, StepError, takeRefusal } from "../world/ambient.ts";
 import { describeThrown, type StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import type { ScriptedClient, ScriptedContext, ScriptedStep } from "./scripted_client.ts";
@@ -43,7 +43,7 @@ export interface CodeOptions {
 }
 
 /** A loop without an end reaches this within seconds of real time. */
-export const stepsMax = 2000;
+const stepsMax = 2000;
 
 type Steps<T> = Generator<Instruction, T, unknown>;
 
@@ -95,7 +95,7 @@ export class ScriptedCode {
       return this.#failure(this.#foundMistake() ?? error);
     }
     if (!next.done && (next.value !== this.#instruction || next.value === undefined)) {
-      const error = new TypeError(
+      const error = new StepError(
         "this yield has no star: write yield* client.ask(...) or the like",
       );
       return { kind: "failure", error, place: this.place };
@@ -116,7 +116,7 @@ export class ScriptedCode {
   #unbegun(): Error | undefined {
     if (this.#latest?.isBegun !== false) return undefined;
     const { method, site: { stack = "" } } = this.#latest;
-    const error = new TypeError(`client.${method} was called without yield*, so it never ran`);
+    const error = new StepError(`client.${method} was called without yield*, so it never ran`);
     return Object.assign(error, { stack });
   }
 
@@ -131,7 +131,7 @@ export class ScriptedCode {
   }
 
   #refuse(why: string): never {
-    throw this.#mistake ??= new TypeError(why);
+    throw this.#mistake ??= new StepError(why);
   }
 
   #step<T>(method: string, steps: () => Steps<T>): ScriptedStep<T> {

@@ -4,7 +4,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
-import { AmbientError } from "../world/ambient.ts";
+import { AmbientError, StepError } from "../world/ambient.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { isPresent, retryMsDefault } from "./open_requests.ts";
 import { RequestSender, type Sending } from "./request_sender.ts";
@@ -174,6 +174,9 @@ export class ScriptedPlayer implements Client {
       `Scripted client ${this.box} failed: ${messageOf(error).trimEnd()}`,
       ...kind === "ask"
         ? [`It last asked ${agent} ${shown(message)}, and got ${shown(reply)}`]
+        : [],
+      ...this.#run.rivals.clients.length > 0 && !(error instanceof StepError)
+        ? ["Generated clients ran too, and may use the same entities"]
         : [],
       ...where ? [`${place ? "It failed" : "Its last step was"} at ${where}`] : [],
     ];
