@@ -37,7 +37,7 @@ export default defineAgent({
   on: {
     signUp({ durable }, { email }, ctx) {
       if (durable.status === "none") {
-        // `ctx.random` follows from a seed. A real service needs a code that nobody can predict.
+        // `ctx.random` follows from a seed. A real service needs an unpredictable code.
         const code = String(Math.floor(ctx.random() * 1e6)).padStart(6, "0");
         ctx.update({ status: "pending", email, code });
         ctx.run("mail", { email, code });

@@ -80,7 +80,7 @@ export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
   standIn<S>(standIn: StandIn<S>): S;
   /** Waits until `check` returns a truthy value, and returns that. Time is skipped as in `sleep`. */
   until<T>(check: () => T): ScriptedStep<Exclude<T, false | null | undefined>>;
-  /** The same, and returns undefined if there is none after `timeoutMs`. */
+  /** The same, and returns undefined after `timeoutMs`. */
   until<T>(
     check: () => T,
     options: { readonly timeoutMs: number },

@@ -17,7 +17,7 @@ import type { Client } from "./workload.ts";
 /** The mark of a client that has run to its end. */
 export const endedMark = (name: string): string => `scripted.${name}.ended`;
 
-/** The mark of a client that was stopped for a reason that is nobody's mistake. */
+/** The mark of a client that a fault or old code has stopped. */
 const stoppedMark = (name: string) => `scripted.${name}.stopped`;
 
 /** A shorter sleep skips no time. */
