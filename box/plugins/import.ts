@@ -25,7 +25,7 @@ export async function importFromProject(
 }
 
 async function importRewritten(file: string, rewriter: Rewriter): Promise<{ default?: unknown }> {
-  const { isUnderCoverage, rewritingHook, underCoverage } = await import("./rewriter.ts");
+  const { isUnderCoverage, rewritingHook, underCoverage } = await import("./rewriting.ts");
   if (isUnderCoverage()) {
     // Deno would lay its counts for the rewritten code over the original.
     rewriter.skip(file, underCoverage);

@@ -33,6 +33,8 @@ export async function loadUntested(
     if (demand.kinds.length > 0) throw refuse(obstacle);
     return undefined;
   }
+  // JSON has no summary.
+  if (call.has("json") && demand.kinds.length === 0) return undefined;
   // Only this needs the parser.
   const { LineCoverage } = await import("../../sim/simulate/lines/line_coverage.ts");
   const { Untested } = await import("../../sim/simulate/untested.ts");

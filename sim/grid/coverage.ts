@@ -57,17 +57,15 @@ export class Coverage {
 
   /** A line for the handlers, and one for each workflow, unless all was reached. */
   unreached(isReached: (mark: string) => boolean): string[] {
-    const line = (title: string, all: readonly string[]) =>
-      all.length === 0 ? [] : [`${title}: ${all.join(", ")}`];
     return [
-      ...line(
-        "Handlers never reached",
+      ...wrappedList(
+        "Handlers never reached:",
         [...this.#handlers].filter((handler) => !isReached(markOf(handler))),
       ),
       ...[...this.#steps].flatMap(([type, steps]) => {
         const has = (step: string) => isReached(stepMark(type, step));
-        return line(
-          `Workflow ${type} never reached`,
+        return wrappedList(
+          `Workflow ${type} never reached:`,
           steps.filter((step) => !has(step) && !(step === "return" && has("restart"))),
         );
       }),

@@ -3,7 +3,7 @@
 
 import { importFromProject } from "../../box/plugins/import.ts";
 import type { LoadOptions } from "../../box/plugins/load.ts";
-import { isUnderCoverage, underCoverage } from "../../box/plugins/rewriter.ts";
+import { isUnderCoverage, underCoverage } from "../../box/plugins/rewriting.ts";
 import type { ModuleCopies } from "./lines/module_copies.ts";
 
 /** The user's modules, for one search. */

@@ -21,7 +21,7 @@ Deno.test("a seed has the same result whether or not its lines are counted", asy
   const results = async (...flags: string[]) =>
     (await ovid(["sim", "grid.json", "1", "--json", "--jobs", "1", ...flags], { cwd: folder.path }))
       .stdout;
-  const counted = await results("--runs", "3");
+  const counted = await results("--runs", "2", "--fail-on-untested", "lines");
   assertEquals(counted.split("\n")[0], (await results()).trim());
   assertStringIncludes(counted, "rules.ts:4:24");
 });

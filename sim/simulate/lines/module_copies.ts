@@ -8,7 +8,8 @@ import { basename, fromFileUrl, toFileUrl } from "@std/path";
 import { importBlob } from "../../../box/plugins/import_blob.ts";
 import { importsIn } from "../../../box/plugins/own_files.ts";
 import { type Resolved, Resolver, urlOf } from "../../../box/plugins/resolver.ts";
-import { type Rewriter, type Script, scriptOf } from "../../../box/plugins/rewriter.ts";
+import type { Rewriter, Script } from "../../../box/plugins/rewriter.ts";
+import { scriptOf } from "../../../box/plugins/rewriting.ts";
 import { messageOf, unlessThrown } from "../../../core/error.ts";
 import { keepsState } from "./module_state.ts";
 
