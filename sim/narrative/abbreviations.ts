@@ -6,6 +6,8 @@ export interface Cut {
   readonly lengthMax: number;
   readonly start: number;
   readonly end: number;
+  /** What stands for a missing part; default "…". A text of several values needs spaces, or two would read as one. */
+  readonly gap?: string;
 }
 
 /** The positions from the first up to, but not including, the second. */
@@ -34,7 +36,8 @@ export function shortenerOf(texts: Iterable<string>, cut: Cut): (text: string) =
     const isShort = length <= cut.lengthMax;
     shown.set(text, isShort ? [[0, length]] : [[0, cut.start], [length - cut.end, length]]);
   }
-  const formOf = (text: string): string => excerpt(text, shown.get(text) ?? [[0, text.length]]);
+  const formOf = (text: string): string =>
+    excerpt(text, shown.get(text) ?? [[0, text.length]], cut);
   while (true) {
     const alike = [...Map.groupBy(shown.keys(), formOf)].filter(([, { length }]) => length > 1);
     if (alike.length === 0) return formOf;
@@ -68,12 +71,12 @@ function firstDifference([first = "", ...others]: readonly string[]): number {
 }
 
 /** These parts of a text, with an ellipsis for each gap. */
-function excerpt(text: string, ranges: readonly Range[]): string {
+function excerpt(text: string, ranges: readonly Range[], { gap = "…" }: Cut): string {
   // A character of two code units is not split.
   const boundary = (at: number): number => (text.codePointAt(at - 1) ?? 0) > 0xffff ? at + 1 : at;
   let [result, position] = ["", 0];
   for (const [from, to] of ranges.toSorted(([a], [b]) => a - b)) {
-    if (from > position + 1) [result, position] = [`${result}…`, boundary(from)];
+    if (from > position + 1) [result, position] = [result + gap, boundary(from)];
     const end = Math.max(position, boundary(to));
     result += text.slice(position, end);
     position = end;

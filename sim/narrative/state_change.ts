@@ -49,7 +49,9 @@ export function describeUpdate(fields: unknown, before: Snapshot, durable: unkno
   if (whole.length <= wholeUpdateLengthMax) return whole;
   const changes = changesOf(before, snapshotOf(durable), [])
     .filter(([[name = ""]]) => Object.hasOwn(fieldsOf(fields), name));
-  const text = changes.map(([path, now]) => formatChange(path, now)).join(", ");
+  const text = changes.map(([path, now]) =>
+    now === undefined ? `${path.join(".")} is removed` : formatChange(path, now)
+  ).join(", ");
   const isWithinField = changes.some(([path]) => path.length > 1);
   return isWithinField && text.length < whole.length ? text : whole;
 }

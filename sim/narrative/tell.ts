@@ -18,8 +18,8 @@ const idleLinesMax = 3;
 const waitsMax = 4;
 
 /** For a line, and for each message, effect or error in it. */
-const lineCut: Cut = { lengthMax: 360, start: 260, end: 90 };
-const partCut: Cut = { lengthMax: 160, start: 110, end: 40 };
+const lineCut: Cut = { lengthMax: 360, start: 260, end: 90, gap: " … " };
+const partCut: Cut = { lengthMax: 160, start: 110, end: 40, gap: " … " };
 
 const ranks = { none: 0, query: 1, idle: 2, context: 3, change: 4, unusual: 5, failure: 6 };
 

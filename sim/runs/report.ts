@@ -30,7 +30,7 @@ export interface Named {
 
 /** How many states a failure shows, and how long the line of each may be. */
 const statesMax = 12;
-const stateCut: Cut = { lengthMax: 200, start: 120, end: 70 };
+const stateCut: Cut = { lengthMax: 300, start: 170, end: 120, gap: " … " };
 
 /** The length that the failure of a service aims at. The other lines are blank, or say how to repeat it. */
 const serviceReport = { lines: 30, otherLines: 5, storyLinesMin: 12, statesMax: 4 };

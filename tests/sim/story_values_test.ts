@@ -67,7 +67,8 @@ const shelf = defineAgent({
   durable: z.object({ items: z.record(z.string(), z.boolean()).default({}) }),
   on: {
     put({ durable }, { item }, ctx) {
-      if (item.length < 100) ctx.update({ items: { ...durable.items, [item]: true } });
+      const { [item]: isThere, ...others } = durable.items;
+      if (item.length < 100) ctx.update({ items: isThere ? others : { ...others, [item]: true } });
       ctx.answer({ type: "ok" });
     },
   },
@@ -98,9 +99,18 @@ Deno.test("a story tells apart long keys and tokens that differ in the middle", 
 });
 
 Deno.test("a story tells a long update by what it changes", () => {
-  const report = reportOf(shelf, [1, 2, 3].map((last) => put("a", uuid(last))), "a is wrong");
+  const report = reportOf(shelf, [1, 2, 3, 1].map((last) => put("a", uuid(last))), "a is wrong");
   assertStringIncludes(report, '=> update {"items":{"00000000…0001":true}};');
   assertStringIncludes(report, "=> update items.00000000…0003 = true;");
+  assertStringIncludes(report, "=> update items.00000000…0001 is removed;");
+});
+
+Deno.test("a long state keeps its start and its end", () => {
+  const puts = Array.from({ length: 10 }, (_, at) => put("a", `${at}${"-item".repeat(8)}`));
+  assertMatch(
+    reportOf(shelf, puts, "a is wrong"),
+    /own a {"items":{"0-item.* … .*"9[-item]+":true}}\n/,
+  );
 });
 
 const workflow = (run, more = {}) =>
