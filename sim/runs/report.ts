@@ -193,7 +193,7 @@ const stateNameOf = ({ agent, key }: Entity): string =>
   key === undefined ? agent : `${agent} ${key}`;
 
 /**
- * The states of these entities: the story has what stand-ins did for them. If there are none, all states, with one of
+ * The states of these entities: the story has what stand-ins did for them. Without a focus, all states, with one of
  * each agent and stand-in first, since the list may be cut.
  */
 function namesToShow(names: readonly string[], focus: readonly Entity[]): string[] {
