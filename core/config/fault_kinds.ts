@@ -45,6 +45,7 @@ export const faultKinds = {
   slowReceiver: "a question or its answer arrives after the asker's timeout",
   busyCrash: "a box is killed while an agent there has work pending",
   alarmRace: "an alarm comes due while an activity runs, or just after it",
+  longIdle: "hours to months pass once all is answered",
   editedFile: "a box restarts from the new grid file before the change to it is finished",
   editedFileNoDisk: "a box restarts from the new grid file too early, and with an empty disk",
   olderFile: "a box restarts from an older grid file after a change",
@@ -75,8 +76,14 @@ export const workFaults = ["retryWork", "holdWork", "cancelWork", "resolveWork"]
  */
 export type WorkFault = typeof workFaults[number];
 
-/** The faults that wait for some work of a service to begin. */
-export const aimedFaults = ["outage", "slowReceiver", "busyCrash", "alarmRace"] as const;
+/** The faults that wait for some work of a service to begin, or for all of it to end. */
+export const aimedFaults = [
+  "outage",
+  "slowReceiver",
+  "busyCrash",
+  "alarmRace",
+  "longIdle",
+] as const;
 
 /**
  * One of them.

@@ -57,7 +57,7 @@ export interface Aiming {
   arm(act: AimedAct, crashes: Crashes): void;
   /** Whether one holds up some work now. It ends by itself. */
   readonly isStriking: boolean;
-  /** The other faults are over, and no box crashes any more. Work is still held up: much of it begins only now. */
+  /** The other faults are over. Work is still struck, since much of it begins only now, but a box restarts at once. */
   heal(): void;
   /** Those that still wait never strike. */
   disarm(): void;
@@ -207,6 +207,7 @@ export class Injector {
       case "slowReceiver":
       case "busyCrash":
       case "alarmRace":
+      case "longIdle":
         return this.#aim(step, act);
       case "call":
         return this.#play.call?.(act.box);

@@ -7,7 +7,8 @@ import { drawSome } from "../world/chance.ts";
 import { formatMs, type WorldEvent } from "../world/event.ts";
 import type { World } from "../world/world.ts";
 import type { Count } from "./injector.ts";
-import { describeAct, drawLength, type FaultScene } from "./schedule.ts";
+import { drawLength, type FaultScene } from "./schedule.ts";
+import { describeAct } from "./step_words.ts";
 
 /** The upgrade of one box. */
 export interface UpgradeStep {

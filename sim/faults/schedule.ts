@@ -6,17 +6,13 @@ import {
   type AimedFault,
   aimedFaults,
   type FaultKind,
-  faultKinds,
   faultNames,
-  fileFaults,
   type WorkFault,
   workFaults,
 } from "../../core/config/fault_kinds.ts";
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { formatOffset } from "../../core/text/span.ts";
 import type { ActivityFaults } from "../world/activities.ts";
 import { type Delay, drawDelay, drawSome } from "../world/chance.ts";
-import { formatMs } from "../world/event.ts";
 import type { DiskOptions } from "../world/disk.ts";
 import type { Late, NetworkOptions } from "../world/network.ts";
 import type { DamageAct } from "./store_damage.ts";
@@ -60,6 +56,7 @@ const shares: { readonly [K in FaultKind]?: number } = {
   hungDisk: 1 / 8,
   wrongClock: 1 / 4,
   outage: 3 / 4,
+  busyCrash: 3 / 4,
 };
 
 /** Kinds that are a special case of others. A run that leaves out one of those leaves them out too. */
@@ -170,6 +167,8 @@ export interface AimedAct {
   readonly kind: AimedFault;
   /** Decides which work it strikes, and how. So it stays the same when other steps are left out. */
   readonly seed: number;
+  /** Whether it lets all work pass until the other faults are over. */
+  readonly isLate?: true;
 }
 
 /** What happens at a step of a schedule. */
@@ -443,8 +442,10 @@ function drawAimedAtWork(
   scene: FaultScene,
 ): Omit<FaultStep, "id">[] {
   const random = faultRandom(seed, kind);
-  return Array.from({ length: randomInteger(random, 1, 3) }, (_, index) => {
-    const act = { kind, seed: randomInteger(random, 0, 2 ** 30) };
+  const drawAct = () => ({ kind, seed: randomInteger(random, 0, 2 ** 30) });
+  if (kind === "longIdle") return [{ act: drawAct(), atUs: 0, forUs: Infinity }];
+  const early = Array.from({ length: randomInteger(random, 1, 3) }, (_, index) => {
+    const act = drawAct();
     const step = timed(random, scene, Math.floor((scene.untilUs - scene.fromUs) / 4), act);
     return {
       act,
@@ -452,6 +453,8 @@ function drawAimedAtWork(
       forUs: kind === "busyCrash" ? step.forUs : Infinity,
     };
   });
+  if (kind !== "busyCrash") return early;
+  return [...early, { act: { ...drawAct(), isLate: true }, atUs: 0, forUs: Infinity }];
 }
 
 function timed(
@@ -505,88 +508,4 @@ export function boxesOf(act: FaultAct): readonly string[] {
   if (act.kind === "partition") return [...act.boxes, ...act.from ?? []];
   if (act.kind === "oneWay" || act.kind === "wrongClock") return act.boxes;
   return "box" in act ? [act.box] : [];
-}
-
-export function formatStep({ id, atUs, forUs, act }: FaultStep): string {
-  const isInstant =
-    ["jump", "snapshot", "call", "idle", "damagedStore", ...fileFaults, ...workFaults].includes(
-      act.kind,
-    ) &&
-    act.kind !== "holdWork";
-  const hasLength = forUs < Infinity && !isInstant;
-  return `${String(id).padStart(3)}  ${formatMs(atUs).padStart(10)} ms  ${describeAct(act)}${
-    hasLength ? `, for ${formatMs(forUs)} ms` : ""
-  }`;
-}
-
-/** What a step does, in words. */
-export function describeAct(act: FaultAct): string {
-  switch (act.kind) {
-    case "kill":
-      return `${act.box} is killed`;
-    case "stop":
-      return `${act.box} stops gracefully`;
-    case "powerCut":
-      return `${act.box} loses its power`;
-    case "lostDisk":
-      return `${act.box} loses its disk`;
-    case "damagedStore":
-      return `a row of a store on ${act.box} is damaged`;
-    case "editedFile":
-      return `${act.box} restarts from the new grid file`;
-    case "editedFileNoDisk":
-      return `${act.box} restarts from the new grid file, with an empty disk`;
-    case "olderFile":
-      return `${act.box} restarts from an older grid file`;
-    case "olderFileNoDisk":
-      return `${act.box} restarts from an older grid file, with an empty disk`;
-    case "ambush":
-      if (act.victims !== undefined) {
-        return `the power of ${act.victims.join(", ")} fails ${act.delayUs} us after ${act.at}`;
-      }
-      if (act.chasedFrom !== undefined) {
-        return `each box to reach "${act.at}" is cut off from ${
-          act.chasedFrom.join(", ")
-        } ${act.delayUs} us later, until the next one does`;
-      }
-      return `the next box to reach "${act.at}" ${
-        act.boxes === undefined
-          ? "loses its power"
-          : `is cut off from everyone${
-            act.boxes.length === 0 ? "" : ` but ${act.boxes.join(", ")}`
-          }`
-      } ${act.delayUs} us later`;
-    case "hungDisk":
-      return `the disk of ${act.box} hangs`;
-    case "fullDisk":
-      return `the disk of ${act.box} has room for ${act.roomBytes} bytes`;
-    case "pause":
-      return `${act.box} ${act.isSuspended ? "is suspended" : "stands still"}`;
-    case "slow":
-      return `${act.box} takes ${act.stepUs} us a step`;
-    case "partition":
-      return `${act.boxes.join(", ")} cut off from ${act.from?.join(", ") ?? "the others"}`;
-    case "oneWay":
-      return act.way === "in"
-        ? `${act.boxes.join(", ")} not reached by the others`
-        : `the others not reached by ${act.boxes.join(", ")}`;
-    case "clog":
-      return `the link ${act.from} -> ${act.to} takes ${act.intervalUs} us a message`;
-    case "jump":
-      return `the clock of ${act.box} jumps by ${formatMs(act.byUs)} ms`;
-    case "wrongClock":
-      return `the time on ${act.boxes.join(", ")} is set ${formatOffset(act.aheadMs)}`;
-    case "snapshot":
-      return `the states on ${act.box} are replaced by their snapshots`;
-    case "straggler":
-      return `${act.percent} % of the group's mail ${
-        { in: "to", out: "from", both: "to and from" }[act.way]
-      } ${act.box} is held back`;
-    case "idle":
-      return `time passes until ${formatMs(act.beforeUs)} ms before the next alarm`;
-    case "call":
-      return `the client on ${act.box} makes a call`;
-    default:
-      return faultKinds[act.kind];
-  }
 }

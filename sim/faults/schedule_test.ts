@@ -12,9 +12,9 @@ import {
   drawWeather,
   type FaultScene,
   type FaultStep,
-  formatStep,
   withoutFaults,
 } from "./schedule.ts";
+import { formatStep } from "./step_words.ts";
 import { aimedFaults, faultNames } from "../../core/config/fault_kinds.ts";
 
 const scene: FaultScene = {
@@ -127,7 +127,7 @@ Deno.test("drawWeather(): each kind of fault is there in about half of the seeds
     const count = seeds.filter((seed) => drawWeather(seed).faults.includes(kind)).length;
     const expected = ["straggler", "coldStart", "wrongClock", "damagedStore"].includes(kind)
       ? 100
-      : kind === "outage"
+      : ["outage", "busyCrash"].includes(kind)
       ? 300
       : kind === "hungDisk"
       ? 50

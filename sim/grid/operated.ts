@@ -8,9 +8,11 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
 import type { StandIns } from "../world/stand_in.ts";
+import { LateRounds } from "./late_rounds.ts";
 import { ListWatch } from "./list_watch.ts";
 import type { PendingWatch } from "./pending.ts";
 import { ResultWatch } from "./result_watch.ts";
+import { RevivalWatch } from "./revivals.ts";
 import { checkQueues } from "./work_checks.ts";
 import { WorkAims } from "./work_aims.ts";
 import { WorkFaults } from "./work_faults.ts";
@@ -30,6 +32,7 @@ export function workFaultsOf(
   const allows = (...kinds: FaultKind[]) => !kinds.some((kind) => spares.includes(kind));
   if (!some(({ activities, requests }) => activities ?? requests)) return [];
   const faults: (WorkFault | AimedFault)[] = ["busyCrash"];
+  if (allows("idle")) faults.push("longIdle");
   if (some(({ asks }) => asks) && allows("idle", "delay", "reorder")) faults.push("slowReceiver");
   if (some(({ activities }) => activities) && allows("idle", "lateAnswer")) {
     faults.push("alarmRace");
@@ -40,14 +43,22 @@ export function workFaultsOf(
   return [...faults, "retryWork", ...adds];
 }
 
+export interface OperatedOptions {
+  readonly agents: OwnAgents;
+  readonly standIns: StandIns | undefined;
+  /**
+   * Whether the clients are Ovid's own, which repeat their requests and ask whenever they are called. The workload of a
+   * user may rely on the end of the faults.
+   */
+  readonly hasOwnClients?: boolean;
+  readonly hasModel?: boolean;
+}
+
 export function operated(
   play: Play,
   stage: Stage<string>,
   pending: PendingWatch,
-  { agents, standIns = {} }: {
-    readonly agents: OwnAgents;
-    readonly standIns: StandIns | undefined;
-  },
+  { agents, standIns = {}, hasOwnClients = false, hasModel = false }: OperatedOptions,
 ): Play {
   const runners = () => pending.runners();
   const faults = new WorkFaults(stage, runners, standIns);
@@ -57,11 +68,18 @@ export function operated(
     !whole.isPart(name) && replica === undefined &&
     (requests ?? activities ?? asks ?? durable) !== undefined
   );
-  const aiming = new WorkAims(
-    stage,
-    pending,
-    new Map(own.map(([name, { asks = {} }]) => [name, asks])),
-  );
+  const rounds = new LateRounds(stage, pending, {
+    call: hasOwnClients
+      ? () => stage.world.grid.boxes.forEach((box) => play.call?.(box))
+      : undefined,
+    callsAfterIdle: !hasModel,
+  });
+  const aiming = new WorkAims(stage, pending, {
+    asks: new Map(own.map(([name, { asks = {} }]) => [name, asks])),
+    survivesLateCrashes: hasOwnClients,
+    armIdle: (random) => rounds.armIdle(random),
+  });
+  const revivals = new RevivalWatch(stage);
   const results = new ResultWatch(stage);
   requireUsableResults(stage);
   if (own.some(([, { activities = {} }]) => Object.values(activities).some(({ queue }) => queue))) {
@@ -83,11 +101,13 @@ export function operated(
   const look = () => {
     aiming.look();
     results.look();
+    revivals.look();
     for (const list of lists) list.look();
   };
   return {
     ...play,
     aiming,
+    rounds,
     actOnWork: (kind, forMs) => faults.strike(kind, forMs),
     done: () => (look(), play.done()),
     healed(core) {

@@ -11,6 +11,7 @@ import { ledgerOf, type Work, workIn } from "../../core/host/records/ledger.ts";
 import { dueTimer } from "../../core/host/work/work.ts";
 import type { AgentId } from "../../core/id.ts";
 import { describeGroup, groupOf, roleOf, shardIn } from "../../core/grid/parts.ts";
+import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import { describeWork } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
@@ -37,6 +38,12 @@ const stepwiseSkipsMax = 50;
 /** For how long and how many skips a run goes on only to let alarms fire. */
 const draining = { ms: 5000, skips: 10 };
 
+/** For how long and how many skips `longIdle` goes on. It skips no alarm, so a frequent one ends it early. */
+const idling = { ms: 5000, skips: 30 };
+
+/** For how long after the faults most runs skip no time while clients are still asking. What they were told would lapse. */
+const asking = { ms: 6000, share: 3 / 4 };
+
 const workOf = (runner: Runner): Work[] =>
   [...workIn(ledgerOf(runner.state))].filter((work) => !isRetention(runner, work));
 
@@ -44,6 +51,8 @@ const workOf = (runner: Runner): Work[] =>
 export class PendingWatch {
   /** False while a fault decides how time passes. */
   maySkip = true;
+  /** Asked before each skip, once all is answered. Returns true if something else must happen first. */
+  holdsSkip = (): boolean => false;
   readonly #world: World;
   readonly #grid: Grid;
   readonly #livenessMs: number;
@@ -60,6 +69,11 @@ export class PendingWatch {
   #drain:
     | { readonly committed: number; readonly since: number; readonly until: number }
     | undefined;
+
+  /** During `longIdle`: the time of day that it aims at, and when it gives up. */
+  #idle: { readonly until: number; readonly endsAt: number } | undefined;
+  /** Until when clients may ask without a skip. */
+  #askingUntil = 0;
 
   /** When it next looks for a workflow that loops, and the time of day at which it has found one. */
   #loopCheckAt: number | undefined;
@@ -95,6 +109,9 @@ export class PendingWatch {
     this.runners();
     this.#core = core;
     this.#committed = () => play.committed();
+    if (seededRandom(deriveSeed(world.seed, "patience"))() < asking.share) {
+      this.#askingUntil = world.now + Math.min(asking.ms, this.#livenessMs / 10);
+    }
     let committed = -1;
     const look = () => {
       if (committed !== play.committed() || !this.maySkip) this.#movedAt = world.now;
@@ -103,6 +120,34 @@ export class PendingWatch {
       world.at(world.now + lookMs, look);
     };
     world.at(world.now + lookMs, look);
+  }
+
+  /** The run goes on, and waits for its alarms anew. It also lets `idleMs` pass, from one alarm to the next. */
+  beginRound(idleMs = 0): void {
+    const { now, wallNow } = this.#world;
+    this.#skips = 0;
+    this.#movedAt = now;
+    this.#drain = undefined;
+    this.#idle = undefined;
+    if (idleMs === 0) return;
+    // Ended runs of workflows must stay, also through the next round: see `isRetention`.
+    const keptMs = this.runners().flatMap((runner) =>
+      [...workIn(ledgerOf(runner.state))].filter((work) => isRetention(runner, work))
+        .map(({ at }) => at - wallNow)
+    );
+    this.#idle = {
+      until: wallNow + Math.min(idleMs, least(keptMs) / 2),
+      endsAt: now + Math.min(idling.ms, this.#livenessMs / 4),
+    };
+  }
+
+  /** How much time `longIdle` still wants to pass; 0 if none. */
+  get #idleMs(): number {
+    const { now, wallNow } = this.#world;
+    if (this.#idle === undefined || now >= this.#idle.endsAt || this.#skips >= idling.skips) {
+      return 0;
+    }
+    return Math.max(0, this.#idle.until - wallNow);
   }
 
   /** Whether each service runs on a box that is not paused, and has committed its steps. */
@@ -122,6 +167,7 @@ export class PendingWatch {
     const work = awaited.map(({ work }) => work);
     if (work.some(mustEnd)) return false;
     if (loops) return true;
+    if (this.#idleMs > 0) return false;
     const { now } = this.#world;
     const committed = this.#committed();
     // Clients may ask again after a restart of all boxes.
@@ -188,7 +234,7 @@ export class PendingWatch {
   #skipIfIdle(isAnswered: boolean): void {
     const world = this.#world;
     const isStuck = world.now - this.#movedAt >= patienceMs;
-    if (!isStuck && !isAnswered) return;
+    if (!isAnswered && (!isStuck || world.now < this.#askingUntil)) return;
     const runners = this.runners();
     const roomMs = this.#retries?.check(runners) ?? Infinity;
     // The operator is about to retry held work.
@@ -206,6 +252,7 @@ export class PendingWatch {
         add(at - now, name === attemptTimer ? nearMs.work : nearMs.timer);
       }
     }
+    if (this.#idleMs > 0) far.push(this.#idleMs + leadMs);
     if (far.length === 0 || world.activities.isBusy) return;
     const isIdle = this.#services.size > 0 && near.length === 0 && this.#areWhole(runners);
     if (!isIdle && !isStuck) return;
@@ -213,6 +260,7 @@ export class PendingWatch {
     const mayBeWorking = this.#services.size === 0 && this.#skips === 0 &&
       (near.length > 0 || !isAnswered);
     if (mayBeWorking && world.now - this.#movedAt < this.#livenessMs / 2) return;
+    if (isAnswered && this.holdsSkip()) return;
     // A client waits only for its latest request.
     const isStepwise = isAnswered && this.#skips++ < stepwiseSkipsMax;
     world.skip(Math.min(roomMs, (isStepwise ? least(far) : most(far)) - leadMs));
@@ -235,14 +283,33 @@ export class PendingWatch {
     return own.length >= (shardIn(own[0]?.name ?? "", agent)?.into ?? 1) ? own : [];
   }
 
-  /** The agents and shards that run now. */
+  /** The agents and shards that run now; once the faults are over, on the healed boxes. */
   runners(): Runner[] {
+    const runners = this.#runnersOn(this.#core);
+    for (const { name, state } of runners.values()) {
+      if (ledgerOf(state) !== undefined) this.#services.add(name);
+    }
+    for (const name of this.#services) {
+      // It has ended, or is left without a quorum.
+      if (this.#core && !runners.has(name) && !this.#canRun(name)) {
+        this.#services.delete(name);
+      }
+    }
+    return [...runners.values()];
+  }
+
+  /** Also those on boxes that stay cut off or paused, which invariants still see. */
+  allRunners(): Runner[] {
+    return [...this.#runnersOn(undefined).values()];
+  }
+
+  #runnersOn(boxes: readonly string[] | undefined): Map<string, Runner> {
     const runners = new Map<string, Runner>();
     for (const entry of this.#grid.agents.values()) {
       const { id, type, box } = entry;
       const isExecutor = roleOf(type) === "executor";
       if (!isExecutor && roleOf(type) !== undefined) continue;
-      if (this.#core?.includes(box) === false) continue;
+      if (boxes?.includes(box) === false) continue;
       const name = isExecutor ? groupOf(id) : ownNameOf(entry);
       const state = this.#world.stateOf(id);
       const runner = state && (isExecutor ? actingIn(state) : {
@@ -254,15 +321,8 @@ export class PendingWatch {
       });
       if (runner === undefined || (runners.get(name)?.term ?? 0) > runner.term) continue;
       runners.set(name, { ...runner, agent: ownNameOf(entry), name, box });
-      if (ledgerOf(runner.state) !== undefined) this.#services.add(name);
     }
-    for (const name of this.#services) {
-      // It has ended, or is left without a quorum.
-      if (this.#core && !runners.has(name) && !this.#canRun(name)) {
-        this.#services.delete(name);
-      }
-    }
-    return [...runners.values()];
+    return runners;
   }
 
   #canRun(name: string): boolean {

@@ -31,7 +31,9 @@ import { generatedWorkload } from "./generated.ts";
 import { withGeneratedStandIns } from "./generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "./mail.ts";
 import { operated, workFaultsOf } from "./operated.ts";
+import { beforeOverdue } from "./overdue.ts";
 import { PendingWatch } from "./pending.ts";
+import { revivalsIn } from "./revivals.ts";
 import type { ScriptedClient } from "./scripted_client.ts";
 import { type SkippingPlay, unendedAdvice } from "./scripted_play.ts";
 import { terminalWorkload } from "./terminal.ts";
@@ -77,6 +79,7 @@ export function gridScenario(given: GridSimulation): Scenario {
     ...plain,
     advice: (isReached) => [
       ...unendedAdvice(parts.scriptedClients ?? [], isReached),
+      ...plain.advice?.(isReached) ?? [],
       ...adviceFor(parts, workload, isReached, coverage?.unreached(isReached)),
     ],
     play(stage) {
@@ -114,12 +117,14 @@ function scenarioOf(parts: GridSimulation): Scenario {
     spares: [...simulation.faults.spares, ...hasLeases(parts) ? ["jump"] as const : []],
     exposure: () => exposureOf(parts),
     sometimes: [...simulation.sometimes, ...workload.sometimes ?? []],
+    advice: (isReached) => revivalsIn(agents, isReached),
     // We cannot know what the agents of a grid file do on their own.
     writesByItself: true,
     ...stackOf === undefined ? {} : { stackOf },
     play(stage) {
       const play = workload.play(stage);
-      const invariants = withReads(parts.invariants, stage);
+      const patient = beforeOverdue(parts.invariants, stage.world, () => pending.allRunners());
+      const invariants = withReads(patient, stage);
       const watch = new InvariantWatch(stage.world, invariants, stage.violated, grid);
       if (parts.shown !== undefined) watch.shown = parts.shown;
       const replicated = new Replicated(stage.world, grid, stage.violated);
@@ -129,6 +134,8 @@ function scenarioOf(parts: GridSimulation): Scenario {
         ...operated(watched(play, watch, replicated, pending), stage, pending, {
           agents,
           standIns,
+          hasOwnClients: hasOwnClients(parts),
+          hasModel: judging !== undefined,
         }),
         ...play.core === undefined && !replicated.isAny ? {} : {
           core: (random) =>
@@ -138,6 +145,11 @@ function scenarioOf(parts: GridSimulation): Scenario {
       };
     },
   });
+}
+
+/** A rehearsal brings a workload in the place of that of its file. What is typed at a terminal is lost in a crash. */
+function hasOwnClients({ simulation: { workload }, workload: given }: GridSimulation): boolean {
+  return given === undefined && typeof workload !== "string" && workload.type !== "terminal";
 }
 
 /** The checks of the host are about activities. */

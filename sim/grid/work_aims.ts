@@ -13,27 +13,37 @@ import type { Attempt, Trouble } from "../world/activities.ts";
 import type { Mail } from "../world/event.ts";
 import type { PendingWatch } from "./pending.ts";
 import { type Course, type Letter, WorkDelay } from "./work_delays.ts";
-import { describeWait, keyOf, type Wait, waitsOf } from "./work_waits.ts";
-import { remarkNote } from "../world/service_words.ts";
+import { describeWait, keyOf, remark, type Wait, waitsOf } from "./work_waits.ts";
 
 /** A step of the schedule that has not struck yet. */
 interface Armed {
   readonly kind: AimedFault;
   readonly random: Random;
   readonly crashes: Crashes;
+  readonly isLate: boolean;
   /** The work that it has let pass, and the sorts of that work. */
   readonly passed: Set<string>;
 }
 
 /** How likely a fault strikes the first work of its sort. Later work has a third of that, so that rare sorts get their turn. */
 function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: Wait): number {
-  if (fault === "busyCrash") return isDurable ? 0.15 : 0.75;
+  if (fault === "busyCrash") return kind === "activity" || !isDurable ? 0.75 : 0.25;
   return kind === "question" && inMs === Infinity ? 0.15 : 0.75;
+}
+
+export interface WorkAimsOptions {
+  /** For each agent whose work is aimed at, its `asks`. */
+  readonly asks: ReadonlyMap<string, { readonly [question: string]: string }>;
+  /** Whether the clients go on after a crash that comes once the other faults are over. */
+  readonly survivesLateCrashes: boolean;
+  /** Arms `longIdle`, which waits for the end of all work. */
+  armIdle(random: Random): void;
 }
 
 export class WorkAims implements Aiming {
   readonly #stage: Stage<string>;
   readonly #pending: PendingWatch;
+  readonly #options: WorkAimsOptions;
   readonly #armed = new Set<Armed>();
   /** One at a time, since each decides how time passes. */
   #running: WorkDelay | undefined;
@@ -44,26 +54,25 @@ export class WorkAims implements Aiming {
   /** The crashes that wait for a commit. Each returns whether its wait is over. */
   #cues: (() => boolean)[] = [];
   #healedAt = Infinity;
+  /** True for a moment after a late crash, so that the time for liveness counts from there. */
+  #hasJustCrashed = false;
   readonly #agents: ReadonlySet<string>;
   /** The types of questions, and of their answers. */
   readonly #asked: ReadonlySet<string>;
 
-  /** @param asks For each agent whose work is aimed at, its `asks`. */
-  constructor(
-    stage: Stage<string>,
-    pending: PendingWatch,
-    asks: ReadonlyMap<string, { readonly [question: string]: string }>,
-  ) {
+  constructor(stage: Stage<string>, pending: PendingWatch, options: WorkAimsOptions) {
+    const { asks } = this.#options = options;
     this.#stage = stage;
     this.#pending = pending;
     this.#agents = new Set(asks.keys());
     this.#asked = new Set([...asks.values()].flatMap((each) => Object.entries(each).flat()));
   }
 
-  arm({ kind, seed }: AimedAct, crashes: Crashes): void {
+  arm({ kind, seed, isLate }: AimedAct, crashes: Crashes): void {
     const { world } = this.#stage;
     const random = seededRandom(deriveSeed(BigInt(seed), kind));
-    this.#armed.add({ kind, random, crashes, passed: new Set() });
+    if (kind === "longIdle") return this.#options.armIdle(random);
+    this.#armed.add({ kind, random, crashes, isLate: isLate === true, passed: new Set() });
     if (this.#whole !== undefined) return;
     this.#whole = new WholeAgents(world.grid.agents.values());
     world.handlers.observe({
@@ -74,12 +83,12 @@ export class WorkAims implements Aiming {
   }
 
   get isStriking(): boolean {
-    return this.#running !== undefined;
+    return this.#running !== undefined || this.#hasJustCrashed;
   }
 
   heal(): void {
     this.#healedAt = this.#stage.world.now;
-    if (this.#asked.size > 0) return;
+    if (this.#options.survivesLateCrashes || this.#asked.size > 0) return;
     for (const armed of this.#armed) if (armed.kind === "busyCrash") this.#armed.delete(armed);
   }
 
@@ -96,11 +105,16 @@ export class WorkAims implements Aiming {
       : [];
     this.#actingAgents.clear();
     for (const wait of waits) {
-      // Deep states are mostly reached once the faults are over, and a plain question may be asked only there.
-      if (this.#healedAt < Infinity && (wait.kind !== "question" || wait.isDurable)) continue;
+      if (!this.#mayCrash(wait)) continue;
       const armed = this.#choose("busyCrash", wait);
       if (armed !== undefined) return this.#crash(armed, wait);
     }
+  }
+
+  /** Deep states are mostly reached once the faults are over, and a plain question may be asked only there. */
+  #mayCrash({ kind, isDurable }: Wait): boolean {
+    return this.#healedAt === Infinity || this.#options.survivesLateCrashes ||
+      (kind === "question" && !isDurable);
   }
 
   #waits(isWanted = (agent: string) => this.#agents.has(agent)): Wait[] {
@@ -121,21 +135,29 @@ export class WorkAims implements Aiming {
       if (armed.kind !== kind || passed.has(key)) continue;
       const chance = chanceOf(kind, wait) / (passed.has(sort) ? 3 : 1);
       passed.add(key).add(sort);
+      if (armed.isLate && this.#healedAt === Infinity) continue;
       if (random() < chance) return armed;
     }
     return undefined;
   }
 
   #crash(armed: Armed, wait: Wait): void {
-    const { world } = this.#stage;
+    const { world, count } = this.#stage;
     const { random, crashes } = armed;
     const { box } = wait.runner;
     if (!crashes.victims.has(box)) return;
     const kill = () => {
       const isPending = (each: Wait) => keyOf(each) === keyOf(wait) && each.runner.box === box;
-      if (!this.#waits().some(isPending) || !this.#armed.delete(armed)) return;
-      this.#remark(wait, `its box is killed while ${describeWait(wait)} is pending`);
+      if (!this.#mayCrash(wait) || !this.#waits().some(isPending) || !this.#armed.delete(armed)) {
+        return;
+      }
+      remark(world, wait.runner, `its box is killed while ${describeWait(wait)} is pending`);
+      count(`fault.busyCrash.${wait.kind}`);
       crashes.kill(box);
+      if (this.#healedAt === Infinity) return;
+      count("fault.busyCrash.late");
+      this.#hasJustCrashed = true;
+      world.at(world.now, () => this.#hasJustCrashed = false);
     };
     // A question may be answered within a millisecond.
     const delayUs = wait.kind === "question" ? 0 : randomInteger(random, 0, 5000);
@@ -195,7 +217,7 @@ export class WorkAims implements Aiming {
       waits: () => this.#waits(),
       healedAt: () => this.#healedAt,
       isWhole: () => this.#pending.isWhole,
-      remark: (words) => this.#remark(wait, words),
+      remark: (words) => remark(world, wait.runner, words),
     });
     const course = courseOf(delay);
     this.#running = delay;
@@ -206,12 +228,5 @@ export class WorkAims implements Aiming {
       else world.at(world.now + ms, goOn);
     };
     goOn();
-  }
-
-  #remark({ runner }: Wait, words: string): void {
-    const { transcript, nowUs: atUs, grid } = this.#stage.world;
-    const box = grid.boxes.find((each) => each === runner.box);
-    const note = { agent: undefined, event: remarkNote, detail: `${runner.agent}: ${words}` };
-    if (box !== undefined) transcript.record({ kind: "note", atUs, box, note });
   }
 }

@@ -2,8 +2,10 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { ownNameOf } from "../../core/grid/grid.ts";
 import { parseTimerKey } from "../../core/host/work/entities.ts";
 import { ledgerOf } from "../../core/host/records/ledger.ts";
+import { remarkNote } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 import { isRetention } from "../world/workflow_runs.ts";
 import { pendingIn, type Runner } from "./work_checks.ts";
@@ -36,6 +38,20 @@ export function describeWait({ kind, name, entity, isDurable }: Wait): string {
   if (kind === "request") return "the answer to a request";
   const sort = kind !== "question" ? "" : isDurable ? "durable " : "plain ";
   return `the ${sort}${kind} ${name}${entity === undefined ? "" : ` of ${entity}`}`;
+}
+
+/** Tells the story something about an agent. Words such as `of key1` tie it to that entity. */
+export function remark(
+  world: World,
+  { agent, box: home }: { readonly agent: string; readonly box?: string },
+  words: string,
+): void {
+  const { transcript, nowUs: atUs, grid } = world;
+  const box = home === undefined
+    ? grid.agents.values().find((entry) => ownNameOf(entry) === agent)?.box
+    : grid.boxes.find((each) => each === home);
+  const note = { agent: undefined, event: remarkNote, detail: `${agent}: ${words}` };
+  if (box !== undefined) transcript.record({ kind: "note", atUs, box, note });
 }
 
 export function waitsOf(runner: Runner, world: World): Wait[] {

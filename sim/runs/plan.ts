@@ -76,6 +76,8 @@ export function makePlan(scenario: Scenario, seed: bigint, changes: Changes = {}
   const { calmMs = calmMsDefault, safetyMs: [least, most] = safetyMsDefault } = scenario;
   const { steps, script = [] } = changes;
   const without = withSpecialCases(changes.without ?? []);
+  // It is no special case of `idle`, which a grid without alarms never has.
+  if (without.includes("idle")) without.push("longIdle");
   const isCalm = isAll(without);
   const drawnMs = randomInteger(seededRandom(deriveSeed(seed, "safety phase")), least, most);
   // The user of `ovid play` gets as much time as there can be.
@@ -177,6 +179,7 @@ export function climateOf(scenario: Scenario, sizes: Sizes<string>): Climate {
       ...handsOver(scenario, sizes) ? [] : ["stop"] as const,
       ...scenario.standIns === undefined ? activityFaults : [],
       ...scenario.course === undefined ? fileFaults : aimedFaults,
+      ...scenario.old === undefined ? [] : ["longIdle"] as const,
       ...scenario.hasAlarms ? [] : ["idle"] as const,
       ...[...workFaults, ...aimedFaults].filter((kind) => !scenario.workFaults?.includes(kind)),
       ...hasWrongClocks(scenario) ? [] : ["wrongClock"] as const,

@@ -6,7 +6,7 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
-import { formatStep } from "../faults/schedule.ts";
+import { formatStep } from "../faults/step_words.ts";
 import { abbreviatorOf, type Cut, nameCut, shortenerOf } from "../narrative/abbreviations.ts";
 import type { Entity } from "../narrative/entry.ts";
 import { withoutInternals } from "../narrative/workflow_ends.ts";

@@ -367,7 +367,8 @@ class Run {
       injector.heal(core);
     }
     if (!this.#plan.isCalm) this.#cutLink(play);
-    this.#awaitAnswers(play);
+    if (change === undefined && upgrades.length === 0) play.rounds?.allow();
+    do this.#awaitAnswers(play); while (play.rounds?.beginNext());
     play.aiming?.disarm();
     if (upgrades.length === 0) this.#startCold(play, exposure, core, injector);
     if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
@@ -468,7 +469,7 @@ class Run {
       if (seen === undefined) return play.broken?.();
       return { expected: `all pending work to end ${inTime}`, seen };
     };
-    this.#await(play, () => play.converged?.() ?? true, {
+    this.#await(play, () => play.rounds?.isDue || (play.converged?.() ?? true), {
       withinMs,
       get what() {
         const pending = play.pending?.();

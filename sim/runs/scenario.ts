@@ -103,12 +103,28 @@ export interface ChangePlay {
   restartFrom(act: WrongFile): boolean;
 }
 
+/**
+ * Further rounds of requests and of waiting, after the faults. Each has the full time for liveness.
+ *
+ * @internal
+ */
+export interface Rounds {
+  /** Whether the next one wants to begin before the work of this one has ended. */
+  readonly isDue: boolean;
+  /** The faults are over, and this run may have rounds. */
+  allow(): void;
+  /** Returns false if there is none left. */
+  beginNext(): boolean;
+}
+
 /** The workload of one run, and its checks. */
 export interface Play {
   /** @internal */
   readonly change?: ChangePlay;
   /** @internal */
   readonly aiming?: Aiming;
+  /** @internal */
+  readonly rounds?: Rounds;
   /** How many operations were answered; a run that ends with none has failed. */
   committed(): number;
   /** Whether all requests are answered; called after every event. */

@@ -11,6 +11,7 @@ import type { Invariant } from "../../sim/grid/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { makePlan } from "../../sim/runs/plan.ts";
 import { type Result, runScenario } from "../../sim/runs/run.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
 import type { StandIns } from "../../sim/world/stand_in.ts";
 import { withSmallLimits } from "../rigs/small_limits.ts";
 
@@ -23,7 +24,9 @@ export interface Service {
   readonly faults?: object;
 }
 
-function scenarioOf({ agents, invariant, standIns, isReplicated, faults = {} }: Service) {
+export function scenarioOf(
+  { agents, invariant, standIns, isReplicated, faults = {} }: Service,
+): Scenario {
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
   const entries = agents.map(({ type }, index) => [type, {
     type: `./${type}.ts`,

@@ -38,7 +38,7 @@ Deno.test("the time of day is a whole number in a rig", () => {
   const agent = rig(note, { wallNow: 1000, peers: ["ann"] });
   agent.advance(0.25);
   agent.request("ann", { type: "go", key: "a" });
-  assertEquals(agent.state.durable.updatedAt, 1000);
+  assertEquals(agent.state.durable, { updatedAt: 1000 });
   agent.advance(20);
-  assertEquals(agent.state.durable.updatedAt, 1011);
+  assertEquals(agent.state.durable, { updatedAt: 1011 });
 });

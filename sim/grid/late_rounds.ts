@@ -1,0 +1,88 @@
+// What a run does once all is answered and its long waits are skipped: clients ask again, and time passes although
+// nothing is pending. Deep states, such as that after a sleep of days, are reached only then.
+
+import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import type { Rounds, Stage } from "../runs/scenario.ts";
+import type { PendingWatch } from "./pending.ts";
+
+const hourMs = 3_600_000;
+
+/** `longIdle` lasts from an hour to 2 ** this many, which is almost a year. */
+const doublingsMax = 13;
+
+/** How often clients ask again in one run, at most. They also do after `longIdle`. */
+const callsMax = 3;
+
+/** How likely they ask between two skips. The last call of a run waits until nothing is left to skip. */
+const earlyChance = 1 / 3;
+
+export interface LateRoundsOptions {
+  /** Makes all clients ask; undefined if they may not. */
+  readonly call: (() => void) | undefined;
+  /** False if a model judges the answers: it knows nothing of what expires without an alarm. */
+  readonly callsAfterIdle: boolean;
+}
+
+export class LateRounds implements Rounds {
+  isDue = false;
+  readonly #stage: Stage<string>;
+  readonly #pending: PendingWatch;
+  readonly #options: LateRoundsOptions;
+  readonly #random: Random;
+  #calls: number;
+  /** How much time had been skipped when the clients last asked; undefined until the first round may begin. */
+  #askedAtSkippedMs: number | undefined;
+  /** For how long `longIdle` will last; 0 if it is not armed. */
+  #idleMs = 0;
+
+  constructor(stage: Stage<string>, pending: PendingWatch, options: LateRoundsOptions) {
+    this.#stage = stage;
+    this.#pending = pending;
+    this.#options = options;
+    this.#random = seededRandom(deriveSeed(stage.world.seed, "late rounds"));
+    this.#calls = options.call === undefined ? 0 : randomInteger(this.#random, 1, callsMax);
+    pending.holdsSkip = () =>
+      this.isDue ||= this.#calls > 1 && this.#hasSkipped && this.#random() < earlyChance;
+  }
+
+  /** Arms the fault `longIdle`. */
+  armIdle(random: Random): void {
+    this.#idleMs = hourMs * 2 ** randomInteger(random, 0, doublingsMax);
+  }
+
+  allow(): void {
+    this.#askedAtSkippedMs = this.#stage.world.skippedMs;
+  }
+
+  beginNext(): boolean {
+    this.isDue = false;
+    if (this.#calls > 0 && this.#hasSkipped) this.#call();
+    else if (this.#idleMs > 0) this.#idle();
+    else {
+      this.#calls = 0;
+      return false;
+    }
+    return true;
+  }
+
+  get #hasSkipped(): boolean {
+    return this.#stage.world.skippedMs > (this.#askedAtSkippedMs ?? Infinity);
+  }
+
+  #call(): void {
+    const { world, count } = this.#stage;
+    this.#calls--;
+    this.#askedAtSkippedMs = world.skippedMs;
+    count("asked after a skip");
+    this.#pending.beginRound();
+    this.#options.call?.();
+  }
+
+  #idle(): void {
+    const { call, callsAfterIdle } = this.#options;
+    this.#stage.count("fault.longIdle");
+    this.#pending.beginRound(this.#idleMs);
+    this.#idleMs = 0;
+    this.#calls = call !== undefined && callsAfterIdle ? 1 : 0;
+  }
+}
