@@ -95,7 +95,9 @@ export class ScriptedPlayer implements Client {
   get waitsFor(): string | undefined {
     if (this.done) return undefined;
     const { place } = this.#code;
-    return `scripted client ${this.box} has not ended${place ? `, and waits at ${place}` : ""}`;
+    const where = place === undefined ? "" : `, and waits at ${place}`;
+    const hint = this.isBusy ? " (only a sleep of a second or more skips time)" : "";
+    return `scripted client ${this.box} has not ended${where}${hint}`;
   }
 
   /** Its code alone decides when it asks. */

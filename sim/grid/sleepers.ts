@@ -2,6 +2,7 @@
 // before they wake. So time is skipped from one piece of pending work to the next, each time that the agents are idle.
 
 import { isQueued } from "../../core/host/records/ledger.ts";
+import { isRetention } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
 import type { PendingWatch } from "./pending.ts";
 import { pendingIn } from "./work_checks.ts";
@@ -116,6 +117,8 @@ export class Sleepers {
     for (const runner of pending?.runners() ?? []) {
       const wallNow = world.timeOfDay(runner.box).agreed;
       for (const [, work] of pendingIn(runner)) {
+        // Invariants may read the runs that have ended, so only a sleep that asks for it passes their deletion.
+        if (isRetention(runner, work)) continue;
         if (work.isHeld) return undefined;
         if (work.kind === "question") {
           if (!isHealed || wallNow - work.since < questionMs) return undefined;

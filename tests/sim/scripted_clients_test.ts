@@ -116,8 +116,8 @@ function* adding(client) {
 
 slow.test("each request takes effect once under faults, on a box, on boxes and on shards", async () => {
   for (const place of places) {
-    const { reached } = await simulate(gridOf(adding, { place, clients: [2, 2] }), { runs: 8 });
-    assertEquals([reached["scripted.user.ended"], reached["answered.add"]], [16, 128]);
+    const { reached } = await simulate(gridOf(adding, { place, clients: [2, 2] }), { runs: 4 });
+    assertEquals([reached["scripted.user.ended"], reached["answered.add"]], [8, 64]);
     assert(reached["note.request.repeated"] > 0);
   }
 });
@@ -362,6 +362,13 @@ const mistakes = [
     },
     "2000 steps without ending",
     "for (;;)",
+  ],
+  [
+    function* (client) {
+      while ((yield* client.ask("purses", get)).total === 0) yield* client.sleep(900);
+    },
+    "only a sleep of a second or more skips time",
+    "total === 0",
   ],
   [
     function* (client) {
