@@ -106,7 +106,7 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
     }),
     [
       '.workload.type is "terminl", expected one of terminal, mail, generated; perhaps "terminal"',
-      ".invariant is not known to a simulation, expected one of doc, workload, model, invariants, activities, livenessMs, faults, " +
+      ".invariant is not known to a simulation, expected one of doc, workload, scriptedClients, model, invariants, activities, livenessMs, faults, " +
       'sometimes; perhaps "invariants"',
       '.model is "kvv", expected kv or counter or the path of a .ts or .js file',
       '.faults.spares[0] is "los", expected one of loss, duplicate, reorder, delay, heavyTail, clog, ' +
