@@ -32,7 +32,7 @@ import { formatRequest, makeAsker, numberIn, parseMessage } from "./asker.ts";
 import { isPresent, OpenRequests, retryMsDefault, withheld } from "./open_requests.ts";
 import type { Aim } from "../generated/knowledge.ts";
 import { type Rival, Rivals } from "./rivals.ts";
-import { hasShards } from "./replicated.ts";
+import { groupsIn, hasShards } from "./replicated.ts";
 
 export { formatRequest, makeAsker, parseMessage };
 
@@ -306,6 +306,9 @@ function askersOf(
 
 const thinkMsMax = 15_000;
 
+/** The longest pause after the faults, in a grid with groups. Their heartbeats would fill a longer one. */
+const healedThinkMsMax = 20;
+
 class MailClient implements Client, Rival {
   committed = 0;
   readonly box: string;
@@ -320,6 +323,9 @@ class MailClient implements Client, Rival {
   #asked = 0;
   #owed = false;
   #finished = false;
+  /** Whether it makes only short pauses once the faults are over, and whether they are. */
+  readonly #willHurry: boolean;
+  #hurries = false;
   /** Counts the plans to ask: those before the last one are ignored. */
   #plans = 0;
   #lives = 0;
@@ -343,6 +349,9 @@ class MailClient implements Client, Rival {
     const think = paceOf(stage.random, stage.sizes.requests, stage.safetyMs);
     // The faults of a change last longer, and so would pauses. Two of them must not use up the time for an answer.
     this.#think = stage.world.staging ? () => Math.min(think(), thinkMsMax) : think;
+    // An upgrade and a change need requests that come after their groups have settled.
+    this.#willHurry = oldBoxes === 0 && !stage.world.staging &&
+      groupsIn(stage.world.grid) !== undefined;
     this.#plan();
   }
 
@@ -374,7 +383,8 @@ class MailClient implements Client, Rival {
 
   heal(): void {
     this.#owed = true;
-    if (!this.#finished) return;
+    this.#hurries = this.#willHurry;
+    if (!this.#finished && !this.#hurries) return;
     this.#finished = false;
     if (this.#sent === undefined) this.#plan();
   }
@@ -394,7 +404,7 @@ class MailClient implements Client, Rival {
     this.#onReply(this.#sent, parseMessage(output.text));
   }
 
-  #plan(afterMs = this.#think()): void {
+  #plan(afterMs = this.#think() % (this.#hurries ? healedThinkMsMax : Infinity)): void {
     const { world, sizes } = this.#stage;
     const plan = ++this.#plans;
     world.at(world.now + afterMs, () => {

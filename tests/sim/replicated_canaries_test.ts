@@ -208,18 +208,18 @@ const canaries: readonly [what: string, trial: Trial, rules: Partial<Rules>, see
     "an answer that leaves before its records are committed",
     additions,
     { mayLeave: () => true },
-    11,
+    16,
   ],
   ["a read at a deposed leader", reads, {
     mayLeave: (isCommitted, appends) => isCommitted || appends === 0,
-  }, 11],
+  }, 363],
   ["a request that is executed by two executors", { ...additions, deadlineMs: 200 }, {
     mayReturn: () => true,
   }, 2],
   ["a shard map that differs between boxes", keys, {
     shardOf: (value, into, proxy) => shardOf(`${value}${proxy}`, into),
   }],
-  ["a timer that survives its leader", alarms, { isLatest: () => true }, 6],
+  ["a timer that survives its leader", alarms, { isLatest: () => true }, 18],
 ];
 
 for (const [what, trial, rules, recorded = 1] of canaries) {

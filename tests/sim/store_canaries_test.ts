@@ -91,7 +91,7 @@ const canaries: readonly [
   seed: number,
   home?: object,
 ][] = [
-  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 86],
+  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 39],
   [
     "a position written apart from its rows",
     {
@@ -99,7 +99,7 @@ const canaries: readonly [
         [true, false].map((isRow) => changes.filter(([table]) => (table !== "meta") === isRow)),
     },
     /have the receipts/,
-    1,
+    17,
   ],
   ["a changed entity evicted", { mayForget: () => true }, /have the receipts/, 2],
   [
@@ -110,7 +110,7 @@ const canaries: readonly [
     threeBoxes,
   ],
   ["a row missed by a scan", { resumeAt: keyAfter }, differs, 4, threeBoxes],
-  ["a log cut before a copy has read it", { hasRecordsAfter: () => true }, differs, 3, threeBoxes],
+  ["a log cut before a copy has read it", { hasRecordsAfter: () => true }, differs, 4, threeBoxes],
 ];
 
 for (const [what, rules, failure, recorded, home] of canaries) {
