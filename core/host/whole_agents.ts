@@ -97,7 +97,10 @@ export function agentIn(state: ExecutorState) {
   const [id] = host.agents;
   const inspected = id && host.inspect(id);
   if (id === undefined || inspected?.status !== "running") return undefined;
-  return { id, term, host, ...inspected, isCommitted: committing === undefined };
+  // Checks ask after most events, and a spread is slow.
+  const { status: life, state: own, definition, tainted } = inspected;
+  const isCommitted = committing === undefined;
+  return { id, term, host, status: life, state: own, definition, tainted, isCommitted };
 }
 
 /**

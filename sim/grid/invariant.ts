@@ -172,7 +172,7 @@ const reading = {
   nothing: 0,
   states: 1,
   synced: 2,
-  /** The time, or the states of Ovid's own agents. */
+  /** The time, printed lines, or the states of Ovid's own agents. */
   anything: 3,
 } as const;
 
@@ -262,12 +262,14 @@ export class InvariantWatch {
 
   /** Whether the grid file names an agent, and it is no replica. One with `boxes` has no entry of its own. */
   #isOwn(agent: AgentId): boolean {
-    return this.#own.get(agent) ?? this.#own.getOrInsertComputed(agent, () => {
-      const { agents } = this.#world.grid;
-      if (!this.#grid.agents.has(agent)) return !agents.has(agent);
-      return !new WholeAgents(agents.values()).isPart(agent) &&
-        !this.#world.inspect(agent)?.definition.replica;
-    });
+    const known = this.#own.get(agent);
+    if (known !== undefined) return known;
+    const { agents } = this.#world.grid;
+    const isOwn = this.#grid.agents.has(agent)
+      ? !new WholeAgents(agents.values()).isPart(agent) &&
+        !this.#world.inspect(agent)?.definition.replica
+      : !agents.has(agent);
+    return this.#own.getOrInsert(agent, isOwn);
   }
 
   /** Checks the grid after an event. */
@@ -417,12 +419,11 @@ export class InvariantWatch {
   #view(scene: Scene): View {
     const world = this.#world;
     let agents: readonly AgentView<unknown>[] | undefined;
-    const all = () =>
-      agents ??= scene.agents().map(({ id, box, type, state, synced }) => (
-        { id, box, type, state: this.#readOnly.show(state), synced }
-      ));
+    const show = ({ id, box, type, state, synced }: Sighting): AgentView<unknown> => (
+      { id, box, type, state: this.#readOnly.show(state), synced }
+    );
     const ofType = <S>({ type }: AgentDefinition<S>, level: number) => {
-      const found = all().filter((each) => each.type === type);
+      const found = scene.agents().filter((each) => each.type === type).map(show);
       // Its box may be down. But an invariant that looks at nothing in all runs would always hold.
       if (found.length === 0 && !world.types.has(type)) {
         throw new TypeError(`the grid has no agent whose definition has the type "${type}"`);
@@ -440,7 +441,7 @@ export class InvariantWatch {
         return unwatched(scene.wallNow);
       },
       get agents() {
-        return unwatched(all());
+        return unwatched(agents ??= scene.agents().map(show));
       },
       of: (definition) => ofType(definition, reading.synced),
       entities<D>(definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>) {
@@ -458,7 +459,7 @@ export class InvariantWatch {
         if (!states.has(name)) throw new TypeError(`the grid names no stand-in "${name}"`);
         return this.#reads(reading.states, this.#readOnly.show(states.get(name) as S));
       },
-      printed: (agent) => this.#reads(reading.states, [...scene.printed(agent)]),
+      printed: (agent) => unwatched([...scene.printed(agent)]),
     };
   }
 
@@ -496,10 +497,22 @@ export class InvariantWatch {
       const shown = this.shown(definition, life);
       // While an executor gathers steps for one commit, none is under way.
       const synced = isCommitted && !fieldsOf(state).gathers;
-      const agent = { id, box, ...typeOf(definition), synced, name: groupOf(executor), life };
       this.#terms.set(shard, term);
-      if (shown === undefined) views.delete(shard);
-      else views.set(shard, [{ ...agent, state: shown }, since]);
+      if (shown === undefined) {
+        views.delete(shard);
+        continue;
+      }
+      const name = groupOf(executor);
+      views.set(shard, [{
+        id,
+        box,
+        type: definition.type,
+        isKeyed: definition.keyedBy !== undefined,
+        state: shown,
+        name,
+        life,
+        synced,
+      }, since]);
     }
     return [...views.values()];
   }
@@ -511,7 +524,8 @@ export class InvariantWatch {
     return shown && {
       id,
       box,
-      ...typeOf(inspected.definition),
+      type: inspected.definition.type,
+      isKeyed: inspected.definition.keyedBy !== undefined,
       state: shown,
       name: this.#past && this.#isOwn(id) ? id : undefined,
       life: inspected.state,
@@ -530,5 +544,3 @@ export class InvariantWatch {
     this.#unsynced.set(box, (this.#unsynced.get(box) ?? 0) + records);
   }
 }
-
-const typeOf = ({ type, keyedBy }: AgentDefinition) => ({ type, isKeyed: keyedBy !== undefined });

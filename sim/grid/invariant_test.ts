@@ -278,7 +278,7 @@ Deno.test("an invariant is checked again only if what it has read may have chang
     return checks;
   };
   assertEquals(checksWhileIdle((view) => view.of(keeper)), 1);
-  assertEquals(checksWhileIdle((view) => view.printed("a")), 1);
+  assertEquals(checksWhileIdle((view) => view.printed("a")), 5);
   assertEquals(checksWhileIdle((view) => [view.of(keeper), view.now]), 5);
   assertEquals(checksWhileIdle((view) => [view.of(keeper), view.wallNow]), 5);
   assertEquals(checksWhileIdle((view) => view.agents), 5);

@@ -63,15 +63,15 @@ export class PastViews<W> {
   add(when: W, { now, wallNow, standIns, agents, printed }: Scene, actingAgent?: string): void {
     if (this.#checks?.length === checksMax) this.#checks = undefined;
     if (this.#checks === undefined) return;
-    const seen = agents().map((each) =>
-      [each, this.follow(each, each.id === actingAgent)] as const
-    );
+    const seen = agents();
+    const versions = seen.map((each) => this.follow(each, each.id === actingAgent));
     const lines = this.#lines;
     this.#checks.push([when, {
       now,
       wallNow,
       standIns: this.#standIns = copyOf(standIns, this.#standIns),
-      agents: () => seen.map(([each, { state }]) => ({ ...each, state })),
+      agents: () =>
+        seen.map((each, index) => ({ ...each, state: (versions[index] ?? each).state })),
       printed: (agent) => printed(agent).slice(0, lines.get(agent) ?? 0),
     }]);
   }

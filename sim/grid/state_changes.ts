@@ -5,7 +5,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { WorldEvent } from "../world/event.ts";
+import { isLink, type WorldEvent } from "../world/event.ts";
 import type { World } from "../world/world.ts";
 
 /** What an executor shows of the agent that it runs. */
@@ -58,7 +58,7 @@ export class StateChanges {
     });
   }
 
-  /** Grows whenever a state, a stand-in, the printed lines or the set of running agents may have changed. */
+  /** Grows whenever a state, a stand-in or the set of running agents may have changed. */
   get states(): number {
     return this.#isAlwaysChanging ? ++this.#states : this.#states;
   }
@@ -70,7 +70,8 @@ export class StateChanges {
 
   #onEvent(event: WorldEvent): void {
     const { kind } = event;
-    if (kind === "mail" || kind === "wake") return;
+    if (kind === "mail" || kind === "wake" || kind === "input" || kind === "output") return;
+    if (kind === "snapshot" || isLink(event)) return;
     if (kind === "append" || kind === "sync") {
       if (this.#boxes.has(event.box)) this.#syncs++;
     } else if (kind !== "note" || event.note.event === "activity.acts") this.#states++;
