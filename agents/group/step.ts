@@ -375,8 +375,11 @@ export function isMember(step: Step, agent: AgentId): boolean {
 
 /** The other agents of the configuration. */
 export function othersOf(step: Step): AgentId[] {
-  return step.consensus.members(step).map(({ agent }) => agent)
-    .filter((agent) => agent !== step.ctx.self);
+  const others: AgentId[] = [];
+  for (const { agent } of step.consensus.members(step)) {
+    if (agent !== step.ctx.self) others.push(agent);
+  }
+  return others;
 }
 
 /** How many replicas make a quorum of the configuration. */

@@ -268,13 +268,22 @@ export function newDurable(machine: string, state: Data, replicas: readonly Agen
   };
 }
 
+/** A simulation asks after every handler, and a Set of so few members would cost more than all other checks. */
+function areDistinct(members: readonly { readonly agent: string }[]): boolean {
+  for (let later = 1; later < members.length; later++) {
+    for (let earlier = 0; earlier < later; earlier++) {
+      if (members[earlier]?.agent === members[later]?.agent) return false;
+    }
+  }
+  return true;
+}
+
 /** @throws {Error} if an invariant of {@linkcode ReplicaState} is broken. */
 export function checkReplica(state: ReplicaState): void {
   const { durable } = state;
   const { application, op: checkpointed } = durable.checkpoint;
   assert(durable.replicas.length <= replicasMax, "a group is not too large");
-  const agents = new Set(durable.replicas.map(({ agent }) => agent));
-  assert(agents.size === durable.replicas.length, "no agent stands in a configuration twice");
+  assert(areDistinct(durable.replicas), "no agent stands in a configuration twice");
   assert(durable.lastNormal <= durable.view, "no view was normal that was not voted for");
   assert(durable.view <= state.view, "the view-number never falls below what the disk has");
   assert(durable.base <= checkpointed, "the log begins no later than the checkpoint");

@@ -42,7 +42,7 @@ const storeKey = Symbol.for("ovid.replicaStore");
 
 /** The store of the replica that has this durable state; undefined for a machine, and in a host without stores. */
 export const replicaStoreOf = (durable: unknown): ReplicaStore | undefined =>
-  Reflect.get(fieldsOf(durable), storeKey);
+  (fieldsOf(durable) as { readonly [storeKey]?: ReplicaStore })[storeKey];
 
 /** @internal */
 export class ReplicaStore {
