@@ -79,6 +79,7 @@ export class Composer {
     };
     const recall = new Recall({
       random,
+      habits,
       knowledge,
       keyFields,
       offer,

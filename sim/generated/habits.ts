@@ -16,6 +16,9 @@ export interface Habits {
   readonly focus: number;
   readonly order: number;
   readonly lead: number;
+  /** The weight of a value that fits a field by its form alone, and of one that the request has already. */
+  readonly otherName: number;
+  readonly sameValue: number;
   /** The weight of a new key while enough are in use. */
   readonly turnover: number;
   /** The weight of each type of request, by agent and type. */
@@ -32,6 +35,8 @@ export function drawHabits(random: Random, offers: readonly Offer[]): Habits {
     focus: among(1, 3, 6),
     order: among(1, 4, 10),
     lead: among(1, 3, 10),
+    otherName: among(1, 1, 5),
+    sameValue: among(0.1, 0.1, 1),
     turnover: among(0.02, 0.1, 0.3),
     types: new Map(offers.map(({ agent, type }) => [`${agent} ${type}`, among(0.1, 1, 1, 1, 3)])),
   };

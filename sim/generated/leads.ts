@@ -4,10 +4,11 @@
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { likenessOf, subjectOf } from "../values/field_names.ts";
 import type { Scalar } from "../values/scalars.ts";
+import { isToken, kindOf, likenessMin, valueAs } from "./affinity.ts";
 import { FactReader, type Value } from "./facts.ts";
 import type { Entity, News } from "./knowledge.ts";
 import type { Offer } from "./offers.ts";
-import { type Anchor, isReference, isToken, valueAs } from "./recall.ts";
+import type { Anchor } from "./recall.ts";
 
 export interface Lead extends Anchor {
   readonly offer: Offer;
@@ -58,8 +59,8 @@ export class Leads {
   #takes(offer: Offer, { agent }: Entity, { subject, value }: Value): boolean {
     const isOwn = offer.agent === agent;
     return offer.fields.some((field) =>
-      isReference(field, this.#keyFields) && !(isOwn && field.name === offer.keyedBy) &&
-      (likenessOf(subjectOf(field.name), subject) > 0.5 || (isOwn && isToken(value))) &&
+      kindOf(field, this.#keyFields) === "reference" && !(isOwn && field.name === offer.keyedBy) &&
+      (likenessOf(subjectOf(field.name), subject) > likenessMin || (isOwn && isToken(value))) &&
       valueAs(field, value) !== undefined
     );
   }

@@ -2,10 +2,11 @@
 // its listing, and a code to its account. So each value that is chosen draws the later fields towards its own fact.
 
 import { pick, pickWeighted, type Random } from "../../core/random.ts";
-import { isCredential, isId, isTime, likenessOf, subjectOf } from "../values/field_names.ts";
 import { type Field, fits, type Scalar } from "../values/scalars.ts";
 import { dayMs, timeIn } from "../values/times.ts";
-import type { Fact, Value } from "./facts.ts";
+import { affinityOf, valueAs, type Want, wantOf } from "./affinity.ts";
+import type { Fact } from "./facts.ts";
+import type { Habits } from "./habits.ts";
 import type { Entity, Knowledge } from "./knowledge.ts";
 import type { Offer } from "./offers.ts";
 
@@ -15,8 +16,13 @@ export interface Anchor {
   readonly fact: Fact;
 }
 
-/** The weights of a value by where it is from: a fact that the request uses, that fact's entity, the receiver, or any. */
-const places = { fact: 30, anchor: 6, receiver: 4, other: 1 };
+/**
+ * The weights of a value by where it is from: a fact that the request uses, that fact's entity, the receiver, an entity
+ * that the receiver's state names, or any other.
+ */
+const places = { fact: 30, anchor: 6, receiver: 4, named: 4, other: 1 };
+
+type Place = keyof typeof places;
 
 /** The weights of a value that is drawn anew: one of the few keys, or one that no request has had. */
 const novelties = {
@@ -24,25 +30,11 @@ const novelties = {
   other: { few: 5, unused: 2 },
 };
 
-/** Sums of answers that are sent again would grow without end. */
-const amountMax = 100_000_000;
-
-/** Whether a field is likely to want a value that exists already. */
-export function isReference({ name, type, rule }: Field, keyFields: ReadonlySet<string>): boolean {
-  if (isTime(name) || /^(date|time|duration)/.test(rule.format ?? "")) return false;
-  return keyFields.has(name) || isId(name) || isCredential(name) ||
-    (type === "string" && (rule.format ?? rule.pattern) !== undefined);
-}
-
-/** Whether a text looks like an id or a code, and not like a word or a sentence. */
-export const isToken = (value: Scalar): boolean =>
-  typeof value === "string" && /^\S*[\d@]\S*$|^[A-Z]{4,}$|^\w{16,}$/.test(value) &&
-  timeIn(value) === undefined;
-
 export interface RecallOptions {
   readonly random: Random;
   readonly knowledge: Knowledge;
   readonly keyFields: ReadonlySet<string>;
+  readonly habits: Habits;
   readonly offer: Offer;
   readonly receiver: Entity | undefined;
   readonly anchor?: Anchor | undefined;
@@ -61,12 +53,15 @@ export class Recall {
   wantsUnused = false;
   readonly #options: RecallOptions;
   readonly #anchors: Anchor[];
+  /** The values in the receiver's state, some of which are keys of other entities. */
+  readonly #named: ReadonlySet<string | undefined>;
   /** For each field so far, its latest source and value. */
   readonly #chosen = new Map<string, { source: string; value: Scalar | undefined }>();
 
   constructor(options: RecallOptions) {
     this.#options = options;
     this.#anchors = options.anchor ? [options.anchor] : [];
+    this.#named = new Set(options.receiver?.state.flat().map(({ value }) => String(value)));
   }
 
   /** For each field so far, its name and that of its source. */
@@ -76,9 +71,10 @@ export class Recall {
 
   /** Undefined if the field is to get a new value. */
   valueFor(field: Field): Scalar | undefined {
-    const { random, keyFields, meritOf } = this.#options;
-    const isReferring = isReference(field, keyFields);
-    const sources = this.#sourcesFor(field, isReferring);
+    const { random, offer, keyFields, meritOf } = this.#options;
+    const want = wantOf(field, offer, keyFields);
+    const isReferring = want.kind === "key" || want.kind === "reference";
+    const sources = this.#sourcesFor(want);
     for (const [name, weight] of Object.entries(novelties[isReferring ? "reference" : "other"])) {
       sources.set(name, { weight, found: [] });
     }
@@ -96,29 +92,26 @@ export class Recall {
     return chosen.value;
   }
 
-  #sourcesFor(field: Field, isReferring: boolean): Map<string, Source> {
-    const { knowledge, receiver } = this.#options;
-    const want = {
-      field,
-      subject: subjectOf(field.name),
-      isReferring,
-      hasTime: isTimeField(field),
-    };
+  #sourcesFor(want: Want): Map<string, Source> {
+    const { knowledge, receiver, habits } = this.#options;
+    const used = new Set(this.#chosen.values().map(({ value }) => value));
     const sources = new Map<string, Source>();
     const add = (entity: Entity, fact: Fact, place: Place, kind: string) => {
       for (const each of fact) {
-        const affinity = this.#affinityOf(want, each, place === "other");
-        const value = affinity > 0 ? valueAs(field, each.value) : undefined;
+        const value = valueAs(want.field, each.value);
         if (value === undefined) continue;
+        const origin = knowledge.originOf(each.value);
+        const candidate = { ...each, origin, isFar: place === "other", isUsed: used.has(value) };
+        const weight = places[place] * affinityOf(want, candidate, habits);
+        if (weight === 0) continue;
         const name = `${place} ${kind} ${each.subject.join("_")}`;
-        const source = sources.getOrInsertComputed(name, () => ({ weight: 0, found: [] }));
-        source.weight = Math.max(source.weight, places[place] * affinity);
+        const source = sources.getOrInsertComputed(name, () => ({ weight, found: [] }));
+        source.weight = Math.max(source.weight, weight);
         source.found.push({ entity, fact, value });
       }
     };
     for (const entity of knowledge.entities) {
-      const isAnchored = this.#anchors.some((each) => each.entity === entity);
-      const place = entity === receiver ? "receiver" : isAnchored ? "anchor" : "other";
+      const place = this.#placeOf(entity);
       // A request has the key of its receiver already. Another field, such as `to`, mostly means another entity.
       add(entity, entity.identity, entity === receiver ? "other" : place, "key");
       for (const fact of entity.state) add(entity, fact, place, "state");
@@ -128,68 +121,11 @@ export class Recall {
     return sources;
   }
 
-  /** How well a value suits a field, by their names and forms; 1 for equal names. */
-  #affinityOf(want: Want, { subject, value, isPart }: Value, isFar: boolean): number {
-    const { field, isReferring } = want;
-    const hasTime = timeIn(value) !== undefined;
-    if (hasTime || want.hasTime) return hasTime && want.hasTime && !isFar ? 0.15 : 0;
-    const likeness = isPart ? 0 : likenessOf(want.subject, subject);
-    const { knowledge, offer } = this.#options;
-    if (field.name === offer.keyedBy && field.isOfMessage) return likeness > 0.5 ? likeness : 0;
-    const origin = knowledge.originOf(value);
-    if (!isReferring) {
-      if (typeof value === "number" && Math.abs(value) > amountMax) return 0;
-      // An amount is often compared with one of the entity's own, such as its balance. A name may be that of a person.
-      const byForm = typeof value === "number" ? 0.15 : isToken(value) && !origin ? 0.1 : 0;
-      return isFar
-        ? Math.max(likeness, typeof value === "number" ? 0 : byForm) / 4
-        : Math.max(likeness, byForm);
-    }
-    if (origin !== undefined && isToken(value)) {
-      // What a service has made is of one kind, under whatever name clients have sent it since.
-      const first = isPart ? 0 : likenessOf(want.subject, origin);
-      if (first > 0.5) return 2 * first;
-      const isForOther = offer.fields.some(({ name }) => likenessOf(subjectOf(name), origin) > 0.5);
-      return isForOther && !isPart
-        ? 0.002
-        : isCredential(field.name)
-        ? 0.5
-        : Math.max(0.03, likeness / 4);
-    }
-    if (likeness > 0.5) return likeness;
-    if (typeof value === "number") {
-      return isFar ? likeness : Math.max(likeness, origin ? 0.05 : 0.02);
-    }
-    if (!isToken(value)) return likeness;
-    // Where names differ, as `by` and `owner` do, a format is the better hint.
-    const byForm = (field.rule.format ?? field.rule.pattern) === undefined ? 0.08 : 0.15;
-    const isUsed = this.#chosen.values().some((each) => each.value === value);
-    return Math.max(likeness, byForm) / (isFar ? 2 : 1) / (isUsed ? 10 : 1);
+  #placeOf(entity: Entity): Place {
+    if (entity === this.#options.receiver) return "receiver";
+    if (this.#anchors.some((each) => each.entity === entity)) return "anchor";
+    return this.#named.has(entity.key) ? "named" : "other";
   }
-}
-
-type Place = keyof typeof places;
-
-/** A field, and what follows from its name and its rule. */
-interface Want {
-  readonly field: Field;
-  readonly subject: readonly string[];
-  readonly isReferring: boolean;
-  readonly hasTime: boolean;
-}
-
-const isTimeField = ({ name, rule }: Field) => isTime(name) || /^date/.test(rule.format ?? "");
-
-/** A value in the form of a field; undefined if it does not fit. A code may be mailed as a text, and wanted as a number. */
-export function valueAs(field: Field, value: Scalar): Scalar | undefined {
-  const converted = (typeof value === "string") === (field.type === "string")
-    ? value
-    : typeof value === "number"
-    ? isCredential(field.name) || isId(field.name) ? String(value) : undefined
-    : /^\d{1,15}$/.test(value)
-    ? Number(value)
-    : undefined;
-  return converted !== undefined && fits(field, converted) ? converted : undefined;
 }
 
 /** Often the value itself, and otherwise one beside it, where a comparison may be off by one. */

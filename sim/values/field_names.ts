@@ -1,9 +1,18 @@
 // What the name of a field says about its value. Schemas do not tell an id from a title, nor which ids belong together.
 
+/** The words of recent names. Each request asks for those of all values that clients know. */
+const words = new Map<string, readonly string[]>();
+const wordsMax = 10_000;
+
 /** The words of a name, each in lower case and in the singular: `expectedVersions` has "expected" and "version". */
-export function wordsOf(field: string): string[] {
-  return (field.match(/[A-Z]{2,}s?(?![a-z])|[A-Za-z][a-z]*/g) ?? [])
-    .map((word) => word.toLowerCase().replace(/(?<=..)ies$/, "y").replace(/(?<=.[^su])s$/, ""));
+function wordsOf(field: string): readonly string[] {
+  if (words.size >= wordsMax) words.clear();
+  return words.getOrInsertComputed(
+    field,
+    () =>
+      (field.match(/[A-Z]{2,}s?(?![a-z])|[A-Za-z][a-z]*/g) ?? [])
+        .map((word) => word.toLowerCase().replace(/(?<=..)ies$/, "y").replace(/(?<=.[^su])s$/, "")),
+  );
 }
 
 const hasEnding = (pattern: RegExp) => (field: string): boolean =>

@@ -1,0 +1,118 @@
+// Judges how well a value from earlier in a run suits a field of a request, by their names and their forms.
+
+import { isCredential, isId, isTime, likenessOf, subjectOf } from "../values/field_names.ts";
+import { type Field, fits, type Scalar } from "../values/scalars.ts";
+import { timeIn } from "../values/times.ts";
+import type { Value } from "./facts.ts";
+import type { Habits } from "./habits.ts";
+import type { Offer } from "./offers.ts";
+
+/** A field of a request, and what follows from its name and its rule. */
+export interface Want {
+  readonly field: Field;
+  readonly subject: readonly string[];
+  /** A `reference` is likely to want a value that exists already. The `key` names the receiver. */
+  readonly kind: "key" | "reference" | "time" | "other";
+  /** The subjects of all fields of the request. */
+  readonly subjects: readonly (readonly string[])[];
+}
+
+/** A value that is offered to a field. */
+export interface Candidate extends Value {
+  /** Its first subject, if a service has made it. */
+  readonly origin: readonly string[] | undefined;
+  /** Whether its entity has nothing to do with the request so far. */
+  readonly isFar: boolean;
+  /** Whether another field of the request has it. */
+  readonly isUsed: boolean;
+}
+
+/** Subjects with a greater likeness are taken for the same. */
+export const likenessMin = 0.5;
+
+/** Sums of answers that are sent again would grow without end. */
+const amountMax = 100_000_000;
+
+export function wantOf(field: Field, offer: Offer, keyFields: ReadonlySet<string>): Want {
+  const kind = field.isOfMessage && field.name === offer.keyedBy ? "key" : kindOf(field, keyFields);
+  const subjects = offer.fields.map(({ name }) => subjectOf(name));
+  return { field, subject: subjectOf(field.name), kind, subjects };
+}
+
+export function kindOf(field: Field, keyFields: ReadonlySet<string>): Want["kind"] {
+  const { name, type, rule: { format = "" } } = field;
+  if (isTime(name) || format.startsWith("date")) return "time";
+  if (format === "time" || format === "duration") return "other";
+  const isNamed = keyFields.has(name) || isId(name) || isCredential(name);
+  return isNamed || (type === "string" && hasForm(field)) ? "reference" : "other";
+}
+
+const hasForm = ({ rule }: Field) => (rule.format ?? rule.pattern) !== undefined;
+
+/** Whether a text looks like an id or a code, and not like a word or a sentence. */
+export const isToken = (value: Scalar): boolean =>
+  typeof value === "string" && !/\s/.test(value) && /[\d@]|^[A-Z]{4,}$|^\w{16,}$/.test(value) &&
+  timeIn(value) === undefined;
+
+/** 0 if the value is no use, and 1 if its name is that of the field. */
+export function affinityOf(want: Want, candidate: Candidate, habits: Habits): number {
+  const { value, subject, origin, isPart, isFar } = candidate;
+  if ((timeIn(value) !== undefined) !== (want.kind === "time")) return 0;
+  const likeness = isPart ? 0 : likenessOf(want.subject, subject);
+  switch (want.kind) {
+    case "time":
+      return isFar ? 0 : 0.15;
+    case "key":
+      return likeness > likenessMin ? likeness : 0;
+    case "other":
+      return toOther(candidate, likeness);
+    case "reference":
+      return origin !== undefined && isToken(value)
+        ? ofMade(want, origin, isPart ? undefined : likeness)
+        : toReference(want, candidate, likeness, habits);
+  }
+}
+
+/** An amount is often compared with one of its entity's own, such as a balance. A plain text may name a person. */
+function toOther({ value, origin, isFar }: Candidate, likeness: number): number {
+  if (typeof value === "string") {
+    return Math.max(likeness, isToken(value) && origin === undefined ? 0.1 : 0) / (isFar ? 4 : 1);
+  }
+  if (Math.abs(value) > amountMax) return 0;
+  return isFar ? likeness / 4 : Math.max(likeness, 0.15);
+}
+
+/**
+ * An id that a service has made is of one kind, under whatever name clients have sent it since.
+ *
+ * @param likeness That of its latest name; undefined for a part of a text, which has none.
+ */
+function ofMade(want: Want, origin: readonly string[], likeness: number | undefined): number {
+  if (likeness !== undefined) {
+    const first = likenessOf(want.subject, origin);
+    if (first > likenessMin) return 2 * first;
+    if (want.subjects.some((other) => likenessOf(other, origin) > likenessMin)) return 0.002;
+  }
+  return isCredential(want.field.name) ? 0.5 : Math.max(0.03, (likeness ?? 0) / 4);
+}
+
+function toReference(want: Want, candidate: Candidate, likeness: number, habits: Habits): number {
+  const { value, origin, isFar, isUsed } = candidate;
+  if (likeness > likenessMin) return likeness;
+  if (typeof value === "number") return isFar ? likeness : Math.max(likeness, origin ? 0.05 : 0.02);
+  if (!isToken(value)) return likeness;
+  // Where names differ, as `by` and `owner` do, a format is the better hint.
+  const byForm = (hasForm(want.field) ? 0.15 : 0.08) * habits.otherName;
+  return Math.max(likeness, byForm) * (isFar ? 0.5 : 1) * (isUsed ? habits.sameValue : 1);
+}
+
+/** A value in the type of a field; undefined if it does not fit. A code may be mailed as a text, and wanted as a number. */
+export function valueAs(field: Field, value: Scalar): Scalar | undefined {
+  let converted = value;
+  if (typeof value === "string") {
+    if (field.type !== "string" && /^\d{1,15}$/.test(value)) converted = Number(value);
+  } else if (field.type === "string" && (isCredential(field.name) || isId(field.name))) {
+    converted = String(value);
+  }
+  return fits(field, converted) ? converted : undefined;
+}
