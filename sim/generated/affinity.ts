@@ -102,7 +102,7 @@ function toReference(want: Want, candidate: Candidate, likeness: number, habits:
   if (typeof value === "number") return isFar ? likeness : Math.max(likeness, origin ? 0.05 : 0.02);
   if (!isToken(value)) return likeness;
   // Where names differ, as `by` and `owner` do, a format is the better hint.
-  const byForm = (hasForm(want.field) ? 0.15 : 0.08) * habits.otherName;
+  const byForm = (hasForm(want.field) ? 0.35 : 0.15) * habits.otherName;
   return Math.max(likeness, byForm) * (isFar ? 0.5 : 1) * (isUsed ? habits.sameValue : 1);
 }
 

@@ -35,8 +35,8 @@ export function drawHabits(random: Random, offers: readonly Offer[]): Habits {
     focus: among(1, 3, 6),
     order: among(1, 4, 10),
     lead: among(1, 3, 10),
-    otherName: among(1, 1, 5),
-    sameValue: among(0.1, 0.1, 1),
+    otherName: among(0.5, 1, 3),
+    sameValue: among(0.03, 0.1, 0.5),
     turnover: among(0.02, 0.1, 0.3),
     types: new Map(offers.map(({ agent, type }) => [`${agent} ${type}`, among(0.1, 1, 1, 1, 3)])),
   };

@@ -14,6 +14,8 @@ export interface Lead extends Anchor {
   readonly offer: Offer;
   /** The values that the offer has fields for. */
   readonly values: readonly Scalar[];
+  /** Whether its value is only the key of an entity that has got further. */
+  readonly isOfKey: boolean;
   /** How often it was followed, or one of its values was sent. */
   uses: number;
 }
@@ -21,7 +23,8 @@ export interface Lead extends Anchor {
 const leadsMax = 16;
 
 export class Leads {
-  #all: readonly Lead[] = [];
+  #ofValues: readonly Lead[] = [];
+  #ofKeys: readonly Lead[] = [];
   readonly #offers: readonly Offer[];
   readonly #keyFields: ReadonlySet<string>;
 
@@ -30,9 +33,9 @@ export class Leads {
     this.#keyFields = keyFields;
   }
 
-  /** The leads for these offers, the latest last. */
+  /** The leads for these offers. */
   among(offers: readonly Offer[]): Lead[] {
-    return this.#all.filter(({ offer }) => offers.includes(offer));
+    return [...this.#ofKeys, ...this.#ofValues].filter(({ offer }) => offers.includes(offer));
   }
 
   add(entity: Entity, { fact, made }: News): void {
@@ -41,8 +44,20 @@ export class Leads {
         value
       );
       if (values.length === 0) continue;
-      this.#all = [...this.#all, { offer, entity, fact, values, uses: 0 }].slice(-leadsMax);
+      this.#ofValues = [...this.#ofValues, { offer, entity, fact, values, isOfKey: false, uses: 0 }]
+        .slice(-leadsMax);
     }
+  }
+
+  /** An entity has reached another phase, so the requests to other agents that name it may do more than before. */
+  addKey(entity: Entity): void {
+    const { identity: fact, identity: [key] } = entity;
+    if (key === undefined) return;
+    const leads = this.#offers
+      .filter((offer) => offer.agent !== entity.agent && this.#takes(offer, entity, key))
+      .map((offer) => ({ offer, entity, fact, values: [key.value], isOfKey: true, uses: 0 }));
+    const others = this.#ofKeys.filter((lead) => lead.entity !== entity);
+    this.#ofKeys = [...others, ...leads].slice(-leadsMax);
   }
 
   /** Call it for each request that is sent, with the lead that it follows, if it does. */

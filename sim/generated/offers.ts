@@ -37,6 +37,7 @@ export function offersOf(agent: string, versions: readonly AgentDefinition[]): O
   if (first === undefined) return [];
   const isOfWorkflow = isWorkflow(first);
   return offeredBy(first)
+    .filter((type) => !(isOfWorkflow && type === rewindType)) // Only operators rewind a run.
     .filter((type) => versions.every((each) => offeredBy(each).includes(type)))
     .map((type, order) => ({
       agent,
@@ -46,7 +47,7 @@ export function offersOf(agent: string, versions: readonly AgentDefinition[]): O
         ({ ...requests, ...queries })[type] ?? []
       ),
       isRead: Object.hasOwn(first.queries ?? {}, type) ||
-        (isOfWorkflow && (type === "result" || type === rewindType)),
+        (isOfWorkflow && type === "result"),
       isOfWorkflow,
       keyedBy: first.keyedBy,
       fields: fieldsIn(first.protocol[type]),

@@ -30,6 +30,9 @@ const novelties = {
   other: { few: 5, unused: 2 },
 };
 
+/** Each kind of new value has at least this share of the weight of the known values that clients have made up. */
+const novelShare = 0.1;
+
 export interface RecallOptions {
   readonly random: Random;
   readonly knowledge: Knowledge;
@@ -42,10 +45,11 @@ export interface RecallOptions {
   meritOf(source: string): number;
 }
 
-/** The values that one source has for a field, the latest last. */
-interface Source {
-  weight: number;
-  readonly found: (Anchor & { readonly value: Scalar })[];
+/** A value that a field could get; without one, it would get a new one. */
+interface Option {
+  readonly source: string;
+  readonly weight: number;
+  readonly found?: Anchor & { readonly value: Scalar };
 }
 
 export class Recall {
@@ -71,43 +75,62 @@ export class Recall {
 
   /** Undefined if the field is to get a new value. */
   valueFor(field: Field): Scalar | undefined {
-    const { random, offer, keyFields, meritOf } = this.#options;
+    const { random, offer, keyFields, knowledge, meritOf } = this.#options;
     const want = wantOf(field, offer, keyFields);
     const isReferring = want.kind === "key" || want.kind === "reference";
-    const sources = this.#sourcesFor(want);
-    for (const [name, weight] of Object.entries(novelties[isReferring ? "reference" : "other"])) {
-      sources.set(name, { weight, found: [] });
-    }
-    const [source = "few", { found = [] } = {}] = pickWeighted(
-      random,
-      [...sources],
-      ([name, { weight }]) => weight * meritOf(`${field.name} from ${name}`),
-    ) ?? [];
-    const chosen = random() < 0.5 ? found.at(-1) : pick(random, found);
-    this.#chosen.set(field.name, { source, value: chosen?.value });
+    const known = this.#optionsFor(want);
+    // Known values must not crowd out new ones, such as the next member of a team.
+    const guessable = known.filter(({ found }) => found && !knowledge.originOf(found.value))
+      .reduce((sum, { weight }) => sum + Math.min(weight, places.anchor), 0);
+    const novel = Object.entries(novelties[isReferring ? "reference" : "other"])
+      .map(([source, least]): Option => ({
+        source,
+        weight: Math.max(least, guessable * novelShare) * meritOf(`${field.name} from ${source}`),
+      }));
+    const { source = "few", found } =
+      pickWeighted(random, [...known, ...novel], ({ weight }) => weight) ?? {};
+    this.#chosen.set(field.name, { source, value: found?.value });
     this.wantsUnused = source === "unused";
-    if (chosen === undefined) return undefined;
-    if (!isReferring) return nearby(field, chosen.value, random);
-    this.#anchors.push(chosen);
-    return chosen.value;
+    if (found === undefined) return undefined;
+    if (!isReferring) return nearby(field, found.value, random);
+    this.#anchors.push(found);
+    return found.value;
   }
 
-  #sourcesFor(want: Want): Map<string, Source> {
-    const { knowledge, receiver, habits } = this.#options;
-    const used = new Set(this.#chosen.values().map(({ value }) => value));
-    const sources = new Map<string, Source>();
+  /** Each value once, from its best source. The values of a source share some of its weight, and the latest has most. */
+  #optionsFor(want: Want): Option[] {
+    const best = new Map<Scalar | undefined, Option>();
+    for (const [source, all] of Map.groupBy(this.#findAll(want), (each) => each.source)) {
+      const merit = this.#options.meritOf(`${want.field.name} from ${source}`);
+      const count = new Set(all.map(({ found }) => found?.value)).size;
+      for (const each of all) {
+        const weight = each.weight * merit / (each === all.at(-1) ? Math.sqrt(count) : count);
+        const value = each.found?.value;
+        if (weight >= (best.get(value)?.weight ?? 0)) best.set(value, { ...each, weight });
+      }
+    }
+    return [...best.values()];
+  }
+
+  #findAll(want: Want): Option[] {
+    const { knowledge, receiver, habits, offer } = this.#options;
+    const used = new Set(
+      this.#chosen.entries().filter(([name]) => name !== want.field.name).map(([, { value }]) =>
+        value
+      ),
+    );
+    const all: Option[] = [];
     const add = (entity: Entity, fact: Fact, place: Place, kind: string) => {
       for (const each of fact) {
         const value = valueAs(want.field, each.value);
         if (value === undefined) continue;
         const origin = knowledge.originOf(each.value);
         const candidate = { ...each, origin, isFar: place === "other", isUsed: used.has(value) };
-        const weight = places[place] * affinityOf(want, candidate, habits);
-        if (weight === 0) continue;
-        const name = `${place} ${kind} ${each.subject.join("_")}`;
-        const source = sources.getOrInsertComputed(name, () => ({ weight, found: [] }));
-        source.weight = Math.max(source.weight, weight);
-        source.found.push({ entity, fact, value });
+        // A run that still waits has had no use for what it was sent.
+        const isSpent = offer.isOfWorkflow && entity === receiver && origin === undefined;
+        const weight = places[isSpent ? "other" : place] * affinityOf(want, candidate, habits);
+        const source = `${place} ${kind} ${each.subject.join("_")}`;
+        if (weight > 0) all.push({ source, weight, found: { entity, fact, value } });
       }
     };
     for (const entity of knowledge.entities) {
@@ -117,8 +140,10 @@ export class Recall {
       for (const fact of entity.state) add(entity, fact, place, "state");
       for (const fact of entity.seen) add(entity, fact, place, "message");
     }
-    for (const { entity, fact } of this.#anchors) add(entity, fact, "fact", "used");
-    return sources;
+    for (const { entity, fact } of this.#anchors) {
+      add(entity, fact.filter(({ value }) => !used.has(value)), "fact", "used");
+    }
+    return all;
   }
 
   #placeOf(entity: Entity): Place {

@@ -26,6 +26,9 @@ const limits = { effective: 12, sent: 16 };
 /** The share of the requests to a busy entity that repeat the one before, as a second click does. */
 const secondClickShare = 0.4;
 
+/** A type gains weight while up to so many other requests are made. */
+const waitedMax = 40;
+
 export interface RequestsOptions {
   readonly random: Random;
   /** How many keys of an agent are in use at a time. */
@@ -52,6 +55,9 @@ export class GeneratedRequests {
   readonly #firstPhases = new Map<string, string>();
   #effective: readonly GeneratedRequest[] = [];
   #sent: readonly GeneratedRequest[] = [];
+  /** How many requests were made, and how many when each type was made last. */
+  #count = 0;
+  readonly #chosenAt = new Map<Offer, number>();
   /** The entity that has changed last. */
   #changed: Entity | undefined;
   /** Must be told of each step of the run. */
@@ -78,7 +84,9 @@ export class GeneratedRequests {
     const isRepeated = this.#options.random() < (aim ? secondClickShare : this.#habits.repeatShare);
     const request = (isRepeated ? this.#repeat(offers, wallNow, aim) : undefined) ??
       this.#choose(aim ? this.#choicesAt(offers, aim) : this.#choices(offers), wallNow, aim?.key);
-    if (request !== undefined) this.#sent = [...this.#sent, request].slice(-limits.sent);
+    if (request === undefined) return undefined;
+    this.#sent = [...this.#sent, request].slice(-limits.sent);
+    this.#chosenAt.set(request.offer, ++this.#count);
     return request;
   }
 
@@ -150,13 +158,23 @@ export class GeneratedRequests {
       choices.push({ offer, entity: undefined, weight });
     }
     for (const lead of this.#leads.among(offers)) {
-      const { offer, uses } = lead;
+      const { offer, uses, isOfKey } = lead;
       const entity = offer.agent === lead.entity.agent && !isStart(offer) ? lead.entity : undefined;
-      const weight = this.#habits.lead * weightOfType(this.#habits, offer) *
-        (offer.isRead ? 0.1 : 1);
-      choices.push({ offer, entity, lead, weight: weight / (1 + 30 * uses * uses * uses) });
+      const habit = weightOfType(this.#habits, offer) * (isOfKey ? 0.5 : this.#habits.lead);
+      const weight = habit * (offer.isRead ? 0.1 : 1) * this.#rarityOf(offer) /
+        (1 + 30 * uses * uses * uses);
+      choices.push({ offer, entity, lead, weight });
     }
-    return choices;
+    // No type may crowd out the others for long.
+    return choices.map((choice) => {
+      const waited = this.#count - (this.#chosenAt.get(choice.offer) ?? 0);
+      const share = choice.offer.isRead ? 1 : 1 + Math.min(waited, waitedMax) / 8;
+      return { ...choice, weight: choice.weight * share };
+    });
+  }
+
+  #rarityOf(offer: Offer): number {
+    return 1 / Math.sqrt(1 + this.#scores.of(offer).effects);
   }
 
   /** How much clients want another entity of an agent, beside these. */
@@ -176,19 +194,24 @@ export class GeneratedRequests {
       const { tries } = this.#scores.of(offer, `in ${this.#phaseOf(offer, entity)}`);
       return habit * (entity === undefined ? 0.02 : offer.isOfWorkflow ? 0.04 : 0.2) / (1 + tries);
     }
-    const rarity = 1 / Math.sqrt(1 + this.#scores.of(offer).effects);
+    const rarity = this.#rarityOf(offer);
     if (offer.isOfWorkflow) return habit * weightInRun(offer, entity?.phase, rarity);
     const { tries, effects } = this.#scores.of(offer, `in ${this.#phaseOf(offer, entity)}`);
-    const promise = tries === 0 ? 1.5 : (effects + 0.25) / (tries + 0.25);
+    // A request that creates an entity is refused in all later phases.
+    const later = this.#scores.of(offer, entity === undefined ? "to none" : "to existing");
+    const promise = tries === 0
+      ? 1.5 * Math.sqrt((later.effects + 0.5) / (later.tries + 0.5))
+      : (effects + 0.25) / (tries + 0.25);
     // Authors tend to declare requests in the order of their use.
     const isNext = offer.order === ((entity && this.#latest.get(entity)?.order) ?? -1) + 1;
-    return habit * promise * rarity * (isNext ? this.#habits.order : 1);
+    return habit * promise * rarity * (isNext ? this.#habits.order * (entity ? 1 : 3) : 1);
   }
 
   #learn({ entity, message, phase, isNew, hasEffect, hasAnswered, news }: Observation): void {
     const { agent, key } = entity;
     if (isNew) this.#firstPhases.getOrInsert(agent, phase);
     if (hasEffect) this.#changed = entity;
+    if (hasEffect && entity.phase !== phase) this.#leads.addKey(entity);
     for (const each of news) this.#leads.add(entity, each);
     const offer = this.#options.offers.find((each) =>
       each.agent === agent && each.type === message?.type
@@ -200,7 +223,10 @@ export class GeneratedRequests {
     this.#sent = this.#sent.filter((each) => each !== request);
     // A read has no effect, and a run starts, whatever their fields are.
     const sources = offer.isRead || offer.isOfWorkflow ? [] : request?.sources ?? [];
-    for (const when of ["", `in ${phase}`, ...sources]) this.#scores.add(offer, when, hasEffect);
+    const receiver = phase === this.#firstPhases.get(agent) ? "to none" : "to existing";
+    for (const when of ["", `in ${phase}`, receiver, ...sources]) {
+      this.#scores.add(offer, when, hasEffect);
+    }
     if (request !== undefined && !hasAnswered) request.isWaiting = true;
     if (!hasEffect) return;
     this.#options.onEffect(offer);
@@ -220,5 +246,5 @@ function weightInRun(offer: Offer, phase: string | undefined, rarity: number): n
   if (phase === undefined) return isStart(offer) ? rarity * rarity : 0.02;
   if (!isOpenPhase(phase)) return 0.01;
   if (offer.type === "cancel") return 0.3 * rarity;
-  return awaitsSignal(phase, offer.type) ? 5 : 0.1;
+  return awaitsSignal(phase, offer.type) ? Math.max(1, 6 * rarity) : 0.1;
 }

@@ -98,7 +98,7 @@ export function drawNumber(field: Field, supply: Supply, previous?: number): num
     if (bound !== undefined) return bound;
   }
   // The smallest numbers say little about a field that begins above them, such as a price.
-  if (isAmount && random() < (least > 9 ? Math.max(0.5, supply.wideShare) : supply.wideShare)) {
+  if (isAmount && random() < (least > 9 ? 0.85 : supply.wideShare)) {
     const spread = drawSpread(field, random);
     if (isWithin(spread)) return spread;
   }
@@ -125,8 +125,13 @@ function drawSpread(field: Field, random: Random): number {
   const from = Math.max(0, near);
   const limit = unboundedMax[isLarge(field.name) ? "large" : "count"];
   const to = far < boundMax ? far : from + limit;
+  const digitsMax = String(Math.ceil(to - from)).length;
   // Math.pow and Math.log may differ between machines.
-  const digits = randomInteger(random, 1, String(Math.ceil(to - from)).length);
+  const digits = randomInteger(
+    random,
+    Math.min(digitsMax, String(Math.floor(from)).length),
+    digitsMax,
+  );
   const size = from + random() * Math.min(to - from, Number(`1e${digits}`));
   const unit = random() < 0.3 ? Number(`1e${String(Math.floor(size)).length - 1}`) : step;
   // Adding 0 turns -0, which JSON lacks, into 0.
