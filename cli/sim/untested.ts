@@ -53,7 +53,7 @@ export function objectTo(untested: Untested, { tallies }: Summary, call: Call): 
   printError([
     "ovid: the runs left something untested",
     ...objections,
-    "Run more seeds, add a workload or examples that reach it, or list it in --accept-untested.",
+    "Run more seeds, add a scripted client that reaches it, or list it in --accept-untested.",
   ].join("\n"));
   return true;
 }

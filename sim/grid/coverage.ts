@@ -147,7 +147,7 @@ export function adviceFor(
   const idle = idleRequests(parts, isReached);
   const steps = [
     unreached.length + idle.length > 0 &&
-    '"workload", or `examples` in the schemas, if more seeds do not reach those',
+    '"scriptedClients", or `examples` in the schemas, if more seeds do not reach those',
     invariants.length === 0 && model === undefined &&
     '"invariants": ["./invariant.ts"], with defineInvariant: what must be true of your data',
     unplayed !== undefined &&

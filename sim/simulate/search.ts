@@ -91,7 +91,7 @@ export async function search(
     const message = [
       `${plural(runs, "seed")} of ${source.path} left something untested`,
       ...objections,
-      'Run more seeds, add a workload or examples that reach it, or list it in "acceptUntested".',
+      'Run more seeds, add a scripted client that reaches it, or list it in "acceptUntested".',
     ];
     throw new OvidError("sim.untested", message.join("\n"));
   }

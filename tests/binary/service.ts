@@ -48,6 +48,11 @@ test("each call reads the files again, and a failure names their line", async ()
   await assert.rejects(write('import("absent");'), { message: /run \`npm install absent\`/ });
 });
 
+test("the advice names the lines that never ran", async () => {
+  const { advice } = await write("if (step.length > 0) return;");
+  assert.equal(advice[0], "1 of 2 lines of handlers ran. Never ran: step.ts:3");
+});
+
 test("a simulation goes on while timers are faked", async (context) => {
   context.mock.timers.enable();
   await write("");

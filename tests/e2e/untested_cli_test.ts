@@ -1,6 +1,6 @@
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { shelves, unrunOfShelves } from "../rigs/shelves.ts";
-import { ovid } from "./support.ts";
+import { ovid, projectPath } from "./support.ts";
 
 const batch = ["sim", "grid.json", "1", "--runs", "4", "--without", "all"];
 
@@ -83,4 +83,54 @@ Deno.test("--fail-on-untested is refused where it would check nothing", async ()
     assertEquals(code, 2, args);
     assertStringIncludes(stderr, text);
   }
+});
+
+Deno.test("simulate counts lines in ovid test, also beside the hooks of a project", async () => {
+  // Only the hooks find a TypeScript file by the name of its JavaScript.
+  using folder = shelves((text) => text.replace("./rules.ts", "./rules.js"));
+  Deno.writeTextFileSync(folder.file("package.json"), "{}");
+  Deno.writeTextFileSync(
+    folder.file("shelf_test.ts"),
+    `import { simulate } from "ovid/sim";
+    import "./shelf.ts";
+    Deno.test("simulates", async () => {
+      console.log((await simulate("grid.json", { runs: 2, without: "all" })).advice);
+    });`,
+  );
+  const { code, stdout } = await ovid(["test"], { cwd: folder.path });
+  assertEquals(code, 0, stdout);
+  assertStringIncludes(stdout, `6 of 10 lines of handlers ran. Never ran: ${unrunOfShelves}`);
+});
+
+Deno.test("deno test --coverage still sees the lines that simulate runs", async () => {
+  using folder = shelves();
+  Deno.writeTextFileSync(
+    folder.file("shelf_test.ts"),
+    `import { simulate } from "ovid/sim";
+    Deno.test("simulates", async () => {
+      for (const failOnUntested of [false, "lines"] as const) {
+        const options = { runs: 2, without: "all", failOnUntested } as const;
+        console.log(await simulate("grid.json", options).then(({ advice }) => advice, String));
+      }
+    });`,
+  );
+  const deno = async (...args: string[]) => {
+    const options = { args, cwd: folder.path, env: { NO_COLOR: "1" } };
+    const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), options).output();
+    assertEquals(code, 0, new TextDecoder().decode(stderr));
+    return new TextDecoder().decode(stdout);
+  };
+  const flags = ["-A", "--no-check", "--coverage=counts", "--coverage-raw-data-only"];
+  const printed = await deno(
+    "test",
+    "--config",
+    projectPath("deno.json"),
+    ...flags,
+    "shelf_test.ts",
+  );
+  assertStringIncludes(printed, "not counted: Deno is measuring coverage itself");
+  assertStringIncludes(printed, `Lines that never ran: ${unrunOfShelves}`);
+  const report = await deno("coverage", "--lcov", "--include=shelf\\.ts", "counts");
+  assertMatch(report, /^DA:19,[1-9]/m);
+  assertMatch(report, /^DA:24,0/m);
 });

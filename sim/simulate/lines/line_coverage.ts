@@ -34,8 +34,8 @@ interface Module {
 /** How many grids are being loaded. */
 let loadings = 0;
 
-const givenAsValue = "the grid has the definition, and not its path";
-const notRewritten = "only ES modules are";
+const givenAsValue = "the grid has values in place of paths";
+const notRewritten = "it is no ES module";
 
 /** The lines of one grid's handlers. Load the grid by its `load`, and then run seeds by its `during`. */
 export class LineCoverage implements Rewriter {

@@ -4,7 +4,8 @@
 
 import { registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:module";
 import { parse } from "@babel/parser";
-import { basename, fromFileUrl, toFileUrl } from "@std/path";
+import type { StringLiteral } from "@babel/types";
+import { basename, toFileUrl } from "@std/path";
 import { importBlob } from "../../../box/plugins/import_blob.ts";
 import { importsIn } from "../../../box/plugins/own_files.ts";
 import { type Resolved, Resolver, urlOf } from "../../../box/plugins/resolver.ts";
@@ -14,6 +15,13 @@ import { messageOf, unlessThrown } from "../../../core/error.ts";
 import { keepsState } from "./module_state.ts";
 
 type Module = { default?: unknown };
+
+interface Copy {
+  /** That of its original. */
+  readonly file: string;
+  readonly url: string;
+  readonly specifiers: readonly string[];
+}
 
 /** For a `blob:` module, Deno asks the hooks only about URLs whose scheme it does not know. */
 const scheme = "ovid-import:";
@@ -25,9 +33,8 @@ const depthMax = 4;
 export class ModuleCopies implements Disposable {
   readonly #rewriter: Rewriter;
   readonly #resolver = new Resolver();
-  /** The URL of each copy, by that of its original, and the reverse. */
-  readonly #copies = new Map<string, string>();
-  readonly #originals = new Map<string, string>();
+  /** By the files of their originals. */
+  readonly #copies = new Map<string, Copy>();
   /** The files whose copies are not rewritten. */
   readonly #others = new Set<string>();
   /** Hooks are those of the whole process, so imports take turns. */
@@ -40,7 +47,7 @@ export class ModuleCopies implements Disposable {
   /** The rewritten copy of an agent's file, which has been imported. If it can have none, the rewriter is told why. */
   ofAgent(file: string): Promise<Module | undefined> {
     return this.#inTurn(file).catch((error) => {
-      const [why] = messageOf(error).replace(/^(?:Type)?Error: /, "").split("\n", 1);
+      const [why] = messageOf(error).split("\n", 1);
       return void this.#rewriter.skip(file, `${why}; ovid sim counts them`);
     });
   }
@@ -50,15 +57,14 @@ export class ModuleCopies implements Disposable {
    * are then known to be no part of a handler.
    */
   async ofOther(file: string): Promise<Module | undefined> {
-    const isCopied = (specifier: string) =>
-      this.#copies.has(urlOf(this.#resolve(specifier, file).module ?? file));
-    if (!importsIn(Deno.readTextFileSync(file)).some(isCopied)) return undefined;
+    const specifiers = importsIn(Deno.readTextFileSync(file));
+    if (this.#copiedImports({ file, specifiers }).length === 0) return undefined;
     this.#others.add(file);
     return await this.#inTurn(file).catch(() => undefined);
   }
 
   [Symbol.dispose](): void {
-    for (const url of this.#originals.keys()) URL.revokeObjectURL(url);
+    for (const { url } of this.#copies.values()) URL.revokeObjectURL(url);
   }
 
   #inTurn(file: string): Promise<Module> {
@@ -67,77 +73,83 @@ export class ModuleCopies implements Disposable {
     return imported;
   }
 
-  #resolve(specifier: string, importer: string): Partial<Resolved> {
-    return unlessThrown(() => this.#resolver.resolve(specifier, importer, ["node", "import"])) ??
-      {};
-  }
-
-  async #import(file: string): Promise<Module> {
-    const needed = new Set([toFileUrl(file).href]);
-    const copy = this.#copyOf(toFileUrl(file).href);
-    const resolve: ResolveHookSync = (marked, context, next) => {
-      const parentURL = this.#originals.get(context.parentURL ?? "");
-      if (parentURL === undefined || !marked.startsWith(scheme)) return next(marked, context);
-      const specifier = decodeURIComponent(marked.slice(scheme.length));
-      const { module, external } = this.#resolve(specifier, fromFileUrl(parentURL));
-      if (
-        module !== undefined && (this.#rewriter.wants(module) || this.#copies.has(urlOf(module)))
-      ) {
-        needed.add(urlOf(module));
-        return { url: this.#copyOf(urlOf(module)), shortCircuit: true };
-      }
-      try {
-        return next(specifier, { ...context, parentURL });
-      } catch (error) {
-        // Other hooks take the place of the original, but the runtime keeps that of the copy.
-        const url = module === undefined
-          ? external && import.meta.resolve(external)
-          : urlOf(module);
-        if (!url) throw error;
-        return { url, shortCircuit: true };
-      }
-    };
-    const hooks = registerHooks({ resolve });
-    const module = await importBlob(copy).finally(() => hooks.deregister());
-    for (const url of needed) {
-      if (isAlike(await importBlob(url), await importBlob(this.#copyOf(url)), depthMax)) continue;
-      throw new Error(`the test has changed what ${basename(fromFileUrl(url))} exports`);
+  async #import(first: string): Promise<Module> {
+    const needed = new Set([this.#copyOf(first)]);
+    for (const copy of needed) {
+      for (const file of this.#copiedImports(copy)) needed.add(this.#copyOf(file));
     }
-    return module;
+    // Beside a load hook, Deno loads only those `blob:` modules that an import names.
+    const all = Array.from(needed, ({ url }) => `import "${url}";`).join("");
+    const hooks = registerHooks({ resolve: this.#resolveHook });
+    await importBlob(`data:text/javascript,${all}`).finally(() => hooks.deregister());
+    for (const { file, url } of needed) {
+      if (isAlike(await importBlob(urlOf(file)), await importBlob(url), depthMax)) continue;
+      throw new Error(`the test has changed what ${basename(file)} exports`);
+    }
+    return await importBlob(this.#copyOf(first).url);
   }
 
-  #copyOf(url: string): string {
-    return this.#copies.getOrInsertComputed(url, () => {
-      const code = this.#rewritten(fromFileUrl(url));
-      const copy = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
-      this.#originals.set(copy, url);
-      return copy;
+  readonly #resolveHook: ResolveHookSync = (marked, context, next) => {
+    const { file } = [...this.#copies.values()].find(({ url }) => url === context.parentURL) ?? {};
+    if (file === undefined || !marked.startsWith(scheme)) return next(marked, context);
+    const specifier = decodeURIComponent(marked.slice(scheme.length));
+    const { module, external } = this.#resolve(specifier, file);
+    const copy = this.#copies.get(module ?? "");
+    if (copy !== undefined) return { url: copy.url, shortCircuit: true };
+    try {
+      return next(specifier, { ...context, parentURL: urlOf(file) });
+    } catch (error) {
+      // Other hooks take the place of the original, but the runtime keeps that of the copy.
+      const url = module === undefined ? external && import.meta.resolve(external) : urlOf(module);
+      if (!url) throw error;
+      return { url, shortCircuit: true };
+    }
+  };
+
+  #resolve(specifier: string, importer: string): Partial<Resolved> {
+    const resolve = () => this.#resolver.resolve(specifier, importer, ["node", "import"]);
+    return unlessThrown(resolve) ?? {};
+  }
+
+  /** The files that a module imports, as far as they get copies. */
+  #copiedImports({ file, specifiers }: Omit<Copy, "url">): string[] {
+    return specifiers.flatMap((specifier) => this.#resolve(specifier, file).module ?? [])
+      .filter((each) => this.#rewriter.wants(each) || this.#copies.has(each));
+  }
+
+  #copyOf(file: string): Copy {
+    return this.#copies.getOrInsertComputed(file, () => {
+      const code = this.#rewritten(file);
+      const { body } = parse(code, { sourceType: "module", attachComment: false }).program;
+      const sources = body.flatMap((each) => "source" in each && each.source ? [each.source] : []);
+      const blob = new Blob([sources.reduceRight(withScheme, code)], { type: "text/javascript" });
+      return {
+        file,
+        url: URL.createObjectURL(blob),
+        specifiers: sources.map(({ value }) => value),
+      };
     });
   }
 
   #rewritten(file: string): string {
     const name = basename(file);
-    if (!/\.m?[jt]s$/.test(file)) throw new Error(`${name} is no plain ES module`);
+    if (!/\.m?[jt]s$/.test(file) || this.#resolver.isCommonJs(file)) {
+      throw new Error(`${name} is no plain ES module`);
+    }
     const text = Deno.readTextFileSync(file);
     const script = file.endsWith("js") ? { file, code: text } : compiled(file, text);
     if (script.code.includes("import.meta")) throw new Error(`${name} uses import.meta`);
     if (keepsState(script.code)) throw new Error(`${name} has variables that the test may share`);
     const rewritten = this.#others.has(file) ? script : this.#rewriter.rewrite(script);
     if (rewritten === undefined) throw new Error(`${name} cannot be read`);
-    return withMarkedImports(rewritten.code);
+    return rewritten.code;
   }
 }
 
-function withMarkedImports(code: string): string {
-  const { body } = parse(code, { sourceType: "module", attachComment: false }).program;
-  return body.flatMap((each) => "source" in each && each.source ? [each.source] : [])
-    .reduceRight(
-      (text, { start, end, value }) =>
-        `${text.slice(0, start ?? 0)}"${scheme}${encodeURIComponent(value)}"${
-          text.slice(end ?? 0)
-        }`,
-      code,
-    );
+/** Code in which one specifier has our scheme. */
+function withScheme(code: string, { start, end, value }: StringLiteral): string {
+  const marked = JSON.stringify(scheme + encodeURIComponent(value));
+  return code.slice(0, start ?? 0) + marked + code.slice(end ?? 0);
 }
 
 function compiled(file: string, text: string): Script {
