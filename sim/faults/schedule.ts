@@ -167,8 +167,8 @@ export interface AimedAct {
   readonly kind: AimedFault;
   /** Decides which work it strikes, and how. So it stays the same when other steps are left out. */
   readonly seed: number;
-  /** Whether it lets all work pass until the other faults are over. */
-  readonly isLate?: true;
+  /** Whether it lets all pass but activities, or but what comes after the other faults; default: it may strike any work. */
+  readonly awaits?: "activity" | "late work";
 }
 
 /** What happens at a step of a schedule. */
@@ -454,7 +454,16 @@ function drawAimedAtWork(
     };
   });
   if (kind !== "busyCrash") return early;
-  return [...early, { act: { ...drawAct(), isLate: true }, atUs: 0, forUs: Infinity }];
+  // The early steps are mostly used up by the first alarms and questions.
+  const patient = (["activity", "activity", "late work"] as const).map((awaits) => {
+    const act = { ...drawAct(), awaits };
+    return {
+      act,
+      atUs: 0,
+      forUs: drawLength(random, Math.floor((scene.untilUs - scene.fromUs) / 4)),
+    };
+  });
+  return [...early, ...patient];
 }
 
 function timed(

@@ -11,7 +11,8 @@ export function formatStep({ id, atUs, forUs, act }: FaultStep): string {
       act.kind,
     ) &&
     act.kind !== "holdWork";
-  const hasLength = forUs < Infinity && !isInstant;
+  const hasLength = forUs < Infinity && !isInstant &&
+    !("awaits" in act && act.awaits === "late work");
   return `${String(id).padStart(3)}  ${formatMs(atUs).padStart(10)} ms  ${describeAct(act)}${
     hasLength ? `, for ${formatMs(forUs)} ms` : ""
   }`;
@@ -85,7 +86,8 @@ export function describeAct(act: FaultAct): string {
     case "call":
       return `the client on ${act.box} makes a call`;
     case "busyCrash":
-      return `${act.isLate ? "after the other faults, " : ""}${faultKinds.busyCrash}`;
+      if (act.awaits === "activity") return "a box is killed while an activity there is pending";
+      return `${act.awaits ? "after the other faults, " : ""}${faultKinds.busyCrash}`;
     default:
       return faultKinds[act.kind];
   }

@@ -20,7 +20,7 @@ interface Armed {
   readonly kind: AimedFault;
   readonly random: Random;
   readonly crashes: Crashes;
-  readonly isLate: boolean;
+  readonly awaits: AimedAct["awaits"];
   /** The work that it has let pass, and the sorts of that work. */
   readonly passed: Set<string>;
 }
@@ -30,6 +30,8 @@ function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: Wait): number {
   if (fault === "busyCrash") return kind === "activity" || !isDurable ? 0.75 : 0.25;
   return kind === "question" && inMs === Infinity ? 0.15 : 0.75;
 }
+
+const sortOf = ({ kind, name, runner }: Wait) => `${kind} ${name} in ${runner.agent}`;
 
 export interface WorkAimsOptions {
   /** For each agent whose work is aimed at, its `asks`. */
@@ -68,11 +70,11 @@ export class WorkAims implements Aiming {
     this.#asked = new Set([...asks.values()].flatMap((each) => Object.entries(each).flat()));
   }
 
-  arm({ kind, seed, isLate }: AimedAct, crashes: Crashes): void {
+  arm({ kind, seed, awaits }: AimedAct, crashes: Crashes): void {
     const { world } = this.#stage;
     const random = seededRandom(deriveSeed(BigInt(seed), kind));
     if (kind === "longIdle") return this.#options.armIdle(random);
-    this.#armed.add({ kind, random, crashes, isLate: isLate === true, passed: new Set() });
+    this.#armed.add({ kind, random, crashes, awaits, passed: new Set() });
     if (this.#whole !== undefined) return;
     this.#whole = new WholeAgents(world.grid.agents.values());
     world.handlers.observe({
@@ -129,13 +131,14 @@ export class WorkAims implements Aiming {
 
   /** The fault of a kind that wants to strike this work. Each is asked once. */
   #choose(kind: AimedFault, wait: Wait): Armed | undefined {
-    const [key, sort] = [keyOf(wait), `${wait.kind} ${wait.name} in ${wait.runner.agent}`];
+    const [key, sort] = [keyOf(wait), sortOf(wait)];
     for (const armed of this.#armed) {
       const { passed, random } = armed;
       if (armed.kind !== kind || passed.has(key)) continue;
       const chance = chanceOf(kind, wait) / (passed.has(sort) ? 3 : 1);
       passed.add(key).add(sort);
-      if (armed.isLate && this.#healedAt === Infinity) continue;
+      if (armed.awaits === "late work" && this.#healedAt === Infinity) continue;
+      if (armed.awaits === "activity" && wait.kind !== "activity") continue;
       if (random() < chance) return armed;
     }
     return undefined;
@@ -153,6 +156,10 @@ export class WorkAims implements Aiming {
       }
       remark(world, wait.runner, `its box is killed while ${describeWait(wait)} is pending`);
       count(`fault.busyCrash.${wait.kind}`);
+      // The other crashes are better spent on other work.
+      for (const { kind, passed } of this.#armed) {
+        if (kind === "busyCrash") passed.add(keyOf(wait)).add(sortOf(wait));
+      }
       crashes.kill(box);
       if (this.#healedAt === Infinity) return;
       count("fault.busyCrash.late");

@@ -14,7 +14,6 @@ import { failureOf, runsOf, scenarioOf, type Service } from "./service_grid.ts";
 
 const dayMs = 86_400_000;
 const parts = {
-  keyedBy: "key",
   protocol: { go: z.object({ key: z.string() }), ok: z.object({}) },
   requests: { go: "ok" },
   durable: z.object({ status: z.string().default("new"), since: z.int().default(0) }),
@@ -24,11 +23,10 @@ const parts = {
 function holds({ setsAlarm = true }): Service {
   const seat = defineAgent({
     ...parts,
+    keyedBy: "key",
     type: "seat",
-    ...setsAlarm && {
-      timers: ["expire"],
-      onTimer: { expire: (_, ctx) => ctx.update({ status: "new" }) },
-    },
+    timers: ["expire"],
+    onTimer: { expire: (_, ctx) => ctx.update({ status: "new" }) },
     on: {
       go({ durable }, _, ctx) {
         ctx.answer({ type: "ok" });
@@ -53,6 +51,7 @@ function holds({ setsAlarm = true }): Service {
 function deposits({ isIdempotent = true }): Service {
   const deposit = defineAgent({
     ...parts,
+    keyedBy: "key",
     type: "deposit",
     timers: ["mature"],
     activities: { pay: { input: z.null(), output: z.null(), attempts: Infinity } },
@@ -95,6 +94,7 @@ function deposits({ isIdempotent = true }): Service {
 function accounts({ checksState = true }): Service {
   const account = defineAgent({
     ...parts,
+    keyedBy: "key",
     type: "account",
     activities: { mail: { input: z.null(), output: z.null() } },
     on: {
