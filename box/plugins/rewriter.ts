@@ -17,7 +17,11 @@ export interface Rewritten {
   readonly map: string;
 }
 
-/** Changes modules before they run. */
+/**
+ * Changes modules before they run.
+ *
+ * @internal
+ */
 export interface Rewriter {
   /** Whether a rewritten module imports this file, which is then rewritten too. */
   wants(file: string): boolean;

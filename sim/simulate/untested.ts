@@ -56,7 +56,7 @@ export class Untested {
       const known = last === Infinity ? [...files, ...uncounted, ...requests ?? []] : files;
       if (!known.includes(name)) {
         const advice = perhaps(name, known) ??
-          (known.length === 0 ? "there is none" : `expected ${oneOf(known)}`);
+          (known.length === 0 ? "and the grid has neither" : `expected ${oneOf(known)}`);
         return `${show(text)} names no file of handlers and no request, ${advice}`;
       }
       if (first > last) return `the lines of ${show(text)} end before they begin`;
