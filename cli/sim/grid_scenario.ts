@@ -5,6 +5,7 @@ import { sourcesOf } from "../../box/admin/load.ts";
 import { definitionsOf, type Loaded } from "../../box/loader.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
+import type { ScriptedClient } from "../../sim/grid/scripted_client.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { requireSimulation } from "../../sim/simulate/simulation_file.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
@@ -87,7 +88,26 @@ export function watchedSimulation(
   );
   for (const { handlerMs = 0 } of grid.agents.values()) watch.allow(handlerMs);
   const code = watchedCode(file.loaded, watch, "agent type");
-  return { ...parts, invariants, ...standIns && { standIns }, grid, ...code };
+  const scriptedClients = parts.scriptedClients?.map((each) => watchedClient(each, watch)) ?? [];
+  return { ...parts, invariants, scriptedClients, ...standIns && { standIns }, grid, ...code };
+}
+
+/** A generator works only after it has returned, so each of its resumptions is watched. */
+function watchedClient(client: ScriptedClient, watch: HandlerWatch): ScriptedClient {
+  const watched = watch.over(
+    { "a step": <T>(act: () => T) => act() },
+    `scripted client ${client.name}`,
+  );
+  return {
+    ...client,
+    run(context) {
+      const steps = client.run(context);
+      const next = steps.next.bind(steps);
+      return Object.assign(steps, {
+        next: (reply: unknown) => watched["a step"](() => next(reply)),
+      });
+    },
+  };
 }
 
 /** @param what What the watch calls a type, before its name. */

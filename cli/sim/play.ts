@@ -121,6 +121,7 @@ async function showOf(name: string, call: Call, source: Source): Promise<string>
     grid: ${JSON.stringify(encodeData(grid))},
     simulation: ${JSON.stringify(simulation)},
     types: { ${types.join(", ")} },
+    scriptedClients: [${(simulation.scriptedClients ?? []).map(own).join(", ")}],
     invariants: { ${kept.join(", ")} },
     ${standIns.length === 0 ? "" : `standIns: { ${standIns.join(", ")} },`}
     ${workload === undefined ? "" : `workload: ${own(simulation.workload)},`}

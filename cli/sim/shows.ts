@@ -13,6 +13,7 @@ import type { Invariant } from "../../sim/grid/invariant.ts";
 import type { Model } from "../../sim/checker/model.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import type { StandIns } from "../../sim/world/stand_in.ts";
+import type { ScriptedClient } from "../../sim/grid/scripted_client.ts";
 import type { Workload } from "../../sim/grid/workload.ts";
 
 /** The show of a built-in scenario, or of a case. */
@@ -36,6 +37,7 @@ export interface GridParts {
   readonly simulation: Simulation;
   readonly types: { readonly [type: string]: AgentDefinition };
   readonly workload?: Workload;
+  readonly scriptedClients?: readonly ScriptedClient[];
   readonly model?: Model<unknown>;
   readonly standIns?: StandIns;
   readonly invariants: { readonly [path: string]: Invariant };
