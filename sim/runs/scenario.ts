@@ -113,7 +113,7 @@ export interface Rounds {
   readonly isDue: boolean;
   /** The faults are over, and this run may have rounds. */
   allow(): void;
-  /** Returns false if there is none left. */
+  /** Returns false after the last round. */
   beginNext(): boolean;
 }
 
