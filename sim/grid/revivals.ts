@@ -7,6 +7,7 @@ import type { HandlerCall } from "../../core/definitions/monitor.ts";
 import { dataOf, type Step } from "../../core/host/step.ts";
 import type { Use } from "../purity/tape.ts";
 import type { Stage } from "../runs/scenario.ts";
+import { revivalWords } from "../world/service_words.ts";
 import { remark } from "./work_waits.ts";
 
 /** The handlers that no new request calls. */
@@ -47,7 +48,7 @@ export class RevivalWatch {
       if (uses.some(({ method }) => method === "delete")) this.#deleted.add(entity);
       if (!isGone || scope.isChanged !== true) return;
       this.#stage.count(markOf(self, name));
-      this.#untold.push([self, `${name} of ${key} stores the deleted entity again`]);
+      this.#untold.push([self, `${name} of ${key} ${revivalWords}`]);
     };
   }
 }

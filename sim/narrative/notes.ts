@@ -3,7 +3,7 @@
 import { fieldsOf } from "../../core/data/record.ts";
 import { entityKeyOf } from "../../core/definitions/entities.ts";
 import type { Note } from "../../core/messages/envelope.ts";
-import { describeAction, remarkNote } from "../world/service_words.ts";
+import { describeAction, remarkNote, revivalWords } from "../world/service_words.ts";
 import { formatValue } from "./entry.ts";
 import type { Log } from "./log.ts";
 
@@ -43,6 +43,7 @@ function addRemark(log: Log, box: string, text: string): void {
   // The other remarks are on wrong clocks and damaged stores.
   if (/\s/.test(agent)) return void log.add("fault", `${box}: ${text}`, { isUnusual: true });
   const words = text.slice(agent.length + 2);
+  if (words.endsWith(revivalWords)) return markRevival(log, agent, words);
   const cause = log.entries.findLast(({ kind, changes, entity }) =>
     kind === "step" && changes && entity?.agent === agent &&
     (entity.key === undefined || `${words} `.replaceAll(",", " ").includes(` of ${entity.key} `))
@@ -50,4 +51,13 @@ function addRemark(log: Log, box: string, text: string): void {
   if (cause?.entity === undefined) return;
   const { entity } = cause;
   log.add("delay", words.replaceAll(` of ${entity.key}`, ""), { entity, cause });
+}
+
+function markRevival(log: Log, agent: string, words: string): void {
+  const step = log.entries.findLast(({ handler, entity, changes }) =>
+    changes && entity?.agent === agent && words === `${handler} of ${entity.key} ${revivalWords}`
+  );
+  if (step === undefined) return;
+  step.effects.push(`(${revivalWords})`);
+  step.isUnusual = true;
 }

@@ -15,6 +15,7 @@ import type { AgentId } from "../../core/id.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import { answeredNumberOf, withoutTags } from "../../core/contract/tags.ts";
 import { describeEvent, type WorldEvent } from "../world/event.ts";
+import { skipNote } from "../world/service_words.ts";
 import type { StandIns } from "../world/stand_in.ts";
 import type { World } from "../world/world.ts";
 import type { Run } from "../../core/workflow/run.ts";
@@ -72,6 +73,8 @@ export class Recorder {
   /** The steps that have last set each timer and alarm. */
   readonly #setters = new Map<string, Entry>();
   #running: Running | undefined;
+  /** The moment of the world at which time was last skipped. */
+  #skippedAtUs: number | undefined;
 
   /** @param agents The agents to follow, by the names in the grid file. */
   constructor(world: World, agents: ReadonlyMap<string, AgentDefinition>, standIns: StandIns) {
@@ -114,6 +117,8 @@ export class Recorder {
   /** Call it once, when the run is over. */
   conclude(): Recording {
     this.#attempts.settle();
+    // A line says how much time has passed before it, so a failure by time alone needs one of its own.
+    if (this.#skippedAtUs === this.log.world.nowUs) this.log.add("remark", "the run fails");
     for (const { name, text, first, last, answers } of this.#served.values()) {
       if (first.isUndone || last.thrown || answers.some(({ isUndone }) => !isUndone)) continue;
       if (this.log.world.nowUs - last.atUs < unansweredUs) continue;
@@ -323,6 +328,7 @@ export class Recorder {
   }
 
   #onEvent(event: WorldEvent): void {
+    if (event.kind === "note" && event.note.event === skipNote) this.#skippedAtUs = event.atUs;
     if (event.kind === "fault") this.#onFault(event.fault);
     else if (event.kind === "upgrade") this.log.add("remark", describeEvent(event));
     else if (event.kind === "note" && event.note.fault) this.#onFault(event.note.fault);

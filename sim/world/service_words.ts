@@ -25,6 +25,9 @@ export const skipNote = "time.skipped";
 /** A note that only a story has. Its detail is the sentence. */
 export const remarkNote = "story.remark";
 
+/** How a remark ends that says `AGENT: HANDLER of KEY` has brought an entity back. */
+export const revivalWords = "stores the deleted entity again";
+
 /** The note of a box that enters a stage of a change. Its detail has the `stage`, its `words`, and who has `ended`. */
 export const enteredNote = "grid.entered";
 

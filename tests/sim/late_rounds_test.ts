@@ -3,10 +3,12 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
+import { faultNames } from "../../core/config/fault_kinds.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { makePlan } from "../../sim/runs/plan.ts";
 import { runScenario } from "../../sim/runs/run.ts";
+import { serviceStoryOf } from "../../sim/runs/service_story.ts";
 import { formatEvent } from "../../sim/world/event.ts";
 import { defineStandIn } from "../../sim/world/stand_in.ts";
 import { slow } from "../rigs/slow.ts";
@@ -178,4 +180,31 @@ Deno.test("longIdle is left out with idle", () => {
     makePlan(scenarioOf(service), seed, { without: ["idle"] })
   );
   assert(plans.every(({ schedule }) => schedule.every(({ act }) => act.kind !== "longIdle")));
+});
+
+/** The story of the first seed that fails with no other fault than `longIdle`. */
+function storyOf(service: Service): string {
+  const scenario = scenarioOf(service);
+  const changes = { without: faultNames.filter((kind) => kind !== "idle" && kind !== "longIdle") };
+  for (let seed = 1n; seed <= 20n; seed++) {
+    const result = runScenario(scenario, seed, { changes });
+    if (result.failure) return serviceStoryOf(scenario, result, changes)?.tell(20).join("\n") ?? "";
+  }
+  return "";
+}
+
+Deno.test("the story of a missing alarm ends with the time that has passed", () => {
+  assertMatch(storyOf(holds({ setsAlarm: false })), /\(.* pass\) the run fails$/);
+});
+
+Deno.test("a story marks the step that stores a deleted entity again", () => {
+  const service = accounts({ checksState: false });
+  const invariant = defineInvariant({
+    doc: "The run fails at its end.",
+    atEnd: () => assert(false),
+  });
+  assertMatch(
+    storyOf({ ...service, invariant }),
+    /returns null => update .*; \(stores the deleted/,
+  );
 });
