@@ -41,6 +41,9 @@ const patienceMs = 1000;
 /** An outage outlasts up to so many attempts. */
 const attemptsMax = 1000;
 
+/** How many of them it plays one by one. Each costs a commit and a skip of time, and all fail alike. */
+const playedMax = 12;
+
 /** How often a fault stops at other alarms and timers. Frequent ones fire late after that. */
 const stopsMax = 20;
 
@@ -72,10 +75,18 @@ export class WorkDelay {
     const attempts = optionOf(definition, name, "attempts");
     const [isSlow, hasActed] = [random() < 0.5, random() < 0.85];
     const system = first.standIn?.name ?? "the other system";
+    const error = isSlow
+      ? `it did not end within ${optionOf(definition, name, "timeoutMs")} ms`
+      : `${system} is down`;
+    let [latest, isFinal] = [first.start.attempt, false];
     this.troubleOf = (attempt) => {
       if (attempt.standIn !== first.standIn) return undefined;
       const acts = attempt === first && hasActed;
-      if (!isSlow) return { acts, error: `${system} is down` };
+      if (attempt.start.id === this.#target.id) {
+        latest = attempt.start.attempt;
+        if (isFinal) return { acts, error, isFinal };
+      }
+      if (!isSlow) return { acts, error };
       // An attempt that was given up does not act hours later, behind the back of its agent.
       return { acts, hold: (goOn, isAwaited) => this.#hold(() => isAwaited() && goOn()) };
     };
@@ -84,7 +95,21 @@ export class WorkDelay {
     remark(`${system} ${isSlow ? "stops answering" : "goes down"} just ${when}`);
     if (isSlow) yield* this.#letClientsAsk();
     if (attempts > attemptsMax) yield* this.#pass(this.#drawSpan());
-    else yield* this.#skipWhile((waits) => this.#nextAttemptMs(waits), 2 * attempts);
+    else {
+      const isShortened = () => latest >= playedMax && latest < attempts - 2;
+      const nextAttemptMs = (waits: readonly Wait[]) => this.#nextAttemptMs(waits);
+      yield* this.#skipWhile(
+        (waits) => isShortened() ? undefined : nextAttemptMs(waits),
+        2 * attempts,
+      );
+      if (isShortened()) {
+        remark(`the rest of its ${attempts} attempts fail alike, and the run omits most of them`);
+        yield* this.#pass(this.#attemptsMs(latest, attempts, isSlow));
+        // An attempt that fails for good gives the agent the same result as the last of all.
+        isFinal = true;
+        yield* this.#skipWhile(nextAttemptMs, 4);
+      }
+    }
     remark(`${system} is back, ${this.#span} after it failed ${describeWait(this.#target)}`);
     this.#release();
   }
@@ -166,6 +191,18 @@ export class WorkDelay {
       name === attemptTimer && key === wait.id
     );
     return wait && timer ? timer.at - world.clock(wait.runner.box).now(world.nowUs) : wait?.inMs;
+  }
+
+  /** The least time from the start of one attempt to that of a later one, if all between fail or time out. */
+  #attemptsMs(from: number, to: number, timeOut: boolean): number {
+    const { runner: { definition = {} }, name } = this.#target;
+    const option = (which: "retryMs" | "retryMsMax" | "timeoutMs") =>
+      optionOf(definition, name, which);
+    let ms = timeOut ? (to - from) * option("timeoutMs") : 0;
+    for (let attempt = from; attempt < to; attempt++) {
+      ms += Math.min(option("retryMs") * 2 ** Math.min(attempt - 1, 50), option("retryMsMax"));
+    }
+    return ms;
   }
 
   #pass(ms: number): Course {

@@ -139,6 +139,13 @@ for (const isReplicated of [false, true]) {
   });
 }
 
+Deno.test("an outage uses up 1,000 attempts, and plays only a few of them", () => {
+  const runs = [...runsOf(shop({ attempts: 1000 }), 20, "outage")];
+  assertMatch(failureOf(runs), /charged, but failed/);
+  const failed = Math.max(...runs.map(({ counters }) => counters["note.activity.failed"] ?? 0));
+  assert(failed > 10 && failed < 200, `${failed} attempts have failed`);
+});
+
 Deno.test("an aimed fault can be spared, and a crash strikes only victims", () => {
   for (const [fault, , service] of bugs) {
     assertEquals([...runsOf({ ...service, faults: { spares: [fault] } }, 20, fault)], []);
