@@ -24,14 +24,15 @@ const differs = /differs from|different states|have the receipts/;
 
 const canaries = [
   ['a missing row that reads as "no such entity"', /lose entity/, differs, 31],
-  ["a reverted entity", /revert entity/, differs, 189],
+  // A row must be flushed twice before the damage, and be read after it.
+  ["a reverted entity", /revert entity/, differs, 189, { requests: [40, 60], clients: [3, 4] }],
   ["a lost idempotency key", /lose answer/, differs, 90],
   ["a lost row of the index", /lose indexed/, /list|count/, 87],
 ] as const;
 
-for (const [what, unchecked, failure, recorded] of canaries) {
+for (const [what, unchecked, failure, recorded, sizes] of canaries) {
   Deno.test(`canary: ${what} is noticed within 200 seeds`, () => {
-    const scenario = tillScenario(homes.vr);
+    const scenario = tillScenario(homes.vr, sizes);
     const isCompared = ({ how, table }: RowDamage) => !unchecked.test(`${how} ${table}`);
     const broken = { ...scenario, storeRules: { isCompared } };
     const caught = firstFailure(broken, canarySeeds(recorded, 200));

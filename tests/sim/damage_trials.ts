@@ -75,7 +75,7 @@ export const homes = {
   paxosShards: { boxes, shard, consensus: "paxos" },
 };
 
-export function tillScenario(home: object): Scenario {
+export function tillScenario(home: object, sizes = {}): Scenario {
   const { grid } = parseGrid(
     JSON.stringify({
       it: { type: "./it.ts", ...home },
@@ -96,7 +96,7 @@ export function tillScenario(home: object): Scenario {
       grid,
     ),
     simulation: simulationSchema.parse({
-      workload: { type: "mail", to: "it", messages, keys: [5, 8], patienceMs: 5000 },
+      workload: { type: "mail", to: "it", messages, keys: [5, 8], patienceMs: 5000, ...sizes },
     }),
     invariants: [{ name: "once", invariant: once }],
   });
