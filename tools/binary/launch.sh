@@ -15,9 +15,17 @@ give DENO_NO_UPDATE_CHECK 1
 give DENO_NO_PACKAGE_JSON 1
 give DENO_DISABLE_NODE_SHIM 1
 # The runtime finds packages in node_modules, and downloads none. It would let a sandbox read these folders, too.
+# A simulation counts lines by a load hook, which the runtime skips for a file that it might take for CommonJS. Only
+# workers of packages need that guess, and a simulation starts none.
 case ${2-} in
 --sandboxed=*) set -- --no-npm "$folder/lib/main.js" "$@" ;;
-*) set -- --node-modules-dir=manual --unstable-detect-cjs "$folder/lib/main.js" "$@" ;;
+*)
+  if [ "${1-}" = sim ]; then
+    set -- --node-modules-dir=manual "$folder/lib/main.js" "$@"
+  else
+    set -- --node-modules-dir=manual --unstable-detect-cjs "$folder/lib/main.js" "$@"
+  fi
+  ;;
 esac
 exec "$runtime" run @ENGINE@ --allow-all --quiet --no-prompt --no-config --no-lock --no-remote \
   --import-map="$folder/lib/import_map.json" "$@"

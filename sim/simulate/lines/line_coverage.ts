@@ -35,7 +35,7 @@ interface Module {
 let loadings = 0;
 
 const givenAsValue = "the grid has values in place of paths";
-const notRewritten = "it is no ES module";
+const notRewritten = 'the runtime took it for CommonJS; set "type": "module" in package.json';
 
 /** The lines of one grid's handlers. Load the grid by its `load`, and then run seeds by its `during`. */
 export class LineCoverage implements Rewriter {
