@@ -22,6 +22,8 @@ export function makeGridSchema() {
     /** The name of its file, without the folder. */
     file: z.string(),
     fingerprint: z.string(),
+    /** See `GridVersion.source`. */
+    source: z.string().optional(),
     /** Those of both versions during a change. */
     boxes: texts,
     /** The change that is under way. Its stages count from 1. */
@@ -47,8 +49,8 @@ export function gridStatusOf({ stageDriver }: BoxOptions): GridStatus | undefine
   if (stageDriver === undefined || stageDriver.standsBy) return undefined;
   const { progress, path, running: { id, foundedAt, aliases, version: own } } = stageDriver;
   const isSteady = progress === undefined || isFinished(progress);
-  const { file, fingerprint, boxes } = progress?.change[isSteady ? "to" : "from"] ?? own;
-  const grid = { id, foundedAt, aliases, path, file, fingerprint };
+  const { file, fingerprint, source, boxes } = progress?.change[isSteady ? "to" : "from"] ?? own;
+  const grid = { id, foundedAt, aliases, path, file, fingerprint, ...source && { source } };
   if (isSteady) return { ...grid, version: progress?.change.number ?? 0, boxes };
   const { number, to, stages } = progress.change;
   const change = {

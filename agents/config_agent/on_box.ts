@@ -15,6 +15,7 @@ import { AgentInstance } from "../../core/host/instance.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { asNew } from "../new_group.ts";
 import type { ConfigAgent, ConfigAgentAttrs, Stored } from "./protocol.ts";
+import { supersedes } from "./starting.ts";
 import { configAgent } from "./config_agent.ts";
 
 function entryOf(attrs: ConfigAgentAttrs): AgentEntry {
@@ -63,9 +64,8 @@ export function relationOf(
 ): "current" | "older" | "edited" | "changing" {
   if (progress === undefined) return "current";
   if (!isFinished(progress)) return "changing";
-  const { from, to, earlier } = progress.change;
-  if (fingerprint === to.fingerprint) return "current";
-  return fingerprint === from.fingerprint || earlier.includes(fingerprint) ? "older" : "edited";
+  if (fingerprint === progress.change.to.fingerprint) return "current";
+  return supersedes(progress, fingerprint) ? "older" : "edited";
 }
 
 /** A box that enters a stage, or starts in it. */

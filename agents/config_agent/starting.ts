@@ -11,13 +11,17 @@ import { type Displaced, displacedBy, type Evidence, withData } from "./displace
 /** A box runs its file, the version that it keeps in place of that, the stage of its progress, or no agent. */
 export type Runs = "file" | "edited file" | "kept version" | "stage" | "nothing";
 
-/** Whether a change begins at the version with this fingerprint, or at a later one. */
+/** Whether a change begins at the version with this fingerprint, or at a later one. A source precedes its version. */
 export function descendsFrom(
   { change: { from, earlier } }: Progress,
   fingerprint: string,
 ): boolean {
-  return from.fingerprint === fingerprint || earlier.includes(fingerprint);
+  return [from.fingerprint, from.source, ...earlier].includes(fingerprint);
 }
+
+/** Whether the boxes run the stages of a change in place of the file with this fingerprint. */
+export const supersedes = (progress: Progress, fingerprint: string): boolean =>
+  progress.change.to.source === fingerprint || descendsFrom(progress, fingerprint);
 
 /** What another box has said of the latest change. */
 interface Heard {

@@ -29,7 +29,15 @@ import type { Witnesses } from "./lost_disk.ts";
 import { drawGridId, KnownGrid } from "./change/known_grid.ts";
 import { describeSetAside, foldersSetAside, setAside } from "./change/set_aside.ts";
 import { type BoxStage, Stages, withoutAgents } from "./change/stages.ts";
-import { findStartingPoint, type Starting, type StartingPoint } from "./change/starting_point.ts";
+import { loadPlacedAfter } from "./placed.ts";
+import { hasCopies } from "../../core/config/change/placed.ts";
+import { readConfigAgent } from "../../agents/config_agent/on_box.ts";
+import {
+  findStartingPoint,
+  relationOfFile,
+  type Starting,
+  type StartingPoint,
+} from "./change/starting_point.ts";
 import { BoxStageDriver, type StageDriverOptions } from "./change/stage_driver.ts";
 import { describeKept, describeStartingPoint } from "./change/version_news.ts";
 import { versionOf } from "./versions.ts";
@@ -56,6 +64,31 @@ export interface Start extends DeployOptions, Partial<Pick<StageDriverOptions, "
 
 /** @param own What the box runs by its own grid file. */
 export async function firstDeployment(
+  file: LoadedGrid,
+  own: Deployment,
+  start: Start,
+): Promise<Deployment & Pick<BoxOptions, "stageDriver">> {
+  const loaded = await withOwnPlacement(file, start);
+  return await deployFirst(
+    loaded,
+    loaded === file ? own : await deploy(loaded, start.box, start),
+    start,
+  );
+}
+
+/** A file leaves its shards where the box's last version has them. An older file is not run, so it stays as it is. */
+async function withOwnPlacement(
+  file: LoadedGrid,
+  { box, journal, record }: Start,
+): Promise<LoadedGrid> {
+  if (file.written === undefined || !hasCopies(file.written.draft)) return file;
+  const { progress } = readConfigAgent(box, journal.images.get(configAgentOn(box)));
+  const last = progress?.change.to ?? record?.version;
+  const isOlder = progress !== undefined && relationOfFile(versionOf(file), progress) !== "edited";
+  return last?.source === undefined || isOlder ? file : await loadPlacedAfter(last.text, file);
+}
+
+async function deployFirst(
   loaded: LoadedGrid,
   own: Deployment,
   start: Start,

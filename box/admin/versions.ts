@@ -3,6 +3,7 @@
 import { basename, dirname, resolve } from "@std/path";
 import { fingerprintOf, type GridVersion } from "../../core/grid/change.ts";
 import type { WrittenGrid } from "../../core/config/change/difference.ts";
+import { unplacedFingerprintOf } from "../../core/config/change/placed.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { ActivitiesByAgent } from "../devices/activities.ts";
 import { ifThere } from "../if_there.ts";
@@ -19,7 +20,14 @@ function sourceOf({ written, path }: LoadedGrid): NonNullable<LoadedGrid["writte
 export function versionOf(loaded: LoadedGrid): GridVersion {
   const { grid, path } = loaded;
   const { text } = sourceOf(loaded);
-  return { text, fingerprint: fingerprintOf(grid), file: basename(path), boxes: grid.boxes };
+  const source = unplacedFingerprintOf(writtenOf(loaded));
+  const version = {
+    text,
+    fingerprint: fingerprintOf(grid),
+    file: basename(path),
+    boxes: grid.boxes,
+  };
+  return source === undefined ? version : { ...version, source };
 }
 
 export function writtenOf(loaded: LoadedGrid): WrittenGrid {

@@ -47,6 +47,8 @@ export function detailsOf({ type, replicas, shard }: GraphAgent): string[] {
     type,
     ...replicas === undefined
       ? []
+      : shard?.copies !== undefined
+      ? [`each shard on ${shard.copies} of ${replicas} boxes`]
       : [`replicated on ${replicas} ${replicas === 1 ? "box" : "boxes"}`],
     ...shard === undefined ? [] : [`${plural(shard.into, "shard")}, by ${shard.by}`],
   ];

@@ -1,7 +1,7 @@
 // The version of a grid that runs in place of the file which a command was given, as far as the data on this machine show it.
 // Running boxes tell a client the same, but all boxes of that file may have left.
 
-import { descendsFrom, latestOf } from "../../agents/config_agent/starting.ts";
+import { latestOf, supersedes } from "../../agents/config_agent/starting.ts";
 import { gridFolder } from "../../box/admin/folders.ts";
 import { type GridFile, inspectGrid } from "../../box/admin/grid_file.ts";
 import { testimoniesIn } from "../../box/admin/change/starting_point.ts";
@@ -27,7 +27,7 @@ export function runningVersionOf(grid: Grid): GridVersion | undefined {
   }
   const own = fingerprintOf(grid);
   if (progress?.change.to.fingerprint === own) return undefined;
-  if (progress !== undefined && descendsFrom(progress, own)) {
+  if (progress !== undefined && supersedes(progress, own)) {
     const running = progress.change[isFinished(progress) ? "to" : "from"];
     return running.fingerprint === own ? undefined : running;
   }

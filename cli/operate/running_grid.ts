@@ -111,13 +111,13 @@ function remarksOf(answer: StatusAnswer, running: GridStatus): string[] {
 }
 
 function describe(running: GridStatus, { path, grid }: LookOptions): string[] {
-  const { version, file, fingerprint, change } = running;
+  const { version, file, fingerprint, source, change } = running;
   const name = nameVersion(version, fingerprint);
   if (change === undefined) {
     const differs = `${path} differs from it; ovid apply ${shellWord(path)} --plan shows how`;
     return [
       `the grid has ${name}, from ${file}`,
-      ...fingerprint === fingerprintOf(grid) ? [] : [differs],
+      ...[fingerprint, source].includes(fingerprintOf(grid)) ? [] : [differs],
     ];
   }
   const { stage, stages, doing, waitsFor } = change;

@@ -4,6 +4,11 @@ import { definitionsOf } from "../../box/loader.ts";
 import { compareProblems, describeProblem } from "../../core/config/problem.ts";
 import { describeFields } from "../../core/config/field_report.ts";
 import { type FieldReport, isRefused } from "../../core/field_check/tally.ts";
+import { hasCopies, placedAfter } from "../../core/config/change/placed.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { describePlacements } from "../../core/config/placement_report.ts";
+import type { GridVersion } from "../../core/grid/change.ts";
+import { runningVersionOf } from "../grid/later.ts";
 import { gridSchema } from "../../core/config/schema.ts";
 import { summariseGrid } from "../../core/config/summary.ts";
 import { count, quote } from "../../core/config/wording.ts";
@@ -36,6 +41,7 @@ Before you start a new version of your agents, use --data to check that it can r
 names the runs of workflows that would take another path, and the entities that verify refuses or that share a unique
 value. For each field, it counts the entities that gain a default, lose a value or do not fit. It fails on a misfit, on
 what looks like a rename, and on a value that upgrade() omits. This runs plugins as --run-plugins does.
+For an agent with "copies", it prints which boxes have each shard, and what loss that survives.
 To let editors complete and check a grid file, save the output of --schema, and name that file in its "$schema".
 Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
   operands: [0, 1],
@@ -108,7 +114,10 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
     );
     const { lookUp } = file;
     // Boxes ignore the simulation, but an error in it is an error in the file.
-    const grid = simulation.length + activities.problems.length === 0 ? file.grid : undefined;
+    const isWhole = simulation.length + activities.problems.length === 0;
+    const running = file.grid && hasCopies(file.draft) ? runningVersionOf(file.grid) : undefined;
+    const { grid: placed, draft } = placedAfterVersion(file, running);
+    const grid = isWhole ? placed : undefined;
     const { data, fields } = grid === undefined || folder === undefined
       ? { data: [], fields: [] }
       : await inBackup(folder, { until }, (opened) => readData(grid, file, opened, accepted));
@@ -124,7 +133,9 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
         );
       }
       if (grid !== undefined) {
-        print(call.has("expand") ? formatGrid(grid) : summariseGrid(grid, lookUp));
+        const summary = () =>
+          [summariseGrid(grid, lookUp), ...describePlacements(draft)].join("\n");
+        print(call.has("expand") ? formatGrid(grid) : summary());
       }
       printVerdicts(data);
       for (const report of fields) print(describeFields(report, "--accept-loss"));
@@ -169,14 +180,31 @@ function formatGrid({ agents, plugins }: Grid): string {
   return JSON.stringify(file, undefined, 2);
 }
 
+/** The grid of a file, with its shards where a version has them. */
+function placedAfterVersion(
+  file: GridFile,
+  version: GridVersion | undefined,
+): Pick<GridFile, "grid" | "draft"> {
+  const { grid, draft, draft: { services } } = file;
+  if (grid === undefined || version === undefined) return file;
+  return placedAfter(parseGrid(version.text, grid.file, { ...services && { services } }), {
+    grid,
+    draft,
+  });
+}
+
 async function readData(
-  grid: Grid,
+  written: Grid,
   file: GridFile,
   folder: string,
   accepted: readonly string[],
 ): Promise<{ data: DataVerdict[]; fields: FieldReport[] }> {
   const { FieldCheck } = await import("../../agents/field_check.ts");
   const { checkData } = await import("./check_data.ts");
+  const { storedGridIn } = await import("../../box/admin/change/stored_version.ts");
+  // If the folder names no grid, `checkData` says what is wrong with it.
+  const stored = hasCopies(file.draft) ? await storedGridIn(folder).catch(() => {}) : undefined;
+  const { grid = written } = placedAfterVersion(file, stored?.version);
   const unchecked = [...grid.agents.values()].filter(({ type }) =>
     file.loaded.types.get(type)?.sandboxed
   ).map(({ id }) => id);

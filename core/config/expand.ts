@@ -13,6 +13,7 @@ import {
   replicaName,
   shardName,
 } from "../grid/parts.ts";
+import { leadersOf, placeShards, type ShardPlacement } from "../grid/placement.ts";
 import { inLeaderOrder } from "../grid/shard.ts";
 import { groupClientTimesOf, replicaTimesOf } from "../grid/timing.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
@@ -109,7 +110,7 @@ function replicate(
   entry: DraftEntry,
   boxes: readonly BoxId[],
   group: string = entry.id,
-  first?: number,
+  { first, leader }: { first?: number; leader?: number | undefined } = {},
 ): [AgentId, DraftEntry][] {
   const { id: name, type = "", attrs = {}, routes, former, consensus = "vr" } = entry;
   const { founders: count = boxes.length, activities, cacheMb } = entry;
@@ -137,7 +138,7 @@ function replicate(
       ...groupClientTimesOf(entry),
     };
     // Otherwise all shards would gather on the box that has run longest.
-    const preferred = first !== undefined && index === first % boxes.length;
+    const preferred = index === leader;
     const executor = {
       name,
       client,
@@ -162,14 +163,32 @@ function replicate(
   return [...parts, ...old].map((part) => [part.id, part]);
 }
 
-/** The shards of an agent on several boxes. The boxes take turns in leading them. */
+/** The shards of an agent on several boxes. */
 function divide(entry: DraftEntry, boxes: readonly BoxId[]): [AgentId, DraftEntry][] {
   const { id, shard } = entry;
   if (shard === undefined) return replicate(entry, boxes);
-  return Array.from(
-    { length: shard.into },
-    (_, index) => replicate(entry, boxes, shardName(id, shard, index), index),
-  ).flat();
+  const placement = placementOf(entry);
+  const leaders = leadersIn(entry, placement);
+  return placement.flatMap((own, first) =>
+    replicate(entry, own, shardName(id, shard, first), { first, leader: leaders[first] })
+  );
+}
+
+/** The boxes of each shard of an entry. One without shards has a single list. */
+export function placementOf({ id: name, boxes = [], shard }: DraftEntry): ShardPlacement {
+  const { into = 1, copies, placement } = shard ?? {};
+  if (copies === undefined) return Array.from({ length: into }, () => boxes);
+  return placement as ShardPlacement | undefined ?? placeShards({ name, boxes, into, copies });
+}
+
+/** For each shard, the place among its boxes of the one that is to lead it. Without `copies`, the boxes take turns. */
+export function leadersIn(
+  entry: DraftEntry,
+  placement: ShardPlacement = placementOf(entry),
+): number[] {
+  const { id, boxes = [], shard } = entry;
+  if (shard?.copies !== undefined) return leadersOf(id, boxes, placement);
+  return placement.map((_, index) => index % boxes.length);
 }
 
 /** The entry whose expansion has the agent `id`: `locks` for `locks/s1`. */

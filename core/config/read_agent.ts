@@ -1,6 +1,5 @@
 // Reads one agent of a grid file: its type, box, attrs and routes.
 
-import { fieldsOf } from "../data/record.ts";
 import type { Json } from "../data/data.ts";
 import type { Target } from "../grid/grid.ts";
 import {
@@ -25,6 +24,7 @@ import {
   toJson,
 } from "./json.ts";
 import type { Finding, Reading } from "./problem.ts";
+import { readShard } from "./read_shard.ts";
 import { oneOf, type Path, perhaps, quote, show } from "./wording.ts";
 
 /** Reads the agent that `member` holds; undefined if its id is not valid. */
@@ -154,16 +154,15 @@ function timeReader(key: keyof Timing) {
       : refuse(path, node, `a whole number of milliseconds, ${minimum} to ${maximum}`, reading);
 }
 
-function readSharding(path: Path, node: JsonNode, reading: Reading): DraftEntry["shard"] {
-  const { by, into, ...others } = fieldsOf(toJson(node));
-  const { shardsMax } = gridLimits;
-  const isRight = node.kind === "object" && typeof by === "string" && isToken(by) &&
-    typeof into === "number" && Number.isInteger(into) && into >= 1 && into <= shardsMax &&
-    Object.keys(others).length === 0;
-  if (isRight) return { by, into };
+function readSharding(
+  path: Path,
+  node: JsonNode,
+  reading: Reading,
+  agent: JsonObject,
+): DraftEntry["shard"] {
   const wanted =
-    `{ "by": FIELD, "into": NUMBER } with a field of all messages and 1 to ${shardsMax}`;
-  return refuse(path, node, wanted, reading);
+    `{ "by": FIELD, "into": NUMBER } with a field of all messages and 1 to ${gridLimits.shardsMax}, and perhaps "copies"`;
+  return readShard(path, node, reading, agent) ?? refuse(path, node, wanted, reading);
 }
 
 // An invalid value counts as true: the user meant to turn the sandbox on.

@@ -1,6 +1,7 @@
 // The JSON Schema of grid files, for completion and checks in editors. It is made from the names and limits that the
 // parser uses, and from the definitions of agents.
 
+import type { Sharding } from "../grid/shard.ts";
 import { timingRanges } from "../grid/timing.ts";
 import { type Schema, toJsonSchema, validate } from "../schemas/schema.ts";
 import type { Json } from "../data/data.ts";
@@ -179,13 +180,25 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
       shard: {
         description:
           "Divides the agent by a field that all its messages have, so that several boxes share the load.",
-        ...objectOf(["by", "into"], {
+        ...objectOf<keyof Sharding>(["by", "into"], {
           by: { description: "The field, such as key.", ...ref("name") },
           into: {
             description: "The number of shards.",
             type: "integer",
             minimum: 1,
             maximum: gridLimits.shardsMax,
+          },
+          copies: {
+            description: "On how many of the agent's boxes each shard lives. Default: on all.",
+            type: "integer",
+            minimum: 1,
+            maximum: gridLimits.boxesMax,
+          },
+          placement: {
+            description:
+              "With copies: the boxes of each shard. Default: Ovid chooses them, and ovid apply moves as few as it can.",
+            type: "array",
+            items: { type: "array", items: { type: "string" } },
           },
         }),
       },

@@ -16,6 +16,8 @@ export type GridVersion = {
   readonly text: string;
   /** See {@linkcode fingerprintOf}. */
   readonly fingerprint: string;
+  /** If its text says where shards are: the fingerprint of the file without that. See ../config/change/placed.ts. */
+  readonly source?: string;
   /** The name of its file, without the folder. */
   readonly file: string;
   readonly boxes: readonly string[];

@@ -10,6 +10,10 @@ export interface Sharding {
   readonly by: string;
   /** The number of shards. Once there are data, only `ovid apply` can change it. */
   readonly into: number;
+  /** On how many of the agent's boxes each shard lives; default: on all. */
+  readonly copies?: number;
+  /** With `copies`: the boxes of each shard. Default: Ovid chooses them, and `ovid apply` keeps them where it can. */
+  readonly placement?: readonly (readonly string[])[];
 }
 
 /** How many shards an agent may have. */

@@ -15,6 +15,7 @@ import {
   type Progress,
 } from "../../core/grid/change.ts";
 import type { WrittenGrid } from "../../core/config/change/difference.ts";
+import { placedAfter } from "../../core/config/change/placed.ts";
 import { discardedIn, type Plan, planChange } from "../../core/config/change/plan.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { assert } from "../../core/error.ts";
@@ -85,7 +86,12 @@ export class Plans {
 
   /** @throws {RangeError} with a line for each reason, if a change would be refused. */
   constructor(itinerary: Itinerary) {
-    const { versions: [first, ...later], rival, definitions, broken } = itinerary;
+    const { rival, definitions, broken } = itinerary;
+    const versions: WrittenGrid[] = [];
+    for (const file of itinerary.versions) {
+      versions.push(placedAfter(versions.at(-1) ?? file, file));
+    }
+    const [first, ...later] = versions;
     assert(first !== undefined && later.length > 0, "a change has two grids");
     this.#itinerary = itinerary;
     this.#whole = new Map([...definitions].filter(([type]) => roleOf(type) === undefined));
@@ -98,14 +104,12 @@ export class Plans {
       const order = grids.length;
       grids.push(...plan.stages.map(({ grid }) => grid));
       const fingerprint = fingerprintOf(to.grid);
-      const earlier = itinerary.versions.slice(0, number - 1).map(({ grid }) =>
-        fingerprintOf(grid)
-      );
+      const earlier = versions.slice(0, number - 1).map(({ grid }) => fingerprintOf(grid));
       return { number, from: from.grid, to: to.grid, fingerprint, earlier, plan, order };
     };
     this.first = first.grid;
     this.changes = later.map((to, index) => planned(later[index - 1] ?? first, to, index + 1));
-    this.rival = rival && planned(first, rival, 1);
+    this.rival = rival && planned(first, placedAfter(first, rival), 1);
     this.all = [...this.changes, ...this.rival ? [this.rival] : []];
     this.grids = grids;
     this.boxes = [...new Set(grids.flatMap(({ boxes }) => boxes))].sort(compareBytes);

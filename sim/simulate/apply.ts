@@ -46,13 +46,11 @@ export async function applyGrid(
     typeof grid === "string" ? await loadGrid(grid) : grid;
   const hasTwo = typeof second === "string" || "grid" in second;
   const options = hasTwo ? third : second;
-  const [given, to] = hasTwo
+  const [given, file] = hasTwo
     ? [await load(first), await load(second)]
     : [undefined, await load(first)];
-  const { changeGrid, loadRunning } = await import("../../box/admin/apply/apply.ts");
-  const origin = given === undefined
-    ? await loadRunning(to, options)
-    : { from: given, name: given.path, addresses: options.addresses };
+  const { changeGrid, findEnds } = await import("../../box/admin/apply/apply.ts");
+  const { origin, to } = await findEnds(given, file, options);
   const { from } = origin;
   return await changeGrid(origin, to, async (limits) => {
     const { rehearseChange } = await import("./rehearse.ts");

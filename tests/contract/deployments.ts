@@ -19,6 +19,7 @@ import { MemoryNetwork } from "../../transport/memory.ts";
 import { probe, requests } from "./probe.ts";
 
 const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as BoxId[];
+const fiveBoxes = [...boxes, "127.0.0.1:5", "127.0.0.1:6"] as BoxId[];
 
 /** Where the probe lives. Its friend, another probe, lives in the same way. */
 export const deployments = {
@@ -26,6 +27,7 @@ export const deployments = {
   "three boxes": { boxes },
   "three boxes by Paxos": { boxes, consensus: "paxos" },
   "shards": { boxes, shard: { by: "key", into: 4 } },
+  "shards with copies": { boxes: fiveBoxes, shard: { by: "key", into: 6, copies: 3 } },
 };
 
 /** What a row of the contract does with a grid, wherever that runs. */
@@ -107,7 +109,7 @@ export class Simulated implements Deployed {
   }
 
   crash(): Promise<void> {
-    const own = this.world.grid.boxes.filter((box) => boxes.includes(box));
+    const own = this.world.grid.boxes.filter((box) => fiveBoxes.includes(box));
     for (const box of own) this.world.crash(box);
     this.world.start(...own);
     return Promise.resolve();
@@ -129,7 +131,7 @@ export class Real implements Deployed, AsyncDisposable {
   readonly logged: string[] = [];
   readonly #program: ReturnType<typeof programOf>;
   readonly #network = new MemoryNetwork();
-  readonly #stores = new Map(boxes.map((box) => [box, new MemoryStore()]));
+  readonly #stores = new Map(fiveBoxes.map((box) => [box, new MemoryStore()]));
   #boxes: Box[] = [];
 
   private constructor(home: object) {

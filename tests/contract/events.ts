@@ -49,7 +49,7 @@ const healthy: Record<string, Row> = {
     await office.ask(write(key, `line of ${key}`));
     await expect(office, heard, ["line"]);
     const early = heard.filter(({ line, disks }) =>
-      line.endsWith(key) && 2 * disks <= office.boxes
+      line.endsWith(key) && 2 * disks <= office.copies
     );
     assertEquals(early, [], "it is on most disks when it comes");
   },

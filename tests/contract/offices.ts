@@ -19,7 +19,7 @@ import { agentId, type BoxId } from "../../core/id.ts";
 import { inspections, resultType } from "../../core/messages/inspection.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { seededRandom } from "../../core/random.ts";
-import { shardOf } from "../../core/grid/shard.ts";
+import { type Sharding, shardOf } from "../../core/grid/shard.ts";
 import {
   hearAgent,
   newSubscriber,
@@ -44,8 +44,9 @@ import { clerkOf, clerkTakes } from "./clerk.ts";
 /** How often the replicas of the clerk make a checkpoint. */
 const checkpointOperations = 10;
 
-/** A key in each of four shards. */
-const fillers = new Map(Array.from({ length: 100 }, (_, at) => [shardOf(`${at}`, 4), `${at}`]));
+/** A key in each shard. */
+const fillersOf = (into: number) =>
+  new Map(Array.from({ length: 100 }, (_, at) => [shardOf(`${at}`, into), `${at}`]));
 
 const askerBox = "127.0.0.1:4";
 
@@ -138,7 +139,11 @@ export class Office implements AsyncDisposable {
     refused: (_topic, why) => assert(false, why),
   };
 
-  private constructor(ground: (office: Office) => Ground, readonly isReal: boolean) {
+  private constructor(
+    ground: (office: Office) => Ground,
+    readonly isReal: boolean,
+    readonly shard: Partial<Sharding> = {},
+  ) {
     this.#ground = ground(this);
   }
 
@@ -146,18 +151,20 @@ export class Office implements AsyncDisposable {
     const office = new Office(
       (self) => (kind === "real" ? real : simulated)(home, self),
       kind === "real",
+      (home as { shard?: Sharding }).shard,
     );
     await Promise.all(office.#ground.boxes.map((box) => office.#ground.start(box)));
     return office;
   }
 
-  get boxes(): number {
-    return this.#ground.boxes.length;
+  /** How many boxes have the data of one entity. */
+  get copies(): number {
+    return this.shard.copies ?? this.#ground.boxes.length;
   }
 
   /** Whether the agent may move by itself, as it does on real boxes when the machine is busy. */
   get mayMove(): boolean {
-    return this.isReal && this.boxes > 1;
+    return this.isReal && this.copies > 1;
   }
 
   /** Gives a message a new identity. It acknowledges nothing, so that it can be repeated. */
@@ -253,9 +260,11 @@ export class Office implements AsyncDisposable {
     }
   }
 
-  /** Appends in each of four shards. */
+  /** Appends in each shard. */
   async #fill(): Promise<void> {
-    for (const key of fillers.values()) await this.ask({ type: "drop", key });
+    for (const key of fillersOf(this.shard.into ?? 4).values()) {
+      await this.ask({ type: "drop", key });
+    }
   }
 
   /** For the ground: a message of the clerk has come. */

@@ -124,7 +124,7 @@ const rows: Record<string, Row> = {
     await begin(office, office.tagged({ type: "work", key }));
     await office.until(
       "a throw is committed",
-      () => 2 * office.disksWith(`${key} is jammed`) > office.boxes,
+      () => 2 * office.disksWith(`${key} is jammed`) > office.copies,
     );
     // Any further attempt would fail.
     office.served.delete(key);
@@ -182,7 +182,7 @@ const rows: Record<string, Row> = {
     const attempts = () => office.attempts.filter((each) => each.key === key);
     const request = office.tagged({ type: "work", key });
     await office.insist(request, () => attempts().length > 0);
-    assert(2 * (attempts()[0]?.disks ?? 0) > office.boxes, "it is on most disks when it starts");
+    assert(2 * (attempts()[0]?.disks ?? 0) > office.copies, "it is on most disks when it starts");
     yield;
     office.served.add(key);
     await office.ask(request);

@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { withParts } from "../../agents/replicated/definitions.ts";
+import { placedAfter } from "../../core/config/change/placed.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
@@ -37,7 +38,7 @@ export const shortLogs: NonNullable<Trial["broken"]> = {
 
 function trialOf(places: object[], lost: string[] = []): Trial {
   const grids = places.map((place) => ({ counter: counterOn(place) }));
-  const { grid } = written(grids.at(-1) ?? {});
+  const { grid } = grids.map(written).reduce(placedAfter);
   return { grids, lost, broken: shortLogs, conclude: (world) => requireMembers(world, grid) };
 }
 
@@ -69,3 +70,25 @@ export const memberTrials: readonly [string, Trial][] = [
     trialOf([{ boxes: [a, b, c] }, { boxes: [a, b, c, d], founders: 3 }]),
   ],
 ];
+
+const withCopies = (boxes: string[], copies?: number, more = {}) => (
+  { boxes, shard: { by: "key", into: 6, copies }, ...more }
+);
+
+/** The changes of an agent whose shards have fewer copies than it has boxes. */
+export const copyTrials: readonly [string, Trial][] = Object.entries({
+  "adds a box": trialOf([withCopies([a, b, c, d], 3), withCopies([a, b, c, d, e], 3)]),
+  "removes a box": trialOf([withCopies([a, b, c, d, e], 3), withCopies([b, c, d, e], 3)]),
+  "removes a lost box, by Paxos": trialOf(
+    [[a, b, c, d, e], [a, c, d, e]].map((boxes) => withCopies(boxes, 3, { consensus: "paxos" })),
+    [b],
+  ),
+  "sets copies as three boxes become six, and then five": trialOf([
+    withCopies([a, b, c]),
+    withCopies([a, b, c, d, e, f], 3),
+    withCopies([a, c, d, e, f], 3),
+  ]),
+  "sets copies on five boxes, and takes them away": trialOf(
+    [undefined, 3, undefined].map((copies) => withCopies([a, b, c, d, e], copies)),
+  ),
+});

@@ -8,6 +8,7 @@
 
 import { dirname, resolve } from "@std/path";
 import { nameVersion, shortHash } from "../../../core/grid/change.ts";
+import { hasCopies } from "../../../core/config/change/placed.ts";
 import { plural } from "../../../core/config/wording.ts";
 import { messageOf } from "../../../core/error.ts";
 import type { BoxId } from "../../../core/id.ts";
@@ -18,6 +19,7 @@ import { ApplyRun } from "./run.ts";
 import { findRunningGrid } from "./running_grid.ts";
 import { gridError, hasCode } from "../error.ts";
 import { type LoadedGrid, loadGridWith } from "../load.ts";
+import { loadPlacedAfter } from "../placed.ts";
 import { withGridSecret } from "../secret.ts";
 import { openAsClient } from "../security.ts";
 import { requireShareable, shareFolder } from "../shared_folder.ts";
@@ -54,8 +56,31 @@ export interface Origin {
   readonly addresses: ReachOptions["addresses"];
 }
 
+/**
+ * The two versions of a change. Where files leave the placement of shards open, these have that of the running grid.
+ *
+ * @param given The file of the version that must run; undefined for whichever does.
+ */
+export async function findEnds(
+  given: LoadedGrid | undefined,
+  file: LoadedGrid,
+  options: ApplyGridOptions,
+): Promise<{ origin: Origin; to: LoadedGrid }> {
+  const placed = async (origin: Origin, after = origin.from) => (
+    { origin, to: await loadPlacedAfter(versionOf(after).text, file) }
+  );
+  if (given === undefined) return await placed(await loadRunning(file, options));
+  const origin = { from: given, name: given.path, addresses: options.addresses };
+  if (!hasCopies(writtenOf(given).draft)) return await placed(origin);
+  // A plan needs no running box. For a change, the survey says why none answers.
+  const running = await loadRunning(given, options).then(({ from }) => from, () => given);
+  const isFrom = (each: LoadedGrid) => versionOf(running).source === versionOf(each).fingerprint;
+  if (isFrom(given)) return await placed({ ...origin, from: running });
+  return await placed(origin, isFrom(file) ? running : given);
+}
+
 /** Loads the version that the grid of the file `to` runs. */
-export async function loadRunning(to: LoadedGrid, options: ApplyGridOptions): Promise<Origin> {
+async function loadRunning(to: LoadedGrid, options: ApplyGridOptions): Promise<Origin> {
   const { addresses: given = {}, addressOfNew = (box) => box } = options;
   const { number, version, path, addresses: theirs } = await findRunningGrid(to, options);
   const name = nameVersion(number, version.fingerprint);

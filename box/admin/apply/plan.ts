@@ -11,6 +11,8 @@ import {
 import { differenceOf, type WrittenGrid } from "../../../core/config/change/difference.ts";
 import type { Placed, Refusal } from "../../../core/config/change/migration.ts";
 import { groupsIn, type Plan, planChange } from "../../../core/config/change/plan.ts";
+import { placementOf } from "../../../core/config/expand.ts";
+import type { ShardPlacement } from "../../../core/grid/placement.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { BoxId } from "../../../core/id.ts";
 import { majorityOf } from "../../../core/grid/majority.ts";
@@ -93,6 +95,10 @@ function refusalOfLength({ version: { file, text } }: Side): Refusal[] {
 const boxesOf = ({ entry: { box, boxes } }: Placed): readonly BoxId[] =>
   boxes ?? (box === undefined ? [] : [box]);
 
+/** The boxes of each group of an entry; one list if all groups have the same. */
+const groupsOf = (placed: Placed): ShardPlacement =>
+  placed.entry.shard?.copies === undefined ? [boxesOf(placed)] : placementOf(placed.entry);
+
 /** A change only goes forward. So it must not begin if it would wait for a box that may be lost for good. */
 function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDefinition>): Need[] {
   const { before, after, migrations } = differenceOf(from, to, definitions);
@@ -111,10 +117,13 @@ function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDef
     if (was === undefined || phases === undefined) continue;
     // Otherwise nothing has to come from the old place.
     if (phases.some(({ tasks }) => !tasks.every(isEntering))) {
-      needs.push(most(boxesOf(was), `for the data of ${name}`));
+      needs.push(...groupsOf(was).map((own) => most(own, `for the data of ${name}`)));
     }
-    const gained = boxes.filter((box) => !boxesOf(was).includes(box));
-    needs.push(most(boxes, `to run ${name}`));
+    const [old, next] = [groupsOf(was), groupsOf(now)];
+    const gained = boxes.filter((box) =>
+      next.some((own, shard) => own.includes(box) && !(old[shard] ?? old[0])?.includes(box))
+    );
+    needs.push(...next.map((own) => most(own, `to run ${name}`)));
     needs.push({ boxes: gained, count: gained.length, why: `to run ${name}` });
   }
   return needs;

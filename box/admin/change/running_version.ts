@@ -15,6 +15,7 @@ import { isOnThisMachine } from "../../tracing.ts";
 import { dataFolder, gridFolder } from "../folders.ts";
 import { recordsIn } from "../journals.ts";
 import type { LoadedGrid } from "../load.ts";
+import { loadPlacedAfter } from "../placed.ts";
 import { findKeptVersion } from "./kept_version.ts";
 import { Stages } from "./stages.ts";
 import { relationOfFile, testimoniesIn } from "./starting_point.ts";
@@ -57,9 +58,11 @@ export async function versionEntered(
     ? recordsIn(gridFolder(path))
     : [readGridRecord(join(folder ?? dataFolder(path, box), "journal")) ?? []].flat();
   const stored = progress ? [progress.change.to] : records.map(({ version }) => version);
-  const kept = await findKeptVersion(loaded, { stored, heard: [], isAtHome: folder === undefined });
+  const last = stored.find(({ source }) => source !== undefined);
+  const file = last === undefined ? loaded : await loadPlacedAfter(last.text, loaded);
+  const kept = await findKeptVersion(file, { stored, heard: [], isAtHome: folder === undefined });
   if (kept !== undefined) return await running(kept.version);
-  return { loaded, boxes: grid.boxes, isChanged: false };
+  return { loaded: file, boxes: grid.boxes, isChanged: false };
 }
 
 /** The boxes in the folder of a grid file that wait for a change to be agreed. */

@@ -34,6 +34,7 @@ export function describeStage(progress: Progress, box: BoxId, own?: GridVersion)
     ? `was removed in ${version}; it runs no agent, and can be stopped`
     : `is no part of ${version}, and runs no agent until a change adds it`;
   if (own === undefined || relationOfFile(own, progress) !== "older") return runs;
+  if (own.fingerprint === to.source) return runs;
   return `${own.file} is older than the running grid: this box ${runs}`;
 }
 

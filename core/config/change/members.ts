@@ -1,11 +1,11 @@
-// Plans other `boxes` for an agent that has them, and keeps its `consensus` and `shard`. Each of its groups shifts as
-// nodes.ts says, all at the same time.
+// Plans other `boxes` or `copies` for an agent that has boxes, and keeps its `consensus` and its shards. Each of its groups
+// shifts as nodes.ts says. If all groups have all boxes, they shift at the same time. With `copies`, only those shift that
+// get other boxes, and only a few at a time.
 //
 // Old and new executors run side by side, and proxies know both. So the agent moves as it does whenever another replica
 // leads: the new executor ends the term of the old one, which returns its mail to the proxies. If the box on which it runs
 // keeps its place in the list, it does not move at all.
 
-import { digestOf } from "../../data/digest.ts";
 import { proxiesOf } from "../../grid/proxies.ts";
 import { assert } from "../../error.ts";
 import type { AgentEntry } from "../../grid/grid.ts";
@@ -18,8 +18,11 @@ import {
   replicaName,
   replicaPartOf,
   roleOf,
+  shardIn,
 } from "../../grid/parts.ts";
-import type { Phase, Placed, Planner } from "./migration.ts";
+import type { DraftEntry } from "../draft.ts";
+import { plural } from "../wording.ts";
+import type { Phase, Placed, Placement, Planner } from "./migration.ts";
 import {
   describeNodes,
   keepersOf,
@@ -31,23 +34,78 @@ import {
   withAttrs,
 } from "./nodes.ts";
 
+/** How many shards with `copies` move at the same time. */
+const movingMax = 4;
+
 export const planMembers: Planner = ({ before, after, definition }) => {
   const [was, now] = [before.entry, after.entry];
   if (definition === undefined || was.boxes === undefined || now.boxes === undefined) return;
   const [old, next] = [nodesOf(before), nodesOf(after)];
   const isSameKind = (was.consensus ?? "vr") === (now.consensus ?? "vr") &&
-    digestOf([was.shard]) === digestOf([now.shard]);
+    was.shard?.by === now.shard?.by && was.shard?.into === now.shard?.into;
   if (!isSameKind || was.former !== now.former) return;
-  const shifts = Array.from(old, ([group, from]) => {
-    const to = next.get(group) ?? [];
-    return shiftsOf({ group, from, to }, (node, index) => renumbered(node, index, from));
-  });
+  const hasCopies = (was.shard?.copies ?? now.shard?.copies) !== undefined;
+  const moves = Array.from(old, ([group, from]) => ({ group, from, to: next.get(group) ?? [] }))
+    .filter(({ from, to }) =>
+      !hasCopies || from.length !== to.length || arrivalsIn({ from, to }) > 0
+    );
+  const size = hasCopies ? movingMax : moves.length;
   const former = before.agents.filter(({ type }) => roleOf(type) === "former");
-  const phases = (shifts[0] ?? []).map((_, index) =>
-    phaseOf(now.id, index, shifts.flatMap((each) => each[index] ?? []), former)
-  );
-  return { words: [describeNodes(now.id, was.boxes, now.boxes)], phases };
+  const present = new Map(Array.from(old, ([group, nodes]) => [group, agentsOf(nodes)]));
+  const phases: Phase[] = [];
+  for (let done = 0; done < moves.length; done += size) {
+    const batch = moves.slice(done, done + size);
+    const count = `${done + batch.length} of ${moves.length}`;
+    const shards = hasCopies ? `${describeShards(now.id, batch)} (${count})` : undefined;
+    for (const [index, shifts] of roundsOf(batch).entries()) {
+      for (const shift of shifts) present.set(shift.group, agentsDuring(shift, index));
+      phases.push({
+        ...withProxy([...present.values()].flat(), former),
+        words: wordsOf(now.id, index, shards),
+        tasks: shifts.map((shift) => taskOf(shift, index)),
+      });
+      for (const { group, to } of shifts) present.set(group, agentsOf(to));
+    }
+  }
+  const words = hasCopies ? describeMoves(now, moves) : describeNodes(now.id, was.boxes, now.boxes);
+  return { words: [words], phases };
 };
+
+/** A group with its old nodes and its new ones. */
+type Move = Omit<Shift, "boxes">;
+
+/** How many replicas of a group begin without data. */
+function arrivalsIn({ from, to }: Pick<Move, "from" | "to">): number {
+  return to.filter(({ box, replica }) =>
+    !from.some((old) => old.box === box && old.replica.id === replica.id)
+  ).length;
+}
+
+/** The first shifts of all these groups, and then the second shifts of those that have one. */
+function roundsOf(moves: readonly Move[]): Shift[][] {
+  const shifts = moves.map((move) =>
+    shiftsOf(move, (node, index) => renumbered(node, index, move.from))
+  );
+  const length = Math.max(...shifts.map((each) => each.length));
+  return Array.from({ length }, (_, index) => shifts.flatMap((each) => each[index] ?? []));
+}
+
+const agentsOf = (nodes: readonly Node[]) =>
+  nodes.flatMap(({ front, client, replica }) => [front, client, replica]);
+
+function describeShards(name: AgentId, moves: readonly Move[]): string {
+  const numbers = moves.map(({ group }) => (shardIn(group, name)?.shard ?? 0) + 1);
+  return `${numbers.length === 1 ? "shard" : "shards"} ${numbers.join(", ")} of ${name}`;
+}
+
+/** The line of the plan for an agent with `copies`. */
+function describeMoves({ id, boxes = [], shard }: DraftEntry, moves: readonly Move[]): string {
+  const { into = 1, copies = boxes.length } = shard ?? {};
+  const copied = moves.reduce((sum, move) => sum + arrivalsIn(move), 0);
+  const all = `${boxes.length} ${boxes.length === 1 ? "box" : "boxes"}`;
+  const replicas = plural(into * copies, "replica");
+  return `run each shard of ${id} on ${copies} of ${all}: copy ${copied} of its ${replicas}`;
+}
 
 /** By group. */
 function nodesOf({ agents }: Placed): Map<string, Node[]> {
@@ -77,21 +135,28 @@ function renumbered(node: Node, index: number, [old]: readonly Node[]): Node {
   };
 }
 
-function phaseOf(name: AgentId, index: number, shifts: Shift[], former: AgentEntry[]): Phase {
-  const taskOf = ({ group }: Shift) =>
-    `${index === 0 ? "reconfigure" : "renumber"} ${describeGroup(group)}`;
-  const agents = shifts.flatMap((shift) => [
-    ...executorsOf(shift),
-    ...keepersOf(shift),
-    ...reconfigurersOf(shift, { task: taskOf(shift) }),
-  ]);
+const taskOf = ({ group }: Shift, index: number) =>
+  `${index === 0 ? "reconfigure" : "renumber"} ${describeGroup(group)}`;
+
+/** @param shards Those that move in this phase; undefined if all do. */
+function wordsOf(name: AgentId, index: number, shards: string | undefined): string {
+  if (index > 0) return `give the replicas of ${shards ?? name} their final names`;
+  return shards === undefined
+    ? `copy ${name} to its new replicas, and let them take over`
+    : `copy ${shards} to new replicas, and let them take over`;
+}
+
+/** @param index Which of its group's shifts it is, from 0. */
+function agentsDuring(shift: Shift, index: number): AgentEntry[] {
+  const task = taskOf(shift, index);
+  return [...executorsOf(shift), ...keepersOf(shift), ...reconfigurersOf(shift, { task })];
+}
+
+/** The agents of a phase, with the proxy that leads to all of their executors. */
+function withProxy(agents: readonly AgentEntry[], former: readonly AgentEntry[]): Placement {
   const anyBox = agents.slice(0, 1).map(({ box }) => box);
   const [[, proxy] = []] = proxiesOf(new Map(agents.map((each) => [each.id, each])), anyBox);
   return {
-    words: index === 0
-      ? `copy ${name} to its new replicas, and let them take over`
-      : `give the replicas of ${name} their final names`,
-    tasks: shifts.map(taskOf),
     agents: [...agents, ...former],
     proxy: proxy && { type: proxy.type, attrs: proxy.attrs },
   };

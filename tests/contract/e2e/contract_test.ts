@@ -50,7 +50,7 @@ const real: Rows<Real> = {
     await grid.ask(add(1));
     const isShown = () =>
       grid.statuses().some(({ agent, says }) =>
-        /^probe(\/key\/\dof4)?$/.test(agent) && says["keys"] === 1
+        /^probe(\/key\/\dof[46])?$/.test(agent) && says["keys"] === 1
       );
     await grid.until("the status", isShown);
   },
