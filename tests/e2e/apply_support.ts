@@ -2,6 +2,9 @@
 // acknowledged is lost, and that nothing counts twice. The tests and the benchmark of `ovid apply` share it.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { dataFolder } from "../../box/admin/folders.ts";
+import { ifThere } from "../../box/if_there.ts";
+import type { BoxId } from "../../core/id.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import type { Json } from "../../core/data/data.ts";
 import { History } from "../../sim/checker/history.ts";
@@ -207,6 +210,17 @@ export interface Measured {
   readonly applyMs: number;
   /** How many requests were answered meanwhile. */
   readonly answered: number;
+  /** The bytes in the folder of each box of the old grid before the change, and of the new one after it. */
+  readonly bytesBefore: readonly number[];
+  readonly bytesAfter: readonly number[];
+}
+
+function bytesIn(path: string): number {
+  // A box may delete a file meanwhile.
+  const stat = ifThere(() => Deno.lstatSync(path));
+  if (!stat?.isDirectory) return stat?.size ?? 0;
+  const names = ifThere(() => [...Deno.readDirSync(path)]) ?? [];
+  return names.reduce((sum, { name }) => sum + bytesIn(`${path}/${name}`), 0);
 }
 
 const keys = Array.from({ length: 24 }, (_, index) => `k${index}`);
@@ -350,6 +364,7 @@ async function change(
   for (const index of lost) await site.kill(site.boxes[index] ?? "");
   await Promise.all(boxes.filter((box) => !old.includes(box)).map(start));
   await load.goesOn("before the change");
+  const bytesBefore = old.map((box) => bytesIn(dataFolder(from, box as BoxId)));
   const [answered, startedAt] = [load.answered, performance.now()];
   load.longestMs = 0;
   const startApply = () => site.run("apply", from, to, "--yes", "--delete-data");
@@ -374,5 +389,12 @@ async function change(
   for (const box of old) if (!boxes.includes(box)) await site.kill(box);
   await load.goesOn("without the boxes that have left");
   await new Promise((resolve) => setTimeout(resolve, afterMs));
-  return { pauseMs: load.longestMs, applyMs, answered: load.answered - answered };
+  const bytesAfter = boxes.map((box) => bytesIn(dataFolder(to, box as BoxId)));
+  return {
+    pauseMs: load.longestMs,
+    applyMs,
+    answered: load.answered - answered,
+    bytesBefore,
+    bytesAfter,
+  };
 }
