@@ -119,7 +119,7 @@ export function changingRequests(parts: Simulated): string[] | undefined {
   return marks && [...marks.keys()];
 }
 
-/** Those of them that never had one. */
+/** The types of requests that have had no effect in any run. */
 export function idleRequests(parts: Simulated, isReached: (mark: string) => boolean): string[] {
   return [...effectMarks(parts) ?? []].flatMap(([name, mark]) => isReached(mark) ? [] : [name]);
 }

@@ -85,7 +85,7 @@ export class ScriptedPlayer implements Client {
     return this.#status === "ended" || this.#status === "waiting";
   }
 
-  /** Whether the run may end: the client has, or it has waited in vain for long. */
+  /** Whether the run may end: the client has ended, or has waited for longer than its patience. */
   get isSettled(): boolean {
     const { stage: { world }, patienceMs } = this.#run;
     if (this.#status !== "waiting") return this.#status === "ended";

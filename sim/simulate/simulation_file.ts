@@ -143,7 +143,7 @@ class Modules {
     this.#file = file;
   }
 
-  /** Those that have names of their own, and whose agents are the grid's. */
+  /** Loads the scripted clients that have names of their own, and ask only agents of the grid. */
   async loadScriptedClients(paths: readonly string[]): Promise<ScriptedClient[]> {
     const types = new Map(Array.from(this.#file.draft.agents, ([id, { type = "" }]) => {
       const shape = this.#file.lookUp(type);

@@ -17,7 +17,7 @@ export interface Place {
 
 /** A place whose run is noted. */
 export interface Site extends Place {
-  /** The same for all sites of a function, and for no others of the module. */
+  /** Identifies the function that has this site, within its module. */
   readonly owner: number;
 }
 

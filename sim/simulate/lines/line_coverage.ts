@@ -201,7 +201,7 @@ export class LineCoverage implements Rewriter {
   }
 }
 
-/** The same in each process, and in each copy of a module. */
+/** The key of a site, which is equal in each process and in each copy of its module. */
 function keyOf({ file, line, column }: Site): string {
   return `${file}:${line}:${column}`;
 }

@@ -17,7 +17,7 @@ import { keepsState } from "./module_state.ts";
 type Module = { default?: unknown };
 
 interface Copy {
-  /** That of its original. */
+  /** The file of the original module. */
   readonly file: string;
   readonly url: string;
   readonly specifiers: readonly string[];
