@@ -11,6 +11,7 @@
 
 import { internalsOf } from "../../core/host/context.ts";
 import { noteDelay, silenceMsMin } from "./delay.ts";
+import { isNextLeader } from "./leader_order.ts";
 import { promisedMs } from "./lease.ts";
 import { othersOf, quorumOf, type Step } from "./step.ts";
 
@@ -19,6 +20,13 @@ const leaderPatience = 6;
 
 /** How long a box needs to read the mail that came while its thread was held up. */
 const readMs = 10;
+
+/** What a replica adds at random to its wait for a silent leader, as a share of that wait, by its place in the leader order. */
+const extraWaits = {
+  any: { least: 0, range: 0.5 },
+  next: { least: 0, range: 0.2 },
+  later: { least: 0.3, range: 0.2 },
+} as const;
 
 /** Restarts the wait for a silent leader. */
 export function beginPatience(step: Step): void {
@@ -43,7 +51,9 @@ function waitFor({ state, ctx }: Pick<Step, "state" | "ctx">, ms: number): void 
 /** Draws how long to wait for a silent leader, so that the replicas do not all lose patience at once. */
 export function drawPatience(step: Step): void {
   const ms = step.consensus.patienceMs(step);
-  step.state.patienceMs = ms + Math.floor(step.ctx.random() * ms / 2);
+  const isNext = isNextLeader(step);
+  const { least, range } = extraWaits[isNext === undefined ? "any" : isNext ? "next" : "later"];
+  step.state.patienceMs = ms + Math.floor((least + step.ctx.random() * range) * ms);
   step.state.patienceBaseMs = step.ctx.attrs.viewChangeMs;
 }
 

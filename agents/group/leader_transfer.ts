@@ -8,6 +8,7 @@ import type { AgentId } from "../../core/id.ts";
 import { answerMs } from "./heartbeat.ts";
 import { isIdle } from "./idle.ts";
 import { beginPatience } from "./leader.ts";
+import { successorsOf } from "./leader_order.ts";
 import { redirect } from "./requests.ts";
 import { isMember, type Step } from "./step.ts";
 
@@ -35,12 +36,10 @@ export function onStepDown(step: Step): void {
  * leader on its own box.
  */
 function successorOf(step: Step): AgentId | undefined {
-  const { state: { heard }, ctx, consensus } = step;
-  const agents = consensus.members(step).map(({ agent }) => agent);
-  const own = agents.indexOf(ctx.self);
+  const { state: { heard }, ctx } = step;
   // The members of an idle group answer rarely, but all at the same heartbeat.
   const askedAt = isIdle(step) ? Math.max(ctx.now - answerMs(step), ...heard.values()) : ctx.now;
-  return [...agents.slice(own + 1), ...agents.slice(0, own)].find((agent) =>
+  return successorsOf(step).find((agent) =>
     askedAt - (heard.get(agent) ?? -Infinity) < ctx.attrs.viewChangeMs
   );
 }

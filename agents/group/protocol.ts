@@ -256,8 +256,11 @@ export const groupProtocol = {
   /** An agent on its box has no more use for this replica's lead, so another one is to lead. */
   stepDown: z.object({}),
 
-  /** An agent asks to be told whether this replica leads, now and whenever that changes. The latest to ask is told. */
-  follow: z.object({}),
+  /**
+   * An agent asks to be told whether this replica leads, now and whenever that changes. The latest to ask is told. It may
+   * name the replicas in the order in which they should lead.
+   */
+  follow: z.object({ leaderOrder: z.array(agentSchema).optional() }),
   /**
    * With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. With `stores`, the
    * entities or the ledger can move to stores. `format` is a stored format from 5 on that the journal can step to.

@@ -24,6 +24,7 @@ import { isSlow, noteEntries } from "./delay.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
 import { followElectionTimeout, patienceOf } from "./leader.ts";
+import { handOverNewGroup } from "./leader_order.ts";
 import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
 import { memberStatus } from "./member_status.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
@@ -123,6 +124,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       settleVersion(step);
       settleRoom(step);
       leaveSlowDisk(step);
+      handOverNewGroup(step);
       consensus.settle(step);
       advanceAudit(step);
       keepUpStore(step);
@@ -228,7 +230,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         if (isWelcome || isMember(step, step.ctx.from)) consensus.lead(step);
       }),
       stepDown: open(onStepDown),
-      follow: open((step: Step<S, C, R>) => {
+      follow: open((step: Step<S, C, R>, { leaderOrder }: GroupMessage<"follow">) => {
         const { state, ctx } = step;
         if (step.store === undefined && storedPosition(step) !== undefined) {
           ctx.fail(
@@ -236,6 +238,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
           );
         }
         state.follower = { agent: ctx.from, told: undefined };
+        state.leaderOrder = leaderOrder;
         state.versions.hasNoExecutor = false;
       }),
     },

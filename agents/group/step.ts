@@ -145,6 +145,10 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   follower:
     | { readonly agent: AgentId; readonly told: boolean | "waits" | "format" | undefined }
     | undefined;
+  /** The replicas in the order in which they should lead, if the group has one. */
+  leaderOrder?: readonly AgentId[] | undefined;
+  /** Set once this replica has handed a new group to its preferred leader: until when it waits for that one to lead. */
+  awaitsPreferredUntil?: number;
 
   /** Only at a replica that hands over, as its box stops: agents that wait for replies, to be told who leads. */
   toRedirect: Set<AgentId> | undefined;

@@ -15,6 +15,7 @@ import { convertedEvent } from "../../core/host/records/upgrade_end.ts";
 import { wayBack } from "../../core/updates/upgrade_errors.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { checkpointIfDue } from "./execute.ts";
+import { awaitsPreferred } from "./leader_order.ts";
 import type { Entry, GroupMessage, Report } from "./protocol.ts";
 import { enqueue } from "./requests.ts";
 import {
@@ -258,6 +259,7 @@ function giveWay(step: Step): void {
  * earlier release cannot. A new group does not wait for members that are down.
  */
 export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
+  if (awaitsPreferred(step)) return { leads: false };
   const leading = leadingByStores(step);
   if (!leading.leads || (groupFormat(step) >= newestFormat && !awaitsLedger(step))) return leading;
   const heard = recentCodes(step);

@@ -18,7 +18,9 @@ import {
   onPatienceEnd,
   preVoteOf,
   takePreVote,
+  yieldOnce,
 } from "../group/leader.ts";
+import { comesFirst } from "../group/leader_order.ts";
 import { takeGrant } from "../group/lease.ts";
 import { isMember } from "../group/step.ts";
 import { releaseSupply } from "../group/supply.ts";
@@ -122,11 +124,13 @@ function onScoutDelayed(step: Step, scout: Scout): void {
 export function onPreVote(step: Step, message: Paxos<"preVote">): void {
   noteCold(step, message);
   const { state: { decided }, ctx } = step;
+  const vote = preVoteOf(step);
+  if (vote.granted && comesFirst(step, ctx.from)) yieldOnce(step);
   ctx.reply({
     type: "preVoted",
     ...stampOf(step),
     ...coldStamp(step),
-    ...preVoteOf(step),
+    ...vote,
     decided,
   });
 }

@@ -12,6 +12,7 @@ import {
   takePreVote,
   yieldOnce,
 } from "../group/leader.ts";
+import { comesFirst } from "../group/leader_order.ts";
 import { promisedMs } from "../group/lease.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
 import { cutLengths } from "../group/supply.ts";
@@ -349,7 +350,8 @@ export function onPreVote(step: Step, message: Vr<"preVote">): void {
   const { state: { status, commit, durable }, ctx } = step;
   const { granted: isMissed, silentMs } = preVoteOf(step);
   const granted = status !== "normal" || isMissed;
-  if (granted && nextViewOf(step, ctx.from) < nextViewOf(step, ctx.self)) yieldOnce(step);
+  const hasEarlierView = nextViewOf(step, ctx.from) < nextViewOf(step, ctx.self);
+  if (granted && (comesFirst(step, ctx.from) ?? hasEarlierView)) yieldOnce(step);
   const op = opNumber(durable);
   ctx.reply({
     type: "preVoted",

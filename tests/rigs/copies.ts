@@ -7,20 +7,22 @@ import { formatRequest, makeAsker } from "../../sim/grid/asker.ts";
 import { World } from "../../sim/world/world.ts";
 import { counterOn, keyedCounter, written } from "./change.ts";
 
+/** A new grid of counters and askers, whose boxes have not started. */
+export function worldOf(agents, seed = 1n) {
+  const { grid } = written(agents);
+  const asker = makeAsker("asker", ["add"], ["total"]);
+  const types = { "./counter.ts": keyedCounter, vr_client: vrClient, asker };
+  const definitions = withParts(new Map(Object.entries(types)), grid);
+  return new World({ grid: asNew(grid, definitions), definitions, seed });
+}
+
 /** Each write waits for the one before, so that no two share a record. There are two shards for each box. */
 export function countWork({ boxes: length, copies, writes }) {
   const boxes = Array.from({ length }, (_, index) => `10.0.0.${index + 1}:5000`);
-  const { grid } = written({
+  const world = worldOf({
     counter: counterOn({ boxes, shard: { by: "key", into: 2 * length, copies } }),
     ann: { type: "asker", box: "10.0.1.1:5000" },
   });
-  const asker = makeAsker("asker", ["add"], ["total"]);
-  const types = new Map([["./counter.ts", keyedCounter], ["vr_client", vrClient], [
-    "asker",
-    asker,
-  ]]);
-  const definitions = withParts(types, grid);
-  const world = new World({ grid: asNew(grid, definitions), definitions, seed: 1n });
   const records = new Map(boxes.map((box) => [box, 0]));
   let messages = 0;
   world.start();

@@ -6,6 +6,7 @@ import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import { type AgentStatus, awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
+import { leaderOrdersOf } from "../../../core/grid/leader_order.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { isPartOf, partType, proxyOn } from "../../../core/grid/parts.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
@@ -23,6 +24,7 @@ import {
   wakeAgent,
 } from "./execution.ts";
 import {
+  askWhoLeads,
   type Executor,
   type ExecutorContext,
   type ExecutorStep,
@@ -58,8 +60,9 @@ export function executorOf(
   definitions: ReadonlyMap<string, AgentDefinition>,
   rules: ExecutorRules = executorRules,
 ): AgentDefinition {
+  const leaderOrders = leaderOrdersOf(grid);
   const stepOf = (state: Executor, ctx: ExecutorContext): ExecutorStep => (
-    { state, ctx, inner, grid, definitions, rules }
+    { state, ctx, inner, grid, definitions, rules, leaderOrders }
   );
   return defineAgent({
     ...parts,
@@ -121,7 +124,7 @@ export function executorOf(
       "~compact": (state: Executor, ctx: ExecutorContext, pass: CompactionPass) =>
         onCompact(stepOf(state, ctx), pass),
       "~regrid"(state: Executor, ctx: ExecutorContext) {
-        tellReplicas(ctx, "follow");
+        askWhoLeads(stepOf(state, ctx));
         if ("host" in state.phase) rerouteAgent(stepOf(state, ctx), state.phase.host);
         followHandover(stepOf(state, ctx));
       },

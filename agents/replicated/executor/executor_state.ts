@@ -10,6 +10,7 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Outgoing, Output } from "../../../core/messages/envelope.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import type { Handover } from "../../../core/grid/handover.ts";
+import { groupOf } from "../../../core/grid/parts.ts";
 import type { Arrival, Piece } from "../../../core/host/transfer/arrival.ts";
 import type { SubscriberTable } from "../../../core/host/subscriber_table.ts";
 import type { Host } from "../../../core/host/host.ts";
@@ -38,7 +39,7 @@ const attrs = z.strictObject({
   former: agentIdAttr.optional()
     .describe("Who has the agent's data from when it lived on one box"),
   preferred: z.boolean().default(false)
-    .describe("Whether this executor is to run the agent whenever its box is up"),
+    .describe("Whether this executor is to run its shard whenever its box is up"),
 });
 
 /** A step of the agent: what it appended, and what may leave once that is committed. */
@@ -228,6 +229,8 @@ export interface ExecutorStep {
   readonly grid: Grid;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   readonly rules: ExecutorRules;
+  /** The leader order of each group of the grid that has one. */
+  readonly leaderOrders: ReadonlyMap<string, AgentId[]>;
 }
 
 /** An executor that has just started. */
@@ -271,9 +274,21 @@ export function storeOf(step: ExecutorStep): ReplicaStore | undefined {
 }
 
 /** Sends a request to each replica on the executor's box. */
-export function tellReplicas(ctx: ExecutorContext, type: "follow" | "lead" | "stepDown"): void {
+export function tellReplicas(ctx: ExecutorContext, type: "lead" | "stepDown"): void {
   for (const replica of replicasOf(ctx)) ctx.sendTo(replica, { type });
 }
+
+/** Asks each replica on the executor's box to say when it leads, and tells it the group's leader order. */
+export function askWhoLeads({ ctx, leaderOrders }: ExecutorStep): void {
+  const leaderOrder = leaderOrders.get(groupOf(ctx.self));
+  for (const replica of replicasOf(ctx)) {
+    ctx.sendTo(replica, { type: "follow", ...leaderOrder && { leaderOrder } });
+  }
+}
+
+/** Whether this executor is to run the agent whenever its box is up. */
+export const isPreferred = ({ ctx, leaderOrders }: ExecutorStep): boolean =>
+  leaderOrders.get(groupOf(ctx.self))?.[0] === ctx.attrs.replica;
 
 /** Asks the group to execute an operation of the journal. */
 export function submitToGroup(

@@ -15,7 +15,9 @@ import { storedAfter } from "../../../core/host/transfer/arrival.ts";
 import type { Infer } from "../../../core/schemas/schema.ts";
 import { hasData, lookMs, resign, returnUncommitted } from "./execution.ts";
 import {
+  askWhoLeads,
   type ExecutorStep,
+  isPreferred,
   replicaOf,
   replicasOf,
   storeOf,
@@ -46,9 +48,9 @@ const readMs = 5;
 const readsMax = 100;
 
 /** Asks the replica on this box to say when it leads. */
-export function followReplica({ ctx }: ExecutorStep): void {
-  tellReplicas(ctx, "follow");
-  ctx.setTimer("look", untilTick(ctx.now, followMs));
+export function followReplica(step: ExecutorStep): void {
+  askWhoLeads(step);
+  step.ctx.setTimer("look", untilTick(step.ctx.now, followMs));
 }
 
 /** The replica on this box says whether it leads. */
@@ -94,9 +96,10 @@ function checkTerm(step: ExecutorStep): void {
   });
 }
 
-/** Brings the agent back to the box that it belongs to, so that the shards of an agent do not gather on one. */
-function claimLead({ state, ctx, grid }: ExecutorStep): void {
-  if (!ctx.attrs.preferred || ctx.now < state.ledAt + leadMs) return;
+/** Brings the agent back to the box that it belongs to, so that agents and shards do not gather on one. */
+function claimLead(step: ExecutorStep): void {
+  const { state, ctx, grid } = step;
+  if (!isPreferred(step) || ctx.now < state.ledAt + leadMs) return;
   // With another executor on either side, a handover would copy the data again.
   if (grid.agents.get(ctx.self)?.handover !== undefined) return;
   state.ledAt = ctx.now;
