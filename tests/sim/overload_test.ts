@@ -33,7 +33,14 @@ class Shop {
   constructor(home: object, { hasBudget = true } = {}) {
     const attrs = { port: 8080, expose: ["till", "other"], timeoutMs: 30_000 };
     const till = { type: "till", ...home };
-    const agents = { till, other: till, web: { type: "gateway", box: "127.0.0.1:4", attrs } };
+    // Agents get their leaders in the order of their names. With two between them, `other` and `till` share the first box.
+    const between = "shard" in home ? {} : { second: till, third: till };
+    const agents = {
+      till,
+      other: till,
+      ...between,
+      web: { type: "gateway", box: "127.0.0.1:4", attrs },
+    };
     const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
     assert(grid !== undefined);
     const code = costlyTill(() => this.#spentUs += 1000 * handlerMs);

@@ -1,142 +1,29 @@
-// One executor of an agent on three boxes. The test plays the group, the proxies, and the executor's replica.
-
 import { assertEquals, assertThrows } from "@std/assert";
-import { z } from "zod";
-import type { AnyMessage } from "../../../core/contract/agent.ts";
-import { parseGrid } from "../../../core/config/parse.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
-import { agentId } from "../../../core/id.ts";
 import { lengths } from "../../../core/data/lengths.ts";
-import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import type { Rig } from "../../../sim/stories/rig.ts";
 import { executorOf } from "./executor.ts";
 import { agentIn } from "../../../core/host/whole_agents.ts";
-
-const till = defineAgent({
-  type: "till",
-  protocol: {
-    add: z.object({ amount: z.int(), note: z.string().optional() }),
-    get: z.object({}),
-    total: z.object({ total: z.int() }),
-    /** Tells someone the time, after 30 ms. */
-    ring: z.object({ to: z.string() }),
-    spoil: z.object({ forGood: z.boolean() }),
-    /** Appends without an answer. */
-    drop: z.object({ amount: z.int() }),
-    /** Writes to itself so often before it answers with a random number. */
-    draw: z.object({ after: z.int() }),
-  },
-  timers: ["ring"],
-  record: z.object({ amount: z.int(), note: z.string().optional() }),
-  durable: () => ({ total: 0 }),
-  apply: (durable, { amount }) => void (durable.total += amount),
-  on: {
-    add(state, { amount, note }, ctx) {
-      ctx.append({ amount, ...note && { note } });
-      ctx.reply({ type: "total", total: state.durable.total });
-    },
-    get: (state, _message, ctx) => ctx.reply({ type: "total", total: state.durable.total }),
-    ring: (_state, { to }, ctx) => ctx.setTimer("ring", 30, to),
-    spoil(_state, { forGood }, ctx) {
-      if (forGood) ctx.fail("spoilt for good");
-      throw new Error("spoilt");
-    },
-    drop: (_state, { amount }, ctx) => ctx.append({ amount }),
-    draw(_state, { after }, ctx) {
-      if (after > 0) return ctx.sendTo(ctx.self, { type: "draw", after: after - 1 });
-      ctx.sendTo(agentId("ann"), { type: "total", total: Math.floor(ctx.random() * 1e9) });
-    },
-  },
-  onTimer: {
-    ring(_state, ctx, to = "") {
-      ctx.note("rings");
-      ctx.sendTo(agentId(to), { type: "total", total: ctx.wallNow });
-    },
-  },
-  check({ durable }) {
-    if (durable.total < 0) throw new Error("the till owes money");
-  },
-});
-
-const boxes = [1, 2, 3].map((port) => `127.0.0.1:${port}`);
-const proxy = (port: number) => `till/at/127.0.0.1:${port}`;
-
-/** The first executor. Ann lives on a fourth box, the clock on the same boxes as the agent, and clients on none. */
-function executor(
-  attrs: { readonly [name: string]: Json } = {},
-  inner: AgentDefinition = till,
-): Rig {
-  const agents = {
-    till: { type: "till", boxes },
-    ann: { type: "dummy", box: "127.0.0.1:4" },
-    clock: { type: "dummy", boxes },
-  };
-  const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
-  const own = grid?.agents.get(agentId("till/1"));
-  if (grid === undefined || own === undefined) throw new Error("expected an executor");
-  return rig(executorOf(inner, grid, new Map()), {
-    id: own.id,
-    attrs: { ...own.attrs, ...attrs },
-    peers: [...grid.agents.keys(), "till", "till/old", "guest"],
-  });
-}
-
-/** What the executor has sent since the last call: `r1 look {...}` for a message to its replica. */
-function told(agent: Rig): string[] {
-  return agent.take().sent.map(({ to, message: { type, ...rest } }) => {
-    const name = to.replace("till/", "").replace("of3", "").replace("127.0.0.1:", "");
-    const asked: unknown = Reflect.get(Object(rest["command"]), "operation");
-    const what = asked === undefined
-      ? type.replace("ovid.", "")
-      : `${rest["urgent"] === true ? "#" : ""}${rest["id"]}`;
-    return `${name} ${what} ${JSON.stringify(asked ?? rest)}`;
-  });
-}
-
-/** The group's answer to a request. Without a term, it is not known whether the operation was carried out. */
-function answer(agent: Rig, id: number, term?: number): void {
-  const outcome = term === undefined
-    ? { kind: "failed", certain: false, why: "no answer" }
-    : { kind: "applied", result: { term } };
-  agent.deliver("till/c1", { type: "result", id, outcome });
-}
-
-const lead = (agent: Rig) => agent.deliver("till/r1of3", { type: "leading", leads: true });
-
-const looked = (agent: Rig, id: number, result: Json) =>
-  agent.deliver("till/r1of3", { type: "looked", id, result: { format: 5, ...Object(result) } });
-
-/** The only slice of a state. */
-const sliceOf = (total: number) => ({ version: 1, steps: [[{ total }]], isLast: true });
-
-/** Makes an idle executor run the agent in a term. The latest request has the number that is returned. */
-function act(agent: Rig, term = 4, total?: number): number {
-  agent.take();
-  lead(agent);
-  const id = Number(agent.take().sent[0]?.message["id"]);
-  answer(agent, id, term);
-  looked(agent, id + 1, { term, ...total !== undefined && { slice: sliceOf(total) } });
-  agent.take();
-  return id + 1;
-}
-
-/** Sends the agent a message through the proxy of a box. */
-function mail(agent: Rig, message: AnyMessage, from = "ann", port = 2): void {
-  agent.deliver(proxy(port), { type: "ovid.mail", door: proxy(port), from, message });
-}
-
-const add = (amount: number, note?: string) => ({ type: "add", amount, ...note && { note } });
-const get = { type: "get" };
-
-const hand = (port: number, to: string, total: number, term = 4) =>
-  `at/${port} hand ${JSON.stringify({ term, to, message: { type: "total", total } })}`;
-const back = (port: number, from: string, message: Json) =>
-  `at/${port} back ${JSON.stringify({ from, message })}`;
-const confirm = (id: number) => `r1 leaseRead {"id":${id},"operation":{"kind":"confirm"}}`;
-function append(id: number, ...amounts: number[]): string {
-  const records = amounts.map((amount) => JSON.stringify({ amount }));
-  return `c1 ${id} ${JSON.stringify({ kind: "append", term: 4, records })}`;
-}
+import {
+  act,
+  add,
+  answer,
+  append,
+  back,
+  boxes,
+  confirm,
+  executor,
+  follow,
+  get,
+  hand,
+  lead,
+  looked,
+  mail,
+  proxy,
+  sliceOf,
+  till,
+  told,
+} from "../../../tests/rigs/executor.ts";
 
 Deno.test("an executor says what it needs until it runs the agent", () => {
   const agent = executor();
@@ -155,7 +42,7 @@ Deno.test("an executor says what it needs until it runs the agent", () => {
 
 Deno.test("an executor runs the agent once its replica leads and has executed the beginning of its term", () => {
   const agent = executor();
-  assertEquals(told(agent), ["r1 follow {}", 'c1 #1 {"kind":"confirm"}']);
+  assertEquals(told(agent), [follow, 'c1 #1 {"kind":"confirm"}']);
   answer(agent, 1, 3);
   agent.deliver("till/r2of3", { type: "leading", leads: true });
   agent.deliver("till/r1of3", { type: "leading", leads: false });
@@ -243,7 +130,7 @@ Deno.test("an executor that waits for a busy one goes on when the wait ends, or 
   agent.advance(999);
   assertEquals(told(agent), []);
   agent.advance(1);
-  assertEquals(told(agent), ["r1 follow {}"]);
+  assertEquals(told(agent), [follow]);
   agent.deliver("till/2", { type: "ovid.busy", term: 4 });
   agent.deliver("till/2", { type: "ovid.acting", term: 4 });
   lead(agent);
@@ -270,7 +157,7 @@ Deno.test("an executor follows its replica again if it cannot run the agent", ()
     agent.advance(ms - 1);
     assertEquals(told(agent), []);
     agent.advance(1);
-    assertEquals(told(agent), ["r1 follow {}"]);
+    assertEquals(told(agent), [follow]);
   };
   follows(1000);
   lead(agent);
@@ -401,7 +288,7 @@ Deno.test("a deposed executor returns the mail of which nothing was committed", 
     assertEquals(told(agent), [...first, back(3, "guest", add(2))]);
     assertEquals(agentIn(agent.state), undefined);
     agent.advance(40);
-    assertEquals(told(agent), ["r1 follow {}"]);
+    assertEquals(told(agent), [follow]);
     const next = act(agent, 6);
     mail(agent, get);
     answer(agent, id + 1, 6);
@@ -468,7 +355,7 @@ Deno.test("an idle executor has its replica lead if a proxy on another box reach
 
 Deno.test("the executor that is preferred has its replica lead every ten seconds while another one does", () => {
   const askedAt = (preferred: boolean) => {
-    const agent = executor({ preferred });
+    const agent = executor({}, till, preferred ? boxes.toReversed() : boxes);
     const times: number[] = [];
     while (agent.now < 25_000) {
       agent.take();
@@ -586,7 +473,7 @@ Deno.test("an executor gives up the old data when another one begins, and then f
     agent.take();
     agent.deliver("till/old", { type: "ovid.oldPart", ...part, offset: 5 });
     agent.advance(40);
-    assertEquals(told(agent), ["r1 follow {}"]);
+    assertEquals(told(agent), [follow]);
     lead(agent);
     answer(agent, id + 3, 6);
     agent.take();
