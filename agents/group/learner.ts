@@ -54,6 +54,9 @@ export function isLearner(step: Step): boolean {
 /** After each part a learner rests for as long as its box has worked on it, within these limits. */
 const restMs = { least: 5, most: 200 } as const;
 
+/** How long a learner rests after a part that has taken its box `workMs`. */
+export const restMsAfter = (workMs: number): number => Math.min(restMs.least + workMs, restMs.most);
+
 /**
  * Whether this replica puts off its next question to `agent` until it has rested. A learner may share a box with the
  * leader. That box would otherwise be busy until all data are copied, and read no socket meanwhile.
@@ -74,7 +77,7 @@ export function agentAfterRest({ state, ctx }: Step): AgentId | undefined {
     return putOff?.agent;
   }
   putOff.isResting = true;
-  ctx.setTimer("fetch", Math.min(restMs.least + ctx.now - putOff.takenAt, restMs.most));
+  ctx.setTimer("fetch", restMsAfter(ctx.now - putOff.takenAt));
   return undefined;
 }
 

@@ -22,6 +22,7 @@ import {
   readChunk,
 } from "../../core/host/store/stream.ts";
 import type { AgentId } from "../../core/id.ts";
+import { restMsAfter } from "./learner.ts";
 import type { GroupMessage } from "./protocol.ts";
 import { othersOf, type Step } from "./step.ts";
 import { type Copying, upkeepOf } from "./store_state.ts";
@@ -98,6 +99,10 @@ export function beginCopy(
 export function onCopyTimer(step: Step, store: ReplicaStore): void {
   const { copying } = upkeepOf(step);
   if (copying === undefined) return;
+  if (copying.takenAt !== undefined) {
+    step.ctx.setTimer("store", restMsAfter(step.ctx.now - copying.takenAt), "copy");
+    return void (copying.takenAt = undefined);
+  }
   if ((store.incoming?.refusals ?? 0) >= refusalsMax) {
     // No snapshot of the box could end before it has room.
     store.incoming?.stop(store.incoming.refusal);
@@ -135,6 +140,17 @@ function askForRows({ ctx, machine }: Step, store: ReplicaStore, copying: Copyin
     version: machine.version ?? 1,
     until: copying.until,
   });
+}
+
+/**
+ * While its group changes its boxes, a replica rests after each part, as learner.ts says. Its source may be on the same
+ * box then, and the whole copy would otherwise be one step of that box.
+ */
+function askForNextPart(step: Step, store: ReplicaStore, copying: Copying): void {
+  if (step.state.succession === undefined) return askForRows(step, store, copying);
+  copying.isAsking = false;
+  copying.takenAt = step.ctx.now;
+  step.ctx.setTimer("store", 0, "copy");
 }
 
 /** Another replica asks for the next part of its copy. */
@@ -202,7 +218,7 @@ export function onRows(step: Step, message: GroupMessage<"rows">): void {
   const chunk = copying.receiver.take(message);
   if (message.hasMore || chunk?.records.length !== 0) copying.refusals = 0;
   if (chunk !== undefined) takeChunk(step, store, copying, chunk);
-  if (chunk === undefined || message.hasMore) return askForRows(step, store, copying);
+  if (chunk === undefined || message.hasMore) return askForNextPart(step, store, copying);
   if (copying.needsRows && !store.installCopy()) return askNextSource(step, copying);
   store.data.snapshot.request();
   upkeepOf(step).copying = undefined;

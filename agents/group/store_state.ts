@@ -20,6 +20,8 @@ export interface Copying {
   bookmark?: string | undefined;
   readonly receiver: ChunkReceiver;
   isAsking: boolean;
+  /** When the last part came, until the rest after it has begun. */
+  takenAt?: number | undefined;
   waitMs: number;
   /** How many answers in a row have said that the copy cannot go on. */
   refusals: number;
