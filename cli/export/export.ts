@@ -20,6 +20,7 @@ import {
   UsageError,
 } from "../shell/command.ts";
 import { accessWarning } from "./access_warning.ts";
+import { placementWarning } from "./placement_warning.ts";
 import { isGatewayType } from "./network_policy.ts";
 import { exportAlerts } from "./alerts.ts";
 import { backupFlags, readBackupPlan } from "./backup_plan.ts";
@@ -160,6 +161,8 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     if (system !== undefined) recordVolumes(system, grid, deployment.volumes);
     const access = accessWarning(what, deployment);
     if (access !== undefined) warnings.push(access);
+    const placement = loaded.written && placementWarning(loaded.written.draft);
+    if (system === "kubernetes" && placement !== undefined) warnings.push(placement);
     for (const warning of [...warnings, ...fileWarnings(what, deployment, out)]) {
       printError(printable(`ovid: warning: ${warning}`));
     }

@@ -1,5 +1,6 @@
 // `ovid sim NEW_GRID --from OLD_GRID`: reads both grid files, and makes the rehearsal of the upgrade.
 
+import { placedLike } from "../../core/config/change/placed.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
 import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
@@ -54,7 +55,8 @@ export async function loadRehearsal(
     rehearsal = rehearsalOf(next, {
       ...code,
       definitions,
-      grid: file.grid,
+      // A file that `ovid grid` has printed names a placement, and the user's own file does not.
+      grid: placedLike(read.file.draft, { grid: file.grid, draft: file.draft }).grid,
       simulation,
       acceptedLosses,
     });

@@ -182,10 +182,7 @@ export function placementOf({ id: name, boxes = [], shard }: DraftEntry): ShardP
 }
 
 /** For each shard, the place among its boxes of the one that is to lead it. Without `copies`, the boxes take turns. */
-export function leadersIn(
-  entry: DraftEntry,
-  placement: ShardPlacement = placementOf(entry),
-): number[] {
+export function leadersIn(entry: DraftEntry, placement: ShardPlacement): number[] {
   const { id, boxes = [], shard } = entry;
   if (shard?.copies !== undefined) return leadersOf(id, boxes, placement);
   return placement.map((_, index) => index % boxes.length);

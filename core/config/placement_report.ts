@@ -26,7 +26,8 @@ export function describePlacements({ agents, services }: Draft): string[] {
 
 function describePlacement(entry: DraftEntry, copies: number): string[] {
   const { id, boxes = [] } = entry;
-  const [placement, leaders] = [placementOf(entry), leadersIn(entry)];
+  const placement = placementOf(entry);
+  const leaders = leadersIn(entry, placement);
   const rows = boxes.map((box) => [
     box,
     placement.flatMap((own, shard) => {

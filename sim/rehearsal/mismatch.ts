@@ -65,6 +65,7 @@ function placesIn({ grid, definitions }: Program): Map<string, Placed> {
     const parts = entries.filter(({ id }) => isPartOf(id, name));
     const shards = [...new Set(own.map(({ id }) => groupOf(id)))];
     const boxes = [...new Set(own.map(({ box }) => box))];
+    const copies = own.length / shards.length;
     const by = fieldIn(shards[0] ?? "", agentId(name));
     const replica = parts.find(({ type }) => roleOf(type) === "replica");
     const listed = replica?.attrs.replicas;
@@ -73,7 +74,8 @@ function placesIn({ grid, definitions }: Program): Map<string, Placed> {
     const place = [
       `on ${boxes.join(", ")} by ${consensusOfType(replica?.type ?? "")}`,
       ...by === undefined ? [] : [`in ${shards.length} shards by ${quote(by)}`],
-      ...founders === boxes.length ? [] : [`with ${founders} founders`],
+      ...copies === boxes.length ? [] : [`with ${copies} copies`],
+      ...founders === copies ? [] : [`with ${founders} founders`],
       ...former === undefined ? [] : [`with data from ${former.box}`],
     ].join(" ");
     places.set(name, {

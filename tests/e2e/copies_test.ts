@@ -1,6 +1,7 @@
 // An agent whose shards have `copies`, on real boxes: `ovid apply` moves few replicas, and all commands follow.
 
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
+import { dataFolder } from "../../box/admin/folders.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { assertOutcome, counterType, deadlineMs, runTrial, siteTest } from "./apply_support.ts";
 
@@ -81,5 +82,53 @@ siteTest(
     await site.start(grid, boxes);
     await using restored = new AgentClient({ agent: "counter", boxes, deadlineMs });
     for (const key of keys) assert((await restored.ask({ type: "get", key })).total === 3, key);
+  },
+);
+
+siteTest(
+  "boxes that lose their disks one by one get their own shards back",
+  5,
+  async (site, ...boxes) => {
+    const keys = Array.from({ length: 30 }, (_, index) => `k${index}`);
+    const grid = site.write("grid", counter(boxes));
+    await site.start(grid, boxes, "--new");
+    await using client = new AgentClient({ agent: "counter", boxes, deadlineMs });
+    await Promise.all(keys.map((key) => client.ask({ type: "add", key })));
+    for (const box of boxes) {
+      assertOutcome(await site.ovid("status", grid, "--wait", "60"), 0);
+      await site.kill(box);
+      Deno.removeSync(dataFolder(grid, box), { recursive: true });
+      await site.start(grid, [box]);
+    }
+    for (const key of keys) assertEquals((await client.ask({ type: "get", key })).total, 1, key);
+  },
+);
+
+siteTest(
+  "an upgrade is rehearsed from a file that names another placement",
+  4,
+  async (site, a, b, c, d) => {
+    const write = (name, more) => {
+      const shard = { by: "key", into: 2, copies: 3, ...more };
+      return site.write(name, counter([a, b, c, d], 3, { shard }));
+    };
+    const rehearse = (old) => site.ovid("sim", write("new"), "1", "--from", write("old", old));
+    assertOutcome(await rehearse({ placement: [[d, c, b], [c, a, d]] }), 0);
+    assertOutcome(await rehearse({ copies: 2 }), 3, "with 2 copies in the old grid");
+  },
+);
+
+siteTest(
+  "an export to Kubernetes warns that the scheduler ignores the placement",
+  5,
+  async (site, ...boxes) => {
+    const exported = (system, copies) =>
+      site.ovid("export", system, site.write("grid", counter(boxes, copies)));
+    assertOutcome(await exported("kubernetes", 3), 0, "a node for each box", "replicas: 5");
+    for (const [system, copies] of [["kubernetes", 5], ["compose", 3], ["systemd", 3]]) {
+      const outcome = await exported(system, copies);
+      assertOutcome(outcome, 0, ...boxes);
+      assertNotMatch(outcome.stderr, /a node for each box/);
+    }
   },
 );

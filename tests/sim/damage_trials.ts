@@ -73,6 +73,7 @@ export const homes = {
   paxos: { boxes, consensus: "paxos" },
   vrShards: { boxes, shard },
   paxosShards: { boxes, shard, consensus: "paxos" },
+  copies: { boxes: [...boxes, "127.0.0.1:5"], shard: { ...shard, copies: 3 } },
 };
 
 export function tillScenario(home: object, sizes = {}): Scenario {

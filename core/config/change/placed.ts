@@ -20,6 +20,17 @@ export function placedAfter<T extends WrittenGrid>(from: Pick<WrittenGrid, "draf
   return withEntries(to, (entry) => entryAfter(from.draft.agents.get(entry.id), entry));
 }
 
+/** The grid `written`, with exactly the placements of `model` for the agents that have the same boxes and shards there. */
+export function placedLike<T extends WrittenGrid>(model: Draft, written: T): T {
+  const inputsOf = ({ boxes, shard }: DraftEntry) => digestOf([boxes, shard?.into, shard?.copies]);
+  return withEntries(written, (entry) => {
+    const other = model.agents.get(entry.id);
+    if (entry.shard?.copies === undefined || other === undefined) return undefined;
+    const shard = { ...entry.shard, placement: placementOf(other) };
+    return inputsOf(entry) === inputsOf(other) ? { ...entry, shard } : undefined;
+  });
+}
+
 /** The text of a grid, with the placements that {@linkcode placedAfter} gives it. */
 export function placedText(from: Draft, to: Draft, text: string): string {
   const placed = [...to.agents.values()]
