@@ -8,6 +8,7 @@ import { beginPatience } from "../group/leader.ts";
 import { leaseStamp, promisedMs, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, othersOf } from "../group/step.ts";
+import { mayDefer, newThrift, noteQuorum } from "../group/thrift.ts";
 import { accept, answerP1a, endGrant } from "./acceptor.ts";
 import {
   announce,
@@ -25,6 +26,7 @@ import {
 import { beginLearning } from "./learn.ts";
 import type { Paxos, Value } from "./protocol.ts";
 import type { Commander, Leader, PaxosState, Scout } from "./state.ts";
+import { deferP2a, sendDeferred } from "./thrift.ts";
 
 /** Tries to lead, with a ballot later than all that this member knows. */
 export function startScout(step: Step): void {
@@ -64,6 +66,7 @@ function newLeader(ballot: Leader["ballot"], scout: Scout): Leader {
     adoptedTop: 0,
     next: 0,
     announced: 0,
+    thrift: newThrift(),
     learned: new Map(),
   };
 }
@@ -179,9 +182,9 @@ export function propose(step: Step): boolean {
   if (leader === undefined || leader.scout !== undefined) return false;
   const decided = state.decided;
   while (state.leader === leader && maySend(step, leader)) {
-    const value = nextValue(step, leader);
-    if (value === undefined) break;
-    command(step, leader, leader.next++, value);
+    const proposal = nextProposal(step, leader);
+    if (proposal === undefined) break;
+    command(step, leader, leader.next++, proposal);
   }
   return state.decided > decided;
 }
@@ -195,28 +198,41 @@ function maySend({ state, ctx, rules }: Step, leader: Leader): boolean {
   return false;
 }
 
-/** The value to propose in the next slot; undefined if nothing is to be proposed. */
-function nextValue(step: Step, leader: Leader): Value | undefined {
+interface Proposal {
+  readonly value: Value;
+  /** Whether the slower acceptors can wait for the value. */
+  readonly defers?: boolean;
+}
+
+/** What to propose in the next slot; undefined if nothing is to be proposed. */
+function nextProposal(step: Step, leader: Leader): Proposal | undefined {
   const { state, ctx } = step;
   const slot = leader.next;
   // Section 2.2, pmax. A gap between adopted slots gets an empty value, or the slots after it could never be executed.
-  if (slot <= leader.adoptedTop) return leader.adopted.get(slot) ?? [];
+  if (slot <= leader.adoptedTop) return { value: leader.adopted.get(slot) ?? [] };
   if (state.queue.length > 0 && leader.commanders.size < ctx.attrs.batch.prepares) {
-    if (!state.skipped.has(slot)) return takeBatch(step);
+    if (!state.skipped.has(slot)) {
+      return { defers: mayDefer(step, leader.thrift), value: takeBatch(step) };
+    }
     // The queued command gets the next slot. This one needs an empty value, or later slots could never be executed.
     ctx.note("paxos.skipped", { slot });
-    return [];
+    return { value: [] };
   }
   // A reconfiguration takes effect only when all slots before it are decided. If no requests come, empty values fill
   // them.
-  return applicationOf(step).next !== null && state.queue.length === 0 ? [] : undefined;
+  return applicationOf(step).next !== null && state.queue.length === 0 ? { value: [] } : undefined;
 }
 
-function command(step: Step, leader: Leader, slot: number, value: Value): void {
+function command(step: Step, leader: Leader, slot: number, { value, defers }: Proposal): void {
   const commander: Commander = { ...newPoll(step), value, chosen: false };
   leader.commanders.set(slot, commander);
   leader.adopted.delete(slot);
-  for (const acceptor of commander.acceptors) askToAccept(step, leader, slot, commander, acceptor);
+  if (defers) deferP2a(step, leader, p2aOf(step, leader, slot, value));
+  else sendDeferred(step);
+  for (const acceptor of commander.acceptors) {
+    if (defers && leader.thrift.slower.includes(acceptor)) commander.asked.add(acceptor);
+    else askToAccept(step, leader, slot, commander, acceptor);
+  }
 }
 
 function askToAccept(
@@ -235,9 +251,13 @@ function askToAccept(
     if (accept(step, { ballot, slot, value })) takeP2b(step, slot, ctx.self);
     return;
   }
+  ctx.sendTo(acceptor, p2aOf(step, leader, slot, value));
+}
+
+function p2aOf(step: Step, leader: Leader, slot: number, value: Value): Paxos<"p2a"> {
   const { epoch } = configurationOf(step);
   const decided = announce(step, leader);
-  ctx.sendTo(acceptor, { type: "p2a", epoch, ballot, slot, value, decided, ...leaseStamp(step) });
+  return { type: "p2a", epoch, ballot: leader.ballot, slot, value, decided, ...leaseStamp(step) };
 }
 
 /** Asks silent acceptors again, for each slot whose value no quorum has accepted yet. */
@@ -248,6 +268,7 @@ export function resendP2a(step: Step, leader: Leader): void {
       step.ctx.now < commander.askedAt + bulkDelayMs(roughLength(commander.value))
     ) continue;
     if (!takeRepeat(step, commander)) continue;
+    sendDeferred(step);
     for (const acceptor of commander.acceptors) {
       if (!commander.answered.has(acceptor)) askToAccept(step, leader, slot, commander, acceptor);
     }
@@ -274,6 +295,7 @@ function takeP2b(step: Step, slot: number, from: AgentId): void {
   commander.answered.add(from);
   if (!hasQuorum(step, commander)) return;
   commander.chosen = true;
+  noteQuorum(step, leader.thrift, (acceptor) => commander.answered.has(acceptor));
   decide(step, leader);
 }
 

@@ -13,7 +13,7 @@ import type { PaxosRules } from "./rules.ts";
 import type { Configuration, Leader, PaxosRecord, PaxosState, Poll } from "./state.ts";
 
 /** The timers of a member. */
-export type PaxosTimer = "heartbeat" | "patience" | "resend" | "fetch" | "store";
+export type PaxosTimer = "deferred" | "heartbeat" | "patience" | "resend" | "fetch" | "store";
 
 type OwnContext = Context<PaxosAttrs, PaxosProtocol, never, PaxosTimer, PaxosRecord, never>;
 
@@ -124,4 +124,5 @@ export function resign(step: Step): void {
   state.grants.clear();
   dropRequests(step);
   ctx.clearTimer("heartbeat");
+  ctx.clearTimer("deferred");
 }

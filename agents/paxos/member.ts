@@ -75,6 +75,7 @@ import {
   type PaxosState,
   recordSchema,
 } from "./state.ts";
+import { sendDeferred } from "./thrift.ts";
 
 const paxos: Consensus<Step> = {
   name: "paxos",
@@ -132,7 +133,10 @@ const paxos: Consensus<Step> = {
   catchUp: (step, { leader, position }) => beginLearning(step, leader, position),
   lead: onLead,
   // It starts a scout. This member serves until it hears of the ballot.
-  handOver: ({ ctx }, successor) => ctx.sendTo(successor, { type: "lead" }),
+  handOver(step, successor) {
+    sendDeferred(step);
+    step.ctx.sendTo(successor, { type: "lead" });
+  },
   settle,
 };
 
@@ -177,6 +181,7 @@ export function makeRoles(options: ReplicaSetup<PaxosRules>) {
       takenOver: open(onTakenOver),
     },
     onTimer: {
+      deferred: alone(sendDeferred),
       heartbeat: alone(onHeartbeat),
       patience: alone(onPatience),
       resend: alone(onResend),
@@ -198,7 +203,7 @@ export function definePaxosMember(options: ReplicaSetup<PaxosRules>): AgentDefin
       "is connected, no operation is lost, and all agree.",
     attrs: paxosAttrs(options.machines),
     protocol: paxosProtocol,
-    timers: ["heartbeat", "patience", "resend", "fetch", "store"],
+    timers: ["deferred", "heartbeat", "patience", "resend", "fetch", "store"],
     // A commander need not wait for its own acceptor's disk: that vote counts only in what later messages call decided.
     early: ["p2a"],
     fromClients: requestTypes,

@@ -15,6 +15,7 @@ import {
   waitingMax,
 } from "../group/protocol.ts";
 import { type GroupApplication, type GroupVolatile, newGroupVolatile } from "../group/step.ts";
+import type { Thrift } from "../group/thrift.ts";
 import {
   type Ballot,
   ballotSchema,
@@ -23,7 +24,7 @@ import {
   inOrder,
   isSameBallot,
 } from "./ballot.ts";
-import { type PValue, type Value, valueSchema, windowMax } from "./protocol.ts";
+import { type Paxos, type PValue, type Value, valueSchema, windowMax } from "./protocol.ts";
 
 /** The members that decide a range of slots. */
 export interface Configuration {
@@ -167,6 +168,7 @@ export interface Leader {
   next: number;
   /** The last decided slot, as the last ping announced it. */
   announced: number;
+  readonly thrift: Thrift<Paxos<"p2a">[]>;
   /** The last decided slot of each other member, as its last pong has said. Only metrics use it. */
   readonly learned: Map<AgentId, number>;
 }

@@ -19,12 +19,13 @@ import { promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, logLimit, othersOf, quorumOf } from "../group/step.ts";
 import { countEntry, entriesToKeep, releaseSupply } from "../group/supply.ts";
+import { mayDefer, noteQuorum } from "../group/thrift.ts";
 import type { Vr } from "./protocol.ts";
 import { execute } from "./records.ts";
 import { entryAt, opNumber } from "./state.ts";
 import { fetchEpoch, fetchMissing, joinView } from "./state_transfer.ts";
 import { isActingPrimary, primaryOf, stampOf, type Step } from "./status.ts";
-import { mayDefer, noteQuorum, sendDeferred, sendPrepare } from "./thrift.ts";
+import { sendDeferred, sendPrepare } from "./thrift.ts";
 
 /** A backup with a store executes entries of this many characters in a step of their own. */
 const costlyLength = 2000;
@@ -36,7 +37,7 @@ function sendPrepares(step: Step): void {
   state.batches = state.batches.filter((end) => end > state.commit);
   // Section 6.2: while enough PREPAREs are under way, requests wait and share a larger one.
   while (state.queue.length > 0 && state.batches.length < ctx.attrs.batch.prepares) {
-    const defers = mayDefer(step);
+    const defers = mayDefer(step, state.thrift);
     const entries = takeBatch(step).map(({ client, session, request, command, shared }) => (
       { client, session, request, view: state.view, command, ...shared && { shared } }
     ));
@@ -145,7 +146,7 @@ export function advance(step: Step): void {
     for (const agent of othersOf(step)) held.push(state.acknowledged.get(agent) ?? 0);
     const committed = rules.committedOp(held, quorumOf(step));
     if (committed <= Math.max(state.commit, state.toExecute)) return;
-    noteQuorum(step, committed);
+    noteQuorum(step, state.thrift, (agent) => (state.acknowledged.get(agent) ?? 0) >= committed);
     commitTo(step, committed);
     pause(step);
   }

@@ -17,6 +17,7 @@ import {
 } from "../group/protocol.ts";
 import { type Entry, entrySchema, type Vr } from "./protocol.ts";
 import { type GroupApplication, type GroupVolatile, newGroupVolatile } from "../group/step.ts";
+import { newThrift, type Thrift } from "../group/thrift.ts";
 
 /** The replicated state: the same log gives the same state on every replica. */
 export interface Application extends GroupApplication {
@@ -162,22 +163,6 @@ export interface Transfer extends Inquiry {
   commit: number;
 }
 
-/** What a primary knows of a quick run of lone requests: thrift.ts. */
-export interface Thrift {
-  /** Grows with each request of the run, and is halved by any other batch. */
-  run: number;
-  runEndsAt: number;
-  /** Backups without which the others are a quorum. They stay the same while entries are deferred. */
-  slower: readonly AgentId[];
-  /** The end of the log, which they have not been sent. The timer for it is armed. */
-  deferred: { readonly after: number; readonly entries: DeepReadonly<Entry>[] } | undefined;
-}
-
-/** No run has begun. */
-export function newThrift(): Thrift {
-  return { run: 0, runEndsAt: 0, slower: [], deferred: undefined };
-}
-
 /** What a replica keeps only in memory. */
 export interface Volatile extends GroupVolatile<Application> {
   status: Status;
@@ -191,7 +176,7 @@ export interface Volatile extends GroupVolatile<Application> {
   batches: number[];
   /** Whether a next PREPARE must wait for its own step. Then the timer for it is armed: only at a primary. */
   pausing: boolean;
-  thrift: Thrift;
+  thrift: Thrift<{ readonly after: number; readonly entries: DeepReadonly<Entry>[] }>;
   /** The op-number up to which each other replica holds the log of this view: only at a primary. */
   readonly acknowledged: Map<AgentId, number>;
   /** View changes since the last view that lasted. */

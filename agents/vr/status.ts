@@ -9,9 +9,10 @@ import { beginPatience } from "../group/leader.ts";
 import { dropRequests } from "../group/requests.ts";
 import { othersOf, type Step as GroupStep } from "../group/step.ts";
 import { partLengthOf } from "../group/supply.ts";
+import { newThrift } from "../group/thrift.ts";
 import type { Vr, VrProtocol } from "./protocol.ts";
 import type { VrRules } from "./rules.ts";
-import { newThrift, opNumber, type ReplicaState, type Status, type VrRecord } from "./state.ts";
+import { opNumber, type ReplicaState, type Status, type VrRecord } from "./state.ts";
 import { viewstampsOf } from "./viewstamps.ts";
 
 /** The context of a replica's handlers. */

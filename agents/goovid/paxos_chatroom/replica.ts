@@ -116,7 +116,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       2: "CLIENT REQ M, from a client; committed CLIENT REQ goes to destination CLIENT",
       9: "dump or skip SLOT, from the controller",
     },
-    timers: ["heartbeat", "patience", "resend", "fetch", "store"],
+    timers: ["deferred", "heartbeat", "patience", "resend", "fetch", "store"],
     devices: ["file"],
     record: recordSchema,
     durable: roles.durable,
@@ -152,6 +152,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       },
     },
     onTimer: {
+      deferred: afterTimer(roles.onTimer.deferred),
       heartbeat: afterTimer(roles.onTimer.heartbeat),
       patience: afterTimer(roles.onTimer.patience),
       resend: afterTimer(roles.onTimer.resend),
