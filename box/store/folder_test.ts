@@ -7,6 +7,7 @@ import { testStores } from "../../tests/rigs/store_contract.ts";
 import { StoreCopy } from "./copy.ts";
 import { linesOf } from "./row_lines.ts";
 import { StoreFolder, storeOfFile, viewStore } from "./folder.ts";
+import { partSize } from "./writer.ts";
 
 const agent = agentId("orders");
 
@@ -26,6 +27,20 @@ function open() {
 }
 
 testStores("StoreFolder", open);
+
+Deno.test("StoreFolder: a transaction of several messages stays whole, and keeps its turn", async () => {
+  await using place = open();
+  const [kept, refused] = [place.stores.create(agent), place.stores.create(agent)];
+  const rows = Array.from({ length: 2 * partSize + 1 }, (_, at) => ["entity", `k${at}`, "old"]);
+  await Promise.all([
+    assertRejects(() => place.stores.write(refused, [...rows, ["entity", "b", {}]]), OvidError),
+    place.stores.write(refused, []),
+    place.stores.write(kept, rows),
+    place.stores.write(kept, [["entity", "k0", "new"]]),
+  ]);
+  const counts = [kept, refused].map((store) => store.keys("entity", "", 1e6).length);
+  assertEquals([counts, kept.get("entity", "k0")], [[rows.length, 0], "new"]);
+});
 
 Deno.test("StoreFolder: another thread writes a transaction, which reads see from then on", async () => {
   await using place = open();

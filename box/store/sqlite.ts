@@ -271,7 +271,7 @@ export class SqliteReader implements StoreView {
     if (!this.#isReading) return;
     this.#isReading = false;
     try {
-      this.#database.exec("commit");
+      this.#statement("commit", () => "commit").run();
     } catch {
       // An error of a read has ended the transaction already.
     }
@@ -294,7 +294,7 @@ export class SqliteReader implements StoreView {
   /** The reads of one step share a transaction, which halves the time of each. */
   #begin(): void {
     if (this.#isReading) return;
-    this.#database.exec("begin");
+    this.#statement("begin", () => "begin").run();
     this.#isReading = true;
     if (!this.#isView) queueMicrotask(() => this.refresh());
     if (this.#isChecked) return;

@@ -15,6 +15,14 @@ interface Request {
   readonly changes?: readonly Change[];
 }
 
+/** The first changes of the next request. They get no answer. */
+interface Part {
+  readonly part: readonly Change[];
+}
+
+/** How many changes one message has. Copying them to the thread holds up the box for some milliseconds. */
+export const partSize = 4096;
+
 const threadParts = {
   loadModules,
   openToWrite,
@@ -32,8 +40,12 @@ function serve(parts: typeof threadParts): void {
   const modules = parts.loadModules();
   const open = new Map<string, Database>();
   const shrinkLater = parts.shrinkingBy(parts.shrinkStore, open);
+  const received: (readonly Change[])[] = [];
   addEventListener("message", (event) => {
-    const { path, changes, scrub } = (event as MessageEvent<Request>).data;
+    const message = (event as MessageEvent<Request | Part>).data;
+    if ("part" in message) return received.push(message.part);
+    const { path, scrub } = message;
+    const changes = message.changes && [...received.splice(0), message.changes].flat();
     if (scrub !== undefined) {
       const result = parts.scrubSlice(modules, path, scrub, parts.lostChecksum);
       return Reflect.get(globalThis, "postMessage")(JSON.stringify(result));
@@ -68,6 +80,9 @@ export class Writer {
   readonly #worker: Worker;
   /** For the requests without an answer, oldest first. */
   readonly #waiting: PromiseWithResolvers<string | null>[] = [];
+  /** The messages that are not posted yet. While there are any, `#timer` is set. */
+  readonly #outbox: (Request | Part)[] = [];
+  #timer: ReturnType<typeof setTimeout> | undefined;
   #failure: Error | undefined;
 
   constructor() {
@@ -85,12 +100,26 @@ export class Writer {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const answer = Promise.withResolvers<string | null>();
     this.#waiting.push(answer);
-    this.#worker.postMessage(request);
+    this.#outbox.push(...messagesOf(request));
+    if (this.#timer === undefined) this.#postNext();
     return answer.promise;
+  }
+
+  #postNext(): void {
+    this.#worker.postMessage(this.#outbox.shift());
+    this.#timer = this.#outbox.length === 0 ? undefined : setTimeout(() => this.#postNext());
   }
 
   /** Ends the thread. Close its stores first. */
   end(): void {
+    clearTimeout(this.#timer);
     this.#worker.terminate();
   }
+}
+
+function* messagesOf(request: Request): Generator<Request | Part, void> {
+  const { changes = [] } = request;
+  let at = 0;
+  while (changes.length - at > partSize) yield { part: changes.slice(at, at += partSize) };
+  yield at === 0 ? request : { ...request, changes: changes.slice(at) };
 }

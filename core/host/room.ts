@@ -51,6 +51,16 @@ export function roomOf(usage: DiskUsage, before: Room): Room {
 export const flushLoadFor = (freeBytes: number): number =>
   clamp(freeBytes / (256 * mebibyte), 1 / 64, 1);
 
+/**
+ * How many times the usual number of rows a flush may have. Scattered rows share more pages in a larger flush, but only
+ * while their store has few pages. In a large store, such a flush would only take longer.
+ */
+export function rowsFactorFor(
+  { freeBytes, storeBytes }: { readonly freeBytes: number; readonly storeBytes: number },
+): number {
+  return clamp(Math.min(freeBytes / (256 * mebibyte), 1024 * mebibyte / storeBytes), 1, 4);
+}
+
 /** How long a journal may grow before a snapshot replaces it. */
 export const compactBytesFor = (freeBytes: number): number =>
   Math.max(mebibyte / 8, freeBytes / 16);

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { type Room, roomOf } from "./room.ts";
+import { type Room, roomOf, rowsFactorFor } from "./room.ts";
 
 const roomWith = (free: number, data: number, owed: number, before: Room = "enough") =>
   roomOf({ freeBytes: free * 1e6, dataBytes: data * 1e6, owedBytes: owed * 1e6 }, before);
@@ -19,4 +19,11 @@ Deno.test("roomOf() keeps room for the next snapshot", () => {
 
 Deno.test("roomOf() needs more room to end a refusal than to avoid one", () => {
   assertEquals([roomWith(5, 40, 0), roomWith(5, 40, 0, "full")], ["low", "full"]);
+});
+
+Deno.test("rowsFactorFor() allows larger flushes only for small stores on a roomy disk", () => {
+  const factorOf = (free, stores) =>
+    rowsFactorFor({ freeBytes: free * 2 ** 20, storeBytes: stores * 2 ** 20 });
+  assertEquals([0, 256, 512, 1024, 9999].map((mb) => factorOf(Infinity, mb)), [4, 4, 2, 1, 1]);
+  assertEquals([0, 256, 512, 1024].map((mb) => factorOf(mb, 10)), [1, 1, 2, 4]);
 });

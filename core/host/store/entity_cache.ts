@@ -382,9 +382,14 @@ export class EntityCache {
     this.#digests?.beginFlush();
   }
 
-  /** Encodes the current flush's entities, and yields the length of each. One that a handler needs is encoded early. */
+  /**
+   * Encodes the current flush's entities, and yields the length of each. One that a handler needs is encoded early. In the
+   * order of their keys, they find their rows of the index on pages that were just read.
+   */
   *encode(): Generator<number, void> {
-    for (const [, entry] of this.#flushing.entries()) {
+    for (const rowKey of this.#flushing.keysInRuns()) {
+      const entry = this.#flushing.get(rowKey);
+      if (entry === undefined) continue;
       this.#write(entry);
       yield entry.length;
     }

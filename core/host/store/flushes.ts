@@ -28,6 +28,8 @@ export interface FlushDuties {
   after(ms: number, act: () => void): void;
   /** The load at which a flush is due; default 1. */
   dueLoad?(): number;
+  /** See {@linkcode KeyedData.beginFlush}; default 1. */
+  rowsFactor?(): number;
   /** A store will never get the changes of its flush, so a snapshot that waits for them must fail. */
   abandoned?(): void;
   /** Steps the host if mail has waited for a store. */
@@ -171,7 +173,7 @@ export class Flushes {
   #begin(data: KeyedData, agent: AgentId): void {
     const flush: Flush = { agent, writes: this.#path.written(), transaction: undefined, length: 0 };
     this.#flushes.set(data, flush);
-    const encoding = data.beginFlush();
+    const encoding = data.beginFlush(this.#duties.rowsFactor?.());
     const encodeSlice = (): void => {
       if (data.isStopped) return this.#end(data, flush);
       for (const end = flush.length + this.#options.sliceLength; flush.length < end;) {

@@ -4,7 +4,7 @@ import { type CommitDuties, CommitPath, compactBytesWithStores } from "../commit
 import { SnapshotStatus } from "./snapshot_status.ts";
 
 /** A commit path whose disk and timers wait for the test. */
-function bench() {
+function bench(rowsFactor = 1) {
   const agent = new Accounts(accountOf(), { rows: 3 });
   const { data } = agent;
   const log: string[] = [];
@@ -20,6 +20,7 @@ function bench() {
     compact: () => log.push("compact"),
     flushing: {
       stored: () => stored,
+      rowsFactor: () => rowsFactor,
       write(store, changes, done) {
         log.push(`write ${changes.filter(([table]) => table === "entity").map(([, key]) => key)}`);
         writes.push((refusal) => (refusal ?? store.commit(changes), done(refusal)));
@@ -66,6 +67,15 @@ Deno.test("a flush is written once the journal has synced its records, and has n
   assertEquals([JSON.parse(data.store.get("entity", "a") ?? "").state.notes, agent.notesOf("a")], [[
     "1",
   ], ["1", "1"]]);
+});
+
+Deno.test("a factor lets more rows wait for the next flush, which encodes them in order", () => {
+  const { path, change, pass, endWrite } = bench(2);
+  const logAfter = (...keys) => (change(...keys), path.synced(), pass());
+  assertEquals(logAfter("a", "b", "c"), ["write a,b,c"]);
+  endWrite();
+  assertEquals(logAfter("f", "e", "d", "c", "b"), ["resume"]);
+  assertEquals(logAfter("a"), ["write a,b,c,d,e,f"]);
 });
 
 Deno.test("a few changes are flushed after a while, and nothing is flushed without any", () => {

@@ -91,6 +91,7 @@ export class KeyedData {
   #recordsLength = 0;
   #isChanged = false;
   #isUrgent = false;
+  #rowsFactor = 1;
   /** The undo log of the running handler; undefined between handlers. */
   #undo: (() => void)[] | undefined;
   readonly #undoes: (() => void)[] = [];
@@ -480,7 +481,7 @@ export class KeyedData {
     const length = entities.changedLength - entities.largestLength + rows.length;
     return Math.max(
       Number(this.#isUrgent),
-      (entities.changes + rows.count) / limits.rows,
+      (entities.changes + rows.count) / (this.#rowsFactor * limits.rows),
       this.#recordsLength / limits.recordsLength,
       length / Math.max(entities.lengthMax / 2, limits.recordsLength),
     );
@@ -520,8 +521,10 @@ export class KeyedData {
   /**
    * Begins a flush of all changes so far. The result gives the length of each entity that it encodes, and then the
    * transaction. The agent may go on meanwhile.
+   *
+   * @param rowsFactor How many times `limits.rows` may change before the next flush is due.
    */
-  beginFlush(): Generator<number, Change[]> {
+  beginFlush(rowsFactor = 1): Generator<number, Change[]> {
     assert(this.#undo === undefined, "a flush begins between two handlers");
     assert(this.#begun === this.#flushed, "one flush at a time");
     const { rows, entities } = this;
@@ -530,6 +533,7 @@ export class KeyedData {
     rows.beginFlush();
     entities.beginFlush();
     this.#begun++;
+    this.#rowsFactor = rowsFactor;
     this.#recordsLength = 0;
     this.#isChanged = this.#isUrgent = false;
     return (function* () {

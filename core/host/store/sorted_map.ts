@@ -6,6 +6,9 @@ import type { KeyRange } from "../../store.ts";
 /** How many keys a new block has. An insertion moves the keys of one block, which is split at twice this size. */
 const blockSize = 256;
 
+/** Sorting so many keys takes a few milliseconds. */
+const runSize = 16_384;
+
 export class SortedMap<V> {
   readonly #values = new Map<string, V>();
   /** The sorted keys, in blocks of which none is empty; undefined while the order is not known. */
@@ -34,6 +37,12 @@ export class SortedMap<V> {
   /** The entries in the order of their insertion. */
   entries(): MapIterator<[string, V]> {
     return this.#values.entries();
+  }
+
+  /** All keys, in sorted runs, so that no step sorts a large Map. A key may have been deleted by the time that it comes. */
+  *keysInRuns(): Generator<string, void> {
+    const keys = this.#values.keys();
+    for (let run; (run = [...keys.take(runSize)]).length > 0;) yield* run.sort();
   }
 
   /** See {@linkcode StoreReader.keys}. */

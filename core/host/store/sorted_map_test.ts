@@ -24,3 +24,10 @@ Deno.test("SortedMap.keys() lists a range in both directions while blocks split 
     { seed: 1, numRuns: 20 },
   );
 });
+
+Deno.test("SortedMap.keysInRuns() gives each key of a large Map once, while they are deleted", () => {
+  const map = new SortedMap();
+  for (let number = 40_000; number > 0; number--) map.set(`${number}`, 0);
+  for (const key of map.keysInRuns()) assertEquals(map.delete(key), true);
+  assertEquals(map.size, 0);
+});
