@@ -12,7 +12,8 @@ import { type DataSlices, isComplete, nextSlice, sliceData } from "../../core/da
 import { digestOf } from "../../core/data/digest.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentId } from "../../core/id.ts";
-import { jsonLength, type Lengths } from "../../core/data/lengths.ts";
+import { jsonLength, type Lengths, roughLength } from "../../core/data/lengths.ts";
+import type { AnyMachine } from "../machine/machine.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { keptLengthMax, replicasMax } from "./protocol.ts";
 import { type CheckpointPart, lengthUnknown } from "./transfer.ts";
@@ -104,6 +105,14 @@ export function newSupply(): Supply {
     uncoveredLength: 0,
     executedLength: 0,
   };
+}
+
+/**
+ * The characters that an executed entry counts as. The records of an agent are text already, and are estimated: encoding
+ * them once more on each replica would only add their escapes.
+ */
+export function lengthOfEntry({ journal }: AnyMachine, entry: unknown): number {
+  return journal === undefined ? jsonLength(entry) : roughLength(entry);
 }
 
 /** Counts an executed entry of `length` characters. */

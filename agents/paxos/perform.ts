@@ -5,7 +5,7 @@ import { assert } from "../../core/error.ts";
 import { checkpointIfDue, executeFrom, reply, takeWaiting } from "../group/execute.ts";
 import { checkpointLength, type Entry, type Outcome } from "../group/protocol.ts";
 import { applicationOf, logLimit } from "../group/step.ts";
-import { countEntry, cutLengths, entriesToKeep } from "../group/supply.ts";
+import { countEntry, cutLengths, entriesToKeep, lengthOfEntry } from "../group/supply.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { configurationOf, type Step } from "./leadership.ts";
 import { writeDecisions } from "./learn.ts";
@@ -53,7 +53,7 @@ function performNext(
   const slot = ++state.executed;
   const value = valueAt(state.durable, slot);
   assert(value !== undefined, "what is not carried out is in the log");
-  countEntry(state.supply, JSON.stringify(value).length);
+  countEntry(state.supply, lengthOfEntry(machine, value));
   return { value, outcomes: execute(applicationOf(step), slot, value, machine, rules) };
 }
 

@@ -1,7 +1,6 @@
 // Normal operation: section 4.1, with the batches of section 6.2.
 
 import { assert } from "../../core/error.ts";
-import { jsonLength } from "../../core/data/lengths.ts";
 import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
 import { takeRoomStamp } from "../group/full_disk.ts";
 import { noteBeat } from "../group/delay.ts";
@@ -18,7 +17,7 @@ import { onPatienceEnd } from "../group/leader.ts";
 import { promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, logLimit, othersOf, quorumOf } from "../group/step.ts";
-import { countEntry, entriesToKeep, releaseSupply } from "../group/supply.ts";
+import { countEntry, entriesToKeep, lengthOfEntry, releaseSupply } from "../group/supply.ts";
 import { mayDefer, noteQuorum } from "../group/thrift.ts";
 import type { Vr } from "./protocol.ts";
 import { execute } from "./records.ts";
@@ -212,7 +211,7 @@ export function commitTo(step: Step, op: number): void {
     }
     const entry = entryAt(durable, ++state.commit);
     assert(entry !== undefined, "what is not executed is in the log");
-    const length = jsonLength(entry);
+    const length = lengthOfEntry(machine, entry);
     left -= length;
     countEntry(state.supply, length);
     const { epoch } = application;

@@ -18,9 +18,11 @@ function escaped(unit: string): string {
 
 const digitOf = (bits: number): string => String.fromCharCode(48 + (bits & 63));
 
+// deno-lint-ignore ovid/pure -- Each use writes all of it first. A new buffer would take most of the time of a key.
+const view = new DataView(new ArrayBuffer(8));
+
 /** The bits of IEEE 754 sort as the number does, once the sign is flipped, and with it all others of a negative number. */
 function bitsOf(number: number): string {
-  const view = new DataView(new ArrayBuffer(8));
   // Adding 0 turns -0 into 0.
   view.setFloat64(0, number + 0);
   const mask = number < 0 ? -1 : 0;
