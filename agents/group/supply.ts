@@ -14,7 +14,6 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength, type Lengths, roughLength } from "../../core/data/lengths.ts";
 import type { AnyMachine } from "../machine/machine.ts";
-import type { AnyMachine } from "../machine/machine.ts";
 import { keptLengthMax, replicasMax } from "./protocol.ts";
 import { type CheckpointPart, lengthUnknown } from "./transfer.ts";
 

@@ -18,7 +18,7 @@ function escaped(unit: string): string {
 
 const digitOf = (bits: number): string => String.fromCharCode(48 + (bits & 63));
 
-// deno-lint-ignore ovid/pure -- Each use writes all of it first. A new buffer would take most of the time of a key.
+/** Scratch space for one number. Allocating it would take most of the time of a key. */
 const view = new DataView(new ArrayBuffer(8));
 
 /** The bits of IEEE 754 sort as the number does, once the sign is flipped, and with it all others of a negative number. */
