@@ -26,7 +26,8 @@ stops when that agent stops. With BOX that box alone runs in the foreground.
 Without GRID a key-value store in two boxes runs: try \`put a 1\` and \`get a\`.
 With --watch, a plugin is reloaded when its files change. Its agents start again and keep their durable state, which
 upgrade() converts if the version is higher. A module with activities is reloaded too, for the attempts that follow. If
-the new code cannot be loaded, the old code keeps running.
+the new code cannot be loaded, the old code keeps running. For an agent with "boxes", leave out BOX: all boxes then
+start again with their data.
 If ovid apply has changed the grid since its file was written, the boxes run the later version, and say so. If the file
 was edited to put an agent's data elsewhere, they go on with the version that they have run, until ovid apply moves them.
 Variables that are not set are read from .env beside the grid file, except with --sandbox.
@@ -51,7 +52,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     ...addressFlags,
     "--gateway-host HOST": "Let gateways listen on this address, such as 0.0.0.0 in a container",
     "--metrics PORT": "Serve /metrics at PORT or HOST:PORT; further boxes take the next ports",
-    "--watch": "Reload a plugin in place when one of its files changes",
+    "--watch": "Reload a plugin when one of its files changes",
     ...sandboxFlags,
     ...gridFlags,
     // Runs the process of a sandbox, with this limit for its heap.

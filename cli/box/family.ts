@@ -35,7 +35,7 @@ export interface FamilyOptions {
 }
 
 export class Family {
-  readonly terminal: Child | undefined;
+  #terminal: Child | undefined;
   readonly #options: FamilyOptions;
   readonly #clock: Clock;
   readonly #running = new Map<BoxId, Child>();
@@ -48,14 +48,38 @@ export class Family {
   readonly #farewells = new Map<BoxId, ClockTimer>();
   readonly #stopping = new Map<BoxId, Promise<void>>();
   readonly #failedAt = new Map<BoxId, number>();
+  /** The boxes that have failed since the last restart, and wait for the next; undefined before the first. */
+  #awaitingRestart: BoxId[] | undefined;
   #isOver = false;
 
   constructor(options: FamilyOptions) {
     this.#options = options;
     this.#clock = options.clock ?? systemClock;
     this.#standingBy = new Set(options.standingBy);
-    for (const box of options.boxes) this.#start(box, false);
-    this.terminal = options.home && this.#running.get(options.home);
+    this.#startAll(options.boxes);
+  }
+
+  /** The process of the box that has the terminal. */
+  get terminal(): Child | undefined {
+    return this.#terminal;
+  }
+
+  /** Whether a box has failed since the last {@linkcode restart}. */
+  get awaitsRestart(): boolean {
+    return (this.#awaitingRestart ?? []).length > 0;
+  }
+
+  /**
+   * Ends the boxes, and then starts them again, so that old and new code never run side by side. From now on, a box that
+   * fails does not end the others, since the next edit may mend it.
+   */
+  async restart(): Promise<void> {
+    if (this.#isOver) return;
+    const boxes = [...this.#running.keys(), ...this.#awaitingRestart ?? []];
+    this.#awaitingRestart = [];
+    for (const box of boxes) this.#stop(box);
+    await Promise.all(this.#stopping.values());
+    if (!this.#isOver) this.#startAll(boxes.filter((box) => !this.#running.has(box)));
   }
 
   /** Lets the running activities end. No box may end before that, since their results need a quorum. */
@@ -70,6 +94,12 @@ export class Family {
     for (const timer of this.#farewells.values()) timer.stop();
     for (const box of [...this.#running.keys()]) this.#stop(box);
     await Promise.all(this.#stopping.values());
+  }
+
+  #startAll(boxes: readonly BoxId[]): void {
+    const { home } = this.#options;
+    for (const box of boxes) this.#start(box, false);
+    this.#terminal = home && this.#running.get(home);
   }
 
   #start(box: BoxId, joins: boolean): void {
@@ -97,6 +127,12 @@ export class Family {
     const isLast = this.#running.size === 0;
     const signal = endedBy(status);
     if (signal === null) this.#failedAt.set(box, this.#clock.now());
+    if (signal === null && status.code !== 0 && !hasJoined && this.#awaitingRestart) {
+      this.#awaitingRestart.push(box);
+      return say(
+        `ovid: box ${box} has ended with code ${status.code}; it starts again with your next edit`,
+      );
+    }
     // Somebody else may have started it at the same time, and have its port.
     if (signal === null && (!hasJoined || isLast)) {
       if (child === this.terminal || status.code !== 0) end(status.code);

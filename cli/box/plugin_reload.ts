@@ -11,6 +11,7 @@ import { bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
 import { importBundle, loadBundle } from "../../box/plugins/load.ts";
 import { PluginWatch } from "../../box/plugins/watch.ts";
 import { bundleConfined, describeConfined } from "../../box/sandbox/type.ts";
+import { partType, roleOf } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
 import { readSandbox } from "../grid/sandbox.ts";
@@ -38,6 +39,22 @@ export function bundleActivities(loaded: LoadedGrid, box: BoxId): Promise<Bundle
   );
 }
 
+/** The plugins of a grid by their types: those that a box can reload, and those of grid_reload.ts. */
+export function bundlesOf(
+  { grid, types }: Pick<RunnableGrid, "grid" | "types">,
+): Record<"inPlace" | "byRestart", Map<string, PluginBundle>> {
+  const [inPlace, byRestart] = [new Map<string, PluginBundle>(), new Map<string, PluginBundle>()];
+  const used = new Set(grid.agents.values().map(({ type }) => type));
+  for (const [type, { plugin, sandboxed }] of types) {
+    const bundle = plugin?.bundle ?? sandboxed?.bundle;
+    if (bundle === undefined || roleOf(type) !== undefined) continue;
+    // Agents with "boxes", and composites, have become agents of other types.
+    if (used.has(type)) inPlace.set(type, bundle);
+    if (!used.has(type) || used.has(partType(type, "executor"))) byRestart.set(type, bundle);
+  }
+  return { inPlace, byRestart };
+}
+
 /** Reloads the plugins and the activities of a running box in place when their files change. */
 export function watchPlugins(
   box: Box,
@@ -45,14 +62,9 @@ export function watchPlugins(
   call: Call,
   log: BoxLog,
 ): AsyncDisposable {
-  const plugins = new Map<string, PluginBundle>();
-  for (const [type, { plugin, sandboxed }] of types) {
-    const bundle = plugin?.bundle ?? sandboxed?.bundle;
-    if (bundle === undefined) continue;
-    // Agents with "boxes", and composites, have become agents of other types.
-    const canReload = grid.agents.values().some((agent) => agent.type === type);
-    if (canReload) plugins.set(type, bundle);
-    else log.warn(`--watch cannot reload ${bundle.file}; restart the boxes when it has changed`);
+  const { inPlace: plugins, byRestart } = bundlesOf({ grid, types });
+  for (const { file } of call.has("supervised") ? [] : byRestart.values()) {
+    log.warn(`--watch cannot reload ${file} in one box; run all boxes by ovid box GRID --watch`);
   }
   const isSandboxed = (type: string) => types.get(type)?.sandboxed !== undefined;
   const load = async (type: string, bundle: PluginBundle): Promise<Replacement> => {

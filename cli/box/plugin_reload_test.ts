@@ -9,8 +9,13 @@ Deno.test("--watch names a plugin that it cannot reload", async () => {
   const bundle = { file: "/own/votes.ts", code: "", map: "", inputs: [] };
   const types = new Map([["votes.ts", { plugin: { bundle } }]]);
   const log = { ...silent, warn: (text: string) => void warned.push(text) };
-  await using _watch = watchPlugins({} as never, { grid, types } as never, {} as never, log);
+  await using _watch = watchPlugins(
+    {} as never,
+    { grid, types } as never,
+    { has: () => false } as never,
+    log,
+  );
   assertEquals(warned, [
-    "--watch cannot reload /own/votes.ts; restart the boxes when it has changed",
+    "--watch cannot reload /own/votes.ts in one box; run all boxes by ovid box GRID --watch",
   ]);
 });

@@ -21,7 +21,7 @@ import { readLogFormat, wantsColour } from "../shell/log.ts";
 import { printError } from "../shell/output.ts";
 import { isStopCode, onStopSignals } from "../shell/signals.ts";
 import { formatControl, readLines, standardInput, writeAll } from "../shell/terminal.ts";
-import { type Child, passOn, Screen, startChild } from "./child_box.ts";
+import { passOn, Screen, startChild } from "./child_box.ts";
 import { Family, type FamilyOptions } from "./family.ts";
 import { readMetricsAddress } from "./metrics_flag.ts";
 import { chooseTerminal, readBoxFlags } from "./one_box.ts";
@@ -80,7 +80,6 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     say,
     end: ending.resolve,
   });
-  const { terminal } = family;
   using _signals = onStopSignals(ending.resolve);
   if (attached !== undefined && Deno.stdin.isTerminal()) {
     const { type = "", doc = "" } = definitions.get(grid.agents.get(attached)?.type ?? "") ?? {};
@@ -88,12 +87,14 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     if (doc !== "") printError(`      ${doc}`);
   }
   // Do not wait for this: standard input may never end.
-  if (terminal !== undefined) {
-    feedTerminal(terminal, screen).catch((error) => {
+  if (family.terminal !== undefined) {
+    feedTerminal(family, screen).catch((error) => {
       printError(`ovid: ${messageOf(error)}`);
       ending.resolve(exitCodes.failure);
     });
   }
+  const reload = call.has("watch") ? await import("./grid_reload.ts") : undefined;
+  await using _watch = await reload?.watchGrid(loaded, call, family, say);
   const code = await ending.promise;
   if (isStopCode(code)) await drainUntilSignal(family);
   await family.stop();
@@ -133,10 +134,11 @@ function openScreen(): Screen | undefined {
   });
 }
 
-async function feedTerminal({ control }: Child, screen: Screen | undefined): Promise<void> {
+async function feedTerminal(family: Family, screen: Screen | undefined): Promise<void> {
   const encoder = new TextEncoder();
   // Writing to an ended box fails; its end is handled elsewhere.
-  const write = (line: string) => control.write(encoder.encode(line)).catch(() => {});
+  const write = (line: string) =>
+    family.terminal?.control.write(encoder.encode(line)).catch(() => {});
   for await (const line of readLines(standardInput())) {
     screen?.answered();
     await write(formatControl({ line }));
