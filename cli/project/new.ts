@@ -188,9 +188,9 @@ export const command: Command = {
   name: "new",
   synopsis: "service|agent|lab NAME",
   doc:
-    `ovid new service NAME writes a folder with a Node project: an agent on three boxes with a request, an alarm and an
-activity, an HTTP gateway, and tests in vitest. The project gets a copy of this Ovid, in vendor/. Run npm install in it,
-then npm test and npm start.
+    `ovid new service NAME writes a folder with a Node project: an agent on three boxes with entities, a list, an alarm
+and an activity, an HTTP gateway, and tests in vitest. The project gets a copy of this Ovid, in vendor/. Run npm install
+in it, then npm test and npm run dev.
 
 ovid new agent writes NAME.ts, NAME.json, NAME_invariant.ts and NAME_test.ts into this folder, with grid.schema.json and
 .vscode/settings.json for editors if they are missing. If Ovid runs from its sources, a deno.json says where they are.
@@ -250,7 +250,7 @@ async function newService(path: string, call: Call): Promise<number> {
     ...relative(Deno.cwd(), folder) === "" ? [] : [`  cd ${shellWord(folder)}`],
     "  npm install",
     "  npm test",
-    "  npm start",
+    "  npm run dev",
     "and while it runs, in another terminal:",
     `  ${curlLine(name)}`,
   ].join("\n"));

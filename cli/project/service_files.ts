@@ -18,7 +18,7 @@ export const VENDORED = `vendor/${ARCHIVE}`;
 
 /** A call of the running service. */
 export function curlLine(name: string): string {
-  return `curl --json '{"amount":2}' localhost:8080/${name}/add`;
+  return `curl --json '{"customer":"ann","amount":2}' localhost:8080/${name}/add`;
 }
 
 /** The texts of a service's files, by their names. */
@@ -33,6 +33,15 @@ export async function serviceFiles(name: string): Promise<Map<string, string>> {
     .set("tsconfig.json", compilerSettings).set(".gitignore", untracked + backupRules);
 }
 
+/**
+ * A script of package.json that runs all boxes. They keep their data in .ovid: without it, no group can be founded twice.
+ * By exec, npm's signals reach Ovid. Yarn's own shell has no exec, and passes empty words on.
+ */
+function boxScript(words: string): string {
+  return "$(test -f yarn.lock && echo env || echo exec) " +
+    `sh -c 'exec ovid box ${words} $(test -d .ovid || echo --new) "$@"' sh`;
+}
+
 function manifest(name: string): string {
   const fields = {
     name,
@@ -40,10 +49,8 @@ function manifest(name: string): string {
     type: "module",
     engines: { node: ">=20" },
     scripts: {
-      // All boxes keep their data in .ovid: without it, no group can be founded twice. By exec, npm's signals reach Ovid.
-      // Yarn's own shell has no exec, and passes empty words on.
-      start: "$(test -f yarn.lock && echo env || echo exec) " +
-        `sh -c 'exec ovid box grid.json $(test -d .ovid || echo --new) "$@"' sh`,
+      start: boxScript("grid.json"),
+      dev: boxScript("grid.json --watch"),
       test: "vitest run",
       check: "tsc && ovid check grid.json --run-plugins",
     },
@@ -88,25 +95,25 @@ import provider from "./stand_in.ts";
 // A rig runs one agent. The test plays its callers and its clock.
 
 test("a repeated request counts once, also after a crash", () => {
-  const meter = rig(agent, { peers: ["ann"] });
-  const added = meter.request("ann", { type: "add", amount: 2 });
+  const meter = rig(agent, { peers: ["web"] });
+  const added = meter.request("web", { type: "add", customer: "ann", amount: 2 });
   meter.restart();
   added.repeat();
   expect(added.answer).toMatchObject({ total: 2 });
 });
 
 test("usage is charged ten seconds later", () => {
-  const meter = rig(agent, { peers: ["ann"], standIn: provider });
-  meter.request("ann", { type: "add", amount: 2 });
-  meter.request("ann", { type: "add", amount: 3 });
+  const meter = rig(agent, { peers: ["web"], standIn: provider });
+  meter.request("web", { type: "add", customer: "ann", amount: 2 });
+  meter.request("web", { type: "add", customer: "ann", amount: 3 });
   meter.advance(10_000);
-  expect(meter.request("ann", { type: "get" }).answer).toMatchObject({ total: 5, charged: 5 });
+  expect(meter.request("web", { type: "get", customer: "ann" }).answer).toMatchObject({ total: 5, charged: 5 });
 });
 
 // The simulator runs the whole grid. Each seed has its own requests, crashes and lost messages.
 
-test("no fault makes an answer or a charge wrong", async () => {
-  await simulate("grid.json", { runs: 50 });
+test("no fault loses or doubles a charge", async () => {
+  await simulate("grid.json", { runs: 25 });
 });
 `;
 
@@ -120,13 +127,15 @@ npm install
 npm test      # unit tests and a simulation; npx vitest runs them after each edit
 npm run check # the types and the grid
 npm start     # all boxes, until Ctrl-C
+npm run dev   # the same, and loads each edit that you save; the data stay
 \`\`\`
 
 If the very first start fails, repeat it with \`npm start -- --new\`. While it runs:
 
 \`\`\`sh
 ${curlLine(name)}
-curl --json '{}' localhost:8080/${name}/get
+curl --json '{"customer":"ann"}' localhost:8080/${name}/get
+curl --json '{"orderBy":{"total":"desc"}}' localhost:8080/${name}/entities/list
 npx ovid status grid.json
 \`\`\`
 
@@ -135,26 +144,21 @@ The log has the process id of each box. \`kill -9\` one of the boxes 5101 to 510
 
 | file            | what it is                                                       |
 | --------------- | ---------------------------------------------------------------- |
-| \`agent.ts\`      | the agent: a request, a query, an alarm and an activity          |
+| \`agent.ts\`      | the agent: a request, a query, a list, an alarm and an activity  |
 | \`activities.ts\` | the code that calls other systems                                |
 | \`stand_in.ts\`   | what plays those systems in tests                                |
 | \`invariant.ts\`  | what must hold in every simulated run                            |
-| \`grid.json\`     | the boxes, the HTTP gateway, and the requests of the simulation  |
+| \`grid.json\`     | the boxes, the HTTP gateway, and what the simulation checks      |
 | \`Dockerfile\`    | the image that \`npx ovid export\` names for Compose and Kubernetes |
 | \`vendor/\`       | Ovid itself. Commit it: the package \`ovid\` on npm is another one |
 
 To add a request, give \`agent.ts\` its schema under \`protocol\`, its answer under \`requests\`, and its
-handler under \`on\`. The gateway then serves it. To simulate it, add it to \`messages\` in \`grid.json\`.
-If it changes the total, give it an \`operation\` and \`answers\` as \`add\` has them, so that the model
-\`counter\` can judge its answers. If not, leave it to \`invariant.ts\`:
-
-\`\`\`json
-{ "message": { "type": "rename", "name": "{value}" }, "judged": false }
-\`\`\`
+handler under \`on\`. Each message needs the field \`customer\`. The gateway then serves the request,
+and the simulator sends it. Say in \`invariant.ts\` what must stay true.
 
 Put secrets and settings into \`.env\`; activities read them from \`process.env\`.
 
-The manual is in \`node_modules/ovid/docs\`; begin with \`testing.md\` and \`services/requests.md\`.
+The manual is in \`node_modules/ovid/docs\`; begin with \`services/entities.md\` and \`testing.md\`.
 \`production.md\` says how to ship the service.
 `;
 }

@@ -1,17 +1,19 @@
-// A meter: it adds up what a customer uses, and charges for it ten seconds later.
+// A meter: it adds up what each customer uses, and charges for it ten seconds later.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
 
 const billingMs = 10_000;
+const customer = z.string().min(1).max(100);
 
 export default defineAgent({
   type: "meter",
-  // The messages that it receives and sends.
+  keyedBy: "customer", // Each customer has a state of its own, which this field of a message picks.
   unknownFields: "drop", // Fields that no schema names neither arrive nor leave.
+  // The messages that it receives and sends.
   protocol: {
-    add: z.object({ amount: z.int().min(1).max(1000) }),
-    get: z.object({}),
+    add: z.object({ customer, amount: z.int().min(1).max(1000) }),
+    get: z.object({ customer }),
     usage: z.object({ total: z.int(), charged: z.int() }),
   },
   // A request takes effect once, however often it is repeated. A query changes nothing.
@@ -29,6 +31,9 @@ export default defineAgent({
     billed: z.int().default(0),
     charged: z.int().default(0),
   }),
+  // The fields by which clients list customers, and those by which they can order them.
+  index: ({ total, charged }) => ({ total, owes: charged < total }),
+  sortable: ["total"],
 
   // All that a handler does through `ctx` is committed together, before its answer leaves.
   on: {

@@ -1,17 +1,18 @@
-// What must hold in every simulated run. The "model" in grid.json checks the answers besides.
+// What must hold in every simulated run.
 
 import { defineInvariant } from "ovid/sim";
 import agent from "./agent.ts";
 import provider from "./stand_in.ts";
 
 export default defineInvariant({
-  doc: "In the end, the customer has paid for all that was used, once.",
+  doc: "In the end, each customer has paid for all that was used, once.",
   eventually(view) {
-    const paid = [...view.standIn(provider).values()].reduce((sum, amount) => sum + amount, 0);
-    for (const { state } of view.of(agent)) {
-      const { total, charged } = state.durable;
+    const charges = [...view.standIn(provider).values()];
+    for (const [customer, { total, charged }] of view.entities(agent)) {
+      const own = charges.filter((charge) => charge.customer === customer);
+      const paid = own.reduce((sum, { amount }) => sum + amount, 0);
       if (paid !== total || charged !== total) {
-        return `${total} used, ${charged} charged, ${paid} paid`;
+        return `${customer}: ${total} used, ${charged} charged, ${paid} paid`;
       }
     }
     return true;

@@ -6,11 +6,11 @@ import agent from "./agent.ts";
 export default defineStandIn({
   name: "provider",
   agent,
-  // The amount of each charge, by its idempotency key.
-  state: () => new Map<string, number>(),
+  // Each charge, by its idempotency key.
+  state: () => new Map<string, { customer: string | undefined; amount: number }>(),
   activities: {
-    charge(charges, { amount }, { idempotencyKey }) {
-      charges.set(idempotencyKey, amount);
+    charge(charges, { amount }, { key: customer, idempotencyKey }) {
+      charges.set(idempotencyKey, { customer, amount });
       return `receipt-${idempotencyKey}`;
     },
   },

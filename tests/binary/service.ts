@@ -80,26 +80,22 @@ async function edit(file: string, from: string, to: string): Promise<void> {
   await Deno.writeTextFile(file, text.replace(from, to));
 }
 
-/** Adds the request `addTime`, which reads a duration with the package `ms`, and takes it for milliseconds. */
+/** Adds the request `addTime`, which reads a duration with the package `ms`, and forgets to bill it. */
 async function addBrokenRequest(cwd: string): Promise<void> {
   const agent = join(cwd, "agent.ts");
   await edit(agent, "import { z }", 'import ms from "ms";\nimport { z }');
-  await edit(agent, "protocol: {", "protocol: { addTime: z.object({ time: z.string() }),");
+  await edit(
+    agent,
+    "protocol: {",
+    'protocol: { addTime: z.object({ customer, time: z.enum(["1m", "2s"]) }),',
+  );
   await edit(agent, "requests: {", 'requests: { addTime: "usage",');
   const handler = `addTime({ durable }, { time }, ctx) {
-    if (durable.billed === durable.total) ctx.setAlarm("bill", ctx.wallNow + billingMs);
-    ctx.update({ total: durable.total + ms(time) });
+    // No alarm.
+    ctx.update({ total: durable.total + ms(time) / 1000 });
     ctx.answer({ type: "usage", total: durable.total, charged: durable.charged });
   },`;
   await edit(agent, "  on: {", `  on: { ${handler}`);
-  const message = {
-    message: { type: "addTime", time: "{amount}s" },
-    operation: { kind: "add", amount: "{amount}" },
-    answers: { usage: { kind: "total", total: "{reply.total}" } },
-  };
-  const unjudged = { message: { type: "get" }, judged: false };
-  const added = [message, unjudged].map((each) => JSON.stringify(each)).join();
-  await edit(join(cwd, "grid.json"), '"messages": [', `"messages": [${added},`);
 }
 
 /** @param installed A folder in which npm has installed the archive. */
@@ -126,8 +122,12 @@ export async function tryService(test: Deno.TestContext, installed: string): Pro
     assertMatch(stderr, /SimulationError: grid\.json fails with seed \d+: /);
     const [, command = ""] = /^ {2}(ovid sim grid\.json \d+.*)$/m.exec(stderr) ?? [];
     assertStringIncludes(stderr, "put npx before");
-    assertEquals((await run("npx", command.split(" "), { cwd, env: npmEnv })).code, 10);
-    await edit(join(cwd, "agent.ts"), "ms(time)", "ms(time) / 1000");
+    assertEquals((await run("npx", command.split(" "), { cwd, env: npmEnv })).code, 11);
+    await edit(
+      join(cwd, "agent.ts"),
+      "// No alarm.",
+      'ctx.setAlarm("bill", ctx.wallNow + billingMs);',
+    );
     assertMatch((await fine("npm", ["test"], { cwd })).stdout, /Tests +3 passed/);
   });
 
@@ -140,7 +140,12 @@ export async function tryService(test: Deno.TestContext, installed: string): Pro
     const logged = (what: RegExp) => eventually(`${what}`, () => what.exec(boxes.output.text)?.[1]);
     const url = await logged(/listens at (http:[^;\s]+)/);
     const curl = async (time: string) => {
-      const body = ["-H", "Content-Type: application/json", "-d", JSON.stringify({ time })];
+      const body = [
+        "-H",
+        "Content-Type: application/json",
+        "-d",
+        JSON.stringify({ customer: "ann", time }),
+      ];
       const { stdout } = await fine("curl", ["-sS", ...body, `${url}/my-shop/addTime`], { cwd });
       return JSON.parse(stdout).total;
     };

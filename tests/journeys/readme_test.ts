@@ -131,7 +131,7 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   const { meter, web } = JSON.parse(Deno.readTextFileSync(grid)).agents;
   await first.run(next("npm install"));
   await first.run(next("npm test"));
-  await using boxes = first.start(next("npm start").line);
+  await using boxes = first.start(next("npm run dev").line);
   const logged = (what: RegExp) =>
     eventually(`the log has ${what}`, () => what.exec(boxes.stdout + boxes.stderr)?.[1]);
   await logged(/listens at (http)/);
@@ -146,16 +146,15 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   for (const box of meter.boxes) await logged(new RegExp(`${box} \\| info (linked) to`));
   const pid = await logged(new RegExp(`^${meter.boxes[0]} \\| .* process (\\d+)`, "m"));
   Deno.kill(Number(pid), "SIGKILL");
-  await curl();
-  await curl();
+  for (let count = 0; count < 3; count++) await curl();
   boxes.kill("SIGINT");
   await boxes.end();
 
-  await new Terminal(saveService(workspace.file("order")), first.env)
-    .run({ ...next("ovid sim"), code: 10 });
   await second.run(next(`${npx} box`));
   // The tests cannot run themselves. CI runs this very line.
   assertStringIncludes(Deno.readTextFileSync(projectPath(".ci/run")), next(`${npx} test`).line);
+  await new Terminal(saveService(workspace.file("order")), first.env)
+    .run({ ...next("ovid sim"), code: 10 });
   assertEquals(commands, []);
 
   const line = "ovid sim examples/guide/03_counter/broken.json 2 --shrink --diagram run.svg";

@@ -33,10 +33,10 @@ import { startGrid } from "ovid/grid";
 const grid = await startGrid("grid.json", { env: { SYSTEM: "node" } });
 const shop = grid.client("shop", { deadlineMs: 60_000 });
 await grid.kill("127.0.0.1:5101");
-assert.equal((await shop.ask({ type: "add", amount: 2 })).total, 2);
+assert.equal((await shop.ask({ type: "add", customer: "ann", amount: 2 })).total, 2);
 await Promise.all(grid.boxes.map(grid.restart));
-const headers = { authorization: "Bearer ${token}" };
-const answer = await fetch(grid.url() + "/shop/get", { method: "POST", headers });
+const headers = { authorization: "Bearer ${token}", "content-type": "application/json" };
+const answer = await fetch(grid.url() + "/shop/get", { method: "POST", headers, body: '{"customer":"ann"}' });
 assert.equal((await answer.json()).total, 2);
 await grid.stop();
 assert.deepEqual([grid.folder, ".ovid"].filter(existsSync), []);`;
@@ -89,7 +89,7 @@ async function call(
 
 async function add(cwd: string, port: number, amount: number): Promise<void> {
   await eventually("the gateway is healthy", async () => await call(cwd, port, "/health") === 200);
-  const request = { method: "POST", body: JSON.stringify({ amount }) };
+  const request = { method: "POST", body: JSON.stringify({ customer: "ann", amount }) };
   assertEquals(await call(cwd, port, "/shop/add", request), 401);
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
   assertEquals(await call(cwd, port, "/shop/add", { ...request, headers }), 200);
