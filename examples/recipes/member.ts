@@ -1,0 +1,43 @@
+// A member whose name is unique across shards. It claims the new name from name.ts before it releases the old one.
+
+import { defineAgent } from "ovid";
+import { z } from "zod";
+import { claims, name } from "./name.ts";
+
+export default defineAgent({
+  type: "member",
+  keyedBy: "member",
+  unknownFields: "drop",
+  protocol: {
+    ...claims,
+    rename: z.object({ member: z.string(), name }),
+    renamed: z.object({ outcome: z.enum(["done", "taken", "busy"]) }),
+  },
+  requests: { rename: "renamed" },
+  asks: { claim: "owned", release: "owned" },
+  routes: ["names"],
+  durable: z.object({ name: name.optional(), isRenaming: z.boolean().default(false) }),
+  on: {
+    rename({ durable }, { name }, ctx) {
+      // Questions may overtake each other, so a late release could undo the next claim.
+      if (durable.isRenaming) return ctx.answer({ type: "renamed", outcome: "busy" });
+      ctx.update({ isRenaming: true });
+      ctx.ask("names", { type: "claim", name, owner: ctx.key }, { durable: true });
+    },
+  },
+  onAnswer: {
+    claim({ durable: { name: old } }, [{ name, isOwner }], ctx) {
+      if (isOwner) ctx.update({ name });
+      if (isOwner && old !== undefined && old !== name) {
+        ctx.ask("names", { type: "release", name: old, owner: ctx.key }, { durable: true });
+        return;
+      }
+      ctx.update({ isRenaming: false });
+      ctx.answer({ type: "renamed", outcome: isOwner ? "done" : "taken" });
+    },
+    release(_state, _answers, ctx) {
+      ctx.update({ isRenaming: false });
+      ctx.answer({ type: "renamed", outcome: "done" });
+    },
+  },
+});

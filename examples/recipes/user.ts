@@ -1,0 +1,70 @@
+// A user with a password and sessions. It sees only hashes: logins.ts keeps passwords and tokens away from the boxes.
+
+import { defineAgent } from "ovid";
+import { z } from "zod";
+
+export const sessionMs = 7 * 24 * 3_600_000;
+
+const user = z.string();
+const password = z.object({ salt: z.string(), hash: z.string() });
+const ofSession = z.object({ user, session: z.string() });
+const state = z.object({
+  password: password.nullable().default(null),
+  sessions: z.array(z.string()).default([]),
+  closedAt: z.number().optional(),
+});
+
+export default defineAgent({
+  type: "user",
+  keyedBy: "user",
+  unknownFields: "drop",
+  protocol: {
+    register: z.object({ user, password }),
+    logIn: ofSession,
+    logOut: ofSession,
+    close: z.object({ user }),
+    erase: z.object({ user }),
+    get: z.object({ user }),
+    done: z.object({ ok: z.boolean() }),
+    state,
+  },
+  requests: { register: "done", logIn: "done", logOut: "done", close: "done", erase: "done" },
+  queries: { get: "state" },
+  timers: ["expire"],
+  durable: state,
+  index: ({ closedAt }) => ({ closedAt }),
+  sortable: ["closedAt"],
+  on: {
+    register({ durable }, { password }, ctx) {
+      const ok = durable.password === null && durable.closedAt === undefined;
+      if (ok) ctx.update({ password });
+      ctx.answer({ type: "done", ok });
+    },
+    logIn({ durable }, { session }, ctx) {
+      if (durable.password === null) return ctx.answer({ type: "done", ok: false });
+      ctx.update({ sessions: [...durable.sessions, session].slice(-10) });
+      ctx.setAlarm("expire", ctx.wallNow + sessionMs, session);
+      ctx.answer({ type: "done", ok: true });
+    },
+    logOut({ durable: { sessions } }, { session }, ctx) {
+      const ok = sessions.includes(session);
+      if (ok) ctx.update({ sessions: sessions.filter((each) => each !== session) });
+      ctx.answer({ type: "done", ok });
+    },
+    close(_state, _message, ctx) {
+      ctx.update({ password: null, sessions: [], closedAt: ctx.wallNow });
+      ctx.answer({ type: "done", ok: true });
+    },
+    erase({ durable }, _message, ctx) {
+      const ok = durable.closedAt !== undefined;
+      if (ok) ctx.delete();
+      ctx.answer({ type: "done", ok });
+    },
+    get: ({ durable }, _message, ctx) => ctx.answer({ type: "state", ...durable }),
+  },
+  onTimer: {
+    expire({ durable: { sessions } }, ctx, session) {
+      ctx.update({ sessions: sessions.filter((each) => each !== session) });
+    },
+  },
+});
