@@ -18,7 +18,7 @@ export interface AgentClientOptions {
   readonly retryMs?: number;
   /** How many questions may be open at once; default 100,000. A further one fails at once. */
   readonly questionsMax?: number;
-  /** How connections are made; default TCP, on Deno and on Node alike. */
+  /** How connections are made; default TCP, on Deno and on Node alike. A grid with certificates needs `tls({ keys })`. */
   readonly transport?: Transport;
   /** The source of time and timers, for tests; default real time. */
   readonly clock?: Clock;

@@ -3,6 +3,7 @@
 
 import { readArguments } from "./arguments.ts";
 import { config, projectFiles, ROOT } from "./files.ts";
+import { writeModules } from "./manual/blocks.ts";
 import { testTier } from "./run_tests.ts";
 import { runSteps, type Step, withStepRunner } from "./steps.ts";
 
@@ -22,16 +23,26 @@ export function isTypeChecked(path: string): boolean {
 }
 
 /** Type-checks the source, and the code in its doc comments and in Markdown. */
-async function checkStep(): Promise<Step> {
+async function checkStep(folder: string): Promise<Step> {
   const files = (await projectFiles(ROOT)).filter(isTypeChecked);
-  return { name: "check", args: ["check", "--quiet", "--doc", ...files] };
+  return {
+    name: "check",
+    args: [
+      "check",
+      "--quiet",
+      "--doc",
+      "--config=deno.json",
+      ...files,
+      ...writeModules(files, folder),
+    ],
+  };
 }
 
 if (import.meta.main) {
   const call = readArguments("[--static] [PATH ...]");
   const start = performance.now();
   await withStepRunner(async (runner) => {
-    const steps = [await checkStep(), ...CHECKS];
+    const steps = [await checkStep(runner.folder), ...CHECKS];
     const failed = await runSteps(steps, {
       stepsMax: navigator.hardwareConcurrency,
       run: (step) => runner.run(step, {}),

@@ -41,9 +41,12 @@ const strangersMax = 256;
  *
  * @example
  * ```ts ignore
+ * import { readFileSync } from "node:fs";
+ * import { AgentClient, tls } from "ovid/client";
+ *
  * const read = (name: string) => readFileSync(`keys/${name}`, "utf8");
  * const keys = () => ({ ca: read("ca.crt"), cert: read("client.crt"), key: read("client.key") });
- * const gobby = new GobbyClient({ servers, transport: tls({ keys }) });
+ * const client = new AgentClient({ agent: "orders", boxes: ["127.0.0.1:5101"], transport: tls({ keys }) });
  * ```
  */
 export function tls(options: TlsOptions): Transport {

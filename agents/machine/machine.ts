@@ -84,6 +84,7 @@ export type AnyMachine = Machine<Data, Json, Json>;
  *
  * @example A machine that remembers the largest number it was told.
  * ```ts
+ * import { defineMachine } from "ovid/replicate";
  * import { z } from "zod";
  *
  * export const largest = defineMachine({

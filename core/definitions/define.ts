@@ -46,20 +46,22 @@ const defaults = { version: 1, doc: "", attrs: noFields, init: () => ({}) };
  * Makes a type of agent from its definition. Nothing has to be annotated: the schemas of `attrs`, `protocol`,
  * `durable` and `record`, and what `init` returns, give every handler its types.
  *
- * @example A counter that survives a crash.
+ * @example A counter for each page, which survives a crash.
  * ```ts
  * import { defineAgent } from "ovid";
  * import { z } from "zod";
  *
  * export default defineAgent({
  *   type: "counter",
- *   doc: "Counts the requests it has seen.",
- *   protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
- *   durable: z.object({ value: z.int().default(0) }),
+ *   keyedBy: "page",
+ *   unknownFields: "drop",
+ *   protocol: { visit: z.object({ page: z.string() }), total: z.object({ visits: z.int() }) },
+ *   requests: { visit: "total" },
+ *   durable: z.object({ visits: z.int().default(0) }),
  *   on: {
- *     add(state, message, ctx) {
- *       ctx.update({ value: state.durable.value + message.amount });
- *       ctx.reply({ type: "total", value: state.durable.value });
+ *     visit({ durable }, _message, ctx) {
+ *       ctx.update({ visits: durable.visits + 1 });
+ *       ctx.answer({ type: "total", visits: durable.visits });
  *     },
  *   },
  * });

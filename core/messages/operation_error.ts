@@ -34,7 +34,19 @@ export type OperationErrorCode =
   | "tooLarge"
   | "deleted";
 
-/** An operation without a result. */
+/**
+ * The error of a call that has no result. Unless it is `certain`, repeat a request only with the same idempotency key.
+ *
+ * @example
+ * ```ts ignore
+ * try {
+ *   await client.ask({ type: "pay", order: "o1" }, { idempotencyKey: "click-17" });
+ * } catch (error) {
+ *   if (!(error instanceof OperationError)) throw error;
+ *   console.error(error.certain ? "Not paid:" : "Perhaps paid:", error.code);
+ * }
+ * ```
+ */
 export class OperationError extends Error {
   /** Tells it from other errors where `instanceof` cannot, as between two copies of this module. */
   override readonly name = "OperationError";

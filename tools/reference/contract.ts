@@ -3,6 +3,7 @@
 import { join } from "@std/path";
 import ts from "typescript";
 import { ROOT } from "../files.ts";
+import { commentOf, statementsIn } from "./declarations.ts";
 import { table } from "./markdown.ts";
 
 export function contractBlocks(): Record<string, string> {
@@ -15,9 +16,7 @@ export function contractBlocks(): Record<string, string> {
 }
 
 function membersOf(path: string, name: string): string {
-  const text = Deno.readTextFileSync(join(ROOT, path));
-  const source = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
-  const found = source.statements.filter(ts.isInterfaceDeclaration)
+  const found = statementsIn(join(ROOT, path)).filter(ts.isInterfaceDeclaration)
     .find((each) => each.name.text === name);
   if (found === undefined) throw new Error(`Cannot document ${name}: ${path} does not declare it`);
   const rows = found.members.map((member) => [`\`${signatureOf(member)}\``, commentOf(member)]);
@@ -32,15 +31,4 @@ function signatureOf(member: ts.TypeElement): string {
     each.name.getText() + (each.questionToken ? "?" : "")
   );
   return `${name}(${parameters.join(", ")})`;
-}
-
-function commentOf(member: ts.TypeElement): string {
-  const comment = ts.getJSDocCommentsAndTags(member).find(ts.isJSDoc)?.getText();
-  if (comment === undefined) throw new Error(`Cannot document ${signatureOf(member)}: no comment`);
-  return comment
-    .replaceAll(/^\/\*\*|\*\/$|^ *\*(?!\/)/gm, "")
-    .replaceAll(/\{@linkcode ([^}]+)\}/g, "`$1`")
-    .replace("@returns", "Returns")
-    .replace(/@throws \{(\w+)\}/, "Throws a `$1`")
-    .trim();
 }

@@ -7,6 +7,7 @@ import { readArguments } from "../arguments.ts";
 import { ROOT, runDeno } from "../files.ts";
 import { agentBlocks } from "./agents.ts";
 import { alertBlocks } from "./alerts.ts";
+import { apiPages } from "./api.ts";
 import { commandBlocks } from "./commands.ts";
 import { contractBlocks } from "./contract.ts";
 import { formatBlocks } from "./formats.ts";
@@ -18,6 +19,7 @@ type Blocks = Readonly<Record<string, string>>;
 const pages: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   "docs/agents.md": agentBlocks,
   "docs/alerts.md": alertBlocks,
+  ...apiPages,
   "docs/commands.md": commandBlocks,
   "docs/contract.md": contractBlocks,
   "docs/formats.md": formatBlocks,

@@ -12,7 +12,7 @@ import type { StartGridOptions, TestGrid } from "./options.ts";
  *
  * await using grid = await startGrid("grid.json");
  * await grid.kill("127.0.0.1:5101");
- * await grid.client("meter").ask({ type: "add", amount: 2 });
+ * await grid.client("meter").ask({ type: "add", customer: "ann", amount: 2 });
  * ```
  *
  * @param grid The path or the `file:` URL of a grid file.

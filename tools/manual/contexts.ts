@@ -1,0 +1,82 @@
+// What the blocks of the manual leave out: the code around a fragment, and the files that a reader would have.
+
+/** Stands for the block within its context. */
+export const hole = "/* the block */";
+
+/** The files of the project that stand for those which blocks import. */
+export const readerFiles: Readonly<Record<string, string>> = {
+  "./activities.ts": "examples/shop/activities.ts",
+  "./agent.ts": "examples/service/agent.ts",
+  "./counter.js": "tools/manual/counter.ts",
+  "./members.ts": "examples/embedded/members.ts",
+  "./order.ts": "tools/manual/order.ts",
+  "./program.ts": "tools/manual/program.ts",
+  "vitest": "tools/manual/program.ts",
+};
+
+/** For statements that use these exports of program.ts. */
+const using = (names: string, around: string = hole): string =>
+  `import { ${names} } from "./program.ts";\n${around}`;
+
+/** For some keys of an agent's definition, beside `others`. */
+const inAgent = (others = ""): string =>
+  using(
+    "defineAgent, input, output, z",
+    `defineAgent({ type: "it", keyedBy: "key", protocol: {}, on: {}, ${others} ${hole} });`,
+  );
+
+const durable = (fields: string): string => `durable: z.object({ ${fields} }),`;
+
+/** By page, and then by how a block begins. A block without a context must be a whole module. */
+export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "docs/api/client.md": { "const": using("client, show"), "try": using("client, OperationError") },
+  "docs/gobby/client.md": { "": using("gobby") },
+  "docs/gobby/design.md": { "": using("gobby") },
+  "docs/gobby/jobs.md": {
+    "import cron": using("gobby, job as sendReports"),
+    "": using("job as sendNextReport"),
+  },
+  "docs/grid.md": { "": using("defineService") },
+  "docs/services/activities.md": {
+    "activities: {\n  charge": inAgent(durable("status: z.string().optional()")),
+    "activities": inAgent("onResult: { reindex() {}, render() {} },"),
+    "async reply": using(
+      "type Activities, type chat, complete",
+      `export default { ${hole} } satisfies Activities<typeof chat>;`,
+    ),
+  },
+  "docs/services/entities.md": { "": inAgent(durable("items: z.array(z.string()).default([])")) },
+  "docs/services/events.md": {
+    "ctx": using("ctx, text as order"),
+    "": using("client, show, signal"),
+  },
+  "docs/services/lists.md": {
+    "index": inAgent(durable("author: z.string(), tags: z.array(z.string()), at: z.int()")),
+    "const": using("AgentClient, type article, boxes"),
+    "": using("articles"),
+  },
+  "docs/services/requests.md": {
+    "await": using("carts as client"),
+    "": using(
+      "cart, defineAgent",
+      `defineAgent({ type: "cart", protocol: cart, on: { add() {}, get() {} }, ${hole} });`,
+    ),
+  },
+  "docs/services/unique.md": { "": inAgent(durable("email: z.string().optional()")) },
+  "docs/services/workflows.md": {
+    "await": using("expenses as client"),
+    "": using(
+      "type expense, type FlowOf",
+      `function* run(flow: FlowOf<typeof expense>, cents: number) { ${hole} }`,
+    ),
+  },
+  "docs/simulation/faults.md": {
+    "": using("defineInvariant, holdMs, seat", `defineInvariant({ doc: "", ${hole} });`),
+  },
+  "docs/simulation/scripts.md": { "function": using("type agents, type ScriptedContext") },
+  "docs/testing.md": {
+    "await": using("bank, order, paid, simulate"),
+    "import { startGrid }": using("expect, type meter as agent, test, text as testDatabase"),
+  },
+  "docs/upgrades.md": { "": inAgent() },
+};
