@@ -60,7 +60,7 @@ siteTest(
 
     await restart();
     await addToAll(3);
-    const status = await site.ovid("status", grid, "--wait", "60");
+    const status = await site.ovid("status", grid, "--wait", "60000");
     assertOutcome(status, 0);
     assertNotMatch(status.stdout + site.logs, /differs from it|is older than/);
     assertOutcome(await site.ovid("compact", grid), 0);
@@ -95,7 +95,7 @@ siteTest(
     await using client = new AgentClient({ agent: "counter", boxes, deadlineMs });
     await Promise.all(keys.map((key) => client.ask({ type: "add", key })));
     for (const box of boxes) {
-      assertOutcome(await site.ovid("status", grid, "--wait", "60"), 0);
+      assertOutcome(await site.ovid("status", grid, "--wait", "60000"), 0);
       await site.kill(box);
       Deno.removeSync(dataFolder(grid, box), { recursive: true });
       await site.start(grid, [box]);
