@@ -1,5 +1,5 @@
-// Ovid beside etcd, Redis, Restate and Erlang: the same work in turns on the same machine, so that other load slows all of
-// them alike. What counts is the ratio within a round. docs/performance.md describes the method.
+// Ovid beside PostgreSQL, DBOS, Restate, etcd, Redis and Erlang: the same work in turns on the same machine, so that other
+// load slows all of them alike. What counts is the ratio within a round. docs/performance.md describes the method.
 
 import { parseArgs } from "@std/cli/parse-args";
 import { fromFileUrl, resolve } from "@std/path";
@@ -9,6 +9,7 @@ import { messageOf } from "../../core/error.ts";
 import { type CallRow, callRows, type Figure, type Times } from "./peers/calls.ts";
 import { installCommands, isFile, type Needs } from "./peers/installed.ts";
 import { runIsolated } from "./peers/isolation.ts";
+import { jobRows } from "./peers/jobs.ts";
 import type { Product } from "./peers/products.ts";
 import { simulatorRows } from "./peers/simulator.ts";
 import { type Beside, heading, resultsOf, type Row, show } from "./peers/table.ts";
@@ -16,7 +17,7 @@ import { Turn, writePrograms } from "./peers/turn.ts";
 import { type Comparison, comparisons } from "./peers/works.ts";
 
 const extraRows = [...comparisons, ...simulatorRows].map((row) => ({ ...row, isExtra: true }));
-const allRows = [...callRows, ...extraRows];
+const allRows = [...callRows, ...jobRows, ...extraRows];
 
 const listOf = (rows: readonly Row[]) =>
   rows.map(({ name, title }) => `  ${name.padEnd(16)}  ${title}`).join("\n");
@@ -44,6 +45,8 @@ Rows that --only must name:
 ${listOf(allRows.filter(({ isExtra }) => isExtra))}
 
 Examples:
+  deno run -A tests/bench/peers.ts --only orders,workflows --ms 5000
+      All rows of these two jobs, beside PostgreSQL, DBOS and Restate; a round takes eight minutes
   deno run -A tests/bench/peers.ts --only put-64
       Puts of Gobby with 64 concurrent calls, beside three members of etcd
   deno run -A tests/bench/peers.ts --only idle,explore --ovid /tmp/yesterday/ovid
@@ -73,7 +76,7 @@ function readFlags(args: readonly string[]) {
   }
   const names = only?.split(",");
   const isNamed = (row: Row, name: string) =>
-    row.name === name || row.name.replace(/-\d+$/, "") === name;
+    row.name === name || row.name.replace(/-\d+$/, "") === name || row.job === name;
   const stray = names?.find((name) => !allRows.some((row) => isNamed(row, name)));
   if (stray !== undefined) return `--only names ${JSON.stringify(stray)}, which is not a row`;
   if (ovid !== undefined && !isFile(ovid)) return `--ovid is ${ovid}, expected an executable`;
@@ -218,7 +221,7 @@ else {
   for (const build of [built, flags.ovid ?? built]) {
     await new Deno.Command(resolve(build), { args: ["--version"] }).output();
   }
-  await measureCalls(callRows.filter(flags.isChosen), flags);
+  await measureCalls([...callRows, ...jobRows].filter(flags.isChosen), flags);
   for (const row of extraRows.filter(flags.isChosen)) {
     await compete(row, flags).catch((error) => fail(row.name, error));
   }

@@ -9,11 +9,14 @@ const programs = {
   "etcd": "etcd-server",
   "redis-server": "redis-server",
   "erl": "erlang-base",
+  "initdb": "postgresql",
 };
 
 /** The version of each npm package that the benchmark was written for. */
 const versions = {
   "etcd3": "1.1.2",
+  "pg": "8.23.1",
+  "@dbos-inc/dbos-sdk": "5.3.0",
   "ioredis": "6.2.0",
   "@restatedev/restate-server": "1.8.1",
   "@restatedev/restate-sdk": "1.17.2",
@@ -55,6 +58,7 @@ export function installCommands(needs: Needs, folder: string): string[] {
       .map((name) => `${name}@${versions[name]}`) ?? [];
   return [
     ...debian.length > 0 ? [`apt-get install ${debian.join(" ")}`] : [],
+    ...debian.includes("postgresql") ? ["PATH=$PATH:$(pg_config --bindir)"] : [],
     ...npm.length > 0 ? [`npm install --ignore-scripts --prefix ${folder} ${npm.join(" ")}`] : [],
     ...needs.node !== undefined && nodeVersion() < needs.node
       ? [`put Node ${needs.node} or later on the PATH`]

@@ -26,6 +26,9 @@ export interface Product {
   servers(site: Site): { readonly addresses: string[]; readonly commands: Invocation[] };
 }
 
+/** The code of all agents. */
+const modules = ["counter.ts", "counters.ts", "order.ts", "doubling.ts", "doubling_activities.ts"];
+
 function ovid(
   name: string,
   client: Product["client"],
@@ -41,7 +44,7 @@ function ovid(
         grid,
         JSON.stringify({ agents: agentsOf(boxes, Number(web.split(":")[1])) }),
       );
-      for (const name of ["counter.ts", "counters.ts"]) {
+      for (const name of modules) {
         Deno.copyFileSync(fromFileUrl(import.meta.resolve(`./${name}`)), join(folder, name));
       }
       return {
@@ -77,6 +80,45 @@ export const gateway = ovid("the gateway", "gateway", 1, ([box], port) => ({
 export const group = ovid("a group", "group", 3, (boxes) => {
   const attrs = { replicas: boxes.map((_, at) => `r${at}`), machine: "kv" };
   return Object.fromEntries(boxes.map((box, at) => [`r${at}`, { type: "vr_replica", box, attrs }]));
+});
+
+const placeOn = (boxes: string[]): object => boxes.length === 1 ? { box: boxes[0] } : { boxes };
+
+export const ordersOn = (count: number): Product =>
+  ovid(`orders, ${copiesIn(count)}`, "orders", count, (boxes) => ({
+    orders: { type: "./order.ts", ...placeOn(boxes) },
+  }));
+
+export const workflowsOn = (count: number): Product =>
+  ovid(`workflows, ${copiesIn(count)}`, "workflows", count, (boxes) => ({
+    doubling: { type: "./doubling.ts", activities: "./doubling_activities.ts", ...placeOn(boxes) },
+  }));
+
+const copiesIn = (count: number): string => count === 1 ? "1 copy" : `${count} copies`;
+
+/** A primary and its standbys. As in a group, a commit waits until a majority of all copies has synced it. */
+export const postgresOn = (count: number): Product => ({
+  name: `PostgreSQL, ${copiesIn(count)}`,
+  client: "postgres",
+  needs: { programs: ["node", "initdb"], packages: ["pg"] },
+  servers({ folder }) {
+    const addresses = freeAddresses(count);
+    const ports = addresses.map((address) => address.split(":")[1] ?? "");
+    const script = fromFileUrl(import.meta.resolve("./postgres.sh"));
+    const standbys = count === 1 ? "" : `any ${Math.floor(count / 2)} (*)`;
+    const commands = ports.map((port) => (
+      { command: "sh", args: [script, join(folder, port), port, ports[0] ?? "", standbys] }
+    ));
+    return { addresses, commands };
+  },
+});
+
+/** A library, which runs its workflows in the client's process. */
+export const dbosOn = (count: number): Product => ({
+  ...postgresOn(count),
+  name: `DBOS, ${copiesIn(count)}`,
+  client: "dbos",
+  needs: { programs: ["node", "initdb"], packages: ["pg", "@dbos-inc/dbos-sdk"] },
 });
 
 /** Three members with all defaults. */
@@ -158,7 +200,7 @@ export const restate: Product = {
       // The default of 24 is meant for a cluster.
       `RESTATE_DEFAULT_NUM_PARTITIONS=${navigator.hardwareConcurrency}`,
     ];
-    const handlers = ["node", join(programs, "restate_counters.mjs"), packages, service];
+    const handlers = ["node", join(programs, "restate_handlers.mjs"), packages, service];
     return {
       addresses: [ingress, admin, service],
       commands: [

@@ -5,6 +5,8 @@ import { type Spread, spreadOf } from "../../../master/bench/contest.ts";
 export interface Row {
   readonly name: string;
   readonly title: string;
+  /** A name by which `--only` chooses this row together with others. */
+  readonly job?: string;
   readonly unit: string;
   /** Whether more is better, as for a rate; otherwise less is, as for a time. */
   readonly more: boolean;

@@ -13,7 +13,7 @@ import { countProcessorTime, memoryOf } from "./usage.ts";
 export async function writePrograms(folder: string): Promise<void> {
   await Deno.writeFile(join(folder, "client.mjs"), await bundleClient());
   await esbuild.build({
-    entryPoints: ["main", "restate_counters"].map((name) =>
+    entryPoints: ["main", "restate_handlers"].map((name) =>
       fromFileUrl(import.meta.resolve(`./program/${name}.ts`))
     ),
     ...{ bundle: true, format: "esm", platform: "node", target: "node18" },

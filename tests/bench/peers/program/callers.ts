@@ -1,9 +1,10 @@
-// Concurrent callers that share one client. Each makes its next call when the last is answered. No two callers share a
-// key, so every answer has exactly one right value.
+// Concurrent callers that share one client. Each makes its next call when the last is answered. Except for orders, no
+// two callers share a key, so every answer has exactly one right value.
 
 import type { Client } from "./clients.ts";
+import { Orders, type OrderWork } from "./orders.ts";
 
-export type Work = keyof Client;
+export type Work = keyof Client | OrderWork;
 
 /** What to measure: `calls` callers begin calls for `ms`, and until each of `keys` keys was used. */
 export interface Load {
@@ -28,10 +29,13 @@ export class Callers {
   /** By key, the value that was put last, and the total of the counter. */
   readonly #values: string[] = [];
   readonly #totals: number[] = [];
+  readonly #orders: Orders;
   #puts = 0;
+  #runs = 0;
 
   constructor(client: Client) {
     this.#client = client as Required<Client>;
+    this.#orders = new Orders(this.#client);
   }
 
   /** @throws {Error} if a call fails, or its answer is wrong. */
@@ -72,6 +76,14 @@ export class Callers {
       case "add":
         this.#totals[key] = (this.#totals[key] ?? 0) + 1;
         return expect(`k${key}`, await this.#client.add(`k${key}`), this.#totals[key]);
+      case "workflow": {
+        const run = ++this.#runs;
+        return expect(`run${run}`, await this.#client.workflow(`run${run}`, run), 8 * run);
+      }
+      case "settle":
+        return void await this.#client.settle?.();
+      default:
+        return await this.#orders[work](key);
     }
   }
 }

@@ -5,9 +5,11 @@ import { createRequire } from "node:module";
 import { setTimeout as rest } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { HttpLoad } from "./http_load.ts";
+import { type Order, pageSize, type Shop } from "./orders.ts";
+import { openShop, type Pool, poolSize, requireStandbys, urlOf } from "./postgres.ts";
 
 /** What a client can do; each product has a part of it. */
-export interface Client {
+export interface Client extends Partial<Shop> {
   put?(key: string, value: string): Promise<unknown>;
   get?(key: string): Promise<string | null | undefined>;
   /** Takes a lock and releases it. */
@@ -16,6 +18,10 @@ export interface Client {
   add?(key: string): Promise<number>;
   /** Reads the total of a counter. */
   total?(key: string): Promise<number>;
+  /** Runs a workflow that doubles its input three times, and returns the output. */
+  workflow?(run: string, input: number): Promise<number>;
+  /** Does now what the product would do by itself within a minute of its first load. */
+  settle?(): Promise<unknown>;
 }
 
 /** Where the libraries are. */
@@ -78,6 +84,18 @@ const redis = (enableAutoPipelining: boolean): Loader => ({ packages }) => {
   });
 };
 
+/** A pool for the primary, once the standbys follow it. */
+async function connectToPostgres(
+  packages: string,
+  [primary = "", ...standbys]: string[],
+): Promise<Pool> {
+  const { Pool } = loadPackage(packages, "pg");
+  // The end of the servers breaks idle connections. A call that fails still rejects.
+  const pool = new Pool({ connectionString: urlOf(primary), max: poolSize }).on("error", () => {});
+  await whenReady(() => requireStandbys(pool, standbys.length));
+  return pool;
+}
+
 export const loaders = {
   async gobby(libraries) {
     const { GobbyClient } = await loadOvid(libraries);
@@ -102,6 +120,65 @@ export const loaders = {
       return { add: async (key) => (await client.ask({ type: "increment", key })).total };
     };
   },
+  async orders(libraries) {
+    const { AgentClient } = await loadOvid(libraries);
+    return (boxes) => {
+      const client = new AgentClient({ agent: "orders", boxes });
+      return {
+        create: async (order, contents) =>
+          (await client.ask({ type: "create", order, ...contents })).revision,
+        update: async (order, progress, idempotencyKey) =>
+          (await client.ask({ type: "update", order, ...progress }, { idempotencyKey })).revision,
+        read: (order) => client.ask({ type: "read", order }),
+        async page(customer) {
+          const page = await client.list({
+            where: { customer },
+            limit: pageSize,
+            ask: { type: "read" },
+          });
+          return page.entities.map(({ answer }: { answer: Order }) => answer);
+        },
+      };
+    };
+  },
+  async workflows(libraries) {
+    const { AgentClient } = await loadOvid(libraries);
+    return (boxes) => {
+      const client = new AgentClient({ agent: "doubling", boxes });
+      return {
+        workflow: async (key, input) =>
+          (await client.ask({ type: "start", key, input, wait: true })).output,
+      };
+    };
+  },
+  postgres: ({ packages }) =>
+    Promise.resolve(async (addresses) => {
+      const pool = await connectToPostgres(packages, addresses);
+      return { ...await openShop(pool), settle: () => pool.query("vacuum analyze orders") };
+    }),
+  dbos({ packages }) {
+    const { DBOS } = loadPackage(packages, "@dbos-inc/dbos-sdk");
+    const doubling = DBOS.registerWorkflow(async (value: number) => {
+      const double = () => Promise.resolve(2 * value);
+      for (let step = 0; step < 3; step++) value = await DBOS.runStep(double);
+      return value;
+    }, { name: "doubling" });
+    return Promise.resolve(async (addresses) => {
+      const pool = await connectToPostgres(packages, addresses);
+      DBOS.setConfig({
+        name: "peers",
+        systemDatabaseUrl: urlOf(addresses[0] ?? ""),
+        systemDatabasePoolSize: poolSize,
+        runAdminServer: false,
+        logLevel: "error",
+      });
+      await DBOS.launch();
+      return {
+        workflow: (run, input) => DBOS.withNextWorkflowID(run, () => doubling(input)),
+        settle: () => pool.query("vacuum analyze"),
+      };
+    });
+  },
   etcd({ packages }) {
     const { Etcd3 } = loadPackage(packages, "etcd3");
     return Promise.resolve(async (hosts) => {
@@ -122,7 +199,12 @@ export const loaders = {
     return Promise.resolve(async ([ingress, admin, service]) => {
       await deploy(admin, service);
       const client = connect({ url: `http://${ingress}` });
-      return { add: (key) => client.objectClient({ name: "counters" }, key).increment() };
+      return {
+        add: (key) => client.objectClient({ name: "counters" }, key).increment(),
+        // One call, where submitting the workflow and attaching to it would take two.
+        workflow: (key, parameter) =>
+          client.call({ service: "doubling", handler: "run", key, parameter }),
+      };
     });
   },
   gateway: () =>

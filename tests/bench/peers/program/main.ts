@@ -4,10 +4,15 @@
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { Callers } from "./callers.ts";
-import { loaders, whenReady } from "./clients.ts";
+import { type Client, loaders, whenReady } from "./clients.ts";
+import { contentsOf } from "./orders.ts";
 
 /** How much longer than planned a command may take. */
 const patienceMs = 120_000;
+
+const writeFirst = (client: Client): Promise<unknown> | undefined =>
+  client.add?.("first") ?? client.put?.("first", "1") ?? client.workflow?.("first", 1) ??
+    client.create?.("first", contentsOf(-1));
 
 const [name, ovid = "", packages = ""] = process.argv.slice(2);
 const connect = await loaders[name as keyof typeof loaders]({ ovid, packages });
@@ -25,7 +30,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   }, limitMs);
   if (callers === undefined) {
     const client = await connect(command);
-    await whenReady(async () => await (client.add?.("first") ?? client.put?.("first", "1")));
+    await whenReady(async () => await writeFirst(client));
     callers = new Callers(client);
     console.log('"written"');
   } else console.log(JSON.stringify(await callers.measure(command)));

@@ -1,4 +1,4 @@
-// The counters as a virtual object of Restate, whose handlers run in a Node process of their own.
+// The counters as a virtual object of Restate, and the workflow of three steps. Their handlers run in a Node process of their own.
 
 import { createServer } from "node:http2";
 import process from "node:process";
@@ -7,10 +7,14 @@ import { loadPackage } from "./clients.ts";
 interface Context {
   get(name: string): Promise<number | null>;
   set(name: string, value: number): void;
+  run(name: string, step: () => number): Promise<number>;
 }
 
 const [packages = "", address = ""] = process.argv.slice(2);
-const { object, createEndpointHandler } = loadPackage(packages, "@restatedev/restate-sdk");
+const { object, workflow, createEndpointHandler } = loadPackage(
+  packages,
+  "@restatedev/restate-sdk",
+);
 
 async function increment(ctx: Context): Promise<number> {
   const before = await ctx.get("total") ?? 0;
@@ -20,6 +24,14 @@ async function increment(ctx: Context): Promise<number> {
 
 const total = async (ctx: Context) => await ctx.get("total") ?? 0;
 
-const services = [object({ name: "counters", handlers: { increment, total } })];
+async function run(ctx: Context, value: number): Promise<number> {
+  for (let step = 0; step < 3; step++) value = await ctx.run("double", () => 2 * value);
+  return value;
+}
+
+const services = [
+  object({ name: "counters", handlers: { increment, total } }),
+  workflow({ name: "doubling", handlers: { run } }),
+];
 const [host, port] = address.split(":");
 createServer(createEndpointHandler({ services })).listen({ host, port: Number(port) });

@@ -1,0 +1,117 @@
+// The job of a shop: orders of about 500 bytes, which are read, updated with an idempotency key, and listed by customer.
+// Calls pick their orders at random, and check each answer against the updates so far.
+
+import { createHash, randomInt, randomUUID } from "node:crypto";
+
+export interface Contents {
+  readonly customer: string;
+  readonly address: string;
+  readonly items: readonly { sku: string; title: string; units: number; cents: number }[];
+}
+
+export interface Progress {
+  readonly status: string;
+  readonly note: string;
+}
+
+export type Order = Contents & Progress & { readonly revision: number };
+
+/** What a product does with orders. A write returns the order's new revision. */
+export interface Shop {
+  create(order: string, contents: Contents): Promise<number>;
+  update(order: string, progress: Progress, idempotencyKey: string): Promise<number>;
+  read(order: string): Promise<Order>;
+  /** The first `pageSize` orders of a customer, by their keys. */
+  page(customer: string): Promise<Order[]>;
+}
+
+export type OrderWork = keyof Shop | "mixed";
+
+export const orderCount = 100_000;
+const customerCount = orderCount / 25;
+export const pageSize = 20;
+const statuses = ["paid", "packed", "sent", "received", "returned"];
+
+const keyOf = (number: number): string => `order-${1e7 + number}`;
+const customerOf = (number: number): string => `customer-${number % customerCount}`;
+
+/** Its texts are digests, which no product can compress much. */
+export function contentsOf(number: number): Contents {
+  const text = createHash("shake256", { outputLength: 150 }).update(`${number}`).digest(
+    "base64url",
+  );
+  const items = [60, 95, 130, 165].map((at, index) => (
+    {
+      sku: text.slice(at, at + 10),
+      title: text.slice(at + 10, at + 35),
+      units: index + 1,
+      cents: 10 * at,
+    }
+  ));
+  return { customer: customerOf(number), address: text.slice(0, 60), items };
+}
+
+export class Orders {
+  readonly #shop: Shop;
+  readonly #addresses: string[] = [];
+  /** For each order, the writes that were answered and those that were begun. Its revision lies between the two. */
+  readonly #answered: number[] = [];
+  readonly #begun: number[] = [];
+
+  constructor(shop: Shop) {
+    this.#shop = shop;
+  }
+
+  /** All orders must be created before any other work. */
+  async create(number: number): Promise<void> {
+    const contents = contentsOf(number);
+    this.#addresses[number] = contents.address;
+    this.#answered[number] = this.#begun[number] = 1;
+    this.#checkRevision(number, 1, await this.#shop.create(keyOf(number), contents));
+  }
+
+  /** One update in a thousand is sent twice, and must take effect once. */
+  async update(): Promise<void> {
+    const [number, key] = [randomInt(orderCount), randomUUID()];
+    const least = this.#answered[number] + 1;
+    const progress = { status: statuses[this.#begun[number]++ % statuses.length], note: key };
+    for (let copies = randomInt(1000) === 0 ? 2 : 1; copies > 0; copies--) {
+      this.#checkRevision(number, least, await this.#shop.update(keyOf(number), progress, key));
+    }
+    this.#answered[number]++;
+  }
+
+  async read(): Promise<void> {
+    const number = randomInt(orderCount);
+    this.#checkOrder(number, this.#answered[number], await this.#shop.read(keyOf(number)));
+  }
+
+  async page(): Promise<void> {
+    const first = randomInt(customerCount);
+    const numbers = Array.from({ length: pageSize }, (_, at) => first + at * customerCount);
+    const least = numbers.map((number) => this.#answered[number]);
+    const orders = await this.#shop.page(customerOf(first));
+    numbers.forEach((number, at) => this.#checkOrder(number, least[at], orders[at]));
+  }
+
+  /** Of ten calls, one is a page, three are updates, and six are reads. */
+  mixed(): Promise<void> {
+    const tenth = randomInt(10);
+    return tenth === 0 ? this.page() : tenth <= 3 ? this.update() : this.read();
+  }
+
+  #checkOrder(number: number, least: number, order: Order | undefined): void {
+    if (order?.address !== this.#addresses[number] || order.items.length !== 4) {
+      throw new Error(`Wrong contents of ${keyOf(number)}: ${JSON.stringify(order)}`);
+    }
+    this.#checkRevision(number, least, order.revision);
+  }
+
+  #checkRevision(number: number, least: number, revision: number): void {
+    const most = this.#begun[number];
+    if (revision >= least && revision <= most) return;
+    throw new Error(
+      `Wrong revision of ${keyOf(number)}: ${revision}, expected ${least} to ${most}`,
+    );
+  }
+}
