@@ -30,8 +30,14 @@ import { groupTests, selectTests, SLOW_MARK, type Tier, tierOf, TIERS } from "./
 const SYNOPSIS = "[--tier NAME] [--nightly] [--filter TEXT] [--seed N] [--jobs N] [--busy N] " +
   "[--may-skip TEXT] [--verbose] [PATH ...]";
 
-/** Tests that need the machine to themselves: their servers must keep up with the original master's pauses. */
-const ALONE = ["tests/e2e/conformance_test.ts", "tests/master/pace_test.ts"];
+/** Tests that need the machine to themselves. */
+const ALONE = [
+  // Their servers must keep up with the original master's pauses.
+  "tests/e2e/conformance_test.ts",
+  "tests/master/pace_test.ts",
+  // Its boxes collect all garbage every 75 ms, which leaves them no time on a busy machine.
+  "tests/e2e/soak_test.ts",
+];
 
 /** How many of the slowest files are listed. */
 const SLOWEST = 10;
