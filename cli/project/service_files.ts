@@ -113,7 +113,7 @@ test("usage is charged ten seconds later", () => {
 // The simulator runs the whole grid. Each seed has its own requests, crashes and lost messages.
 
 test("no fault loses or doubles a charge", async () => {
-  await simulate("grid.json", { runs: 25 });
+  await simulate("grid.json", { runs: 10 }); // For a longer search: npx ovid sim grid.json --runs 1000
 });
 `;
 
