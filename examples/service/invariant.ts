@@ -5,7 +5,14 @@ import agent from "./agent.ts";
 import provider from "./stand_in.ts";
 
 export default defineInvariant({
-  doc: "In the end, each customer has paid for all that was used, once.",
+  doc: "No customer is overcharged, and in the end each has paid for all that was used, once.",
+  // Runs after every handler. It throws if something is wrong.
+  always(view) {
+    for (const [customer, { total, charged }] of view.entities(agent)) {
+      if (charged > total) throw new Error(`${customer}: ${total} used, ${charged} charged`);
+    }
+  },
+  // Runs once the faults are over. It returns true, or what is still missing.
   eventually(view) {
     const charges = [...view.standIn(provider).values()];
     for (const [customer, { total, charged }] of view.entities(agent)) {

@@ -126,6 +126,7 @@ function playOf(
   const play = workload.play(stage);
   const own = new OwnGrid(world, plans);
   const watch = new InvariantWatch(world, parts.invariants, violated, own);
+  watch.count = stage.count;
   watch.sinceOf = (entry) => own.sinceOf(entry);
   const judges = new Map<Grid, Replicated>();
   const version = () => change.agreed?.to ?? plans.first;

@@ -11,6 +11,7 @@ import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { Mismatch } from "../checker/expected.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { ignoredMark, looksLikeFailure } from "./ignored_results.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
 import { ReadOnly } from "./read_only.ts";
 import { statesToShow } from "./shown_states.ts";
@@ -71,7 +72,7 @@ export interface Invariant<M = unknown> {
   memory?(): M;
   /**
    * Checks the grid after every handler, and after every event that may have changed what it has read of the view. Throws
-   * an error if it finds something that must never happen.
+   * an error if it finds something that must never happen. What it returns fails no run.
    */
   always?(view: View, memory: M): Done;
   /**
@@ -186,6 +187,12 @@ export class InvariantWatch {
    * @internal
    */
   sinceOf: (entry: AgentEntry) => number = () => 0;
+  /**
+   * Counts the marks of ignored_results.ts.
+   *
+   * @internal
+   */
+  count: (mark: string) => void = () => {};
   /** The invariant that was broken, or not true yet, at the last look. */
   broken: Mismatch | undefined;
   readonly #world: Watched;
@@ -316,7 +323,8 @@ export class InvariantWatch {
     let view: View | undefined;
     for (const kept of this.#kept) {
       if (kept.invariant[when] === undefined || this.#knownAnswer(kept, when)) continue;
-      this.#check(kept, when, view ??= this.#look(when, stepping, actingAgent));
+      const result = this.#check(kept, when, view ??= this.#look(when, stepping, actingAgent));
+      if (looksLikeFailure(result)) this.count(ignoredMark(kept.name, when));
       // It may have changed the memory, and in the middle of a step nothing is shown as synced.
       if (kept.memory !== undefined) kept.answers.eventually = undefined;
       if (stepping && kept.answers.always?.syncs !== undefined) kept.answers.always = undefined;

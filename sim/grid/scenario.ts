@@ -11,6 +11,7 @@ import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.t
 import { isPartOf, roleOf } from "../../core/grid/parts.ts";
 import { validate } from "../../core/schemas/schema.ts";
 import { InvariantWatch, type NamedInvariant, type Shown } from "./invariant.ts";
+import { ignoredResults } from "./ignored_results.ts";
 import { withReads } from "./invariant_reads.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
 import { plainGrid } from "../world/plain_grid.ts";
@@ -117,7 +118,9 @@ function scenarioOf(parts: GridSimulation): Scenario {
     spares: [...simulation.faults.spares, ...hasLeases(parts) ? ["jump"] as const : []],
     exposure: () => exposureOf(parts),
     sometimes: [...simulation.sometimes, ...workload.sometimes ?? []],
-    advice: (isReached) => revivalsIn(agents, isReached),
+    advice: (
+      isReached,
+    ) => [...revivalsIn(agents, isReached), ...ignoredResults(parts.invariants, isReached)],
     // We cannot know what the agents of a grid file do on their own.
     writesByItself: true,
     ...stackOf === undefined ? {} : { stackOf },
@@ -126,6 +129,7 @@ function scenarioOf(parts: GridSimulation): Scenario {
       const patient = beforeOverdue(parts.invariants, stage.world, () => pending.allRunners());
       const invariants = withReads(patient, stage);
       const watch = new InvariantWatch(stage.world, invariants, stage.violated, grid);
+      watch.count = stage.count;
       if (parts.shown !== undefined) watch.shown = parts.shown;
       const replicated = new Replicated(stage.world, grid, stage.violated);
       const pending = new PendingWatch(stage.world, grid, livenessMs);

@@ -25,6 +25,7 @@ import { LineCoverage } from "./lines/line_coverage.ts";
 import { readOptions, type Settings, type SimulateOptions } from "./options.ts";
 import { requireSimulation } from "./simulation_file.ts";
 import { Stretches } from "./stretches.ts";
+import { ignoredResults } from "../grid/ignored_results.ts";
 import { Untested } from "./untested.ts";
 import { openUserModules, type UserModules } from "./user_modules.ts";
 
@@ -58,7 +59,8 @@ export async function search(
   const source = sourceOf(grid);
   using modules = openUserModules(demand.kinds.includes("lines"));
   const coverage = new LineCoverage();
-  const untested = new Untested(source.path, await load(source, modules, coverage), coverage);
+  const parts = await load(source, modules, coverage);
+  const untested = new Untested(source.path, parts, coverage);
   const problem = untested.problemWith(demand);
   if (problem !== undefined) {
     throw new TypeError(`Cannot tell what is untested in ${source.path}: ${problem}`);
@@ -86,6 +88,9 @@ export async function search(
     throw new OvidError("sim.unreached", message);
   }
   const { events, virtualMs, hash, tallies, advice } = summary;
+  // Few tests print the advice.
+  const warnings = ignoredResults(parts.invariants, (mark) => tallies.has(mark));
+  if (warnings.length > 0) console.warn(warnings.join("\n"));
   const objections = untested.objections(demand, (mark) => tallies.has(mark));
   if (objections.length > 0) {
     const message = [
