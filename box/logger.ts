@@ -110,7 +110,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   ["answer.too_large", "its caller gets an error"],
   [
     "state.likely_rename",
-    "the new field shows its default, and the old value stays stored. If the field was renamed, raise version again and convert it in upgrade()",
+    'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/upgrades.md',
   ],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],

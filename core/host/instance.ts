@@ -38,6 +38,7 @@ import {
   withReplicaStore,
 } from "./store/storage.ts";
 import { type AgentData, baseOf, Overlay } from "./store/overlay.ts";
+import { sampleRename } from "./store/rename_sample.ts";
 import { ReplicaStore } from "./store/replica_store.ts";
 import { findNaN, readRecord } from "./records/stored_state.ts";
 import { describeIssues, describeMismatch, toJsonSchema, validate } from "../schemas/schema.ts";
@@ -370,6 +371,8 @@ export class AgentInstance {
       }
       ownData.cacheMb = entry.cacheMb ?? cacheMbDefault;
     }
+    const rename = this.#rename === undefined ? sampleRename(baseOf(data)) : undefined;
+    if (rename !== undefined) note(renameEvent, rename);
     const { observer } = data.entities;
     const owner = { instance: this, self: entry.id };
     if (definition["~entity"].init === undefined) delete observer.mustKeep;

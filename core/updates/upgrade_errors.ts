@@ -29,10 +29,10 @@ export const renameSampleSize = 10_000;
  * lacks, and lacks a field of the same kind, whose default would take the place of the value.
  */
 export function describeRename(
-  { version, "~updates": updates }: AgentDefinition,
+  { "~updates": updates }: AgentDefinition,
   state: unknown,
 ): string | undefined {
-  if (version === 1 || updates === undefined || updates.ownUpgrade !== undefined) return undefined;
+  if (updates === undefined) return undefined;
   const differences = updates.differencesOf(updates.recorded(state));
   const unknown = new Set(
     differences.filter(({ kind }) => kind === "unknown").map(({ path }) => path),
@@ -44,7 +44,7 @@ export function describeRename(
       unknown.has(parent + name) && typeof gap.object[name] === typeof gap.value
     );
     if (old === undefined) continue;
-    return `a stored state has "${parent}${old}" and no "${path}", and the code has no upgrade()`;
+    return `a stored state has "${parent}${old}" and no "${path}"`;
   }
   return undefined;
 }

@@ -112,6 +112,26 @@ for (const [where, place] of Object.entries(places)) {
       assertEquals([grid.add("a"), grid.world.failures], [1, []]);
     });
 
+    Deno.test(`a rename under the same version warns, and its repair loses no write: ${name}`, () => {
+      const grid = new Wallets(place, wallet("points", 1, kind));
+      const others = kind === keyed ? ["unchanged", "created"] : [];
+      if (kind === keyed) grid.add("unchanged", 3);
+      grid.deploy(wallet("points", 1, kind));
+      assertEquals([grid.add("a"), grid.noted("state.likely_rename")], [5, []]);
+      grid.deploy(wallet("score", 1, kind));
+      assertEquals(grid.add("a", 2), 2);
+      assert(grid.noted("state.likely_rename").length > 0);
+      if (kind === keyed) grid.add("created", 3);
+      const upgrade = ({ points = 0, score = 0 }) => ({ score: points + score });
+      grid.upgrade(wallet("score", 1, { ...kind, version: 2, upgrade }));
+      assertEquals([grid.add("a"), grid.noted("state.likely_rename")], [7, []]);
+      for (const key of others) assertEquals(grid.add(key), 3);
+      // An upgrade() that is left over does not hide the next rename.
+      grid.deploy(wallet("total", 1, { ...kind, version: 2, upgrade }));
+      assertEquals(grid.add("a"), 0);
+      assert(grid.noted("state.likely_rename").length > 0);
+    });
+
     Deno.test(`a schema needs no upgrade() for a new field, and a likely rename warns and keeps the value: ${name}`, () => {
       const grid = new Wallets(place, wallet("sum", 1, kind));
       const durable = z.object({ sum: z.int().default(0), more: z.int().default(1) });

@@ -16,4 +16,6 @@ export interface CacheObserver {
   damaged?(why: string): void;
   /** Is told of each change of an entity, and of each row that is written. */
   recentIndex?: RecentIndex;
+  /** The definition for which rename_sample.ts has run, so that a start after a throw does not repeat it. */
+  sampledFor?: object;
 }
