@@ -123,6 +123,9 @@ export async function runOneBox(
   });
   using _secret = provideSecret(grid, box, call, log);
   const reload = call.has("watch") ? await import("./plugin_reload.ts") : undefined;
+  await using _fileWatch = reload && !supervised
+    ? (await import("./grid_file_watch.ts")).watchGridFile(path, (line) => log.warn(line))
+    : undefined;
   const activities = { ...options.activities };
   const { types } = present;
   const modules = await reload?.bundleActivities(present, box) ?? [];

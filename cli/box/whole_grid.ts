@@ -95,6 +95,8 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
   }
   const reload = call.has("watch") ? await import("./grid_reload.ts") : undefined;
   await using _watch = await reload?.watchGrid(loaded, call, family, say);
+  await using _fileWatch = reload &&
+    (await import("./grid_file_watch.ts")).watchGridFile(path, (line) => say(`ovid: ${line}`));
   const code = await ending.promise;
   if (isStopCode(code)) await drainUntilSignal(family);
   await family.stop();

@@ -127,7 +127,7 @@ npm install
 npm test      # unit tests and a simulation; npx vitest runs them after each edit
 npm run check # the types and the grid
 npm start     # all boxes, until Ctrl-C
-npm run dev   # the same, and loads each edit that you save; the data stay
+npm run dev   # the same, and reloads agents and activities on save, but not grid.json; the data stay
 \`\`\`
 
 If the very first start fails, repeat it with \`npm start -- --new\`. While it runs:
@@ -155,6 +155,14 @@ The log has the process id of each box. \`kill -9\` one of the boxes 5101 to 510
 To add a request, give \`agent.ts\` its schema under \`protocol\`, its answer under \`requests\`, and its
 handler under \`on\`. Each message needs the field \`customer\`. The gateway then serves the request,
 and the simulator sends it. Say in \`invariant.ts\` what must stay true.
+
+To add a second agent:
+
+1. Write it in a file of its own, and add it to \`agents\` in \`grid.json\`, with the same \`boxes\`.
+2. Add its name to the gateway's \`expose\`, and to \`list\` if clients may list its entities.
+3. While the boxes run, run \`npx ovid apply grid.json\`, and then restart \`npm run dev\`, so that it
+   watches the new file. If they have stopped or restarted since you edited the grid, start them once
+   with \`npm run dev -- --new\` instead.
 
 Put secrets and settings into \`.env\`; activities read them from \`process.env\`.
 
