@@ -45,7 +45,7 @@ import {
   tickStreams,
   writeStreams,
 } from "./streams.ts";
-import { isForList, listQuestionOf, operationQuestionOf } from "./lists.ts";
+import { isForList, listQuestionOf, operationQuestionOf, refuseUnlisted } from "./lists.ts";
 
 /** What the agents send is in their protocols, which the gateway does not have. */
 const relaying = {
@@ -128,7 +128,8 @@ function serve(
   if (request.path === metricsPath && ctx.attrs.metrics) return serveMetrics(request, ctx);
   const question = target === undefined
     ? operationQuestionOf(request, ctx) ?? unknownPath(request.path, ctx)
-    : (isForList(request, target, ctx) ? listQuestionOf : questionOf)(request, target);
+    : refuseUnlisted(target, ctx) ??
+      (isForList(request, target, ctx) ? listQuestionOf : questionOf)(request, target);
   if ("status" in question) return question;
   openCall(state, ctx, request, question);
 }

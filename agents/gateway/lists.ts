@@ -56,6 +56,23 @@ export function isForList(
     (method !== "POST" || findExposed(definition, name) === undefined);
 }
 
+/** The answer to a request for a list that is not served; undefined if the target is something else. */
+export function refuseUnlisted(
+  target: Target,
+  { attrs }: GatewayContext,
+): GatewayAnswer | undefined {
+  const { agent, definition, name } = target;
+  if (name !== listName || attrs.list.includes(agent)) return undefined;
+  return findExposed(definition, name) === undefined ? notListed(target) : undefined;
+}
+
+function notListed({ agent, definition }: Target): GatewayAnswer {
+  const why = definition.keyedBy === undefined
+    ? "it has no keyedBy"
+    : `the gateway's attr "list" does not name it`;
+  return errorAnswer(404, `Cannot list the entities of ${quote(agent)}: ${why}`, true);
+}
+
 /** Reads `GET /AGENT/entities`. */
 export function listQuestionOf(
   { method, query }: HttpRequest,
@@ -79,7 +96,8 @@ export function operationQuestionOf(
   const { method, path, query } = request;
   const last = path.lastIndexOf("/");
   const target = targetOf(path.slice(0, last), ctx);
-  if (target?.name !== listName || !ctx.attrs.list.includes(target.agent)) return undefined;
+  if (target?.name !== listName) return undefined;
+  if (!ctx.attrs.list.includes(target.agent)) return notListed(target);
   const operation = path.slice(last + 1);
   if (!isOperation(operation)) {
     return notFound(

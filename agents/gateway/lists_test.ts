@@ -157,7 +157,14 @@ Deno.test("gateway refuses wrong lists, and queries that it does not serve", () 
     assertMatch(error, expected);
   }
   assertMatch(call("counts").error, /expected one of .*entities\/count,/);
-  assertEquals(site(homes["one box"], []).call("count").status, 404);
+});
+
+Deno.test("a list of an agent that the attr list lacks is not found, and the error says why", () => {
+  const { call } = site(homes["one box"], []);
+  for (const { status, error } of [call("count"), call("list", {}), call("../entities")]) {
+    assertEquals(status, 404);
+    assertMatch(error, /"articles": the gateway's attr "list" does not name it/);
+  }
 });
 
 Deno.test("a page that is large or late ends with a cursor, but not while it skips", () => {
