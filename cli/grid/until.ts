@@ -8,10 +8,10 @@ import { readMoment } from "../shell/times.ts";
 
 export const untilFlag: Flags = {
   "--until TIME":
-    "Of a continuous backup, use the last point up to a time such as 2027-01-05T14:30:00Z",
+    "Of a continuous backup, use the last point up to a time: 2027-01-05T14:30:00Z, or 5m (ago)",
 };
 
-export const readUntil = (call: Call): Date | undefined => readMoment(call, "until");
+export const readUntil = (call: Call): Date | undefined => readMoment(call, "until", Date.now());
 
 /** Calls `read` with a folder of boxes. Not even a signal leaves an unpacked point behind. */
 export async function inBackup<T>(

@@ -10,11 +10,13 @@ const unitMs: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
+const durationPattern = /^(\d+)(ms|[smhd])?$/;
+
 /** Milliseconds, or a number with a unit. */
 export function readDuration(call: Pick<Call, "value">, flag: string): number | undefined {
   const text = call.value(flag);
   if (text === undefined) return undefined;
-  const [, number, unit = "ms"] = /^(\d+)(ms|[smhd])?$/.exec(text) ?? [];
+  const [, number, unit = "ms"] = durationPattern.exec(text) ?? [];
   const ms = Number(number) * (unitMs[unit] ?? NaN);
   if (Number.isSafeInteger(ms)) return ms;
   throw refuse(flag, text, ", expected milliseconds, or a time such as 10s, 5m, 12h or 7d");
@@ -23,10 +25,20 @@ export function readDuration(call: Pick<Call, "value">, flag: string): number | 
 const momentPattern =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/;
 
-/** A date and time as in RFC 3339. It must have a zone: the machines of a grid and its operator may be in different ones. */
-export function readMoment(call: Pick<Call, "value">, flag: string): Date | undefined {
+/**
+ * A date and time as in RFC 3339. It must have a zone: the machines of a grid and its operator may be in different ones.
+ * Or a span back from `nowMs`. That must have a unit, since a bare number could be a year or a Unix time.
+ */
+export function readMoment(
+  call: Pick<Call, "value">,
+  flag: string,
+  nowMs: number,
+): Date | undefined {
   const text = call.value(flag);
   if (text === undefined) return undefined;
+  const [, number, unit = ""] = durationPattern.exec(text) ?? [];
+  const earlier = new Date(nowMs - Number(number) * (unitMs[unit] ?? NaN));
+  if (!Number.isNaN(earlier.getTime())) return earlier;
   const [, day, minute = "00:00", second = ":00", fraction = "", zone] =
     momentPattern.exec(text.trim().toUpperCase()) ?? [];
   const local = `${day}T${minute}${second}`;
@@ -41,7 +53,7 @@ export function readMoment(call: Pick<Call, "value">, flag: string): Date | unde
     throw refuse(
       flag,
       text,
-      ", expected a date and time with a zone, such as 2027-01-05T14:30:00Z",
+      ", expected a date and time with a zone, such as 2027-01-05T14:30:00Z, or a span back from now, such as 5m",
     );
   }
   if (zone !== undefined) return moment;

@@ -2,7 +2,8 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { UsageError } from "./command.ts";
 import { readDuration, readMoment } from "./times.ts";
 
-const moment = (text: string) => readMoment({ value: () => text }, "until")?.toISOString();
+const nowMs = Date.parse("2027-01-05T14:30:00Z");
+const moment = (text: string) => readMoment({ value: () => text }, "until", nowMs)?.toISOString();
 const duration = (text: string) => readDuration({ value: () => text }, "every");
 
 Deno.test("readMoment() takes a time as date, git and PostgreSQL print it", () => {
@@ -28,11 +29,17 @@ Deno.test("readMoment() guesses no zone, and no day", () => {
       "2027-01-05T14:30+25",
       "1799159400",
       "yesterday",
+      "-1m",
+      "999999999999d",
       "",
     ]
   ) {
     assertThrows(() => moment(text), UsageError, "expected a date and time with a zone");
   }
+});
+
+Deno.test("readMoment() takes a span back from now", () => {
+  assertEquals(["1m", "2d"].map(moment), ["2027-01-05T14:29:00.000Z", "2027-01-03T14:30:00.000Z"]);
 });
 
 Deno.test("readDuration() takes milliseconds, or a unit", () => {
