@@ -40,6 +40,9 @@ to the folder. Give such a time to ovid restore --until. Exit code 1 if a piece 
     if (faults.length > faultsShown) {
       printError(`ovid: and ${count(faults.length - faultsShown, "more piece")}`);
     }
+    if (call.has("verify") && points.length > 0 && faults.length === 0) {
+      printError(`ovid: verified ${count(points.length, "point")}: no piece is missing or damaged`);
+    }
     return faults.length === 0 ? exitCodes.fine : exitCodes.failure;
   },
 };

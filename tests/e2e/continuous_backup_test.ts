@@ -83,6 +83,7 @@ for (const consensus of ["vr", "paxos"]) {
       await tabs.verify();
     }
     await restore();
+    assertStringIncludes(await tabs.ovid(0, "points", folder, "--verify"), "ovid: verified ");
     const damaged = pathOf(early.chain, chainsIn(folder)[0].pieces.get(early.number + 1));
     Deno.truncateSync(damaged, 20);
     const until = new Date(early.time).toISOString();
