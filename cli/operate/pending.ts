@@ -6,6 +6,7 @@ import type { AgentStatus } from "../../core/contract/agent.ts";
 import { inColumns, plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { pendingField } from "../../core/host/status.ts";
+import { withPlainIssues } from "./plain_issues.ts";
 
 /** Writes another command for the same grid, for the user to paste. */
 export type LineOf = (command: string, ...operands: string[]) => string;
@@ -35,7 +36,8 @@ const pendingSchema = z.object({
 /** How much of an error has room in a table. --json has the rest. */
 const errorLengthMax = 120;
 
-export function shortError(error: string): string {
+export function shortError(whole: string): string {
+  const error = withPlainIssues(whole);
   return error.length > errorLengthMax ? `${error.slice(0, errorLengthMax)}...` : error;
 }
 
