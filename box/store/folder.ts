@@ -31,6 +31,7 @@ import { draftOf, rewrite, type RewriteOptions } from "./rewrite.ts";
 import type { SalvageOptions } from "./salvage.ts";
 import { draftSalvaged, installSalvaged } from "./salvaged_file.ts";
 import type { ScrubCursor } from "./scrub.ts";
+import { KeyFilters } from "./key_filters.ts";
 import { shrinkStore } from "./shrink.ts";
 import { Writer } from "./writer.ts";
 
@@ -90,6 +91,7 @@ export class FileStore implements Store {
   hasFailedSalvage = false;
   #meta: string | undefined;
   #hasFile = false;
+  readonly #filters = new KeyFilters();
   #reader: SqliteReader | undefined;
   /** For {@linkcode commit}. */
   #database: Database | undefined;
@@ -103,7 +105,8 @@ export class FileStore implements Store {
 
   get(table: Table, key: string): string | undefined {
     try {
-      const value = this.#openReader()?.get(table, key);
+      const reader = this.#openReader();
+      const value = reader && this.#filters.get(reader, table, key);
       if (table === "meta" && key === metaKey) this.#meta = value;
       return value;
     } catch (error) {
@@ -142,6 +145,7 @@ export class FileStore implements Store {
   commit(changes: readonly Change[]): void {
     if (this.awaitsSalvage) throw storeError(this.path, "it is being salvaged");
     const modules = loadModules();
+    this.#filters.beginWrite(changes);
     try {
       const database = this.#database ??= openToWrite(modules, this.path, tables);
       this.#reader?.refresh();
@@ -151,9 +155,27 @@ export class FileStore implements Store {
       // A transaction that did not fit has left its pages in the log.
       if (this.#database && !isFileFault(messageOf(error))) shrinkStore(this.#database, true);
       throw this.reported(writeError(this.path, messageOf(error)));
+    } finally {
+      this.#filters.endWrite();
     }
     void this.observer?.(changes);
     this.written(changes);
+  }
+
+  /** Like {@linkcode commit}, in the writer's thread. */
+  async commitBy(writer: Writer, changes: readonly Change[]): Promise<void> {
+    this.endCommits();
+    this.#filters.beginWrite(changes);
+    try {
+      const why = await (this.writing = writer.ask({ path: this.path, changes }));
+      if (why !== null) throw this.reported(writeError(this.path, why));
+    } finally {
+      this.#reader?.refresh();
+      this.#filters.endWrite();
+    }
+    const copied = this.observer?.(changes);
+    this.written(changes);
+    await copied;
   }
 
   get mayShrink(): boolean {
@@ -202,6 +224,7 @@ export class FileStore implements Store {
 
   close(): void {
     this.endCommits();
+    this.#filters.clear();
     this.#reader?.close();
     this.#reader = undefined;
     this.#hasFile = false;
@@ -278,13 +301,7 @@ export class StoreFolder implements Stores {
       throw new Error(`Cannot write to "${name}": it is closed`);
     }
     if (this.#salvaging.has(name)) throw storeError(store.path, "it is being salvaged");
-    store.endCommits();
-    const writer = this.#writer ??= new Writer();
-    const why = await (store.writing = writer.ask({ path: store.path, changes }));
-    if (why !== null) throw store.reported(writeError(store.path, why));
-    const copied = store.observer?.(changes);
-    store.written(changes);
-    await copied;
+    await store.commitBy(this.#writer ??= new Writer(), changes);
   }
 
   /**

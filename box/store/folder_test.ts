@@ -42,6 +42,16 @@ Deno.test("StoreFolder: a transaction of several messages stays whole, and keeps
   assertEquals([counts, kept.get("entity", "k0")], [[rows.length, 0], "new"]);
 });
 
+Deno.test("StoreFolder: new rows are found after many reads of absent ones", async () => {
+  await using place = open();
+  const store = place.stores.create(agent);
+  store.commit([["answer", "a", "1"]]);
+  for (let at = 0; at < 5000; at++) store.get("answer", `absent ${at}`);
+  store.commit([["answer", "b", "2"]]);
+  await place.stores.write(store, [["answer", "c", "3"]]);
+  assertEquals(["a", "b", "c"].map((key) => store.get("answer", key)), ["1", "2", "3"]);
+});
+
 Deno.test("StoreFolder: another thread writes a transaction, which reads see from then on", async () => {
   await using place = open();
   const store = place.stores.create(agent);

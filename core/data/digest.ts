@@ -151,7 +151,12 @@ function opened(value: object, path: number, depth: number): Open {
 }
 
 /** FNV-1a, from a seed. */
-function hashText(seed: number, text: string | Uint8Array, start = 0, end = text.length): number {
+export function hashText(
+  seed: number,
+  text: string | Uint8Array,
+  start = 0,
+  end = text.length,
+): number {
   let hash = seed;
   for (let at = start; at < end; at++) {
     const unit = typeof text === "string" ? text.charCodeAt(at) : text[at] ?? 0;

@@ -1,0 +1,43 @@
+// A Bloom filter of texts. All bits of a text are in one word, so that a lookup touches the memory once.
+
+import { hashText } from "../../core/data/digest.ts";
+
+/** A full filter then takes about one absent text in 70 for present. */
+const textsPerWord = 2;
+
+export class BloomFilter {
+  readonly #capacity: number;
+  readonly #words: Int32Array;
+  /** How many texts have set a new bit. */
+  #count = 0;
+
+  constructor(capacity: number) {
+    this.#capacity = capacity;
+    this.#words = new Int32Array(Math.ceil(capacity / textsPerWord));
+  }
+
+  get isOverfull(): boolean {
+    return this.#count > this.#capacity;
+  }
+
+  add(text: string): void {
+    const hash = hashOf(text);
+    const at = hash % this.#words.length;
+    const before = this.#words[at] ?? 0;
+    if ((this.#words[at] = before | bitsOf(hash)) !== before) this.#count++;
+  }
+
+  /** False only for a text that was never added. */
+  mayHave(text: string): boolean {
+    const hash = hashOf(text);
+    return (bitsOf(hash) & ~(this.#words[hash % this.#words.length] ?? 0)) === 0;
+  }
+}
+
+const hashOf = (text: string): number => hashText(0, text) >>> 0;
+
+/** Up to four bits. A shift uses only the low five bits of its count. */
+function bitsOf(hash: number): number {
+  const mixed = Math.imul(hash, 0x9e3779b1);
+  return 1 << (mixed >>> 27) | 1 << (mixed >>> 22) | 1 << (mixed >>> 17) | 1 << (mixed >>> 12);
+}

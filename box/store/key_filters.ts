@@ -1,0 +1,120 @@
+// Spares a store the reads of rows that do not exist, such as those of new idempotency keys and new entities. A table with
+// many such misses gets a Bloom filter of its keys. Each miss pays for a part of the scan that fills it.
+//
+// A complete filter has every key of its table:
+//
+//   1. A filter is made only between transactions, so its scan finds the keys of all earlier ones.
+//   2. A later transaction adds its keys before it begins. That holds whether it commits or fails.
+//   3. Whoever replaces the store's file clears the filters.
+
+import { assert } from "../../core/error.ts";
+import {
+  type Change,
+  isStoreError,
+  keyAfter,
+  type StoreReader,
+  type Table,
+} from "../../core/store.ts";
+import { BloomFilter } from "./bloom_filter.ts";
+
+export interface FilterLimits {
+  /** After so many misses, a table gets a filter. */
+  readonly missesMin: number;
+  /** After every so many misses, the scan reads `keysPerScan` keys. */
+  readonly missesPerScan: number;
+  readonly keysPerScan: number;
+  /** The keys that a filter holds, at two bytes each. A larger table has no filter. */
+  readonly capacityMin: number;
+  readonly capacityMax: number;
+}
+
+const filterLimits: FilterLimits = {
+  missesMin: 1024,
+  missesPerScan: 16,
+  keysPerScan: 256,
+  capacityMin: 1 << 16,
+  capacityMax: 1 << 22,
+};
+
+interface TableFilter {
+  misses: number;
+  /** The capacity of the next filter; 0 if the table gets none. */
+  capacity: number;
+  keys?: BloomFilter;
+  /** Where the scan resumes; undefined once `keys` is complete. */
+  from: string | undefined;
+}
+
+export class KeyFilters {
+  readonly #limits: FilterLimits;
+  readonly #tables = new Map<Table, TableFilter>();
+  /** How many transactions are under way. */
+  #writes = 0;
+
+  constructor(limits: FilterLimits = filterLimits) {
+    this.#limits = limits;
+  }
+
+  /** The result of `reader.get`, which is not called for most absent keys. */
+  get(reader: StoreReader, table: Table, key: string): string | undefined {
+    const filter = this.#tables.get(table);
+    if (filter?.keys !== undefined && filter.from === undefined) {
+      return filter.keys.mayHave(key) ? reader.get(table, key) : undefined;
+    }
+    const value = reader.get(table, key);
+    if (value === undefined) this.#countMiss(reader, table);
+    return value;
+  }
+
+  beginWrite(changes: readonly Change[]): void {
+    this.#writes++;
+    for (const [table, filter] of this.#tables) {
+      for (const change of changes) {
+        if (change[0] === table && change[2] !== null) filter.keys?.add(change[1]);
+      }
+      this.#dropIfOverfull(table, filter);
+    }
+  }
+
+  /** A transaction has committed or failed. Readers must see its outcome from now on. */
+  endWrite(): void {
+    assert(this.#writes-- > 0, "a transaction has begun");
+  }
+
+  clear(): void {
+    this.#tables.clear();
+  }
+
+  #countMiss(reader: StoreReader, table: Table): void {
+    const { missesMin, missesPerScan, keysPerScan, capacityMin } = this.#limits;
+    const filter = this.#tables.get(table) ?? this.#reset(table, capacityMin);
+    if (++filter.misses < missesMin || filter.misses % missesPerScan !== 0) return;
+    if (filter.capacity === 0 || (filter.keys === undefined && this.#writes > 0)) return;
+    filter.keys ??= new BloomFilter(filter.capacity);
+    try {
+      const page = reader.keys(table, filter.from ?? "", keysPerScan);
+      for (const key of page) filter.keys.add(key);
+      const last = page[keysPerScan - 1];
+      filter.from = last === undefined ? undefined : keyAfter(last);
+      this.#dropIfOverfull(table, filter);
+    } catch (error) {
+      if (!isStoreError(error)) throw error;
+      // Damage to other rows must not fail this read. Their own reads and the scrub report it.
+      this.#reset(table, 0);
+    }
+  }
+
+  /** A filter also fills up with deleted keys, so only a scan shows that a table is too large. */
+  #dropIfOverfull(table: Table, { keys, capacity, from }: TableFilter): void {
+    if (!keys?.isOverfull) return;
+    const { capacityMax } = this.#limits;
+    const isTooLarge = capacity === capacityMax && from !== undefined;
+    this.#reset(table, isTooLarge ? 0 : Math.min(4 * capacity, capacityMax));
+  }
+
+  #reset(table: Table, capacity: number): TableFilter {
+    const filter = { misses: 0, capacity, from: "" };
+    this.#tables.set(table, filter);
+    return filter;
+  }
+}
