@@ -417,7 +417,8 @@ export class Driver {
       }
     };
     if (this.#closed) return;
-    if (ms === 0) return void turn().then(guarded);
+    // After a mere turn, all slices of a flush would run before the next read of a socket.
+    if (ms === 0) return void socketsCaughtUp().then(guarded);
     const timer = this.#options.clock.startTimer(ms, () => {
       this.#flushTimers.delete(timer);
       guarded();

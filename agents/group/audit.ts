@@ -33,6 +33,9 @@ const repeatMs = 250;
 /** The work on a digest at each heartbeat: a millisecond or two. */
 const sliceCost = 256 * 1024;
 
+/** How much more a character of a row counts towards a slice, since its entity is also encoded and indexed. */
+const rowCostFactor = 8;
+
 /** The work for each character that is executed meanwhile. It bounds the log that grows while checkpoints wait. */
 const costPerLength = 16;
 
@@ -181,7 +184,10 @@ function auditStore(step: Step, own: NonNullable<Audit["own"]>, cost: number): v
   }
   const { rows } = own;
   if (rows === undefined) own.sum = null;
-  for (const end = (rows?.cost ?? 0) + cost; rows !== undefined && own.sum === undefined;) {
+  for (
+    const end = (rows?.cost ?? 0) + cost / rowCostFactor;
+    rows !== undefined && own.sum === undefined;
+  ) {
     if (rows.cost >= end) return;
     const { done, value } = rows.work.next();
     if (done) own.sum = value;

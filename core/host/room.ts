@@ -47,9 +47,12 @@ export function roomOf(usage: DiskUsage, before: Room): Room {
   return freeBytes < lowBytes * (before === "enough" ? 1 : 1.25) ? "low" : "enough";
 }
 
+/** The free room that allows a flush of the usual size. */
+const flushRoomBytes = 256 * mebibyte;
+
 /** The `KeyedData.load` at which a flush is due. SQLite's log holds a whole flush, so a small disk needs small flushes. */
 export const flushLoadFor = (freeBytes: number): number =>
-  clamp(freeBytes / (256 * mebibyte), 1 / 64, 1);
+  clamp(freeBytes / flushRoomBytes, 1 / 64, 1);
 
 /**
  * How many times the usual number of rows a flush may have. Scattered rows share more pages in a larger flush, but only
@@ -58,7 +61,7 @@ export const flushLoadFor = (freeBytes: number): number =>
 export function rowsFactorFor(
   { freeBytes, storeBytes }: { readonly freeBytes: number; readonly storeBytes: number },
 ): number {
-  return clamp(Math.min(freeBytes / (256 * mebibyte), 1024 * mebibyte / storeBytes), 1, 4);
+  return clamp(Math.min(freeBytes / flushRoomBytes, 1024 * mebibyte / storeBytes), 1, 4);
 }
 
 /** How long a journal may grow before a snapshot replaces it. */

@@ -48,7 +48,7 @@ interface FlushPath {
 
 export interface FlushOptions {
   readonly rules: StoreRules;
-  /** How many characters of entities are encoded in one slice. */
+  /** How many characters of entities are encoded in one slice, while few changes wait for the next flush. */
   readonly sliceLength: number;
   /** How long a change waits at least if no flush is due; never flushed for that reason, if Infinity. */
   readonly idleMs: number;
@@ -58,10 +58,13 @@ export interface FlushOptions {
 
 export const flushDefaults: FlushOptions = {
   rules: storeRules,
-  sliceLength: 200_000,
+  sliceLength: 40_000,
   idleMs: 1000,
   retryMs: 1000,
 };
+
+/** How many times `sliceLength` is added to a slice for each unit of `KeyedData.load`. */
+const sliceGrowth = 4;
 
 /** For every so many characters in a flush, the next idle flush waits another `idleMs`. */
 const idleLength = 1_000_000;
@@ -176,7 +179,9 @@ export class Flushes {
     const encoding = data.beginFlush(this.#duties.rowsFactor?.());
     const encodeSlice = (): void => {
       if (data.isStopped) return this.#end(data, flush);
-      for (const end = flush.length + this.#options.sliceLength; flush.length < end;) {
+      // Requests wait for each slice. Slices grow as the next flush comes due, so that the store keeps up.
+      const length = this.#options.sliceLength * (1 + sliceGrowth * Math.min(data.load, 2));
+      for (const end = flush.length + length; flush.length < end;) {
         let next;
         try {
           next = encoding.next();
