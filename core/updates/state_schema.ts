@@ -1,7 +1,7 @@
 // What a schema in `durable` says: the defaults, and which values an update may set. Stored values never pass through it
 // again, so neither a transform nor a tighter rule changes them.
 
-import { copyData, encodeData } from "../data/data.ts";
+import { copyData, encodeData, setProperty } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import type { Parser } from "../schemas/node.ts";
@@ -27,7 +27,12 @@ export function filterFields(
   fields: Fields,
   isKept: (name: string, value: unknown) => boolean,
 ): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([name, value]) => isKept(name, value)));
+  const kept: Fields = {};
+  for (const name of Object.keys(fields)) {
+    const value = fields[name];
+    if (isKept(name, value)) setProperty(kept, name, value);
+  }
+  return kept;
 }
 
 const defined = (fields: Fields) => filterFields(fields, (_, value) => value !== undefined);
