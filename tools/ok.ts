@@ -1,11 +1,12 @@
-// The gate: runs every static check, and then the tests of `deno task test`, or those at the given paths. `--static`
-// skips the tests.
+// The gate: runs every static check, and then the tiers `test` and `test:sim`, or the tests at the given paths.
+// `--static` skips the tests.
 
 import { readArguments } from "./arguments.ts";
 import { config, projectFiles, ROOT } from "./files.ts";
 import { writeModules } from "./manual/blocks.ts";
 import { testTier } from "./run_tests.ts";
 import { runSteps, type Step, withStepRunner } from "./steps.ts";
+import { GATE_TIERS } from "./tiers.ts";
 
 const CHECKS: readonly Step[] = [
   { name: "lint", args: ["lint"] },
@@ -53,5 +54,10 @@ if (import.meta.main) {
     console.log(failed.length === 0 ? `ok: ${count}` : `FAILED: ${failed.join(", ")}, of ${count}`);
     if (failed.length > 0) Deno.exitCode = 1;
   });
-  if (Deno.exitCode === 0 && !call.has("static")) await testTier(call.operands);
+  const runs = call.operands.length > 0
+    ? [call.operands]
+    : GATE_TIERS.map((tier) => ["--tier", tier]);
+  for (const args of call.has("static") ? [] : runs) {
+    if (Deno.exitCode === 0) await testTier(args);
+  }
 }

@@ -25,7 +25,15 @@ import {
   readTotals,
   type Totals,
 } from "./test_results.ts";
-import { groupTests, selectTests, SLOW_MARK, type Tier, tierOf, TIERS } from "./tiers.ts";
+import {
+  GATE_TIERS,
+  groupTests,
+  selectTests,
+  SLOW_MARK,
+  type Tier,
+  tierOf,
+  TIERS,
+} from "./tiers.ts";
 
 const SYNOPSIS = "[--tier NAME] [--nightly] [--filter TEXT] [--seed N] [--jobs N] [--busy N] " +
   "[--may-skip TEXT] [--verbose] [PATH ...]";
@@ -110,7 +118,10 @@ async function planSteps(
   };
   const [together, alone]: [TestStep[], TestStep[]] = [[], []];
   for (const [tier, own] of Map.groupBy(tests, tierOf)) {
-    const env = { ...shared, ...tier !== "test" && await buildProgram(tier, runner.folder) };
+    const env = {
+      ...shared,
+      ...!GATE_TIERS.includes(tier) && await buildProgram(tier, runner.folder),
+    };
     for (const [name, files] of groupTests(own)) {
       const report = join(runner.folder, `${name.replaceAll("/", "-")}.xml`);
       const step = files.includes(name) ? { ...runner.testStep(name, files, flags), env } : {
@@ -189,16 +200,18 @@ async function readOptions(call: Call): Promise<Options> {
   const filter = call.value("filter");
   const skippable = call.value("may-skip")?.split(",").filter((part) => part !== "") ?? [];
   const isCi = Boolean(Deno.env.get("CI"));
-  // The tests of `test` compute, and those of `test:e2e` mostly wait for processes.
-  const jobs = navigator.hardwareConcurrency + (task === "test" ? 0 : 1);
+  const isGate = task !== "nightly" && GATE_TIERS.includes(task);
+  // The tests of the gate compute, and those of `test:e2e` mostly wait for processes.
+  const jobs = navigator.hardwareConcurrency + (isGate ? 0 : 1);
   const isWhole = paths.length === 0 && filter === undefined;
   return {
     task,
     tests: [...new Set(tiers.flatMap((tier) => selectTests(tier, files, paths)))],
     withExamples: tiers.includes("test:e2e") && isWhole,
-    isQuick: task === "test" && isWhole,
+    isQuick: isGate && isWhole,
     slowFiles: task === "test:e2e" && isWhole
-      ? selectTests("test", files, []).filter((test) => importsRig(test, "slow.ts"))
+      ? GATE_TIERS.flatMap((each) => selectTests(each, files, []))
+        .filter((test) => importsRig(test, "slow.ts"))
       : [],
     flags: filter === undefined ? [] : [`--filter=${filter}`],
     seed: call.integer("seed", 0, SEED_MAX) ??

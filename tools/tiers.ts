@@ -1,20 +1,24 @@
 // The tiers of tests. The path of a test file decides its tier, so every file is in exactly one.
 
-/** The tiers, by the names of the tasks that run them. `.ci/run` runs the first two. */
-export const TIERS = ["test", "test:journeys", "test:e2e"] as const;
+/** The tiers, by the names of the tasks that run them. `.ci/run` runs all but the last. */
+export const TIERS = ["test", "test:sim", "test:journeys", "test:e2e"] as const;
 
 export type Tier = typeof TIERS[number];
+
+/** The tiers of the gate. Their tests compute, need no built program, and share processes. */
+export const GATE_TIERS: readonly Tier[] = ["test", "test:sim"];
 
 /** Folders of tests that compute for long, start many processes, or need a browser, a NATS server or a built package. */
 const E2E = /(^|\/)e2e\/|^tests\/(binary|long|master|maelstrom)\//;
 
-/** Ends the name of a `slow.test`: one in a file of `test` that `test:e2e` runs instead. */
+/** Ends the name of a `slow.test`: one in a file of the gate's tiers that `test:e2e` runs instead. */
 export const SLOW_MARK = "(slow)";
 
 /** The tier of a test file, given its path below the project's folder. */
 export function tierOf(path: string): Tier {
   if (path.startsWith("tests/journeys/")) return "test:journeys";
-  return E2E.test(path) ? "test:e2e" : "test";
+  if (E2E.test(path)) return "test:e2e";
+  return path.startsWith("tests/sim/") ? "test:sim" : "test";
 }
 
 /**
@@ -44,15 +48,18 @@ export function selectTests(
 }
 
 /** The folders that take longest. They start first, so that no processor is idle at the end. */
-const LONGEST = ["tests/sim", "agents", "tests/releases", "sim", "core", "box"];
+const LONGEST = ["agents", "tests/releases", "sim", "core", "box"];
 
 /**
  * The files of each process, by its name, in the order in which they start. In `test` a folder shares one process, so
- * that its code is loaded and optimized once. Every other file has its own.
+ * that its code is loaded and optimized once. The files of `test:sim` are dealt out to two. Every other file has its own.
  */
 export function groupTests(tests: readonly string[]): [name: string, files: string[]][] {
-  const nameOf = (test: string) =>
-    tierOf(test) === "test" ? test.split("/", test.startsWith("tests/") ? 2 : 1).join("/") : test;
+  const nameOf = (test: string, index: number) => {
+    const tier = tierOf(test);
+    if (tier === "test:sim") return `tests/sim, part ${1 + index % 2}`;
+    return tier === "test" ? test.split("/", test.startsWith("tests/") ? 2 : 1).join("/") : test;
+  };
   const rankOf = (name: string) => LONGEST.includes(name) ? LONGEST.indexOf(name) : LONGEST.length;
   return [...Map.groupBy(tests, nameOf)].sort(([a], [b]) => rankOf(a) - rankOf(b));
 }

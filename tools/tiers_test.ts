@@ -6,7 +6,7 @@ import { groupTests, selectTests, tierOf, TIERS } from "./tiers.ts";
 const tiers = {
   "core/id_test.ts": "test",
   "master/script_test.ts": "test",
-  "tests/sim/seeds_test.ts": "test",
+  "tests/sim/seeds_test.ts": "test:sim",
   "tests/a_new_folder/a_test.ts": "test",
   "tests/a_new_folder/e2e/a_test.ts": "test:e2e",
   "tests/e2e/box_test.ts": "test:e2e",
@@ -29,7 +29,7 @@ Deno.test("selectTests() gives each test of the project to exactly one tier", as
 
 Deno.test("no test that .ci/run runs has a limit on real time", async () => {
   const files = await projectFiles(ROOT);
-  const timed = [...selectTests("test", files, []), ...selectTests("test:journeys", files, [])]
+  const timed = TIERS.slice(0, -1).flatMap((tier) => selectTests(tier, files, []))
     .filter((test) =>
       /^import .*\/real_time\.ts";$/m.test(Deno.readTextFileSync(join(ROOT, test)))
     );
@@ -52,13 +52,18 @@ Deno.test("selectTests() keeps to its tier below a path, unless the path has onl
 
 Deno.test("groupTests() joins the folders of the first tier only, and starts with the longest", () => {
   const units = ["cli/a_test.ts", "cli/box/b_test.ts"];
-  const simulations = ["tests/sim/a_test.ts", "tests/sim/b_test.ts"];
+  const releases = ["tests/releases/a_test.ts", "tests/releases/b_test.ts"];
   const others = ["cli/e2e/a_test.ts", "tests/a_test.ts", "tests/long/a_test.ts"];
-  assertEquals(groupTests([...units, ...others, ...simulations]), [
-    ["tests/sim", simulations],
+  assertEquals(groupTests([...units, ...others, ...releases]), [
+    ["tests/releases", releases],
     ["cli", units],
     ...others.map((test) => [test, [test]]),
   ]);
+});
+
+Deno.test("groupTests() deals the simulations out to two processes", () => {
+  const [a, b, c] = ["a", "b", "c"].map((name) => `tests/sim/${name}_test.ts`);
+  assertEquals(groupTests([a, b, c]), [["tests/sim, part 1", [a, c]], ["tests/sim, part 2", [b]]]);
 });
 
 Deno.test("only files of tests import slow.ts, since test:e2e looks for it nowhere else", async () => {

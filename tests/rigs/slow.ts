@@ -1,4 +1,4 @@
-// A slow test that stays beside the quick ones whose set-up it shares. A run of the whole `test` tier omits it, and
+// A slow test that stays beside the quick ones whose set-up it shares. A run of its whole tier omits it, and
 // `test:e2e` runs it instead. It also runs whenever its file is asked for.
 
 import { SLOW_MARK } from "../../tools/tiers.ts";
