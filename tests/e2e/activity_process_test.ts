@@ -159,7 +159,12 @@ for (
   Deno.test(`with ${kind}, an attempt that ends after a SIGTERM to its ${target} does not run again`, async () => {
     using jobs = new Jobs(gated);
     if (kind !== "box") {
-      jobs.place({ boxes: jobs.boxes, ...kind === "shard" && { shard: { by: "key", into: 2 } } });
+      // On a busy machine the default timeout allows an election, after which the attempt must run again.
+      jobs.place({
+        boxes: jobs.boxes,
+        electionTimeoutMs: 2000,
+        ...kind === "shard" && { shard: { by: "key", into: 2 } },
+      });
     }
     await using running = new AsyncDisposableStack();
     const grid = running.use(new Running(["box", jobs.grid, "--new"]));
@@ -178,7 +183,7 @@ for (
       assertEquals((await grid.end()).code, 143);
       last = running.use(new Running(["box", jobs.grid]));
     } else await eventually("its end", () => grid.stderr.includes("was ended by SIGTERM"));
-    assertEquals(await said, pid);
+    assertEquals(await said, pid, grid.stderr);
     assert(await jobs.go("a") !== pid);
     last.kill("SIGTERM");
     await last.end();
