@@ -5,7 +5,7 @@
 //
 //   1. A filter is made only between transactions, so its scan finds the keys of all earlier ones.
 //   2. A later transaction adds its keys before it begins. That holds whether it commits or fails.
-//   3. Whoever replaces the store's file clears the filters.
+//   3. A store clears its filters when it closes its file, which may then be replaced.
 
 import { assert } from "../../core/error.ts";
 import {
