@@ -244,6 +244,8 @@ Deno.test(`kill -9 of the primary ${kills} times under load: 16 clients see a li
     servers.start(id);
     await caughtUp(servers, id);
   }
+  // When its link to the last replica returns, the client repeats its read there, and the group may log that copy.
+  await client.close();
   await eventually("all replicas to have executed the same", async () => {
     const seen = await Promise.all([0, 1, 2].map(async (id) => (await servers.look(id))?.log));
     return seen.every((log) => log && log.op === log.commit && log.op === seen[0]?.op);

@@ -57,7 +57,14 @@ for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] a
     Deno.writeTextFileSync(project.file("relay.ts"), relay);
     Deno.writeTextFileSync(grid, JSON.stringify({ agents }));
     const write = (agent: string, length: number) =>
-      boxes.ovid("send", grid, agent, JSON.stringify({ type: "write", length }));
+      boxes.ovid(
+        "send",
+        grid,
+        agent,
+        JSON.stringify({ type: "write", length }),
+        "--timeout",
+        "60000",
+      );
     boxes.build = (args) => ovidCommand(args, sources.path);
     for (const box of addresses) boxes.start(box, "--new");
     boxes.build = ovidCommand;
