@@ -50,9 +50,6 @@ export const briefMs = 50;
 /** A token bucket for the calls of one handler that are interrupted in place. Each of those starts a thread. */
 export const allowance = { perMs: 0.1, most: 200 } as const;
 
-/** How far a bucket can be overdrawn. A busy store calls pure functions in bursts, which are some seconds apart. */
-const debtMax = { handler: 50, pure: 2000 } as const;
-
 /** After so many different overruns of the same code within `ms`, all of its calls are suspected. */
 const series = { count: 3, ms: 60_000 } as const;
 
@@ -258,11 +255,11 @@ function deferral({ agent, call }: Attempt, why: string, hasRun: boolean): Inter
 }
 
 /** Calls beyond the allowance use it up too, so a handler pays for no thread at all while it is busy. */
-function takeAllowance({ buckets }: Limited, { name, isPure }: LimitedCall, now: number): boolean {
+function takeAllowance({ buckets }: Limited, { name }: LimitedCall, now: number): boolean {
   const { most, perMs } = allowance;
   const bucket = buckets.get(name) ?? buckets.getOrInsert(name, { calls: most, countedAt: now });
   const left = Math.min(most, bucket.calls + (now - bucket.countedAt) * perMs) - 1;
-  bucket.calls = Math.max(-(isPure ? debtMax.pure : debtMax.handler), left);
+  bucket.calls = Math.max(-most / 4, left);
   bucket.countedAt = now;
   return left >= 0;
 }

@@ -121,18 +121,6 @@ Deno.test("Limiter starts no thread for a busy handler, until that has calmed do
   assertEquals(watchedOf(1000, 20), 0);
 });
 
-Deno.test("Limiter starts no thread for a pure function whose bursts are seconds apart", () => {
-  const { limiter, time } = newBox();
-  const watchedAfter = (ms) => {
-    [time.now, time.watched] = [time.now + ms, 0];
-    const call = { kind: "function", name: "index", isPure: true };
-    for (let count = 0; count < 5000; count++) limiter.ofAgent("it").run(call, () => {});
-    return time.watched;
-  };
-  const rested = 5000 - allowance.most;
-  assertEquals([0, 10_000, 30_000].map(watchedAfter), [rested, 5000, rested]);
-});
-
 Deno.test("runFor() ends a pattern that backtracks, and passes results and errors on", () => {
   assertEquals(runFor(20, () => /^(a+)+$/.test(`${"a".repeat(60)}!`)), undefined);
   assertEquals(runFor(60_000, () => 7), { value: 7 });
