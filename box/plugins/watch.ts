@@ -1,10 +1,8 @@
 // Watches the files of plugins, and reloads a plugin when they change. A plugin that cannot be bundled or loaded
 // changes nothing; the next change of one of its files triggers the next attempt.
 
-import { basename, dirname } from "@std/path";
 import { messageOf } from "../../core/error.ts";
-import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
-import { ifThere, isFolder } from "../if_there.ts";
+import { FileWatch } from "../file_watch.ts";
 import { BundleError, type PluginBundle } from "./bundle.ts";
 
 /** What to watch, and what to do on a change. */
@@ -35,10 +33,7 @@ interface Watched {
 export class PluginWatch implements AsyncDisposable {
   readonly #options: WatchOptions;
   readonly #watched: Map<string, Watched>;
-  readonly #running: Promise<void>;
-  #watcher: Deno.FsWatcher | undefined;
-  #timer: Timer | undefined;
-  #closed = false;
+  readonly #files: FileWatch;
 
   constructor(options: WatchOptions) {
     this.#options = options;
@@ -48,59 +43,20 @@ export class PluginWatch implements AsyncDisposable {
         { bundle, inputs: new Set(bundle.inputs), failure: undefined },
       ]),
     );
-    this.#running = this.#run().catch((error) => options.lost(messageOf(error)));
+    this.#files = new FileWatch({
+      ...options,
+      files: () => [...this.#watched.values()].flatMap(({ inputs }) => [...inputs]),
+      check: (closed) => this.#checkFiles(closed),
+    });
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#closed = true;
-    if (this.#watcher !== undefined) close(this.#watcher);
-    await this.#running;
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#files[Symbol.asyncDispose]();
   }
 
-  async #run(): Promise<void> {
-    while (!this.#closed && this.#watched.size > 0) {
-      const folders = this.#folders();
-      // Watch the folder, since editors replace files. Changes from before the watch started are checked once.
-      this.#watcher = Deno.watchFs(folders, { recursive: false });
-      await this.#checkFiles();
-      if (folders.join("\n") !== this.#folders().join("\n")) {
-        close(this.#watcher);
-        continue;
-      }
-      await this.#changed(this.#watcher);
-    }
-  }
-
-  /** Resolves when files have changed and then stayed unchanged, or when the watch is over. */
-  async #changed(watcher: Deno.FsWatcher): Promise<void> {
-    const { quietMs = 50 } = this.#options;
-    for await (const { paths } of watcher) {
-      if (!paths.some((path) => this.#concerns(path))) continue;
-      stopTimer(this.#timer);
-      this.#timer = startTimer(quietMs, () => close(watcher));
-    }
-    stopTimer(this.#timer);
-  }
-
-  // Compared by name only, since a folder may be reached by several paths. An unchanged bundle is not loaded anyway.
-  #concerns(path: string): boolean {
-    const name = basename(path);
-    return this.#places().some((place) => place.split("/").includes(name));
-  }
-
-  #folders(): string[] {
-    return [...new Set(this.#places().map(nearestFolder))].sort();
-  }
-
-  /** The paths of all files, and where links lead from there: a file changes at the end of its links. */
-  #places(): string[] {
-    const inputs = [...this.#watched.values()].flatMap(({ inputs }) => [...inputs]);
-    return inputs.flatMap((input) => [input, ifThere(() => Deno.realPathSync(input)) ?? input]);
-  }
-
-  async #checkFiles(): Promise<void> {
+  async #checkFiles(closed: AbortSignal): Promise<void> {
     for (const [type, watched] of this.#watched) {
-      if (this.#closed) return;
+      if (closed.aborted) return;
       try {
         const bundle = await this.#options.bundle(watched.bundle.file, type);
         watched.inputs = new Set(bundle.inputs);
@@ -119,19 +75,5 @@ export class PluginWatch implements AsyncDisposable {
         watched.failure = reason;
       }
     }
-  }
-}
-
-/** The folder of a file. If that is missing, as while another branch is checked out, the folder that it will be in. */
-function nearestFolder(file: string): string {
-  const folder = dirname(file);
-  return isFolder(folder) ? folder : nearestFolder(folder);
-}
-
-function close(watcher: Deno.FsWatcher): void {
-  try {
-    watcher.close();
-  } catch {
-    // Already closed.
   }
 }

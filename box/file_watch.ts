@@ -1,0 +1,92 @@
+// Watches files that people edit. Editors replace files and folders come and go, so it watches the nearest folders.
+
+import { basename, dirname } from "@std/path";
+import { messageOf } from "../core/error.ts";
+import { startTimer, stopTimer, type Timer } from "../transport/timer.ts";
+import { ifThere, isFolder } from "./if_there.ts";
+
+export interface FileWatchOptions {
+  /** The paths of the files, which `check` may change. */
+  readonly files: () => readonly string[];
+  /** Runs at the start, and whenever a file may have changed. Two calls never overlap. */
+  readonly check: (closed: AbortSignal) => void | Promise<void>;
+  /** Reports that files cannot be watched any more. */
+  readonly lost: (reason: string) => void;
+  /** How long files must stay unchanged before they are checked, in milliseconds; default 50. */
+  readonly quietMs?: number;
+}
+
+/** Watches files until it is disposed. */
+export class FileWatch implements AsyncDisposable {
+  readonly #options: FileWatchOptions;
+  readonly #closing = new AbortController();
+  readonly #running: Promise<void>;
+  #watcher: Deno.FsWatcher | undefined;
+  #timer: Timer | undefined;
+
+  constructor(options: FileWatchOptions) {
+    this.#options = options;
+    this.#running = this.#run().catch((error) => options.lost(messageOf(error)));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#closing.abort();
+    if (this.#watcher !== undefined) close(this.#watcher);
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      const folders = this.#folders();
+      if (folders.length === 0) return;
+      // The watcher starts before the check, so that no change falls between them.
+      this.#watcher = Deno.watchFs(folders, { recursive: false });
+      await this.#options.check(signal);
+      if (folders.join("\n") === this.#folders().join("\n")) await this.#changed(this.#watcher);
+      else close(this.#watcher);
+    }
+  }
+
+  /** Resolves when files have changed and then stayed unchanged, or when the watch is over. */
+  async #changed(watcher: Deno.FsWatcher): Promise<void> {
+    const { quietMs = 50 } = this.#options;
+    for await (const { paths } of watcher) {
+      if (!paths.some((path) => this.#concerns(path))) continue;
+      stopTimer(this.#timer);
+      this.#timer = startTimer(quietMs, () => close(watcher));
+    }
+    stopTimer(this.#timer);
+  }
+
+  // Compared by name only, since a folder may be reached by several paths.
+  #concerns(path: string): boolean {
+    const name = basename(path);
+    return this.#places().some((place) => place.split("/").includes(name));
+  }
+
+  #folders(): string[] {
+    return [...new Set(this.#places().map(nearestFolder))].sort();
+  }
+
+  /** The paths of all files, and where links lead from there: a file changes at the end of its links. */
+  #places(): string[] {
+    return this.#options.files().flatMap((
+      file,
+    ) => [file, ifThere(() => Deno.realPathSync(file)) ?? file]);
+  }
+}
+
+/** The folder of a file. If that is missing, as while another branch is checked out, the folder that it will be in. */
+function nearestFolder(file: string): string {
+  const folder = dirname(file);
+  return isFolder(folder) ? folder : nearestFolder(folder);
+}
+
+function close(watcher: Deno.FsWatcher): void {
+  try {
+    watcher.close();
+  } catch {
+    // Already closed.
+  }
+}
