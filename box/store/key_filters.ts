@@ -68,12 +68,10 @@ export class KeyFilters {
 
   beginWrite(changes: readonly Change[]): void {
     this.#writes++;
-    for (const [table, filter] of this.#tables) {
-      for (const change of changes) {
-        if (change[0] === table && change[2] !== null) filter.keys?.add(change[1]);
-      }
-      this.#dropIfOverfull(table, filter);
+    for (const [table, key, value] of changes) {
+      if (value !== null) this.#tables.get(table)?.keys?.add(key);
     }
+    for (const [table, filter] of this.#tables) this.#dropIfOverfull(table, filter);
   }
 
   /** A transaction has committed or failed. Readers must see its outcome from now on. */
