@@ -10,14 +10,17 @@ const unitMs: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-const durationPattern = /^(\d+)(ms|[smhd])?$/;
+/** The milliseconds of a number with a unit; NaN for other text. A bare number needs `defaultUnit`. */
+function parseDuration(text: string, defaultUnit = ""): number {
+  const [, number, unit = defaultUnit] = /^(\d+)(ms|[smhd])?$/.exec(text) ?? [];
+  return Number(number) * (unitMs[unit] ?? NaN);
+}
 
 /** Milliseconds, or a number with a unit. */
 export function readDuration(call: Pick<Call, "value">, flag: string): number | undefined {
   const text = call.value(flag);
   if (text === undefined) return undefined;
-  const [, number, unit = "ms"] = durationPattern.exec(text) ?? [];
-  const ms = Number(number) * (unitMs[unit] ?? NaN);
+  const ms = parseDuration(text, "ms");
   if (Number.isSafeInteger(ms)) return ms;
   throw refuse(flag, text, ", expected milliseconds, or a time such as 10s, 5m, 12h or 7d");
 }
@@ -36,8 +39,7 @@ export function readMoment(
 ): Date | undefined {
   const text = call.value(flag);
   if (text === undefined) return undefined;
-  const [, number, unit = ""] = durationPattern.exec(text) ?? [];
-  const earlier = new Date(nowMs - Number(number) * (unitMs[unit] ?? NaN));
+  const earlier = new Date(nowMs - parseDuration(text));
   if (!Number.isNaN(earlier.getTime())) return earlier;
   const [, day, minute = "00:00", second = ":00", fraction = "", zone] =
     momentPattern.exec(text.trim().toUpperCase()) ?? [];
