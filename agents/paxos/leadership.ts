@@ -13,7 +13,16 @@ import type { PaxosRules } from "./rules.ts";
 import type { Configuration, Leader, PaxosRecord, PaxosState, Poll } from "./state.ts";
 
 /** The timers of a member. */
-export type PaxosTimer = "deferred" | "heartbeat" | "patience" | "resend" | "fetch" | "store";
+export const paxosTimers = [
+  "deferred",
+  "heartbeat",
+  "patience",
+  "resend",
+  "fetch",
+  "store",
+] as const;
+
+export type PaxosTimer = typeof paxosTimers[number];
 
 type OwnContext = Context<PaxosAttrs, PaxosProtocol, never, PaxosTimer, PaxosRecord, never>;
 

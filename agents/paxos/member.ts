@@ -47,6 +47,7 @@ import {
   isAcceptor,
   isLeading,
   type PaxosContext,
+  paxosTimers,
   resign,
   sendToOthers,
   stampOf,
@@ -203,7 +204,7 @@ export function definePaxosMember(options: ReplicaSetup<PaxosRules>): AgentDefin
       "is connected, no operation is lost, and all agree.",
     attrs: paxosAttrs(options.machines),
     protocol: paxosProtocol,
-    timers: ["deferred", "heartbeat", "patience", "resend", "fetch", "store"],
+    timers: paxosTimers,
     // A commander need not wait for its own acceptor's disk: that vote counts only in what later messages call decided.
     early: ["p2a"],
     fromClients: requestTypes,

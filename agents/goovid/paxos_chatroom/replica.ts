@@ -27,7 +27,7 @@ import {
   type PaxosState,
   recordSchema,
 } from "../../paxos/state.ts";
-import { isLeading, type PaxosTimer, type Step } from "../../paxos/leadership.ts";
+import { isLeading, type PaxosTimer, paxosTimers, type Step } from "../../paxos/leadership.ts";
 import { lengths } from "../../../core/data/lengths.ts";
 import { splitWord } from "../../words.ts";
 import { type CommandLog, commandLog } from "./command_log.ts";
@@ -116,7 +116,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       2: "CLIENT REQ M, from a client; committed CLIENT REQ goes to destination CLIENT",
       9: "dump or skip SLOT, from the controller",
     },
-    timers: ["deferred", "heartbeat", "patience", "resend", "fetch", "store"],
+    timers: paxosTimers,
     devices: ["file"],
     record: recordSchema,
     durable: roles.durable,
