@@ -83,7 +83,7 @@ interface TestStep extends Step {
 
 /** Whether no other test may run beside a file. Limits on real time count only without busy processes. */
 function runsAlone(test: string, { busy }: Options): boolean {
-  if (ALONE.includes(test) || tierOf(test) === "test:journeys") return true;
+  if (ALONE.includes(test)) return true;
   return busy === 0 && importsRig(test, "real_time.ts");
 }
 
@@ -201,8 +201,8 @@ async function readOptions(call: Call): Promise<Options> {
   const skippable = call.value("may-skip")?.split(",").filter((part) => part !== "") ?? [];
   const isCi = Boolean(Deno.env.get("CI"));
   const isGate = task !== "nightly" && GATE_TIERS.includes(task);
-  // The tests of the gate compute, and those of `test:e2e` mostly wait for processes.
-  const jobs = navigator.hardwareConcurrency + (isGate ? 0 : 1);
+  // The tests of `test:e2e` mostly wait for processes. Any other file needs a processor.
+  const jobs = navigator.hardwareConcurrency + (tiers.includes("test:e2e") ? 1 : 0);
   const isWhole = paths.length === 0 && filter === undefined;
   return {
     task,
