@@ -44,6 +44,8 @@ const paceMs = 250;
 interface Entry<T> {
   /** The latest copy of a request, which says through which box its caller is reached now. */
   item: T;
+  /** How many copies of the request have arrived since it was queued, including the first. */
+  copies: number;
   readonly since: number;
   /** The number of a request with a deadline. Other mail has none, and never expires. */
   readonly number: number | undefined;
@@ -122,6 +124,7 @@ export class CallerQueues<T> {
     const earlier = known?.numbered.get(number);
     if (earlier !== undefined) {
       earlier.item = item;
+      earlier.copies++;
       return true;
     }
     if (deadline === undefined) {
@@ -133,7 +136,7 @@ export class CallerQueues<T> {
     const queue = known ?? this.#open(caller, now);
     const length = roughLength(message);
     const endsAt = now + (deadline?.leftMs ?? Infinity);
-    const entry = { item, since: now, number, endsAt, length };
+    const entry = { item, copies: 1, since: now, number, endsAt, length };
     queue.entries.push(entry);
     if (number !== undefined) queue.numbered.set(number, entry);
     queue.last = Math.max(queue.last, number ?? 0);
@@ -205,7 +208,10 @@ export class CallerQueues<T> {
       this.#remove(queue);
       // It may be a spare copy of a request that has its answer, which is no sign of overload.
       if (isGivenUp) continue;
-      this.#refuse(entry.item, entry.number, "it is overloaded, and could not answer in time");
+      // A sender keeps waiting until it has as many refusals as it has sent copies.
+      for (let copy = 0; copy < entry.copies; copy++) {
+        this.#refuse(entry.item, entry.number, "it is overloaded, and could not answer in time");
+      }
     }
   }
 

@@ -62,3 +62,9 @@ Deno.test("CallerQueues keeps one copy of a request, in the place of the first",
   add(1, { leftMs: 100 });
   assertEquals([queues.shift(0), queues.shift(0)], [2, 1]);
 });
+
+Deno.test("CallerQueues refuses each copy of a queued request, since its sender counts them", () => {
+  const { queues, refused, add } = start();
+  for (const number of [1, 2, 1, 1]) add(number, { leftMs: 100 });
+  assertEquals([queues.shift(101), refused], [undefined, [1, 1, 1, 2]]);
+});

@@ -169,6 +169,21 @@ for (const [where, home] of Object.entries(homes)) {
     shop.assertNoElection();
   });
 
+  Deno.test(`an agent on ${where} refuses in time the calls that were repeated during a pause`, () => {
+    const shop = new Shop(home);
+    const sell = () => shop.post("/till/sell", { key: "a" });
+    const first = Array.from({ length: 600 }, sell);
+    shop.world.runFor(300);
+    const own = "box" in home ? [home.box] : boxes;
+    for (const box of own) shop.world.pause(box);
+    shop.world.runFor(700);
+    for (const box of own) shop.world.resume(box);
+    const { sales } = shop.offer([2 * capacity, 2 * capacity]);
+    assertEquals(first.filter(({ state }) => state === "open").length, 0);
+    shop.finish(sales);
+    assertEquals(shop.count("a"), [...first, ...sales].filter(isOk).length);
+  });
+
   Deno.test(`a burst for an agent on ${where} waits in order, and is not repeated`, () => {
     const shop = new Shop(home);
     const sales = Array.from({ length: 300 }, () => shop.post("/till/sell", { key: "a" }));
