@@ -25,6 +25,7 @@ import {
   readTotals,
   type Totals,
 } from "./test_results.ts";
+import { readTimes, recordTimes, slowestFirst } from "./test_times.ts";
 import {
   GATE_TIERS,
   groupTests,
@@ -44,8 +45,14 @@ const ALONE = [
   "tests/e2e/conformance_test.ts",
   "tests/master/pace_test.ts",
   // Its boxes collect all garbage every 75 ms, which leaves them no time on a busy machine.
-  "tests/e2e/soak_test.ts",
+  "tests/nightly/soak_test.ts",
 ];
+
+/** Tests that compute for long. */
+const COMPUTING = /(^|\/)(long|nightly)\//;
+
+/** Has a file of times for each task, since the task decides how far a search goes. */
+const TIMES_FOLDER = join(ROOT, ".test_times");
 
 /** How many of the slowest files are listed. */
 const SLOWEST = 10;
@@ -77,6 +84,8 @@ interface Options {
 
 interface TestStep extends Step {
   readonly env: Readonly<Record<string, string>>;
+  /** The names under which its times are recorded: its files, or its own name. */
+  readonly timed: readonly string[];
   /** Where Deno writes its JUnit report, for a step with several files. */
   readonly report?: string;
 }
@@ -129,16 +138,20 @@ async function planSteps(
         env,
         report,
       };
-      (files.some((file) => runsAlone(file, options)) ? alone : together).push(step);
+      (files.some((file) => runsAlone(file, options)) ? alone : together).push({
+        ...step,
+        timed: files,
+      });
     }
   }
   if (options.slowFiles.length > 0) {
     const step = runner.testStep("slow unit tests", options.slowFiles, [`--filter=${SLOW_MARK}`]);
-    together.unshift({ ...step, env: shared });
+    together.unshift({ ...step, env: shared, timed: [step.name] });
   }
   if (options.withExamples) {
     const args = [...DENO_TEST, "--doc", "--ignore=dist,**/*_test.ts"];
-    together.unshift({ name: "examples in comments and pages", args, env: shared });
+    const name = "examples in comments and pages";
+    together.unshift({ name, args, env: shared, timed: [name] });
   }
   return { together, alone };
 }
@@ -150,14 +163,20 @@ async function runTests(
   const { together, alone } = await planSteps(runner, options);
   const totals: Totals[] = [];
   const times: FileTime[] = [];
+  Deno.mkdirSync(TIMES_FOLDER, { recursive: true });
+  const timesPath = join(TIMES_FOLDER, `${options.task.replace(":", "_")}.json`);
   async function run(step: TestStep): Promise<Outcome> {
     const start = performance.now();
     const outcome = await runner.run(step, step.env);
     if (options.isVerbose && outcome.success) console.log(outcome.output.trimEnd());
     else if (outcome.success) readStaleSeeds(outcome.output).forEach((line) => console.log(line));
-    if (step.report === undefined) times.push([step.name, (performance.now() - start) / 1000]);
-    // A module that fails to load leaves no report.
-    else times.push(...readFileTimes(await Deno.readTextFile(step.report).catch(() => "")));
+    const taken: FileTime[] = step.report === undefined
+      ? [[step.name, (performance.now() - start) / 1000]]
+      // A module that fails to load leaves no report.
+      : readFileTimes(await Deno.readTextFile(step.report).catch(() => ""));
+    times.push(...taken);
+    // With a filter, only a part of each file has run.
+    if (options.flags.length === 0) recordTimes(timesPath, taken);
     const own = readTotals(outcome);
     totals.push(own);
     return { ...outcome, summary: formatTotals(own) };
@@ -168,7 +187,8 @@ async function runTests(
   await using _busy = await startBusyProcesses(options.busy);
   // Tests that compute for long take one job, beside the others, which mostly wait. Jobs that have no other tests left
   // help with them.
-  const lanes = Map.groupBy(together, ({ name }) => name.startsWith("tests/long/"));
+  const ordered = slowestFirst(together, readTimes(timesPath));
+  const lanes = Map.groupBy(ordered, ({ name }) => COMPUTING.test(name));
   const [long, others] = [(lanes.get(true) ?? []).values(), (lanes.get(false) ?? []).values()];
   const print = console.log;
   await Promise.all([

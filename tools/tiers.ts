@@ -1,7 +1,7 @@
 // The tiers of tests. The path of a test file decides its tier, so every file is in exactly one.
 
-/** The tiers, by the names of the tasks that run them. `.ci/run` runs all but the last. */
-export const TIERS = ["test", "test:sim", "test:journeys", "test:e2e"] as const;
+/** The tiers, by the names of the tasks that run them. `.ci/run` runs the first three. */
+export const TIERS = ["test", "test:sim", "test:journeys", "test:e2e", "test:nightly"] as const;
 
 export type Tier = typeof TIERS[number];
 
@@ -11,12 +11,16 @@ export const GATE_TIERS: readonly Tier[] = ["test", "test:sim"];
 /** Folders of tests that compute for long, start many processes, or need a browser, a NATS server or a built package. */
 const E2E = /(^|\/)e2e\/|^tests\/(binary|long|master|maelstrom)\//;
 
+/** Folders of searches, mutants and soaks, which take too long to wait for. */
+const NIGHTLY = /(^|\/)nightly\//;
+
 /** Ends the name of a `slow.test`: one in a file of the gate's tiers that `test:e2e` runs instead. */
 export const SLOW_MARK = "(slow)";
 
 /** The tier of a test file, given its path below the project's folder. */
 export function tierOf(path: string): Tier {
   if (path.startsWith("tests/journeys/")) return "test:journeys";
+  if (NIGHTLY.test(path)) return "test:nightly";
   if (E2E.test(path)) return "test:e2e";
   return path.startsWith("tests/sim/") ? "test:sim" : "test";
 }
@@ -47,11 +51,11 @@ export function selectTests(
   return [...new Set(selected)];
 }
 
-/** The folders that take longest. They start first, so that no processor is idle at the end. */
+/** The folders that take longest. They start first where no times are recorded, as in CI. */
 const LONGEST = ["agents", "tests/releases", "sim", "core", "box"];
 
 /**
- * The files of each process, by its name, in the order in which they start. In `test` a folder shares one process, so
+ * The files of each process, by its name, the longest folders first. In `test` a folder shares one process, so
  * that its code is loaded and optimized once. The files of `test:sim` are dealt out to two. Every other file has its own.
  */
 export function groupTests(tests: readonly string[]): [name: string, files: string[]][] {

@@ -11,7 +11,9 @@ const tiers = {
   "tests/a_new_folder/e2e/a_test.ts": "test:e2e",
   "tests/e2e/box_test.ts": "test:e2e",
   "tests/binary/binary_test.ts": "test:e2e",
-  "tests/long/search_test.ts": "test:e2e",
+  "tests/long/types_test.ts": "test:e2e",
+  "tests/nightly/search_test.ts": "test:nightly",
+  "box/nightly/a_test.ts": "test:nightly",
   "tests/master/master_test.ts": "test:e2e",
   "tests/journeys/kill_test.ts": "test:journeys",
 };
@@ -29,7 +31,7 @@ Deno.test("selectTests() gives each test of the project to exactly one tier", as
 
 Deno.test("no test that .ci/run runs has a limit on real time", async () => {
   const files = await projectFiles(ROOT);
-  const timed = TIERS.slice(0, -1).flatMap((tier) => selectTests(tier, files, []))
+  const timed = TIERS.slice(0, 3).flatMap((tier) => selectTests(tier, files, []))
     .filter((test) =>
       /^import .*\/real_time\.ts";$/m.test(Deno.readTextFileSync(join(ROOT, test)))
     );

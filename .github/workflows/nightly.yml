@@ -16,6 +16,7 @@ jobs:
         task:
           - test:e2e
           - test:e2e --busy 2
+          - test:nightly
           - nightly
     runs-on: ubuntu-24.04 # It has Chromium, Python, Go, Java, systemd and Docker Compose.
     timeout-minutes: 300

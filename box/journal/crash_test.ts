@@ -1,5 +1,5 @@
 // Crashes between any two operations, and failures of any single one: everything acknowledged is recovered, and the
-// recovered records are a prefix of the appended ones. e2e/crash_test.ts has the long searches.
+// recovered records are a prefix of the appended ones. nightly/crash_test.ts has the long searches.
 
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";

@@ -1,9 +1,11 @@
 // The cases that the original of Gobby was tried with by eye, here with exact verdicts on real processes: one client
 // uses every operation, and clients increment a number under a lock. The simulator has the same (gobby_cases.ts).
+// The cases of five servers run only at night.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { GobbyClient } from "../../client/gobby.ts";
 import { RefusedError } from "../../client/gobby_error.ts";
+import { searchSize } from "../rigs/search_size.ts";
 import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide, withinMs } from "./case_support.ts";
 import type { FaultyWay, MailFaults, Toll } from "./faulty_way.ts";
 
@@ -145,7 +147,9 @@ Deno.test("gobby: clients use all that there is, and count to what is right", as
     "3s3c-normal: 3 clients count to 151": () => countWith(3, 3),
     "1s1c: one client uses all that one server has": () => useAll(1),
     "3s1c: one client uses all that three servers have": () => useAll(3),
-    "5s10c-normal: 10 clients count to 501": () => countWith(5, 10),
+    ...searchSize({}, {
+      "5s10c-normal: 10 clients count to 501": () => countWith(5, 10),
+    }),
   });
 });
 
@@ -156,8 +160,10 @@ Deno.test({
       "3s3c-drop: 151 while one in twenty messages is lost each way": () =>
         countDespite(0.05, 3, 3),
       "3s3c-delay: 151 while mail is late by more than a second": countInTime,
-      "5s10c-drop: 501 while one in a hundred messages is lost each way": () =>
-        countDespite(0.01, 5, 10),
+      ...searchSize({}, {
+        "5s10c-drop: 501 while one in a hundred messages is lost each way": () =>
+          countDespite(0.01, 5, 10),
+      }),
     });
   },
 });

@@ -1,8 +1,9 @@
-// A lease of three, five and seven nodes on real processes: without faults, with the owner killed and started again, and
-// the same while mail is lost. The simulator has the same (lease_cases.ts), and checks in true time that
-// there is only one owner. These tests check how often the lease was acquired, and who can keep it.
+// A lease of three nodes on real processes, and each night of five and seven: without faults, with the owner killed and
+// started again, and the same while mail is lost. The simulator has the same (lease_cases.ts), and checks in true time
+// that there is only one owner. These tests check how often the lease was acquired, and who can keep it.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
+import { searchSize } from "../rigs/search_size.ts";
 import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide } from "./case_support.ts";
 import { wasStarved } from "./support.ts";
 
@@ -156,7 +157,9 @@ async function drop(count: number): Promise<void> {
 /** Runs a case for each number of nodes, in parallel. */
 function each(name: string, play: (count: number) => Promise<void>) {
   return (t: Deno.TestContext) => {
-    const cases = [3, 5, 7].map((count) => [`${count}-${name}`, () => play(count)] as const);
+    const cases = searchSize([3], [3, 5, 7]).map((count) =>
+      [`${count}-${name}`, () => play(count)] as const
+    );
     return sideBySide(t, Object.fromEntries(cases));
   };
 }

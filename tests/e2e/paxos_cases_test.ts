@@ -1,10 +1,11 @@
 // The cases of Multi-Paxos on real processes: a grid of GoOvid's agents, with a replica and a client on every node,
 // runs each case, and ends with a dump of every replica, which must have every command exactly once, and all in the
-// same order. The simulator has the same (paxos_cases.ts).
+// same order. The simulator has the same (paxos_cases.ts). The cases of five nodes run only at night.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Json } from "../../core/data/data.ts";
 import { commandsOf, validateDumps } from "../../sim/scenarios/paxos_chatroom/scenario.ts";
+import { searchSize } from "../rigs/search_size.ts";
 import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide } from "./case_support.ts";
 import type { MailFaults } from "./faulty_way.ts";
 
@@ -213,7 +214,9 @@ const late = { share: 0.1, minMs: 1200, maxMs: 2000 };
 Deno.test("paxos: every node issues 50 commands", async (t) => {
   await sideBySide(t, {
     "3-normal: 150 commands in all dumps": () => script({ nodes: 3, script: 50 }),
-    "5-normal: 250 commands in all dumps": () => script({ nodes: 5, script: 50 }),
+    ...searchSize({}, {
+      "5-normal: 250 commands in all dumps": () => script({ nodes: 5, script: 50 }),
+    }),
     "3-one-absent: 4 commands in both dumps": oneAbsent,
   });
 });
@@ -224,9 +227,11 @@ Deno.test({
     await sideBySide(t, {
       "3-pause: 6 commands": () => pause({ nodes: 3, paused: [1], each: 2, last: [1] }),
       "3-pause1: 6 commands": () => pause({ nodes: 3, paused: [1], each: 2, last: [2] }),
-      "5-pause: 10 commands": () => pause({ nodes: 5, paused: [1], each: 2, last: [1] }),
-      "5-pause1: 10 commands": () => pause({ nodes: 5, paused: [1], each: 2, last: [2] }),
-      "5-pause2: 22 commands": () => pause({ nodes: 5, paused: [1, 2], each: 6, last: [1, 2] }),
+      ...searchSize({}, {
+        "5-pause: 10 commands": () => pause({ nodes: 5, paused: [1], each: 2, last: [1] }),
+        "5-pause1: 10 commands": () => pause({ nodes: 5, paused: [1], each: 2, last: [2] }),
+        "5-pause2: 22 commands": () => pause({ nodes: 5, paused: [1, 2], each: 6, last: [1, 2] }),
+      }),
     });
   },
 });
@@ -237,19 +242,24 @@ Deno.test({
     await sideBySide(t, {
       "3-random-delay: every tenth message is late": () =>
         script({ nodes: 3, script: 50, faults: { late } }),
-      "5-random-delay: every tenth message is late": () =>
-        script({ nodes: 5, script: 50, faults: { late } }),
       "3-random-drop: 20 % of all mail is lost": () => script({ nodes: 3, script: 50, loss: 0.2 }),
-      "5-random-drop: 15 % of all mail is lost": () => script({ nodes: 5, script: 50, loss: 0.15 }),
+      ...searchSize({}, {
+        "5-random-delay: every tenth message is late": () =>
+          script({ nodes: 5, script: 50, faults: { late } }),
+        "5-random-drop: 15 % of all mail is lost": () =>
+          script({ nodes: 5, script: 50, loss: 0.15 }),
+      }),
     });
   },
 });
 
 // The simulator's cases have up to 3000 commands a node, which take half a minute here on a busy machine.
-Deno.test({
-  name: "paxos-5-stress: every node issues 500 commands",
-  fn: () => script({ nodes: 5, script: 500 }),
-});
+if (searchSize(false, true)) {
+  Deno.test({
+    name: "paxos-5-stress: every node issues 500 commands",
+    fn: () => script({ nodes: 5, script: 500 }),
+  });
+}
 
 Deno.test("paxos-3-normal notices a dump that has more commands than there must be", async () => {
   await using nodes = await Nodes.start({ nodes: 3 });

@@ -1,13 +1,7 @@
-// The workflows in examples/: a short run of tests/soak/saga.ts, and `ovid sim` of each.
+// `ovid sim` of each workflow in examples/.
 
 import { assertEquals } from "@std/assert";
-import { surviveTrips } from "../soak/saga.ts";
 import { ovid, projectPath } from "./support.ts";
-
-Deno.test("each trip is booked or undone, over kills and an upgrade", async () => {
-  const { done, failed, cancelled } = await surviveTrips(220, 10);
-  assertEquals(done + failed + cancelled, 220);
-});
 
 for (const name of ["saga", "approval", "fan_out", "daily"]) {
   Deno.test(`ovid sim passes examples/workflows/${name}, and reaches all its steps`, async () => {

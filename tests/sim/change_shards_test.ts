@@ -1,4 +1,4 @@
-// Changes of the number of shards in the simulator. tests/long/apply_shards_test.ts has them all, with more seeds.
+// Changes of the number of shards in the simulator. tests/nightly/apply_shards_test.ts has them all, with more seeds.
 
 import { assertEquals } from "@std/assert";
 import { withParts } from "../../agents/replicated/definitions.ts";

@@ -1,4 +1,4 @@
-// The changes that change_test.ts tries with a few seeds, and tests/long/apply_change_test.ts with many.
+// The changes that change_test.ts tries with a few seeds, and tests/nightly/apply_change_test.ts with many.
 
 import { assert } from "@std/assert";
 import { z } from "zod";

@@ -1,4 +1,4 @@
-// Runs every seed that ever failed, and the first few of each scenario. tests/long/search_test.ts searches for others.
+// Runs every seed that ever failed, and the first few of each scenario. tests/nightly/search_test.ts searches for others.
 
 import { assertEquals } from "@std/assert";
 import { parseSeed } from "../../core/random.ts";

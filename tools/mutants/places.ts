@@ -36,7 +36,7 @@ const realChanges = [
 
 /**
  * Files and folders with further tests of a folder: of the code that uses it, or of whole grids. They run in this order,
- * so the quick ones come first. A test below a folder named e2e counts only if it is named here: most of them start
+ * so the quick ones come first. A test below a folder named e2e or nightly counts only if it is named here: most start
  * processes, which are too slow and would not see the mutant.
  */
 export const testsElsewhere: { readonly [folder: string]: readonly string[] } = {
@@ -82,7 +82,7 @@ export function testsOf(file: string, { project, paths, simulates }: TestsOption
   const left = new Set(project.filter((each) => each.endsWith("_test.ts")));
   const take = (path: string): string[] =>
     [...left].filter((test) =>
-      (test.includes("/e2e/") ? test === path : isIn(path, test)) && left.delete(test)
+      (/\/(e2e|nightly)\//.test(test) ? test === path : isIn(path, test)) && left.delete(test)
     );
   // The tests that are named after the file are the likeliest to notice.
   const isNamed = (test: string) => Number(basename(test).startsWith(basename(file, ".ts")));

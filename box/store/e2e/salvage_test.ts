@@ -1,4 +1,4 @@
-// Damage that the seeded soak of tests/e2e/damage_soak_test.ts rarely or never draws.
+// Damage that the seeded soak of tests/nightly/damage_soak_test.ts rarely or never draws.
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { encodeData } from "../../../core/data/data.ts";

@@ -1,7 +1,7 @@
 // Money moves under `ovid backup --every`, while boxes and the backup are killed, a disk is lost, the shards change and
 // the agent is upgraded. Then points from all over the run are restored and audited. For another seed, or more points:
 //
-//   deno test -A --no-check tests/e2e/backup_soak_test.ts -- SEED POINTS
+//   deno test -A --no-check tests/nightly/backup_soak_test.ts -- SEED POINTS
 
 import { assert, assertEquals } from "@std/assert";
 import { loadGrid, restoreGrid, startBox } from "ovid/grid";
@@ -15,8 +15,8 @@ import { pause } from "../../transport/pause.ts";
 import { eventually } from "../eventually.ts";
 import { auditBooks, type Books, readBooks } from "../soak/backup/books.ts";
 import { Customers } from "../soak/backup/customers.ts";
-import { assertOutcome, Site } from "./apply_support.ts";
-import { onFreePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
+import { assertOutcome, Site } from "../e2e/apply_support.ts";
+import { onFreePorts, ovid, projectPath, Running, Workspace } from "../e2e/support.ts";
 
 const [seed = 1, pointCount = 20] = Deno.args.map(Number);
 const everyMs = 300;
