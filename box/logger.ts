@@ -78,7 +78,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "replica.no_upgrade",
     "it votes, but cannot run the agent unless another replica has converted entities to copy",
   ],
-  ["entity.unindexed", "no filter finds it until its state or the code changes"],
+  [
+    "entity.unindexed",
+    "lists have its former fields, or name it as failed, until its state or the code changes",
+  ],
   ["workflow.stuck", "the run keeps its steps, and goes on once the code is mended"],
   ["workflow.notice", "ovid entity shows the timeline of the run"],
   [

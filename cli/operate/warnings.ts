@@ -6,13 +6,22 @@ import type { BoxStatus } from "../../box/status.ts";
 import { count } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { describeGroup, groupOf } from "../../core/grid/parts.ts";
+import { unindexedCountMax } from "../../core/host/store/entity_index.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeBackup, type LastBackup, lastBackupIn } from "./last_backup.ts";
 import { failingIn, type LineOf, stuckIn } from "./pending.ts";
 import { nameLogs, requestsByAgent, statusesIn, troublesAt } from "./troubles.ts";
 
 export interface Warning {
-  readonly kind: "failing" | "stuck" | "overloaded" | "errors" | "replica" | "disk" | "backup";
+  readonly kind:
+    | "failing"
+    | "stuck"
+    | "unindexed"
+    | "overloaded"
+    | "errors"
+    | "replica"
+    | "disk"
+    | "backup";
   readonly agent?: string;
   /** How many items of work, or runs, it concerns. */
   readonly amount?: number | undefined;
@@ -84,6 +93,20 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
       `${agent} has ${count(stuck, "stuck run")}`,
       `deploy corrected code; see why with ${work}`,
       stuck,
+    );
+  }
+  // Each replica counts them too, but only the running agent tells its `entities`.
+  const unindexed = parts.reduce(
+    (sum, { says }) => sum + (says.entities && Number(says.unindexed) || 0),
+    0,
+  );
+  if (unindexed > 0) {
+    const amount = unindexed < unindexedCountMax ? unindexed : `at least ${unindexed}`;
+    add(
+      "unindexed",
+      `${agent} cannot index ${amount} of its entities`,
+      `deploy corrected code; see why with ${lineOf("entities", agent)} --failing`,
+      unindexed,
     );
   }
   if (parts.some(({ says }) => says.overloaded === true)) {

@@ -40,7 +40,7 @@ function heldBy(step: Step, key: string): Claims["held"] {
     const fields = indexFieldsOf(definition, step.scope?.entity?.durable, key);
     return unique.map((field) => new Set(valuesOf(fields, field)));
   } catch {
-    // The index has no values of such an entity either, and the handler may repair it.
+    // The handler may repair this entity. All of its values are then looked up, as if they were new.
     return [];
   }
 }
@@ -50,12 +50,17 @@ export function requireUnique(step: Step, { held }: Claims, fields: IndexedField
   for (const [at, field] of (step.instance.definition.unique ?? []).entries()) {
     for (const value of valuesOf(fields, field)) {
       if (value === null || held[at]?.has(value)) continue;
+      let holder;
       try {
-        if (findHolder(step, field, value, step.scope?.key ?? "") === undefined) continue;
+        holder = findHolder(step, field, value);
       } catch (error) {
         throw error instanceof Refusal ? new ClaimRefusal("indexing", field, error.message) : error;
       }
-      throw new ClaimRefusal("taken", field, `${field} is taken by another entity`);
+      if (holder === undefined) continue;
+      const why = holder === "certain"
+        ? `${field} is taken by another entity`
+        : `${field} may be taken by an entity that the code cannot index`;
+      throw new ClaimRefusal("taken", field, why);
     }
   }
 }

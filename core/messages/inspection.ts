@@ -52,7 +52,7 @@ export type ListOptions<Index = IndexFields> = Paging & {
 export type EntityList<Index = IndexFields> = {
   /** The key of each, and what `index` has returned for it. */
   readonly entities: readonly { readonly key: string; readonly index: Index }[];
-  /** The entities of this page that are too large for a message, or that a damaged store has lost; usually undefined. */
+  /** The entities that are too large for a message, that the code cannot index, or that a damaged store has lost; usually undefined. */
   readonly failed?: readonly FailedEntity[] | undefined;
   /** The `after` for the next page; undefined at the end. */
   readonly next?: string | undefined;

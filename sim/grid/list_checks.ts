@@ -32,6 +32,12 @@ export interface Reading {
   readonly records: string[];
 }
 
+/** Stands for the fields of an entity for which `index` fails. Lists may have it by those that older code gave it. */
+const unindexed: IndexedFields = {};
+
+const isUnindexed = (key: string, { samples }: Reading): boolean =>
+  samples.some(({ fields }) => fields.get(key) === unindexed);
+
 const quote = JSON.stringify;
 
 export function sampleOf(runner: Runner): Sample {
@@ -43,8 +49,7 @@ export function sampleOf(runner: Runner): Sample {
       for (const field in own) if (Array.isArray(own[field])) own[field] = [...own[field]];
       fields.set(key, own);
     } catch {
-      // An entity that older code has stored is listed without fields.
-      fields.set(key, {});
+      fields.set(key, unindexed);
     }
   }
   return { runner, fields };
@@ -61,6 +66,7 @@ export function validateList(reading: Reading, entities: readonly Listed[]): str
   if (odd !== undefined) return `has ${quote(odd.key)} twice, or out of order`;
   const listed = Map.groupBy(entities, ({ key }) => key);
   for (const key of new Set([...listed.keys(), ...keysIn(reading)])) {
+    if (isUnindexed(key, reading)) continue;
     const allowed = statesOf(key, reading).map((fields) => fields ? quote(fields) : "nothing");
     // A write that is taken back may move its entity behind the cursor.
     if (query.orderBy !== undefined && new Set(allowed).size > 1) allowed.push("nothing");
@@ -93,7 +99,8 @@ export function validateCount(reading: Reading, progress: CountProgress): string
     }
   }
   // A record may have made an entity that no sample has.
-  const hasUpperBound = records.length === 0 && samples.length > 0;
+  const hasUpperBound = records.length === 0 && samples.length > 0 &&
+    !keysIn(reading).values().some((key) => isUnindexed(key, reading));
   for (const value of new Set([...found.keys(), ...least.keys()])) {
     const [count = 0, low = 0, high = 0] = [found, least, most].map((each) => each.get(value));
     if (count >= low && (count <= high || !hasUpperBound)) continue;

@@ -26,7 +26,6 @@ import { recentIndexOf } from "../store/recent_index.ts";
 import { actOnWork } from "./actions.ts";
 import { countEntities } from "./counts.ts";
 import { listEntities } from "./lists.ts";
-import { lostEntitiesOf } from "./lost.ts";
 import { type Found, mergeFound, pageOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
 import { listFailing, viewOfEntity } from "./views.ts";
@@ -122,8 +121,8 @@ function listResult(
   const packed = question.mayPack ? `[${texts.join()}]` : undefined;
   // Escapes can double the length of packed items.
   const isPacked = packed !== undefined && packed.length < lengths.part / 2;
-  const usesFields = question.orderBy !== undefined || Object.keys(question.where ?? {}).length > 0;
-  const lost = usesFields ? lostEntitiesOf(step) : [];
+  const lost =
+    found.unplaced?.filter(({ key }) => !found.items.some(([, item]) => item.key === key)) ?? [];
   const page = {
     ...pageOf(found, question.orderBy),
     ...isPacked && { items: [], packed },

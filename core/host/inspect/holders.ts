@@ -1,14 +1,18 @@
-// Finds the entity that has a value of a `unique` field.
+// Finds out whether another entity has a value of a `unique` field.
 
 import type { IndexValue } from "../../contract/index_fields.ts";
-import { rowKeyOf, textOfRowKey } from "../../store.ts";
+import { rowKeyOf } from "../../store.ts";
 import type { Step } from "../step.ts";
+import { unindexedPrefixOf } from "../store/index_rows.ts";
+import { anyWord, wordsIn, wordsOf } from "../store/unindexed.ts";
 import { IndexReader } from "./index_reader.ts";
-import { findItems } from "./pages.ts";
+import { findItems, type Scan } from "./pages.ts";
 import { planScan } from "./plan.ts";
+import { seekIn } from "./seeks.ts";
 
 /**
- * The key of another entity with this value, also by a step that is not committed; undefined if no other has it.
+ * Whether another entity than the step's has this value, also by a step that is not committed. A `possible` holder is an
+ * unindexed entity whose unique values are unknown.
  *
  * @throws {Refusal} `indexing` while the field is being built.
  */
@@ -16,13 +20,30 @@ export function findHolder(
   step: Step,
   field: string,
   value: IndexValue,
-  exceptKey: string,
-): string | undefined {
+): "certain" | "possible" | undefined {
   const index = new IndexReader(step);
+  const ownKey = rowKeyOf(step.scope?.key ?? "");
+  const hasOther = (scan: Scan<string>) =>
+    findItems(scan, { from: "", limit: 2, budget: Infinity }).items
+      .some(([, rowKey]) => rowKey !== ownKey);
   const conditions = [{ field, values: new Set([value]), intervals: undefined }];
-  const scan = planScan({ index, conditions, order: undefined }, 2);
-  const { items } = findItems(scan, { from: "", limit: 2, budget: Infinity });
+  const isHeld = hasOther(planScan({ index, conditions, order: undefined }, 2));
   index.requireReady(field);
-  const holder = items.find(([, rowKey]) => rowKey !== rowKeyOf(exceptKey));
-  return holder && textOfRowKey(holder[1]);
+  if (isHeld) return "certain";
+  if (!index.hasUnindexed) return undefined;
+  return hasOther(scanByWords(index, value, step.scope?.entity?.durable)) ? "possible" : undefined;
+}
+
+/**
+ * Finds the unindexed entities that have each word which `index` has taken from the state `durable` into a value. If it has
+ * taken none, as into a hash, any of them may hold the value.
+ */
+function scanByWords(index: IndexReader, value: IndexValue, durable: unknown): Scan<string> {
+  const words = wordsIn(durable).intersection(new Set(wordsOf(value)));
+  return {
+    seeks: [...words, anyWord].map((word) =>
+      seekIn(index.rowsWith(unindexedPrefixOf("word", word)), 2)
+    ),
+    itemAt: (rowKey) => index.isUnindexed(rowKey) ? rowKey : undefined,
+  };
 }

@@ -67,13 +67,28 @@ export class IndexReader {
   fieldsOf(rowKey: string, isLoaded = false): IndexedFields | undefined {
     const { index, entities } = this.#base;
     const text = this.#recent.textOf(rowKey);
-    if (text !== undefined) return text === null ? undefined : parseFields(text)[1];
+    if (text !== undefined) return text === null ? undefined : parseFields(text).fields;
     const isCompared = index.from === undefined || rowKey < index.from;
-    if (!isLoaded && (isCompared || !index.isBuilding)) return parseFields(index.textOf(rowKey))[1];
+    if (!isLoaded && (isCompared || !index.isBuilding)) {
+      return parseFields(index.textOf(rowKey)).fields;
+    }
     const fields = isCompared
       ? presentFields(entities, entities.code.definition, textOfRowKey(rowKey))
       : compareEntity(this.#base, rowKey);
+    if (fields instanceof Error) return parseFields(index.textOf(rowKey)).fields;
     return fields && copyJson(fields);
+  }
+
+  /** Whether any entity may be unindexed. */
+  get hasUnindexed(): boolean {
+    return this.#base.index.firstUnindexed.length > 0 || this.#recent.hasUnindexed;
+  }
+
+  /** Whether the `unindexed` rows of an entity still count. */
+  isUnindexed(rowKey: string): boolean {
+    const text = this.#recent.textOf(rowKey);
+    if (text === null) return false;
+    return parseFields(text ?? this.#base.index.textOf(rowKey)).unindexed !== undefined;
   }
 
   /** @throws {Refusal} unless the index can serve these conditions in this order. */

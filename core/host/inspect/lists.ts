@@ -13,6 +13,7 @@ import { findItems, type Found, type Merged, mergeFound, placeLength, type Scan 
 import { planScan, rangeOrdersOf, type Search, seekInNarrowRange } from "./plan.ts";
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
+import { findUnplaced } from "./unplaced.ts";
 import { failingEntities, failingOf } from "./views.ts";
 
 type Question = Inspections["ovid.entities"] & { readonly type: "ovid.list" | "ovid.entities" };
@@ -54,7 +55,7 @@ export function listEntities(
       ...problem !== undefined && { problem },
     };
   };
-  const found = mergeFound(
+  const { found, texts } = mergeFound(
     earlier,
     { ...own, problems },
     question,
@@ -62,7 +63,9 @@ export function listEntities(
   );
   // An entity of the page may have shown that a field has changed.
   if (needsIndex) index.require(conditions, order);
-  return found;
+  const fields = [...conditions, ...order ? [order] : []].map(({ field }) => field);
+  const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
+  return { found: unplaced.length === 0 ? found : { ...found, unplaced }, texts };
 }
 
 function findEntities(search: Search, question: Question): Found<string> {

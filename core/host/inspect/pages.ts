@@ -3,7 +3,7 @@
 import { digestOf } from "../../data/digest.ts";
 import { lengths } from "../../data/lengths.ts";
 import { formatCursor } from "../../messages/cursor.ts";
-import { type Page, pageLimits } from "../../messages/inspection.ts";
+import { type FailedEntity, type Page, pageLimits } from "../../messages/inspection.ts";
 import type { Ordering } from "../../messages/list_query.ts";
 import { keyAfter, sortable } from "../../store.ts";
 import { keyStartIn, type Order } from "./order.ts";
@@ -17,6 +17,8 @@ export type Found<Item> = {
   readonly rest?: string | undefined;
   /** What looks wrong with the question. It is refused only if all shards agree: one may have a field that others lack. */
   readonly problems?: readonly string[] | undefined;
+  /** See unplaced.ts. */
+  readonly unplaced?: readonly FailedEntity[];
 };
 
 /** The items at the places that all of some sets have. It can be read once. */

@@ -1,6 +1,7 @@
-// Finds the entities that the code cannot load, or whose states do not fit its schema. No row says so, since that depends
-// on the code. So the first list of failing entities tries all of them, a few in each step, and later lists use its findings.
+// Finds the entities that the code cannot load or index, or whose states do not fit its schema. That depends on the
+// code, so the first list of failing entities tries all of them, a few in each step, and later lists use its findings.
 
+import { indexFieldsOf } from "../../contract/index_fields.ts";
 import { messageOf } from "../../error.ts";
 import { keyAfter, textOfRowKey } from "../../store.ts";
 import { dataOf, type Step, volatilePart } from "../step.ts";
@@ -15,13 +16,15 @@ interface Findings {
   rest: string | undefined;
 }
 
-/** Why no handler can get the state of an entity; undefined if one can, or the entity does not exist. */
+/** Why the code cannot use the state of an entity; undefined if it can, or the entity does not exist. */
 export function problemOf(step: Step, key: string): string | undefined {
   const { definition } = step.instance;
   try {
     const durable = dataOf(step).entities.peek(key);
     if (durable === undefined) return undefined;
-    return definition["~updates"]?.findMisfit(durable)?.slice(0, most.problemLength);
+    const misfit = definition["~updates"]?.findMisfit(durable);
+    if (misfit === undefined && definition.index) indexFieldsOf(definition, durable, key);
+    return misfit?.slice(0, most.problemLength);
   } catch (error) {
     return messageOf(error).slice(0, most.problemLength);
   }

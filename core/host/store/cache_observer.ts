@@ -10,7 +10,7 @@ export interface CacheObserver {
   changed?(key: string): void;
   /** An entity's state could not be encoded, so its row keeps its records. */
   unwritable?(key: string, why: string): void;
-  /** An entity is missing from the index, because the code cannot read it or `index` threw. */
+  /** An entity could not be indexed, because the code cannot read it or `index` threw. */
   unindexed?(key: string, why: string): void;
   /** A row of any table cannot be read. */
   damaged?(why: string): void;

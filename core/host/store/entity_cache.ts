@@ -23,34 +23,12 @@ import { Digests } from "./digests.ts";
 import { mergeKeys, type Rows } from "./rows.ts";
 import type { StoreRules } from "./rules.ts";
 import { SortedMap } from "./sorted_map.ts";
+import { type Entry, newEntry, overhead } from "./cache_entry.ts";
 import type { CacheObserver } from "./cache_observer.ts";
 import type { EntityIndex } from "./entity_index.ts";
 import { differingFields, formatFields, noFields, parseFields } from "./index_rows.ts";
 import { presentFields } from "./recent_index.ts";
-
-/** What an entity takes in memory beside its text, in characters. */
-const overhead = 200;
-
-interface Entry {
-  readonly key: string;
-  readonly rowKey: string;
-  /** Undefined if the entity does not exist, or is not loaded. */
-  state: unknown;
-  exists: boolean;
-  /** The records that the entity's row lacks. */
-  records: string[];
-  /** The version of the entity's row; Infinity without a row. */
-  version: number;
-  digest: number;
-  /** The approximate characters of the entity's row and records. */
-  length: number;
-  /** CLOCK's reference bit: set by a cache hit, and cleared when the hand passes. */
-  isUsed: boolean;
-  /** Set if the state was imported whole, and no row has it yet. */
-  isImported: boolean;
-  /** The entity's `fields` row in the index; undefined if it is not known. */
-  indexed: string | undefined;
-}
+import { formatUnindexed, storedValues } from "./unindexed.ts";
 
 export interface CacheOptions {
   readonly rows: Rows;
@@ -157,6 +135,11 @@ export class EntityCache {
   isUnwritten(key: string): boolean {
     const rowKey = rowKeyOf(key);
     return (this.#changed.get(rowKey) ?? this.#flushing.get(rowKey)) !== undefined;
+  }
+
+  /** Whether an entity has records that its row lacks. An unwritten one has none if its step was taken back. */
+  hasRecords(key: string): boolean {
+    return this.#existing(key).records.length > 0;
   }
 
   get isChanged(): boolean {
@@ -300,27 +283,42 @@ export class EntityCache {
       this.#noteRow(entry, row);
       if (!isSame) entry.state = undefined;
     }
-    if (!isSame) {
-      const before = this.#rowOf(rowKey);
-      if (before === undefined) this.#size++;
-      this.#digests?.add(digestOfRow(row) - digestOfRow(before), undefined, false);
-    }
+    const before = isSame ? row : this.#rowOf(rowKey);
+    if (before === undefined) this.#size++;
+    if (!isSame) this.#digests?.add(digestOfRow(row) - digestOfRow(before), undefined, false);
     this.#rows.set("entity", rowKey, row);
-    if (!isSame) this.reindex(key);
+    if (!isSame) this.reindex(key, row !== before);
     this.#observer.changed?.(key);
   }
 
-  /** Brings the index of an existing entity up to date with the present code. Returns the fields that were out of date. */
-  reindex(key: string): string[] {
+  /**
+   * Brings the index of an existing entity up to date with the present code. Returns the fields that were wrong unnoticed.
+   *
+   * @param isChanged Whether the entity's row has changed since it was indexed.
+   */
+  reindex(key: string, isChanged = false): string[] {
     const { index } = this.#options;
     if (!index.isUsed) return [];
-    const rowKey = rowKeyOf(key);
-    const entry = this.#find(key, rowKey) ?? { ...newEntry(key, rowKey), exists: true };
+    const entry = this.#existing(key);
     this.#write(entry);
-    const before = entry.indexed ??= index.textOf(rowKey);
-    this.#index(entry, false);
+    const before = entry.indexed ??= index.textOf(entry.rowKey);
+    this.#index(entry, false, isChanged);
     if (before === entry.indexed) return [];
-    return differingFields(parseFields(before)[1], parseFields(entry.indexed)[1]);
+    const previous = parseFields(before);
+    const next = parseFields(entry.indexed);
+    return previous.unindexed ? [] : differingFields(previous.fields, next.fields);
+  }
+
+  /** The `fields` row for an existing entity that the code cannot index. See {@linkcode reindex} for `isChanged`. */
+  unindexedRowOf(key: string, isChanged = false): string {
+    const { index } = this.#options;
+    const { rowKey, records, state, isImported } = this.#existing(key);
+    return formatUnindexed(this.#code.definition, {
+      key,
+      former: isChanged || isImported || records.length > 0 ? undefined : index.textOf(rowKey),
+      stale: index.stale,
+      readValues: () => state ?? storedValues(this.#rowOf(rowKey), records),
+    });
   }
 
   /** Takes over the state of a new entity, without the time that it takes to encode it. */
@@ -424,6 +422,12 @@ export class EntityCache {
       this.#pinned.get(key);
   }
 
+  /** The entry of an entity that exists. It is not added to the cache. */
+  #existing(key: string): Entry {
+    const rowKey = rowKeyOf(key);
+    return this.#find(key, rowKey) ?? { ...newEntry(key, rowKey), exists: true };
+  }
+
   /** The entry of an entity, in the cache, and ready for changes. */
   #use(key: string): Entry {
     if (this.#lastUsed?.key === key) return this.#lastUsed;
@@ -523,18 +527,17 @@ export class EntityCache {
     this.#observer.recentIndex?.note(entry.key);
   }
 
-  #index(entry: Entry, isFlushing: boolean): void {
+  #index(entry: Entry, isFlushing: boolean, isChanged = false): void {
     const { index } = this.#options;
     const { definition } = this.#code;
     if (this.#isOutdated && entry.exists) return index.skip(entry.rowKey, isFlushing);
     const before = entry.indexed ?? index.textOf(entry.rowKey);
-    const fields = entry.exists && definition.index && presentFields(
-      { peek: () => this.#loaded(entry) },
-      definition,
-      entry.key,
-      (error) => this.#observer.unindexed?.(entry.key, messageOf(error)),
-    );
-    entry.indexed = fields ? formatFields(fields, definition.sortable) : noFields;
+    const fields = entry.exists && definition.index &&
+      presentFields({ peek: () => this.#loaded(entry) }, definition, entry.key);
+    if (fields instanceof Error) {
+      this.#observer.unindexed?.(entry.key, fields.message);
+      entry.indexed = this.unindexedRowOf(entry.key, isChanged);
+    } else entry.indexed = fields ? formatFields(fields, definition.sortable) : noFields;
     index.replace(entry.rowKey, before, entry.indexed, isFlushing);
   }
 
@@ -560,22 +563,6 @@ export class EntityCache {
       return withRecords(key, this.#rowOf(rowKey), records, version);
     }
   }
-}
-
-function newEntry(key: string, rowKey: string): Entry {
-  return {
-    key,
-    rowKey,
-    state: undefined,
-    exists: false,
-    records: [],
-    version: Infinity,
-    digest: 0,
-    length: overhead + key.length,
-    isUsed: false,
-    isImported: false,
-    indexed: undefined,
-  };
 }
 
 /** The keys of all entities, in the order of their rows. Entities may change meanwhile. */

@@ -13,8 +13,15 @@ import {
   indexCodeOf,
 } from "../../definitions/index_code.ts";
 import { assert } from "../../error.ts";
-import { keyAfter, rowKeyOf } from "../../store.ts";
-import { changeRows, endOf, fieldsPrefix, noFields, skippedPrefix } from "./index_rows.ts";
+import { keyAfter, keysIn, rowKeyOf } from "../../store.ts";
+import {
+  changeRows,
+  endOf,
+  fieldsPrefix,
+  noFields,
+  skippedPrefix,
+  unindexedPrefix,
+} from "./index_rows.ts";
 import type { Rows } from "./rows.ts";
 
 /** The index's part of a store's metadata. Release 0.1.0 wrote only the first two fields. */
@@ -29,6 +36,9 @@ export interface IndexSummary {
   readonly unsorted?: readonly string[];
 }
 
+/** How many unindexed entities are counted. */
+export const unindexedCountMax = 1000;
+
 export class EntityIndex {
   #from: string | undefined;
   #isBuilding: boolean;
@@ -38,6 +48,8 @@ export class EntityIndex {
   #isSampled = false;
   /** Undefined until the rows have been read. */
   #hasSkipped: boolean | undefined;
+  /** Undefined until the rows have been read, and after they have changed. */
+  #firstUnindexed: readonly string[] | undefined;
   #fingerprint: number;
   #code: IndexCode | undefined;
   /** See {@linkcode IndexSummary.stale}. Both are empty unless `#isBuilding`. */
@@ -83,6 +95,23 @@ export class EntityIndex {
   /** The fields that some lists wait for; `["*"]` for all. */
   get waiting(): string[] {
     return this.isReady(anyField) ? [...new Set([...this.#stale, ...this.#unsorted])] : [anyField];
+  }
+
+  /** The fields that the build under way may change. */
+  get stale(): string[] {
+    return [...this.#stale];
+  }
+
+  /** The first {@linkcode unindexedCountMax} of {@linkcode unindexedKeys}. They are read once. */
+  get firstUnindexed(): readonly string[] {
+    if (!this.isUsed) return [];
+    return this.#firstUnindexed ??= this.unindexedKeys().take(unindexedCountMax).toArray();
+  }
+
+  /** The row keys of the entities that the code could not index. */
+  unindexedKeys(): IteratorObject<string, void> {
+    return keysIn(this.#rows, "indexed", unindexedPrefix)
+      .map((row) => row.slice(unindexedPrefix.length));
   }
 
   get summary(): IndexSummary | undefined {
@@ -191,6 +220,7 @@ export class EntityIndex {
   }
 
   #set(key: string, value: string | null, isFlushing: boolean): void {
+    if (key.startsWith(unindexedPrefix)) this.#firstUnindexed = undefined;
     if (isFlushing) this.#rows.setFlushing("indexed", key, value);
     else this.#rows.set("indexed", key, value);
   }

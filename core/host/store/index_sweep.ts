@@ -18,16 +18,16 @@ export function sweepIndex(data: KeyedData): void {
   const atOnce = Math.min(sweptAtOnce.rows, data.options.limits.rows);
   const differing = new Set<string>();
   let length = 0;
-  const repair = (rowKey: string) =>
+  const repair = (rowKey: string, isChanged = false) =>
     unlessDamaged(data, () => {
       const key = textOfRowKey(rowKey);
       const row = entities.rowOf(key);
       length += row?.length ?? 0;
-      return row === undefined ? [] : entities.reindex(key);
+      return row === undefined ? [] : entities.reindex(key, isChanged);
     });
   for (const rowKey of index.findSkipped(atOnce)) {
     if (length >= sweptAtOnce.length) return;
-    repair(rowKey);
+    repair(rowKey, true);
     index.forgetSkipped(rowKey);
   }
   if (index.findSkipped(1).length > 0) return;
@@ -39,6 +39,28 @@ export function sweepIndex(data: KeyedData): void {
   index.markStale([...differing]);
   if (index.isBuilding) data.touch();
   if (entities.keys(index.from, 1).length === 0) index.finish();
+}
+
+/**
+ * Tries the present code on the entities that were unindexed, and on those whose records a start has applied. So a deploy
+ * shows soon which of them it mends or breaks. Yields after each.
+ */
+export function* recheckEntities(data: KeyedData): Generator<void, void> {
+  const { index, entities } = data;
+  const unindexed = index.unindexedKeys();
+  for (let rowKey; (rowKey = unlessDamaged(data, () => unindexed.next().value)) !== undefined;) {
+    const key = textOfRowKey(rowKey);
+    yield void unlessDamaged(data, () => entities.rowOf(key) && entities.reindex(key));
+  }
+  for (const key of entities.unwrittenKeys) {
+    const fields = unlessDamaged(
+      data,
+      () => presentFields(entities, entities.code.definition, key),
+    );
+    // Writing the entity's row also indexes it.
+    if (fields instanceof Error) unlessDamaged(data, () => entities.rowOf(key));
+    yield;
+  }
 }
 
 /** Compares a sample once, so that a value that was renamed is noticed even if few entities have it. Changes no row. */
@@ -59,10 +81,11 @@ export function compareEntity(
   { index, entities }: KeyedData,
   rowKey: string,
 ): IndexedFields | undefined {
-  const [, indexed] = parseFields(index.textOf(rowKey));
+  const { fields: indexed, unindexed } = parseFields(index.textOf(rowKey));
   try {
     const fields = presentFields(entities, entities.code.definition, textOfRowKey(rowKey));
-    index.markStale(differingFields(indexed, fields ?? {}));
+    if (fields instanceof Error) return indexed;
+    if (!unindexed) index.markStale(differingFields(indexed, fields ?? {}));
     return fields;
   } catch (error) {
     if (!isLostRow(error)) throw error;

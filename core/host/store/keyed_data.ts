@@ -32,7 +32,7 @@ import type { StoreLimits, StoreRules } from "./rules.ts";
 import { type LedgerSummary, StoredLedger } from "./stored_ledger.ts";
 import { EntityIndex } from "./entity_index.ts";
 
-type SweepProgress = { readonly status: Readonly<Record<string, number>> };
+type SweepProgress = { readonly status: Readonly<Record<string, number>>; recheck(): void };
 
 export interface KeyedDataOptions {
   readonly cacheMb: number;

@@ -81,6 +81,11 @@ export class OverlayEntities {
       : changed.state ?? this.#load(key, changed);
   }
 
+  /** See {@linkcode EntityCache.unindexedRowOf}. A step cannot leave its entity unindexed, so the committed state counts. */
+  unindexedRowOf(key: string): string {
+    return this.#cache.unindexedRowOf(key);
+  }
+
   /** The first row keys of the committed entities. */
   keys(from: string, limit: number): string[] {
     return this.#cache.keys(from, limit);

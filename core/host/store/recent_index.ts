@@ -3,6 +3,7 @@
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
+import { messageOf } from "../../error.ts";
 import { isStoreError, type KeyRange, rowKeyOf } from "../../store.ts";
 import { changeRows, fieldsPrefix, formatFields, noFields } from "./index_rows.ts";
 import { SortedMap } from "./sorted_map.ts";
@@ -13,6 +14,7 @@ interface Entities {
   readonly unwrittenKeys: readonly string[];
   isUnwritten(key: string): boolean;
   peek(key: string): unknown;
+  unindexedRowOf(key: string): string;
 }
 
 export class RecentIndex {
@@ -25,10 +27,16 @@ export class RecentIndex {
   readonly #texts = new Map<string, string | null>();
   /** The keys of all rows. Here each entity that exists has a `fields` row. */
   readonly #rows = new SortedMap<"">();
+  #hasUnindexed = false;
 
   constructor(entities: Entities) {
     this.#entities = entities;
     this.#changed = new Set(entities.unwrittenKeys);
+  }
+
+  /** Whether any update has met an entity that the code cannot index. */
+  get hasUnindexed(): boolean {
+    return this.#hasUnindexed;
   }
 
   /** An entity has changed, or its row has been written. */
@@ -50,7 +58,11 @@ export class RecentIndex {
     for (const key of this.#changed) {
       if (this.#changed.size <= this.#backlog) return false;
       const fields = presentFields(this.#entities, definition, key);
-      this.#replace(rowKeyOf(key), fields ? formatFields(fields, definition.sortable) : null);
+      this.#hasUnindexed ||= fields instanceof Error;
+      const text = fields instanceof Error
+        ? this.#entities.unindexedRowOf(key)
+        : fields && formatFields(fields, definition.sortable);
+      this.#replace(rowKeyOf(key), text ?? null);
       this.#changed.delete(key);
     }
     return true;
@@ -83,19 +95,17 @@ export function recentIndexOf(entities: Entities): RecentIndex {
   return entities.observer.recentIndex ??= new RecentIndex(entities);
 }
 
-/** What `index` returns for an entity; undefined if that does not exist. An entity that the code cannot use has no fields. */
+/** What `index` returns for an entity, or why the code cannot index it; undefined if it does not exist. */
 export function presentFields(
   entities: Pick<Entities, "peek">,
   definition: AgentDefinition,
   key: string,
-  onError?: (error: unknown) => void,
-): IndexedFields | undefined {
+): IndexedFields | Error | undefined {
   try {
     const durable = entities.peek(key);
     return durable === undefined ? undefined : indexFieldsOf(definition, durable, key);
   } catch (error) {
     if (isStoreError(error)) throw error;
-    onError?.(error);
-    return {};
+    return new Error(messageOf(error), { cause: error });
   }
 }

@@ -3,7 +3,7 @@
 
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
-import { isStoreError, keyAfter, sortable, textOfRowKey } from "../../store.ts";
+import { isStoreError, keyAfter, sortable, textOfRowKey, unlessDamaged } from "../../store.ts";
 import { describeRename, renameEvent, renameSampleSize } from "../../updates/upgrade_errors.ts";
 import {
   digestOfRow,
@@ -13,7 +13,7 @@ import {
   versionOfRow,
 } from "../records/entity_row.ts";
 import { hasOwnUpgrade, upgradedEvents } from "../records/upgrade_end.ts";
-import { sweepIndex } from "./index_sweep.ts";
+import { recheckEntities, sweepIndex } from "./index_sweep.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { sweptAtOnce } from "./rules.ts";
 
@@ -48,6 +48,8 @@ export class Sweep {
   #count: number;
   /** How many steps have found no snapshot under way, though the store needs one. */
   #unnamedSteps = 0;
+  /** The rest of a {@linkcode recheck}. */
+  #rechecks: Iterator<void> | undefined;
 
   /** The position of the data at the last step. */
   #sweptAt = Infinity;
@@ -56,6 +58,7 @@ export class Sweep {
   constructor(data: KeyedData, upgrades = true) {
     this.#data = data;
     data.attachSweep(this);
+    this.recheck();
     const { oldest, newest, sweptTo, swept = 0 } = data.versions;
     this.#count = sweptTo === "" ? 0 : swept;
     this.#entity = upgrades && oldest < newest ? sweptTo : undefined;
@@ -67,12 +70,27 @@ export class Sweep {
     }
   }
 
+  /** Begins {@linkcode recheckEntities}, since other code may have run the agent until now. */
+  recheck(): void {
+    const { index, entities } = this.#data;
+    if (index.isUsed && entities.size > 0) this.#rechecks = recheckEntities(this.#data);
+  }
+
   get isUpgrading(): boolean {
     return this.#entity !== undefined || this.#lastFlush !== undefined;
   }
 
-  /** Until an upgrade has ended: how many entities are converted, how many remain, and how many of those have failed. */
   get status(): Readonly<Record<string, number>> {
+    const { damage, index, entities } = this.#data;
+    // A damaged store has a field of its own in the status.
+    const keys = damage === undefined ? unlessDamaged(() => index.firstUnindexed) : [];
+    // A step that changes an unindexed entity must repair or delete it.
+    const unindexed = keys?.filter((rowKey) => !entities.hasRecords(textOfRowKey(rowKey))).length;
+    return unindexed ? { ...this.#upgradeStatus, unindexed } : this.#upgradeStatus;
+  }
+
+  /** Until an upgrade has ended: how many entities are converted, how many remain, and how many of those have failed. */
+  get #upgradeStatus(): Readonly<Record<string, number>> {
     const { versions: { oldest, newest }, entities: { size } } = this.#data;
     if (oldest === newest && !this.isUpgrading) return {};
     const outdated = this.#failures;
@@ -86,7 +104,7 @@ export class Sweep {
   }
 
   get hasMore(): boolean {
-    return this.#hasOlder || this.#isComparing || this.#needsNaming;
+    return this.#hasOlder || this.#isComparing || this.#needsNaming || this.#rechecks !== undefined;
   }
 
   /** The store must outlast a restart from the beginning of an upgrade, since only it says that one is under way. */
@@ -117,6 +135,7 @@ export class Sweep {
   }
 
   #step(note: (event: string, detail: Json) => void): void {
+    this.#recheckBatch();
     const isBuilding = this.#isComparing && this.#data.index.isBuilding;
     if (isBuilding || !this.#hasOlder) return sweepIndex(this.#data);
     if (this.#entity !== undefined) return this.#upgrade(this.#entity, note);
@@ -125,6 +144,18 @@ export class Sweep {
     if (this.#data.snapshot.naming !== "done" && !this.#data.isBlank) return;
     this.#lastFlush = undefined;
     note(upgradedEvents.entities, { version: this.#data.versions.oldest });
+  }
+
+  #recheckBatch(): void {
+    const { entities } = this.#data;
+    const end = entities.readLength + sweptAtOnce.length;
+    for (
+      let count = 0;
+      this.#rechecks && count < sweptAtOnce.rows && entities.readLength < end;
+      count++
+    ) {
+      if (this.#rechecks.next().done) this.#rechecks = undefined;
+    }
   }
 
   #deleteKeys(): void {

@@ -89,11 +89,15 @@ export function sampleOf(
   const entities: Entities = new Map();
   try {
     for (const key of entityKeysIn(data.entities).take(limit)) {
-      entities.set(key, data.entities.peek(key));
+      try {
+        entities.set(key, data.entities.peek(key));
+      } catch {
+        // The list of failing entities says what is wrong with this one.
+      }
     }
     return { entities, work: workOf(data, limit) };
   } catch {
-    // The handler that needs it says what is wrong.
+    // The agent's status tells of a store that cannot be read.
     return { entities, work: new Map() };
   }
 }

@@ -8,7 +8,7 @@ import { keyAfter, keysIn, sortable } from "../../store.ts";
 import { attemptsWanted, startQueued } from "./activities.ts";
 import type { Activity, Work } from "../records/ledger.ts";
 import type { Step, WorkAgenda } from "../step.ts";
-import { type AgentData, Overlay } from "../store/overlay.ts";
+import { type AgentData, baseOf, Overlay } from "../store/overlay.ts";
 import {
   activityQueues,
   alarmQueues,
@@ -98,6 +98,7 @@ export class Agenda implements WorkAgenda {
   constructor(data: AgentData) {
     this.#data = data;
     this.#sweep = data instanceof Overlay ? undefined : new Sweep(data);
+    if (data instanceof Overlay) baseOf(data).sweep?.recheck();
     data.ledger.trackWork(this.#touched);
     for (const queue of data.ledger.queues.keys()) {
       const { kind, name } = parseQueue(queue);

@@ -76,6 +76,7 @@ function conditionOf(
   if (has("stuck")) return ["failed", "runs are stuck"];
   if (failing > 0) return ["failed", "work is failing"];
   if (outdated > 0) return ["failed", "its upgrade is failing"];
+  if (has("unindexed")) return ["failed", "its index is failing"];
   if (has("overloaded")) return ["warned", "overloaded"];
   if (has("errors")) return ["warned", "has handler errors"];
   if (holdsWork) return ["warned", "work is on hold"];
