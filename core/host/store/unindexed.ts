@@ -1,6 +1,6 @@
 // What the index keeps of an unindexed entity: one that the code cannot load, or for which `index` fails.
 //
-// Such an entity keeps its last known fields. There are none if it has changed since it was indexed, or has come from
+// Such an entity keeps its last known fields. Those no longer count if it has changed since it was indexed, or has come from
 // another store, and the code that could compute them is gone. Its unique values must stay taken all the same. So the index
 // has the words of its data instead, and ../inspect/holders.ts refuses any value that could be made of them.
 
