@@ -80,6 +80,12 @@ export interface Updates {
   markComplete(state: unknown): void;
   /** Names a value that is missing or wrongly typed, so that no handler may get the state. It completes the state. */
   findMisfit(state: unknown): string | undefined;
+  /**
+   * Checks what the author's `apply` has made of a state in this step, unless the state was large before.
+   *
+   * @throws {TypeError} if the next load would find a misfit.
+   */
+  requireLoadable(state: unknown): void;
   /** How a state without implied fields differs from the schema, with one entry for each place. */
   differencesOf(recorded: unknown): Difference[];
   /** Whether an update must precede the next record of `apply`: for implied fields, or to mark its version. */

@@ -508,6 +508,7 @@ export class RecordingContext implements HostingContext, Step {
     const { instance } = this;
     // The request that it serves is recorded next, and that cannot be taken back.
     if (result !== undefined) refusePromise(result);
+    if (this.scope?.isChanged) instance.definition["~updates"]?.requireLoadable(this.#durable);
     if (this.scope?.isChanged && instance.definition.index) {
       const fields = indexFieldsOf(instance.definition, this.scope.entity?.durable, this.key);
       if (this.scope.claims) requireUnique(this, this.scope.claims, fields);

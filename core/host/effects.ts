@@ -6,6 +6,7 @@ import type { SubscriberTable } from "./subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import { roughLength, validateMessageBytes } from "../data/lengths.ts";
+import { fieldsOf } from "../data/record.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
 import type { DeviceOutput } from "../contract/devices.ts";
@@ -218,7 +219,10 @@ export class Effects {
   /** @throws {Error} if a handler has appended too much, or has left a state that is refused. */
   verify(instance: AgentInstance): void {
     const { checks, needsCopies } = this.#options;
-    if (!instance.hasEntities) this.requireLength();
+    if (!instance.hasEntities) {
+      this.requireLength();
+      instance.definition["~updates"]?.requireLoadable(fieldsOf(instance.state).durable);
+    }
     if (checks) instance.definition.check?.(instance.state);
     if (instance.hasApplied && (checks || needsCopies)) {
       instance.requireStorable(checks ? checkingBudget : servingBudget);

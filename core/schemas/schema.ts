@@ -96,12 +96,17 @@ function firstIssuesOf<T>(
   return result && (result.error ? { issues: result.error.issues } : { value: result.data });
 }
 
-function isLarge(value: unknown): boolean {
+/** Whether a value has more than {@linkcode partsMax} fields and elements, at all depths together. */
+export function isLarge(value: unknown): boolean {
   let parts = 0;
   for (const rest = [value]; rest.length > 0;) {
     const part = rest.pop();
-    if (typeof part !== "object" || part === null) continue;
-    const inner = Array.isArray(part) ? part : Object.values(part);
+    if (typeof part !== "object" || part === null || ArrayBuffer.isView(part)) continue;
+    const inner = part instanceof Map || part instanceof Set
+      ? [...part.values()]
+      : Array.isArray(part)
+      ? part
+      : Object.values(part);
     if ((parts += inner.length) > partsMax) return true;
     rest.push(...inner);
   }

@@ -1,7 +1,12 @@
 // Compares a stored value with the type that the schema has today. Only types count, so a stricter rule leaves stored
 // values usable. Each load of an entity comes here, so a path is written out only for a difference.
+//
+// A type only approximates its schema: an object of arktype may be an array, and a default of zod may be anything. So the
+// library, which has judged the write, has the last word. A value that it gives is never a misfit.
 
-import { dataDepthMax, dateAt } from "../data/data.ts";
+import { copyData, dataDepthMax, dateAt } from "../data/data.ts";
+import { unlessThrown } from "../error.ts";
+import { isSame } from "./stored_parts.ts";
 import {
   type ArrayShape,
   type Field,
@@ -37,16 +42,34 @@ export interface Difference {
 
 /** @param isThorough Whether to find absent and unknown fields too, which do no harm to a handler. */
 export function differencesOf(type: ValueType, value: unknown, isThorough = false): Difference[] {
-  return new Comparison(isThorough).of(type, value);
+  const found = new Comparison().of(type, value, isThorough);
+  return found.some(isMisfit) ? new Comparison(isOutputOf).of(type, value, isThorough) : found;
+}
+
+/** Whether a schema gives this very value: for the value itself, or as its default. */
+function isOutputOf(type: ValueType, value: unknown): boolean {
+  const isResultFor = (input: unknown): boolean => {
+    // A transform may change its argument, and a library may return the same default each time.
+    const verdict = type.parse(copyData(input));
+    if (!verdict.ok) return false;
+    const output = copyData(verdict.value);
+    if (input === undefined) fillDefaults(new Comparison().of(type, output));
+    return isSame(value, output);
+  };
+  // What cannot be copied cannot have been stored either.
+  return [value, undefined].some((input) => unlessThrown(() => isResultFor(input)));
 }
 
 export const isMisfit = ({ kind }: Difference): boolean => kind === "misfit";
+
+/** Such as `durable.lines[].units is a string, expected a number`. */
+export const describeMisfit = ({ path, detail }: Difference): string => `durable.${path} ${detail}`;
 
 /** The option of a union that a value is closest to; undefined if it is like none. */
 export function optionFor(options: readonly ValueType[], value: unknown): ValueType | undefined {
   const candidates = options.filter((option) => resembles(option, value));
   if (candidates.length <= 1) return candidates[0];
-  const results = candidates.map((option) => differencesOf(option, value, true));
+  const results = candidates.map((option) => new Comparison().of(option, value, true));
   // Options of the same type differ by their rules, and the libraries take the first that accepts the value.
   const fitting = candidates.filter((_, at) =>
     !results[at]?.some((each) => isMisfit(each) || isUnknown(each))
@@ -59,13 +82,15 @@ const anyElement = "[]";
 
 class Comparison {
   #found: Difference[] = [];
-  #isThorough: boolean;
+  #isThorough = false;
+  readonly #overrules: typeof isOutputOf | undefined;
   readonly #path: string[] = [];
   /** The values that each recursive type has met, since a state may have cycles. */
   #met: Map<ValueType, Set<unknown>> | undefined;
 
-  constructor(isThorough: boolean) {
-    this.#isThorough = isThorough;
+  /** @param overrules Is asked about each value with a misfit, from the innermost one outwards. */
+  constructor(overrules?: typeof isOutputOf) {
+    this.#overrules = overrules;
   }
 
   /** The differences of a value at the present path. They are not added to those found so far. */
@@ -80,6 +105,13 @@ class Comparison {
   }
 
   #compare(type: ValueType, value: unknown): void {
+    const { length } = this.#found;
+    this.#compareByKind(type, value);
+    if (this.#overrules === undefined || !this.#found.slice(length).some(isMisfit)) return;
+    if (this.#overrules(type, value)) this.#found.length = length;
+  }
+
+  #compareByKind(type: ValueType, value: unknown): void {
     if (!hasKind(type, value)) return this.#misfit(type, value);
     switch (type.kind) {
       case "object":

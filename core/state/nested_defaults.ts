@@ -47,6 +47,11 @@ export class NestedDefaults {
     );
   }
 
+  /** The misfit that {@linkcode complete} would return. The state stays as it is. */
+  findMisfit(state: Fields): Difference | undefined {
+    return this.#fits(state) ? undefined : this.differencesOf(state, false).find(isMisfit);
+  }
+
   /** Completes a state that has all of its own fields. Returns its first misfit. */
   complete(state: Fields): Difference | undefined {
     this.#unhide(state);

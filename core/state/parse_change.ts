@@ -33,7 +33,7 @@ export function parseChange(type: ValueType, value: unknown, stored: unknown): V
 
 /** Makes sure that a parsed value has its type: a default may lack defaults, and a stored part may have been changed in place. */
 export function completed(type: ValueType, verdict: Verdict): Verdict {
-  if (!verdict.ok || (verdict.value ?? null) === null) return verdict;
+  if (!verdict.ok || verdict.value === undefined) return verdict;
   const found = differencesOf(type, verdict.value);
   if (found.length === 0) return verdict;
   const misfit = found.find(isMisfit);

@@ -52,7 +52,11 @@ export function typeOf(root: Schema<unknown>): ValueType {
 function typeOfNode(node: SchemaNode, parse: Parser, read: ReadType): ValueType {
   try {
     const rules = node.makeRules?.() ?? [];
-    const shape: Shape & { readonly rules?: readonly Parser[] } = shapeOf(node, rules, read);
+    const shape: Shape & { readonly rules?: readonly Parser[] } = shapeOf(
+      node,
+      { parse, rules },
+      read,
+    );
     return { ...shape, parse, rules: [...shape.rules ?? [], ...rules] };
   } catch {
     // This version of the library cannot run the rules of a schema apart from it.
@@ -60,7 +64,11 @@ function typeOfNode(node: SchemaNode, parse: Parser, read: ReadType): ValueType 
   }
 }
 
-function shapeOf(node: SchemaNode, rules: readonly Parser[], read: ReadType): Shape {
+function shapeOf(
+  node: SchemaNode,
+  { parse, rules }: Pick<ValueType, "parse" | "rules">,
+  read: ReadType,
+): Shape {
   switch (node.kind) {
     case "special":
     case "dynamic":
@@ -69,7 +77,7 @@ function shapeOf(node: SchemaNode, rules: readonly Parser[], read: ReadType): Sh
     case "literal":
       return { kind: "literal", values: node.values };
     case "object":
-      return objectOf(node, read);
+      return objectOf(node, parse, read);
     case "array": {
       const items = node.items.map((item) => readField(item, read));
       const element = node.element === undefined ? undefined : read(node.element);
@@ -121,7 +129,11 @@ function readField({ schema, ifMissing }: Member, read: ReadType): Field {
   return fieldOf(type, () => type.parse(typeof given === "function" ? given() : given));
 }
 
-function objectOf({ fields: members, signatures, rest }: ObjectNode, read: ReadType): Shape {
+function objectOf(
+  { fields: members, signatures, rest }: ObjectNode,
+  parse: Parser,
+  read: ReadType,
+): Shape {
   const fields = new Map(Array.from(members, ([name, member]) => [name, readField(member, read)]));
   const [first] = signatures;
   if (first === undefined) return { kind: "object", fields, rest };
@@ -130,7 +142,8 @@ function objectOf({ fields: members, signatures, rest }: ObjectNode, read: ReadT
   }
   // With patterns, only the whole schema can parse a field.
   const output: ValueType = {
-    ...anyType,
+    parse,
+    rules: [],
     kind: "object",
     fields,
     rest: { key: anyType, value: anyType },

@@ -12,7 +12,7 @@ import {
   validate,
   type Validation,
 } from "../schemas/schema.ts";
-import { differencesOf, fillDefaults } from "../state/differences.ts";
+import { describeMisfit, differencesOf, fillDefaults, isMisfit } from "../state/differences.ts";
 import { applyRules, completed, joined, parseChange } from "../state/parse_change.ts";
 import { typeOf } from "../state/type_of.ts";
 import {
@@ -34,6 +34,9 @@ export function filterFields(
   }
   return kept;
 }
+
+/** The fields that not even a record may have, since a load would take them for Ovid's own or for the prototype. */
+const reservedNames = ["__proto__", "ovid.ledger", "ovid.origin", "ovid.store"];
 
 const defined = (fields: Fields) => filterFields(fields, (_, value) => value !== undefined);
 
@@ -116,11 +119,15 @@ export class StateSchema {
     for (const [name, value] of Object.entries(given)) {
       if (value === ownField(state, name)) continue;
       const isKnown = this.#names?.includes(name) ?? Object.hasOwn(read, name);
-      if (name === "__proto__" || (value !== undefined && !isKnown)) {
+      if (reservedNames.includes(name) || (value !== undefined && !isKnown)) {
         throw new TypeError(`durable has no field ${JSON.stringify(name)}`);
       }
       given[name] = ownField(read, name);
     }
+    if (this.type.kind === "object") return given;
+    // A union or a transform of the whole state may give fields that do not fit beside the unchanged ones.
+    const misfit = differencesOf(this.type, defined({ ...state, ...given })).find(isMisfit);
+    if (misfit !== undefined) throw new TypeError(describeMisfit(misfit));
     return given;
   }
 

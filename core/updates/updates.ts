@@ -18,8 +18,8 @@ import type { AgentDefinition, Updates } from "../contract/definition.ts";
 import { weakField } from "../data/weak_field.ts";
 import { messageOf } from "../error.ts";
 import type { QuickChecks } from "../schemas/quick_check.ts";
-import { plainSchema, type Schema, validate } from "../schemas/schema.ts";
-import type { Difference } from "../state/differences.ts";
+import { isLarge, plainSchema, type Schema, validate } from "../schemas/schema.ts";
+import { describeMisfit, type Difference } from "../state/differences.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
 import { type Fields, hasSameEncoding, isFields, ownField } from "../state/value_type.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
@@ -89,6 +89,10 @@ class StateUpdates implements Updates {
   readonly #nested: NestedDefaults;
   /** The states that no record has changed since they were completed, each with its first misfit or null. */
   readonly #verdicts = weakField<Difference | null>();
+  /** The states that the author's `apply` has changed since `requireLoadable`. */
+  readonly #unchecked = new WeakSet<Fields>();
+  /** The states that are too large to be checked after each step. */
+  readonly #large = new WeakSet<Fields>();
 
   constructor(schema: StateSchema, own: OwnParts) {
     this.#schema = schema;
@@ -121,7 +125,20 @@ class StateUpdates implements Updates {
 
   findMisfit(state: unknown): string | undefined {
     const misfit = isFields(state) && this.#verdicts.get(this.complete(state) as Fields);
-    return misfit ? `durable.${misfit.path} ${misfit.detail}` : undefined;
+    return misfit ? describeMisfit(misfit) : undefined;
+  }
+
+  requireLoadable(durable: unknown): void {
+    const state = durable as Fields;
+    if (!this.#unchecked.delete(state) || this.#large.has(state)) return;
+    const misfit = this.#nested.findMisfit(state);
+    if (isLarge(state)) this.#large.add(state);
+    if (misfit === undefined) return;
+    throw new TypeError(
+      `Cannot append: after apply(), ${
+        describeMisfit(misfit)
+      }. Make record as strict as durable, or mend apply()`,
+    );
   }
 
   differencesOf(recorded: unknown): Difference[] {
@@ -233,6 +250,7 @@ class StateUpdates implements Updates {
     if (origin?.problem !== undefined) return { ...origin, isApplied: true };
     const wasBlank = this.#isBlank(state);
     this.#applyOwn(state, record);
+    if (this.hasRecord) this.#unchecked.add(state);
     if (!this.#hasUpgrade) return origin;
     if (this.hasRecord) {
       return origin && { ...origin, isChanged: true, isOpen: true, isApplied: true };

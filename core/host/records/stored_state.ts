@@ -72,12 +72,11 @@ function upgradedOwn(
     ? durable
     : withinLimit(definition, call, () => upgrade?.(durable, from));
   const validateAgainst = (made: unknown, found: unknown) => {
-    // The defaults of a schema fill in for missing fields.
-    const read = definition["~updates"] && isFields(found)
-      ? { ...fieldsOf(made), ...found }
-      : found;
+    // A schema has defaults for missing fields, and may allow other kinds of values than those of its defaults.
+    const hasSchema = definition["~updates"] !== undefined && isFields(found) && isFields(made);
+    const read = hasSchema ? { ...made, ...found } : found;
     const fresh = withoutFieldsOf(attrs, made);
-    return validateShape(fresh, read) ??
+    return (hasSchema ? undefined : validateShape(fresh, read)) ??
       (from === version ? undefined : validateUpgradedFields(fresh, read));
   };
   // The same code has written all entities, so the first stands for all.
