@@ -80,6 +80,9 @@ import { queuedIn, reserveMsMax } from "../core/messages/deadline.ts";
 
 export type { AgentAnswer, AgentClientOptions, AgentEvent, AgentQuestion, QuestionOptions };
 
+/** How many different warnings a client prints. */
+const warningsMax = 20;
+
 const listError: ErrorOf = (why, code) => new OperationError(true, why, code);
 
 /** Each look goes through all open questions, so there is at most one look a millisecond for so many. */
@@ -125,6 +128,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   readonly #head: string;
   /** The places of the boxes that can read the trace of a question. */
   readonly #takesTraces = new Set<number>();
+  readonly #warnings = new Set<string>();
   readonly #questions = new ById<Question>();
   readonly #session = newSession(this.#questions);
   readonly #subscriptions: Subscriptions;
@@ -219,7 +223,14 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     page: PageOptions<A, K> = {},
     options?: Omit<QuestionOptions, "idempotencyKey">,
   ): Promise<PageOf<A, K>> {
-    return this.#complete(listCall(page, listError), options) as Promise<PageOf<A, K>>;
+    const call = listCall(page, listError, (warning) => this.#warnOnce(warning));
+    return this.#complete(call, options) as Promise<PageOf<A, K>>;
+  }
+
+  #warnOnce(warning: string): void {
+    if (this.#warnings.has(warning) || this.#warnings.size >= warningsMax) return;
+    this.#warnings.add(warning);
+    console.warn(warning);
   }
 
   /** Counts the entities that {@linkcode list} would find. */

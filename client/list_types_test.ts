@@ -50,14 +50,16 @@ Deno.test("client.list() refuses fields and values that the definition does not 
     () => client.countBy("tag"),
     // @ts-expect-error: A filter belongs in `where`.
     () => client.count({ author: "ann" }),
+    // @ts-expect-error: A filter belongs in `where`.
+    () => client.list({ author: "ann" }),
+    // @ts-expect-error: The field is a number.
+    () => client.count({ where: { at: { startsWith: "1" } } }),
     () => client.countBy("tags", { limit: 0 }),
     () => client.list({ offset: 10_001 }),
   ];
   for (const call of calls) {
     assertEquals((await assertRejects(call, OperationError)).code, "invalid");
   }
-  // @ts-expect-error: The field is a number.
-  assertEquals(await client.count({ where: { at: { startsWith: "1" } } }), 0);
 });
 
 Deno.test("a signal ends a list of several steps", async () => {

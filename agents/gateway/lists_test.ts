@@ -93,7 +93,8 @@ for (const [where, home] of Object.entries(homes)) {
     const names = ["d", "a", ...Array.from({ length: 198 }, (_, at) => `${at}`.padStart(36, "n"))];
     assertEquals(keys(`list?${names.map((name) => `tags.in=${name}`).join("&")}`), "ad");
     assertEquals(keys("list", { where: { tags: { in: names } }, orderBy: { at: "desc" } }), "da");
-    assertEquals(keys("list", { where: { at: "9" } }), "");
+    assertEquals(call("list", { where: { at: "9" } }).status, 400);
+    assertEquals(call("count?at.gte=2027-01-01").status, 400);
     const { next } = call("list?orderBy=at:desc&offset=1&limit=2");
     assertEquals(keys(`list?orderBy=at:desc&after=${next}`), "ba");
     assertEquals(call("list?offset=5"), { status: 200, entities: [] });

@@ -73,6 +73,8 @@ export interface Inspections {
     readonly onlyKeys?: boolean;
     /** Set if the caller can read {@linkcode Page.packed}. */
     readonly mayPack?: boolean;
+    /** The options of a program that no list has. Only the host knows whether one is a field of the index. */
+    readonly unknownOptions?: readonly string[];
   };
   /** With `by`, each value of that field is counted. */
   "ovid.count": Filter & { readonly by?: string | undefined; readonly resume?: CountPlace };
@@ -211,7 +213,15 @@ export type WorkView = {
 /** The field of a question on its way through the shards, and the field of a result that has the question for the next one. */
 export const relayField = "ovid.relay";
 
-export type Relay = { readonly shard: number; readonly shards: number; readonly found?: Json };
+export type Relay = {
+  readonly shard: number;
+  readonly shards: number;
+  readonly found?: Json;
+  readonly verdicts?: readonly FilterVerdict[] | undefined;
+};
+
+/** What is wrong with one value of a filter; true if a shard has found it right, and null if none can tell. */
+export type FilterVerdict = string | true | null;
 
 /** What is wrong with such a question, beginning with the field; undefined if nothing is. */
 export function validateInspection(message: AnyMessage): string | undefined {

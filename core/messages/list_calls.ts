@@ -23,12 +23,26 @@ export type ErrorOf = (why: string, code: "invalid" | "tooLarge") => Error;
 
 type Listed = { entities: readonly unknown[]; failed?: readonly FailedEntity[]; next?: string };
 
-export function* listCall(options: object, errorOf: ErrorOf): ListCall<Listed> {
-  const { where, orderBy, limit, after, offset, ask } = fieldsOf(options);
-  const progress = beginList(checked({ where, orderBy, limit, after, offset, ask }, errorOf));
+/** @param warn Gets a warning for each unknown option. Programs pass on objects with further fields, so that is no error. */
+export function* listCall(
+  options: object,
+  errorOf: ErrorOf,
+  warn?: (warning: string) => void,
+): ListCall<Listed> {
+  const { where, orderBy, limit, after, offset, ask, ...others } = fieldsOf(options);
+  const known = { where, orderBy, limit, after, offset, ask };
+  const unknownOptions = Object.keys(others)
+    .filter((name) => others[name] !== undefined && !Object.hasOwn(fieldsOf(where), name));
+  const progress = beginList(
+    checked(unknownOptions.length > 0 ? { ...known, unknownOptions } : known, errorOf),
+  );
   while (progress.question !== undefined) {
     const result = yield { ...progress.question, type: "ovid.list" } as AnyMessage;
     advanceList(progress, result as Page<unknown>);
+  }
+  for (const name of unknownOptions) {
+    const expected = `expected one of ${Object.keys(known).join(", ")}`;
+    warn?.(`list() ignores the option ${JSON.stringify(name)}, ${expected}`);
   }
   const { items, ...rest } = progress.page;
   return { entities: items, ...rest };

@@ -36,7 +36,7 @@ const quote = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 /** What is wrong with the options of a list or a count, beginning with the option; undefined if nothing is. */
 export function validateQuery(question: AnyMessage): string | undefined {
-  const { where = {}, orderBy, offset = 0, after, ask } = question;
+  const { where = {}, orderBy, offset = 0, after, ask, unknownOptions = [] } = question;
   const problem = validateWhere(where);
   if (problem !== undefined) return `where: ${problem}`;
   if (orderBy !== undefined && !isOrdering(orderBy)) {
@@ -46,6 +46,9 @@ export function validateQuery(question: AnyMessage): string | undefined {
     return `offset: expected a whole number from 0 to ${queryLimits.offset}; use "after" to go further`;
   }
   if (offset !== 0 && after !== undefined) return 'offset: give either "offset" or "after"';
+  if (!Array.isArray(unknownOptions) || unknownOptions.some((name) => typeof name !== "string")) {
+    return "unknownOptions: expected an array of names";
+  }
   if (ask === undefined || (isObject(ask) && typeof ask.type === "string")) return undefined;
   return 'ask: expected a query without its key, such as { type: "get" }';
 }

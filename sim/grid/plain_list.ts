@@ -26,7 +26,9 @@ function satisfies(value: IndexValue, operators: Operators, asText: boolean): bo
     const bound = isNumeral && typeof value === "number" ? Number(given) : given;
     return typeof bound === typeof value && sides.includes(compareValues(value, bound));
   };
-  return (among?.some((each) => each === value || (asText && each === String(value))) ?? true) &&
+  const isMeantBy = (text: string) =>
+    text === String(value) || (Number(text) === value && !/^(\s*$|0\w|\d{16})/.test(text));
+  return (among?.some((each) => asText ? isMeantBy(String(each)) : each === value) ?? true) &&
     (startsWith === undefined || (typeof value === "string" && value.startsWith(startsWith))) &&
     isOnSide(gt, 1) && isOnSide(gte, 0, 1) && isOnSide(lt, -1) && isOnSide(lte, -1, 0);
 }

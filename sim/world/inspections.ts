@@ -57,7 +57,11 @@ function complete<Result>(
 
 /** A full page, although those of a host may be short. */
 export function askForList<Page>(exchange: Exchange, agent: string, options: object): Page {
-  return complete(exchange, `list ${agent}`, (errorOf) => listCall(options, errorOf)) as Page;
+  return complete(
+    exchange,
+    `list ${agent}`,
+    (errorOf) => listCall(options, errorOf, console.warn),
+  ) as Page;
 }
 
 export function askForCount(exchange: Exchange, agent: string, options: object): number {

@@ -22,16 +22,29 @@ export function conditionsOf({ where = {}, asText = false }: Filter): Condition[
   const conditions: Condition[] = [];
   for (const [field, wanted] of Object.entries(where)) {
     if (wanted === undefined) continue;
-    const operators = typeof wanted === "object" && wanted !== null ? wanted : { in: [wanted] };
+    const operators = operatorsOf(wanted);
     const intervals = rangeOperators.some((operator) => operator in operators)
       ? (["number", "string"] as const).map((type) => intervalOf(operators, type, asText))
         .filter(([low, high]) => low < high)
       : undefined;
-    const values = (asText ? operators.in?.flatMap(spelledLike) : operators.in)
+    const values = (asText ? operators.in?.flatMap((text) => meaningsOf(text, "in")) : operators.in)
       ?.filter((value) => intervals === undefined || isWithin(intervals, value));
     conditions.push({ field, values: values && new Set(values), intervals });
   }
   return conditions;
+}
+
+export const operatorsOf = (wanted: IndexValue | Operators): Operators =>
+  typeof wanted === "object" && wanted !== null ? wanted : { in: [wanted] };
+
+/** The values that a text may stand for: "9.90" is also the number 9.9. */
+export function meaningsOf(value: IndexValue, operator: keyof Operators): IndexValue[] {
+  const text = String(value);
+  if (operator === "startsWith") return [text];
+  const numbers = text.trim() !== "" && Number.isFinite(Number(text)) ? [Number(text)] : [];
+  if (operator !== "in") return [text, ...numbers];
+  // A code such as "007" is not the number 7, and a long id would be rounded to another one.
+  return [...spelledLike(text), .../^(0\w|\d{16})/.test(text) ? [] : numbers];
 }
 
 export function satisfies(fields: IndexedFields, conditions: readonly Condition[]): boolean {
@@ -64,10 +77,9 @@ function intervalOf(operators: Operators, type: keyof typeof sortTags, asText: b
   for (const operator of rangeOperators) {
     const bound = operators[operator];
     if (bound === undefined) continue;
-    const isNumeral = asText && type === "number" && operator !== "startsWith" &&
-      String(bound).trim() !== "" && Number.isFinite(Number(bound));
-    const sortKey = sortKeyOf(isNumeral ? Number(bound) : bound);
-    if (!sortKey.startsWith(sortTags[type])) return ["", ""];
+    const sortKey = (asText ? meaningsOf(bound, operator) : [bound]).map(sortKeyOf)
+      .find((each) => each.startsWith(sortTags[type]));
+    if (sortKey === undefined) return ["", ""];
     const [from = low, below = high] = {
       gt: [endOf(sortKey)],
       gte: [sortKey],

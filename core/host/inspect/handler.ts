@@ -14,6 +14,7 @@ import {
   resultType,
   type WorkView,
 } from "../../messages/inspection.ts";
+import type { Filter } from "../../messages/list_query.ts";
 import {
   answerCaller,
   answerRepetition,
@@ -25,6 +26,7 @@ import { dataOf, type Step } from "../step.ts";
 import { recentIndexOf } from "../store/recent_index.ts";
 import { actOnWork } from "./actions.ts";
 import { countEntities } from "./counts.ts";
+import { judgeFilter, refuseFieldsAsOptions } from "./filter_check.ts";
 import { listEntities } from "./lists.ts";
 import { type Found, mergeFound, pageOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
@@ -86,6 +88,22 @@ function forward(question: Question, relay?: Relay, found?: object): object {
   return { [relayField]: { ...question, [relayField]: next } };
 }
 
+/**
+ * Adds the verdicts of this shard to a relay. A filter with typed values needs that only while no shard has found anything.
+ *
+ * @throws {Refusal} on the last shard, if the filter has a mistake.
+ */
+function checkFilter(step: Step, filter: Filter, found: number, relay?: Relay): Relay | undefined {
+  const wasSkipped = relay !== undefined && relay.shard > 0 && relay.verdicts === undefined;
+  if (wasSkipped || (found > 0 && !filter.asText)) {
+    return relay && { ...relay, verdicts: undefined };
+  }
+  const verdicts = judgeFilter(step, filter, relay?.verdicts);
+  const problem = verdicts.find((verdict) => typeof verdict === "string");
+  if (problem !== undefined && isLast(relay)) throw new Refusal(problem);
+  return relay && { ...relay, verdicts };
+}
+
 function failingResult(step: Step, question: Question<"ovid.failing">, relay?: Relay): object {
   const earlier = relay?.found as Found<WorkView> | undefined;
   const { found } = mergeFound(earlier, listFailing(step, question), question, {
@@ -100,6 +118,7 @@ function countResult(step: Step, question: Question<"ovid.count">, relay?: Relay
     return { count: 0, counts: [], resume };
   }
   const { problems, ...counted } = countEntities(step, question, relay);
+  relay = checkFilter(step, question, counted.count, relay);
   if (!isLast(relay) && counted.resume === undefined) {
     return forward(question, relay, { ...counted, problems });
   }
@@ -117,6 +136,8 @@ function listResult(
   }
   const earlier = relay?.found as Found<EntitySummary> | undefined;
   const { found, texts } = listEntities(step, question, earlier);
+  if (question.unknownOptions) refuseFieldsAsOptions(step, question.unknownOptions);
+  relay = checkFilter(step, question, found.items.length, relay);
   if (!isLast(relay)) return forward(question, relay, found);
   const packed = question.mayPack ? `[${texts.join()}]` : undefined;
   // Escapes can double the length of packed items.

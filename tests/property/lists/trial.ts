@@ -2,6 +2,7 @@
 // count with a plain filter and sort of that Map.
 
 import { assert, assertEquals } from "@std/assert";
+import { operatorsOf } from "../../../core/host/inspect/conditions.ts";
 import { validateMessageBytes } from "../../../core/data/lengths.ts";
 import {
   advanceCount,
@@ -33,6 +34,9 @@ export interface TrialOptions {
   /** Whether entities have so many long tags that a few of them fill a step. */
   readonly isBulky?: boolean;
 }
+
+/** Ends a list or a count whose drawn filter has a mistake. */
+class RightRefusal extends Error {}
 
 export class Trial {
   /** The situations that the run has been in. */
@@ -66,11 +70,34 @@ export class Trial {
     if (chance < 0.2) this.#write();
     else if (chance < 0.32) this.#placement.disturb();
     else if (chance < 0.38) this.#deploy();
-    else if (chance < 0.8) this.checkList(this.#drawList());
-    else {
+    else this.#read(chance < 0.8);
+  }
+
+  #read(isList: boolean): void {
+    try {
+      if (isList) return this.checkList(this.#drawList());
       const by = this.#random() < 0.6 && { by: pick(this.#random, fields) };
       this.checkCount({ ...this.#drawFilter(), ...by });
+    } catch (error) {
+      if (!(error instanceof RightRefusal)) throw error;
     }
+  }
+
+  /** Whether an error names a text of the filter that finds nothing by itself, or a bound with a stray first character. */
+  #isRightRefusal({ where = {}, asText }, why: string): boolean {
+    return Object.entries(where).some(([field, wanted]) =>
+      Object.entries(operatorsOf(wanted)).some(([operator, operand]) =>
+        [operand].flat().some((value) => {
+          if (typeof value !== "string") return false;
+          if (!why.includes(field) || !why.includes(JSON.stringify(value.slice(0, 100)))) {
+            return false;
+          }
+          if (asText && operator !== "in" && /^[\s"'=<>~]/.test(value)) return true;
+          const alone = operator === "in" ? value : { [operator]: value };
+          return this.#matching({ where: { [field]: alone }, asText }).length === 0;
+        })
+      )
+    );
   }
 
   change(when: string): void {
@@ -183,6 +210,9 @@ export class Trial {
       const [answer] = this.#placement.send([question]);
       assertEquals(validateMessageBytes(answer), undefined);
       if (answer.type === "ovid.result") return answer;
+      if (answer.code === "invalid" && this.#isRightRefusal(question, answer.why)) {
+        throw new RightRefusal(answer.why);
+      }
       assert(
         answer.code === "indexing" && needs.some((each) => this.#touched.has(each)),
         answer.why,

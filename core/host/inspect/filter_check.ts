@@ -1,0 +1,197 @@
+// Finds the mistakes in a filter that would look like a result, such as a date as the bound of a number.
+//
+// An index declares no types, so this goes by the values that a field has. One shard may have values that the others lack,
+// so each passes its verdicts on. Programs rely on empty lists, so a doubtful value is allowed.
+
+import {
+  type IndexedFields,
+  indexFieldsOf,
+  type IndexValue,
+  valuesOf,
+} from "../../contract/index_fields.ts";
+import { fieldsOf } from "../../data/record.ts";
+import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
+import { unlessThrown } from "../../error.ts";
+import type { FilterVerdict } from "../../messages/inspection.ts";
+import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";
+import { rowKeyOf, textOfRowKey } from "../../store.ts";
+import type { Step } from "../step.ts";
+import { fieldPrefix, orderPrefix, valuePrefix } from "../store/index_rows.ts";
+import { meaningsOf, operatorsOf } from "./conditions.ts";
+import { IndexReader } from "./index_reader.ts";
+import { Refusal } from "./refusal.ts";
+
+/** One value in a filter. */
+interface Operand {
+  readonly field: string;
+  readonly operator: keyof Operators;
+  readonly value: IndexValue;
+  readonly asText: boolean;
+}
+
+/** How many texts of one `in`, and how many options, are checked. Each may cost reads of the store. */
+const checkedMax = 16;
+
+const typeNames: Readonly<Record<string, string>> = {
+  number: "a number such as 1000 or 9.5",
+  boolean: "true or false",
+  string: "a string",
+};
+
+/** The verdicts of this shard and the earlier ones, one for each operand. */
+export function judgeFilter(
+  step: Step,
+  filter: Filter,
+  earlier: readonly FilterVerdict[] = [],
+): FilterVerdict[] {
+  let check: FilterCheck | undefined;
+  return operandsOf(filter).map((operand, at) => {
+    const before = earlier[at] ?? null;
+    return before === true || ((check ??= new FilterCheck(step)).judge(operand) ?? before);
+  });
+}
+
+/** @throws {Refusal} if one of these options of a list is a field of the index. */
+export function refuseFieldsAsOptions(step: Step, options: readonly string[]): void {
+  const check = new FilterCheck(step);
+  const field = options.slice(0, checkedMax).find((name) => check.hasField(name));
+  if (field === undefined) return;
+  throw new Refusal(`${field} is a field of the index, not an option; put it into "where"`);
+}
+
+function operandsOf({ where = {}, asText = false }: Filter): Operand[] {
+  const operands: Operand[] = [];
+  for (const [field, wanted] of Object.entries(where)) {
+    const { in: values = [], ...bounds } = operatorsOf(wanted ?? null);
+    // A program that asks for `[7, "7"]` knows that only one type may occur.
+    const isMixed = values.some((value) => typeof value !== typeof values[0]);
+    for (const value of isMixed ? [] : values.slice(0, asText ? checkedMax : 1)) {
+      operands.push({ field, operator: "in", value, asText });
+    }
+    for (const operator of rangeOperators) {
+      const value = bounds[operator];
+      if (value !== undefined) operands.push({ field, operator, value, asText });
+    }
+  }
+  return operands;
+}
+
+class FilterCheck {
+  readonly #instance: Step["instance"];
+  readonly #index: IndexReader;
+  readonly #initial: IndexedFields;
+
+  constructor(step: Step) {
+    this.#instance = step.instance;
+    this.#index = new IndexReader(step);
+    this.#initial = this.#fieldsWith({});
+  }
+
+  hasField(field: string): boolean {
+    return Object.hasOwn(this.#initial, field) || this.#hasRow(fieldPrefix(field));
+  }
+
+  judge(operand: Operand): FilterVerdict {
+    const { field, operator, value, asText } = operand;
+    const meanings = asText ? meaningsOf(value, operator) : [value];
+    if (meanings.includes(null)) return true;
+    let found: string | undefined;
+    for (const type of this.#typesOf(field)) {
+      if (type === "string" && asText) return this.#judgeText(operand);
+      if (meanings.some((each) => typeNameOf(each) === type)) return true;
+      if (type in typeNames) found ??= type;
+    }
+    if (found === undefined) return null;
+    if (asText && this.#hasRow(valuePrefix(field, value))) return true;
+    // The field may have a type that no entity has at present, as in `isOpen ? dueAt : "never"`.
+    const literals = String(this.#instance.definition.index).split(/["'`]/);
+    if (operator === "in" && value !== "" && literals.some((each) => each === value)) return true;
+    const isAllowed = this.#schemaAllows(field, meanings) ?? !isTypicalMistake(operand, found);
+    return isAllowed || problemWith(operand, `expected ${typeNames[found]}`);
+  }
+
+  /** Notices an empty bound, and quotes, spaces or the rest of an operator that were not meant as part of a string. */
+  #judgeText(operand: Operand): FilterVerdict {
+    const { field, operator } = operand;
+    const text = String(operand.value);
+    const bare = text.replace(/^[\s=<>~]+/, "").trimEnd().replace(/^(["'])(.*)\1$/s, "$2");
+    const isBelowAll = text === "" && (operator === "lt" || operator === "lte");
+    const isPrefix = operator === "startsWith";
+    const occurs = (each: string, asPrefix: boolean): boolean =>
+      this.#hasRow(
+        asPrefix ? orderPrefix(field) + sortKeyOf(each).slice(0, -1) : valuePrefix(field, each),
+      );
+    if (isBelowAll) return occurs(text, false) || problemWith(operand, "expected a bound");
+    if (/^[<>]\s*\d{4}-/.test(text)) {
+      return occurs(text, false) || problemWith(operand, "expected a date without a sign");
+    }
+    // A space at the end of a prefix or a bound has its uses.
+    if (bare === "" || bare === (operator === "in" ? text : text.trimEnd())) return true;
+    const problem = problemWith(operand, `which no entity has; did you mean ${quote(bare)}?`);
+    if (operator !== "in" && !isPrefix) return occurs(text.charAt(0), true) || problem;
+    // If the bare text does not occur either, an empty list is right for both.
+    return occurs(text, isPrefix) || (occurs(bare, isPrefix) ? problem : null);
+  }
+
+  /** The types of a sample of the values of a field. Usually the first one is enough, and no row is read. */
+  *#typesOf(field: string): Generator<string, void> {
+    yield* valuesOf(this.#initial, field).map(typeNameOf);
+    for (const [type, tag] of Object.entries(sortTags)) {
+      if (this.#hasRow(orderPrefix(field) + tag)) yield type;
+    }
+    const rowsFrom = this.#index.rowsWith(fieldPrefix(field));
+    // Rows are ordered by text: these are the places of numbers, and those after numbers, false, null and true.
+    for (const from of ["", "0", ":", "false#", "null#", "true#"]) {
+      for (const row of rowsFrom(`"${from}`, 4)) {
+        const key = textOfRowKey(row).replace(/^"(?:[^"\\]|\\.)*"\] /, "");
+        const fields = this.#index.fieldsOf(rowKeyOf(key)) ?? {};
+        yield* valuesOf(fields, field).map(typeNameOf);
+      }
+    }
+  }
+
+  /** Whether a field may have one of these values; undefined unless `index` passes it on from a state with a schema. */
+  #schemaAllows(field: string, values: readonly IndexValue[]): boolean | undefined {
+    const updates = this.#instance.definition["~updates"];
+    if (updates === undefined) return undefined;
+    for (const value of values) {
+      if (this.#fieldsWith({ [field]: value })[field] !== value) return undefined;
+      for (const stored of [value, [value]]) {
+        const difference = updates.differencesOf({ [field]: stored })
+          .find(({ path }) => path === field || path === `${field}[]`);
+        if (difference === undefined) return true;
+        if (difference.kind === "unknown") return undefined;
+      }
+    }
+    return false;
+  }
+
+  /** What `index` gives for a changed initial state. It may refuse that, since no entity need ever have such a state. */
+  #fieldsWith(changes: object): IndexedFields {
+    const { definition, attrs } = this.#instance;
+    return unlessThrown(() => {
+      const initial = fieldsOf(definition["~entity"]?.durable(attrs));
+      return indexFieldsOf(definition, { ...initial, ...changes });
+    }) ?? {};
+  }
+
+  #hasRow(prefix: string): boolean {
+    return this.#index.rowsWith(prefix)("", 1).length > 0;
+  }
+}
+
+/** Whether a value is more likely a misspelling of the type that a field has than of a second type, as in `false | string`. */
+function isTypicalMistake({ operator, value, asText }: Operand, type: string): boolean {
+  if (operator !== "in") return type === "number";
+  if (!asText) return false;
+  if (type === "number") return value !== "true" && value !== "false";
+  return /^\W*(true|false|yes|no|on|off|[tfyn01]|)\W*$/i.test(String(value));
+}
+
+const typeNameOf = (value: IndexValue): string => typeof value;
+
+const quote = (value: IndexValue): string =>
+  JSON.stringify(typeof value === "string" ? value.slice(0, 100) : value);
+
+const problemWith = ({ field, value }: Operand, advice: string): string =>
+  `where: ${field.slice(0, 100)} is compared with ${quote(value)}, ${advice}`;
