@@ -27,6 +27,16 @@ export function writeError(path: string, why: string): OvidError {
   return new OvidError("store.refused", `Cannot write to the store "${path}": ${why}`);
 }
 
+/** The error for a file that has been deleted or emptied; undefined for any other. */
+export function vanishedError(path: string): OvidError | undefined {
+  try {
+    return Deno.statSync(path).size === 0 ? storeError(path, "it is empty") : undefined;
+  } catch (error) {
+    // SQLite reports other trouble when it uses the file.
+    return error instanceof Deno.errors.NotFound ? storeError(path, "it is missing") : undefined;
+  }
+}
+
 /** Whether a write has failed because the file is damaged or read-only, so that its connection need not try again. */
 export const isFileFault = (why: string): boolean =>
   remedyOf(why) === undefined && (/malformed|not a database|no such (table|column)/.test(why) ||

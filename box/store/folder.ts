@@ -26,7 +26,7 @@ import {
 } from "./sqlite.ts";
 import { ChangeLogs } from "./change_log.ts";
 import type { DraftProgress } from "./draft.ts";
-import { isFileFault, readError, writeError } from "./errors.ts";
+import { isFileFault, readError, vanishedError, writeError } from "./errors.ts";
 import { draftOf, rewrite, type RewriteOptions } from "./rewrite.ts";
 import type { SalvageOptions } from "./salvage.ts";
 import { draftSalvaged, installSalvaged } from "./salvaged_file.ts";
@@ -142,8 +142,20 @@ export class FileStore implements Store {
     return error;
   }
 
+  /**
+   * SQLite would write on into a deleted file, or make a new one that passes for the store without its earlier rows.
+   *
+   * @throws {OvidError} `store.corrupt` if the file has been deleted or emptied.
+   */
+  requireFile(): void {
+    if (!this.#hasFile) return;
+    const error = vanishedError(this.path);
+    if (error !== undefined) throw this.reported(error);
+  }
+
   commit(changes: readonly Change[]): void {
     if (this.awaitsSalvage) throw storeError(this.path, "it is being salvaged");
+    this.requireFile();
     const modules = loadModules();
     this.#filters.beginWrite(changes);
     try {
@@ -164,6 +176,7 @@ export class FileStore implements Store {
 
   /** Like {@linkcode commit}, in the writer's thread. */
   async commitBy(writer: Writer, changes: readonly Change[]): Promise<void> {
+    this.requireFile();
     this.endCommits();
     this.#filters.beginWrite(changes);
     try {
@@ -350,6 +363,7 @@ export class StoreFolder implements Stores {
     while (this.#paused.has(name)) await this.#paused.get(name);
     const store = this.#open.get(name);
     if (!store?.hasFile || store.awaitsSalvage || this.#isClosed) return null;
+    store.requireFile();
     const answer = await (this.#writer ??= new Writer()).ask({ path: store.path, scrub });
     const result = JSON.parse(answer ?? "null");
     if (typeof result === "string") throw readError(store.path, result);

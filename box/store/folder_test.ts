@@ -42,6 +42,23 @@ Deno.test("StoreFolder: a transaction of several messages stays whole, and keeps
   assertEquals([counts, kept.get("entity", "k0")], [[rows.length, 0], "new"]);
 });
 
+Deno.test("StoreFolder: a file that vanishes while it is open is damage, and is not made anew", async () => {
+  await using place = open();
+  for (const [why, harm] of [["missing", Deno.removeSync], ["empty", Deno.truncateSync]]) {
+    const store = place.stores.open(place.stores.create(agent).name);
+    store.commit([["entity", "a", "1"]]);
+    store.release();
+    harm(store.path);
+    await assertRejects(() => place.stores.write(store, [["entity", "b", "2"]]), OvidError, why);
+    assertThrows(() => store.commit([]), OvidError, why);
+    await assertRejects(
+      () => place.stores.scrub(store.name, { tables: [], from: "" }),
+      OvidError,
+      why,
+    );
+  }
+});
+
 Deno.test("StoreFolder: new rows are found after many reads of absent ones", async () => {
   await using place = open();
   const store = place.stores.create(agent);
