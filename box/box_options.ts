@@ -2,15 +2,15 @@
 
 import type { Limiter } from "./time_limit/limiter.ts";
 import type { AnyMessage } from "../core/contract/agent.ts";
-import type { GridVersion, Progress } from "../core/grid/change.ts";
+import type { Progress } from "../core/grid/change.ts";
 import type { Json } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
 import type { Grid } from "../core/grid/grid.ts";
-import type { GridId } from "../core/grid/grid_id.ts";
 import type { Acting, Host } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Listener, Transport } from "../transport/transport.ts";
+import type { GridRecord } from "./journal/grid_record.ts";
 import type { ActivitiesByAgent } from "./devices/activities.ts";
 import type { TextWriter } from "./devices/devices.ts";
 import type { Collector } from "./garbage.ts";
@@ -211,7 +211,7 @@ export interface StageDriver {
   /** Whether other boxes may be in another stage: also just before a change, and just after it. */
   readonly isUnsettled: boolean;
   /** The grid that the box runs, or has run before the change that is under way. */
-  readonly running: GridId & { readonly number: number; readonly version: GridVersion };
+  readonly running: GridRecord;
   /** The path of the box's grid file, absolute. */
   readonly path: string;
   /** What needs an operator, in words. */

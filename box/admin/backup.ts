@@ -33,6 +33,12 @@ export interface BackupGridOptions extends ReachOptions {
   readonly everyMs?: number | undefined;
   /** With `everyMs`: drops the points that no restore within this time needs. Default: all are kept. */
   readonly keepMs?: number | undefined;
+  /**
+   * With `keepMs`: drops no point from before this call.
+   *
+   * @internal
+   */
+  readonly keepsEarlier?: boolean | undefined;
   /** Is told the time of each point, once that is on the disk. */
   readonly onPoint?: ((time: Date) => void) | undefined;
   /**

@@ -10,7 +10,7 @@ import {
   standingBy,
 } from "../../core/grid/change.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { byPresentNames } from "../../core/grid/grid.ts";
+import { agentsOf, byPresentNames } from "../../core/grid/grid.ts";
 import { discarding } from "../../core/host/records/discard.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { BoxLog, BoxOptions, Deployment } from "../box_options.ts";
@@ -133,6 +133,7 @@ async function deployFirst(
     : running === loaded
     ? await startFromFile(loaded, own, start, progress?.change.to.boxes)
     : await startKept(running, startingPoint, start);
+  known.enterStage(progress, agentsOf(first.grid, box));
   stages.code.remember(running, box, first.activities);
   await storeStartingPoint(startingPoint, first, start);
   const news = describeStartingPoint(startingPoint, box, fileVersion);
@@ -175,7 +176,15 @@ function knownAtStart(
   const own = record ??
     { id, foundedAt, aliases: [], number: 0, version, ...hasOwnPast && { hasOwnPast } };
   const addresses = asker.book?.stored;
-  const known = new KnownGrid(box, join(folder, "journal"), { ...own, addresses }, record);
+  // A start that has failed leaves an empty journal, and no record.
+  const isEmpty = journal.isNew || (record === undefined && journal.images.size === 0);
+  const emptyStart = isEmpty ? { id: crypto.randomUUID(), at: Date.now() } : record?.emptyStart;
+  const known = new KnownGrid(
+    box,
+    join(folder, "journal"),
+    { ...own, addresses, emptyStart },
+    record,
+  );
   if (record !== undefined && isLearned && witness !== undefined) known.join(witness, true);
   return known;
 }

@@ -15,7 +15,12 @@ import { realFiles } from "../journal/files.ts";
 import { readRestored } from "../journal/origin.ts";
 import { readData } from "../journal/recovery.ts";
 import { DamagedFiles } from "./damaged_files.ts";
-import { describeGrid, describeReplicas, describeStores } from "./description.ts";
+import {
+  describeEmptyStart,
+  describeGrid,
+  describeReplicas,
+  describeStores,
+} from "./description.ts";
 import { Hold } from "./hold.ts";
 import { type CallName, type CallSchemas, makeCallSchemas } from "./protocol.ts";
 import { type Handlers, Salvaging, Session, type Source } from "./session.ts";
@@ -119,6 +124,7 @@ function sourceOf({ options, host, driver, clock, lastPoint }: BackupsParts): So
     describe: () => ({
       ...describeGrid(options()),
       origin: readRestored(folder) ?? "",
+      emptyStart: describeEmptyStart(options()),
       replicas: replicas(),
       stores: describeStores(host, stores, named()),
     }),

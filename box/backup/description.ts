@@ -8,8 +8,10 @@ import { type AgentEntry, agentsOf } from "../../core/grid/grid.ts";
 import { groupName, groupsOf } from "../groups.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import type { Host } from "../../core/host/host.ts";
+import type { AgentId } from "../../core/id.ts";
 import { builtInTypes } from "../built_ins.ts";
 import type { BoxOptions } from "../box_options.ts";
+import { readFounders } from "../journal/founders.ts";
 import { type StoreFolder, storePrefixOf } from "../store/folder.ts";
 import type { Description } from "./protocol.ts";
 
@@ -43,6 +45,20 @@ export function describeGrid(
     groups: groups.map((group) => (
       { name: groupName(group), replicas: group.map(({ id, box }) => ({ id, box })) }
     )),
+  };
+}
+
+export function describeEmptyStart(
+  { box, grid, journal, stageDriver }: BoxOptions,
+): Description["emptyStart"] {
+  const start = stageDriver?.running.emptyStart;
+  if (start === undefined) return null;
+  const { agents = agentsOf(grid, box).map(({ id }) => id) } = start;
+  return {
+    ...start,
+    // The group of a former agent has taken over its data.
+    agents: agents.filter((id) => roleOf(grid.agents.get(id as AgentId)?.type ?? "") !== "former"),
+    founders: [...readFounders(journal?.folder).drawn],
   };
 }
 

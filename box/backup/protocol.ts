@@ -27,6 +27,16 @@ function makeDescriptionSchema() {
       .optional(),
     /** The name of the restore that its data come from; empty for none. */
     origin: name,
+    /**
+     * Its last start on an empty disk, with the agents that began without data, and the replicas that have founded their
+     * groups on that disk. Null if it knows of none. A box of release 0.2.0 leaves it out.
+     */
+    emptyStart: z.object({
+      id: name,
+      at: z.number(),
+      agents: z.array(name),
+      founders: z.array(name),
+    }).nullish(),
     /** The number of the version of the grid that it runs. */
     version: count,
     stage: z.enum(["running", "changing", "outside"]),

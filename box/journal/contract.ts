@@ -100,6 +100,12 @@ export interface OpenedJournal {
    * @internal
    */
   readonly reserve?: Reserve;
+  /**
+   * Whether the folder had no journal.
+   *
+   * @internal
+   */
+  readonly isNew?: boolean;
   /** Where single-bit errors were corrected: the disk may be failing. */
   readonly mended?: readonly string[];
   /** False if the file system cannot sync folders: a loss of power may undo the latest change of a file's name. */

@@ -12,7 +12,18 @@ export const fileName = "grid";
 /** The addresses of some boxes, by their names. */
 export type Addresses = { readonly [box: string]: string };
 
+/** A start of a box without a journal: its first one, or one after the loss of its disk. Backups tell disks apart by it. */
+export interface EmptyStart {
+  readonly id: string;
+  /** By the time of day. */
+  readonly at: number;
+  /** The agents that began without data. Undefined for all of the box, until a change can bring others with theirs. */
+  readonly agents?: readonly string[];
+}
+
 export interface GridRecord extends GridId {
+  /** Undefined if the data come from a restore, or from release 0.2.0 or earlier. */
+  readonly emptyStart?: EmptyStart | undefined;
   /** The boxes of the grid when this one was last linked to all of them; undefined if it never was. */
   readonly met?: readonly string[] | undefined;
   /**

@@ -98,10 +98,11 @@ export async function openJournal(
     const stores = new StoreFolder(folder);
     const recovered = await recover(files, folder, stores, options.streams ?? false);
     const journal = new FileJournal({ files, folder, lock, recovered, stores, waitingLengthMax });
-    const { images, repaired, mended, syncsFolder } = recovered;
+    const { isNew, images, repaired, mended, syncsFolder } = recovered;
     return {
       journal,
       folder,
+      isNew,
       images,
       repaired,
       mended,

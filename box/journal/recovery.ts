@@ -21,6 +21,8 @@ export interface JournalPart {
 
 /** What {@linkcode recover} found, ready for appending. */
 export interface Recovered {
+  /** Whether the folder had no journal. */
+  readonly isNew: boolean;
   /** Files with single-bit errors, and where: the disk may be failing. */
   readonly mended: readonly string[];
   /** Whether the file system can sync the folder. */
@@ -251,7 +253,8 @@ export async function recover(
   streams: boolean,
 ): Promise<Recovered> {
   let found = await list(files, folder);
-  if (found.journals.length + found.snapshots.length + found.stores.length === 0) {
+  const isNew = found.journals.length + found.snapshots.length + found.stores.length === 0;
+  if (isNew) {
     const { file } = await createJournal(files, folder, { generation: 1, sequence: 1 });
     file.close();
     found = await list(files, folder);
@@ -275,6 +278,7 @@ export async function recover(
     throw error;
   }
   return {
+    isNew,
     images,
     named,
     mended,

@@ -3,7 +3,8 @@
 import { resolve } from "@std/path";
 import { backupMsMin } from "../../box/admin/backup.ts";
 import { type Call, type Flags, UsageError } from "../shell/command.ts";
-import { readDuration } from "../shell/times.ts";
+import { printError } from "../shell/output.ts";
+import { keepWarningOf, readDuration } from "../shell/times.ts";
 import type { BackupPlan } from "./deployment.ts";
 
 export const backupFlags: Flags = {
@@ -37,6 +38,8 @@ export function readBackupPlan(system: string, call: Call): BackupPlan | undefin
       `Cannot use ${ms} ms for --${flag}, expected at least ${least} ms, or a time such as 10s or 7d`,
     );
   });
+  const keepWarning = keepWarningOf(call, "backup-keep");
+  if (keepWarning !== undefined) printError(`ovid: ${keepWarning}`);
   // A new volume of Docker gets the owner of the folder that it covers, and in every image /data is the user's.
   return { flags, folder: system === "systemd" ? folderOfUnit(call) : "/data" };
 }

@@ -7,7 +7,7 @@ import { excludeNewBackup } from "../export/exclude_backups.ts";
 import { clientFlags, readReach, withBoxesOfAt } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
-import { readDuration } from "../shell/times.ts";
+import { keepWarningOf, readDuration } from "../shell/times.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { untilStopped } from "../shell/files.ts";
 import { print, printError } from "../shell/output.ts";
@@ -48,11 +48,14 @@ With certificates, the client must have the right to control.`,
     const checked = everyMs === undefined
       ? file
       : { ...file, grid: withBoxesOfAt(call, file.grid) };
+    const keepWarning = keepWarningOf(call, "keep");
+    if (keepWarning !== undefined) printError(`ovid: ${keepWarning}`);
     const options = {
       ...readReach(call, checked.grid),
       identity: call.value("identity"),
       everyMs,
       keepMs,
+      keepsEarlier: keepWarning !== undefined,
       waitMs,
       onProgress: printError,
     };

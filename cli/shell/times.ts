@@ -25,6 +25,14 @@ export function readDuration(call: Pick<Call, "value">, flag: string): number | 
   throw refuse(flag, text, ", expected milliseconds, or a time such as 10s, 5m, 12h or 7d");
 }
 
+/** A warning if the time to keep points is a bare number below an hour, which was probably meant in another unit. */
+export function keepWarningOf(call: Pick<Call, "value">, flag: string): string | undefined {
+  const text = call.value(flag) ?? "";
+  if (!/^\d+$/.test(text) || Number(text) >= parseDuration("1h")) return undefined;
+  return `warning: --${flag} ${text} has no unit, so it means ${text} milliseconds. ` +
+    `The backup deletes no point from before its start until you write a unit, as in ${text}s or ${text}ms`;
+}
+
 const momentPattern =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/;
 

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { UsageError } from "./command.ts";
-import { readDuration, readMoment } from "./times.ts";
+import { keepWarningOf, readDuration, readMoment } from "./times.ts";
 
 const nowMs = Date.parse("2027-01-05T14:30:00Z");
 const moment = (text: string) => readMoment({ value: () => text }, "until", nowMs)?.toISOString();
@@ -54,4 +54,10 @@ Deno.test("readDuration() takes milliseconds, or a unit", () => {
   for (const text of ["", "-1", "1.5", "1w", "s", "9".repeat(20)]) {
     assertThrows(() => duration(text), UsageError, "for --every, expected milliseconds");
   }
+});
+
+Deno.test("keepWarningOf() warns only of a bare number below an hour", () => {
+  const texts = [undefined, "3600", "3599999", "3600000", "3600ms", "2s"];
+  const doubted = texts.filter((text) => keepWarningOf({ value: () => text }, "keep"));
+  assertEquals(doubted, ["3600", "3599999"]);
 });

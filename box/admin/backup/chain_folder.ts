@@ -6,9 +6,10 @@ import { exists } from "../../if_there.ts";
 import { markerName, requireWhole } from "../checksums.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
+import type { OnProgress } from "../progress.ts";
 import { markBackup } from "./marker.ts";
 import { type Chain, chainsIn, isChainName } from "./pieces.ts";
-import { isContinuous, lockName, pointsOf } from "./points.ts";
+import { isContinuous, lastPointOf, lockName, pointsOf } from "./points.ts";
 import { ownerOnly } from "../../owner_only.ts";
 
 /** What a new volume has, and what a first start leaves if it is interrupted. */
@@ -56,7 +57,7 @@ export function requireClaimed(folder: string): void {
 }
 
 /** Removes what an interrupted backup has left. Returns the chains, of which each has a point. */
-export async function recoverChains(folder: string): Promise<Chain[]> {
+export async function recoverChains(folder: string, onProgress?: OnProgress): Promise<Chain[]> {
   const chains: Chain[] = [];
   const draftsIn = (path: string) =>
     [...Deno.readDirSync(path)].map(({ name }) => name).filter((name) => name.endsWith(".tmp"));
@@ -66,14 +67,18 @@ export async function recoverChains(folder: string): Promise<Chain[]> {
   for (const chain of chainsIn(folder)) {
     for (const name of draftsIn(chain.path)) await Deno.remove(join(chain.path, name));
     if (pointsOf([chain]).length > 0) chains.push(chain);
-    else await removeChain(chain);
+    else await removeChain(chain, onProgress);
   }
   return chains;
 }
 
 /** Renames the chain first, so that a half-deleted chain is not taken for a damaged one. */
-export async function removeChain({ path }: Chain): Promise<void> {
+export async function removeChain(chain: Chain, onProgress: OnProgress | undefined): Promise<void> {
+  const { name, path } = chain;
   if (!exists(path)) return;
   await Deno.rename(path, `${path}.tmp`);
+  const last = lastPointOf([chain]);
+  const content = last ? `the points up to ${new Date(last.time).toISOString()}` : "no point";
+  onProgress?.(`deleted ${name}, which had ${content}`);
   await Deno.remove(`${path}.tmp`, { recursive: true });
 }

@@ -11,7 +11,7 @@ import { ChainTarget } from "./chain_target.ts";
 import { listPoints } from "./list.ts";
 import { openBackup } from "./open.ts";
 import { chainsIn, newChain, pathOf, readPiece } from "./pieces.ts";
-import { findPoint } from "./points.ts";
+import { findPoint, readLastPoint } from "./points.ts";
 import { Retention } from "./retention.ts";
 
 const store = {
@@ -151,6 +151,70 @@ Deno.test("retention.drop() keeps an expired chain until a sound one replaces it
   const sound = await chainOf(path, [40]);
   await dropChains([...chains, sound], 1000);
   assertEquals(chainsIn(path), [sound]);
+});
+
+Deno.test("retention.drop() can spare the chains from before its start, and names each that it deletes", async () => {
+  using workspace = new Workspace();
+  const { path } = workspace;
+  const said = [];
+  const retention = new Retention({
+    keepMs: 0,
+    keepsEarlier: true,
+    onProgress: (text) => said.push(text),
+  });
+  for (const time of [10, 20, 30]) {
+    await chainOf(path, [time]);
+    retention.begin(chainsIn(path));
+  }
+  const [earlier, expired, last] = chainsIn(path);
+  await retention.drop(chainsIn(path));
+  assertEquals(chainsIn(path), [earlier, last]);
+  assertEquals(said, [
+    `deleted ${expired.name}, which had the points up to 1970-01-01T00:00:00.020Z`,
+  ]);
+});
+
+Deno.test("retention.drop() keeps the last chain that has a complete point", async () => {
+  using workspace = new Workspace();
+  const { path } = workspace;
+  const complete = await chainOf(path, [10]);
+  using target = new ChainTarget(newChain(path, 20), () => {});
+  await target.commit({ ...pointAt(20), stores: [{ ...store, lost: [["entity", "k"]] }] });
+  await dropChains(chainsIn(path), 1000);
+  assertEquals(chainsIn(path), [complete, target.chain]);
+  const mended = await chainOf(path, [30]);
+  await dropChains(chainsIn(path), 1000);
+  assertEquals(chainsIn(path), [mended]);
+});
+
+Deno.test("retention.drop() keeps recent points, though a later chain began while the clock was behind", async () => {
+  using workspace = new Workspace();
+  const { path } = workspace;
+  const chains = [await chainOf(path, [900]), await chainOf(path, [5, 950], 901)];
+  for (const [now, count] of [[999, 2], [1000, 1]]) {
+    await new Retention({ keepMs: 100 }, { now: () => 0, wallNow: () => now }).drop(chains);
+    assertEquals(chainsIn(path).length, count);
+  }
+});
+
+Deno.test("readLastPoint() goes back past a damaged piece", async () => {
+  using workspace = new Workspace();
+  const chains = [await chainOf(workspace.path, [10, 20]), await chainOf(workspace.path, [30])];
+  harms.empty(pathOf(chains[1], chains[1].pieces.get(1)));
+  assertEquals((await readLastPoint(chains)).time, 20);
+});
+
+Deno.test("openBackup() warns of a time in the future", async () => {
+  using workspace = new Workspace();
+  await chainOf(workspace.path, [10]);
+  for (const [year, warns] of [["2000", false], ["9000", true]]) {
+    let said = "";
+    await using _opened = await openBackup(workspace.path, {
+      until: new Date(year),
+      onProgress: (text) => said += text,
+    });
+    assertEquals(said.includes("is in the future"), warns);
+  }
 });
 
 Deno.test("retention.oldest() follows a clock that jumps ahead only after the time to keep", () => {

@@ -2,7 +2,6 @@
 // chain, the points of the present one go on.
 
 import { messageOf } from "../../../core/error.ts";
-import type { GridId } from "../../../core/grid/grid_id.ts";
 import { pause } from "../../../transport/pause.ts";
 import { hasCode } from "../error.ts";
 import { megabytes, type OnProgress, sometimes } from "../progress.ts";
@@ -12,9 +11,10 @@ import { claimFolder, recoverChains, requireClaimed } from "./chain_folder.ts";
 import { ChainTarget, type OnReread } from "./chain_target.ts";
 import { Copier } from "./copier.ts";
 import { describeLosses } from "./losses.ts";
-import { type Chain, newChain, readPiece, startOf } from "./pieces.ts";
-import { lastPointOf } from "./points.ts";
-import { Retention } from "./retention.ts";
+import { type Chain, newChain, startOf } from "./pieces.ts";
+import { lastPointOf, readLastPoint } from "./points.ts";
+import { Retention, type RetentionOptions } from "./retention.ts";
+import type { Point } from "./target.ts";
 
 /** How often the transactions of the stores are read between two points. The boxes keep only the latest. */
 const catchUpMs = 1000;
@@ -28,11 +28,9 @@ const reportMs = { first: 2000, again: 60_000 };
 /** A slow box must not stop the others' writes for long at each point. */
 const graceMs = 30;
 
-export interface ContinuousOptions {
+export interface ContinuousOptions extends RetentionOptions {
   readonly everyMs: number;
-  readonly keepMs: number;
   readonly signal: AbortSignal;
-  readonly onProgress?: OnProgress | undefined;
   readonly onPoint?: ((time: Date) => void) | undefined;
 }
 
@@ -69,7 +67,7 @@ class Run {
   readonly #signal: AbortSignal;
   /** The chains that have a point, the oldest first. */
   #chains: Chain[] = [];
-  #grid: GridId | undefined;
+  #lastPoint: Point | undefined;
   /** The name of a new chain must have a later time than this. */
   #lastTime = 0;
   #isDropping = false;
@@ -87,7 +85,9 @@ class Run {
   }
 
   async begin(): Promise<void> {
-    this.#chains = await recoverChains(this.#folder);
+    this.#chains = await recoverChains(this.#folder, this.#options.onProgress);
+    this.#retention.begin(this.#chains);
+    this.#lastPoint = await readLastPoint(this.#chains);
     this.#spawn(this.#extend(await this.#resume() ?? this.#newTarget()));
     while (this.#tasks.size > 0) await allEnded(this.#tasks);
     const [{ reason }, { signal }] = [this.#failed.signal, this.#options];
@@ -103,7 +103,6 @@ class Run {
     if (last === undefined) return undefined;
     this.#lastTime = Math.max(last.time, startOf(last.chain));
     try {
-      this.#grid = (await readPiece(last.chain, last.number)).point?.grid;
       return await ChainTarget.resume(last.chain, this.#onReread());
     } catch (error) {
       if (!hasCode(error, "backup.damaged")) throw error;
@@ -148,7 +147,7 @@ class Run {
     await using copier = new Copier(this.#reach, target, {
       reader: target.chain.name,
       after: target.last,
-      grid: this.#grid,
+      lastPoint: () => this.#lastPoint,
       graceMs,
       signal: this.#signal,
       onCopied: (bytes) => report.copied(bytes),
@@ -194,7 +193,7 @@ class Run {
     await target.commit(point);
     if (isFirst) this.#chains.push(target.chain);
     this.hasPoint = true;
-    this.#grid = point.grid;
+    this.#lastPoint = point;
     this.#lastTime = Math.max(this.#lastTime, point.time);
     // The boxes must not report a point that cannot be restored.
     requireClaimed(this.#folder);

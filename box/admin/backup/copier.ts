@@ -1,7 +1,7 @@
 // Brings a target up to date with a running grid, one point after another. box/backup/protocol.ts has the steps. Whatever
 // fails, it keeps what it has copied, and the next attempt goes on from there.
 
-import { type GridId, isSameGrid } from "../../../core/grid/grid_id.ts";
+import { isSameGrid } from "../../../core/grid/grid_id.ts";
 import { concat } from "../../../core/host/journal/journal_format.ts";
 import type { BoxId } from "../../../core/id.ts";
 import { faultEventOf, tables } from "../../../core/store.ts";
@@ -11,6 +11,7 @@ import { gridError } from "../error.ts";
 import { allEnded, Unavailable } from "./box_link.ts";
 import { Boxes, onlyUnavailable, type Reach } from "./boxes.ts";
 import { Donors } from "./donors.ts";
+import { disksOf, requireNotEmptied } from "./emptied.ts";
 import { checkOf, type FileCheck } from "./file_check.ts";
 import { type Lender, lostAfter, withBorrowed } from "./losses.ts";
 import { type Answers, type FoundStore, type Survey, surveyOf } from "./survey.ts";
@@ -26,8 +27,8 @@ export interface CopierOptions {
   readonly reader: string;
   /** The last point that the target has. */
   readonly after?: Point | undefined;
-  /** The grid that the target belongs to. */
-  readonly grid?: GridId | undefined;
+  /** The last point of the backup, in any chain. The grid must be the same, and have lost no data since. */
+  readonly lastPoint?: () => Point | undefined;
   /** The name of the only agent to copy. */
   readonly only?: string | undefined;
   /** How long a cut waits for the boxes that it can do without. */
@@ -58,7 +59,6 @@ export class Copier implements AsyncDisposable {
   #files: CopiedFile[];
   #stores: Store[];
   #nextId: number;
-  #grid: GridId | undefined;
   #isResumed = false;
 
   constructor(reach: Reach, target: Target, options: CopierOptions) {
@@ -69,7 +69,6 @@ export class Copier implements AsyncDisposable {
     this.#files = after?.files.map((file) => ({ ...file })) ?? [];
     this.#stores = after?.stores.map((store) => ({ ...store, scan: "ended" })) ?? [];
     this.#nextId = after?.nextId ?? 1;
-    this.#grid = options.grid;
   }
 
   /**
@@ -147,7 +146,8 @@ export class Copier implements AsyncDisposable {
     this.#stores = stores;
     return {
       time,
-      grid: this.#grid = cut.grid,
+      grid: cut.grid,
+      disks: disksOf(cut, this.#options.lastPoint?.()),
       files: this.#files.filter(({ box }) => cut.boxes.has(box as BoxId)).map((file) => ({
         ...file,
       })),
@@ -176,12 +176,15 @@ export class Copier implements AsyncDisposable {
 
   #survey<D extends ResultOf<"describe">>(answers: Answers<D>): Survey<D> {
     const survey = surveyOf(answers, this.#options.only);
-    if (this.#grid && survey.grid && !isSameGrid(this.#grid, survey.grid)) {
+    const last = this.#options.lastPoint?.();
+    if (last === undefined) return survey;
+    if (last.grid && survey.grid && !isSameGrid(last.grid, survey.grid)) {
       throw gridError(
         "folder.exists",
         "Cannot add to this backup: it is that of another grid, or the boxes have begun again without their data. Name a new folder",
       );
     }
+    requireNotEmptied(survey, last);
     return survey;
   }
 

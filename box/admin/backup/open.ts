@@ -55,6 +55,12 @@ export async function openBackup(
   }
   await requireWhole(backup);
   const place = findPoint(backup, chainsIn(backup), until?.getTime());
+  const now = new Date();
+  if (until !== undefined && until > now) {
+    options.onProgress?.(
+      `warning: ${until.toISOString()} is in the future, since it is ${now.toISOString()} now. Check the time zone`,
+    );
+  }
   if (dir !== undefined) Deno.mkdirSync(dir, { recursive: true });
   const folder = Deno.makeTempDirSync({ prefix: ".ovid-point-", ...dir !== undefined && { dir } });
   const remove = () => {

@@ -121,6 +121,8 @@ function makeHeadSchema() {
   const point = z.object({
     time: count,
     grid: z.object({ id: text, foundedAt: z.number(), aliases: z.array(text) }).optional(),
+    disks: z.array(z.object({ box: text, agents: z.array(text), emptyStart: text.nullish() }))
+      .optional(),
     files: z.array(copied(filePattern).extend({ tag: text, bytes: count, checksum: count })),
     stores: z.array(
       copied(storePattern).extend({

@@ -3,9 +3,10 @@
 import { basename, join, resolve } from "@std/path";
 import { exists } from "../../if_there.ts";
 import { markerName } from "../checksums.ts";
-import { gridError } from "../error.ts";
+import { gridError, hasCode } from "../error.ts";
 import { foldersIn } from "../journals.ts";
-import { type Chain, isChainName, missingPiece, startOf } from "./pieces.ts";
+import { type Chain, isChainName, missingPiece, readPiece, startOf } from "./pieces.ts";
+import type { Point } from "./target.ts";
 
 /** The file that a running continuous backup locks. */
 export const lockName = "lock";
@@ -55,6 +56,17 @@ export function lastPointOf(chains: readonly Chain[]): PointPlace | undefined {
     }
   }
   return last;
+}
+
+/** The last point whose own piece is sound. */
+export async function readLastPoint(chains: readonly Chain[]): Promise<Point | undefined> {
+  for (const { chain, number } of chains.flatMap(pointsIn).reverse()) {
+    try {
+      return (await readPiece(chain, number)).point;
+    } catch (error) {
+      if (!hasCode(error, "backup.damaged")) throw error;
+    }
+  }
 }
 
 /**

@@ -13,6 +13,8 @@ const jumpMsMin = 1000;
 
 export interface RetentionOptions {
   readonly keepMs: number;
+  /** Whether the chains from before this start stay, however old they are. */
+  readonly keepsEarlier?: boolean | undefined;
   readonly onProgress?: OnProgress | undefined;
 }
 
@@ -23,11 +25,18 @@ export class Retention {
   #offsetMs: number;
   #jumps: { readonly at: number; readonly offsetMs: number }[] = [];
   readonly #damaged = new WeakSet<Chain>();
+  /** The names of the chains that `keepsEarlier` protects. */
+  #earlier: ReadonlySet<string> | undefined;
 
   constructor(options: RetentionOptions, clock: Pick<Clock, "now" | "wallNow"> = systemClock) {
     this.#options = options;
     this.#clock = clock;
     this.#offsetMs = clock.wallNow() - clock.now();
+  }
+
+  /** Takes the chains that the folder has. Only the first call counts. */
+  begin(chains: readonly Chain[]): void {
+    if (this.#options.keepsEarlier) this.#earlier ??= new Set(chains.map(({ name }) => name));
   }
 
   /** The earliest time of day that must stay restorable. A clock that jumps ahead makes no point expire sooner. */
@@ -55,6 +64,12 @@ export class Retention {
     );
     const kept = chains[index];
     if (kept === undefined || index === 0) return;
+    // The last complete point has the rows that all later ones have lost.
+    const lastComplete = chains.findLast(hasCompletePoint);
+    const expired = chains.slice(0, index).filter((chain) =>
+      chain !== lastComplete && !this.#earlier?.has(chain.name) && !this.#isRecent(chain, oldest)
+    );
+    if (expired.length === 0) return;
     try {
       await verify(kept, signal);
     } catch (error) {
@@ -62,9 +77,21 @@ export class Retention {
       this.#damaged.add(kept);
       return this.#options.onProgress?.(`${messageOf(error)}. Keeping the earlier chains`);
     }
-    for (const chain of chains.splice(0, index)) await removeChain(chain);
+    for (const chain of expired) {
+      chains.splice(chains.indexOf(chain), 1);
+      await removeChain(chain, this.#options.onProgress);
+    }
+  }
+
+  /** A later chain seems to replace recent points if it began while the clock was behind. Points of the future do not count. */
+  #isRecent({ pieces }: Chain, oldest: number): boolean {
+    const now = this.#clock.wallNow();
+    return pieces.values().some(({ time }) => time !== undefined && oldest < time && time <= now);
   }
 }
+
+const hasCompletePoint = ({ pieces }: Chain): boolean =>
+  pieces.values().some(({ time, isIncomplete }) => time !== undefined && !isIncomplete);
 
 const firstTimeOf = ({ pieces }: Chain): number =>
   pieces.values().find(({ time }) => time !== undefined)?.time ?? Infinity;

@@ -18,6 +18,9 @@ export interface FoundStore extends Readonly<Description["stores"][number]> {
 
 export interface FoundGroup {
   readonly name: string;
+  readonly replicas: readonly string[];
+  /** Undefined unless a majority of them votes. */
+  readonly members: readonly string[] | undefined;
   /** The replicas whose stores can stand for those of the others, the leader first. */
   readonly donors: readonly string[];
   readonly stores: readonly FoundStore[];
@@ -25,6 +28,8 @@ export interface FoundGroup {
 
 export interface Survey<D extends Description = Description> {
   readonly grid: Description["grid"];
+  /** All boxes of the grid, each with its unreplicated agents. */
+  readonly layout: Description["boxes"];
   /** The boxes whose files belong in a point. */
   readonly boxes: ReadonlyMap<BoxId, D>;
   readonly groups: readonly FoundGroup[];
@@ -97,12 +102,15 @@ export function surveyOf<D extends Description>(answers: Answers<D>, only?: stri
     for (const store of own) replicated.add(store);
     return {
       name,
+      replicas: replicas.map(({ id }) => id),
+      members: quorum[0]?.members,
       donors: donorsIn(quorum),
       stores: own.map((store) => ({ ...store, owner: name })),
     };
   });
   return {
     grid: leading.grid,
+    layout: leading.boxes,
     boxes,
     groups,
     stores: stores.filter((store) => !replicated.has(store)),

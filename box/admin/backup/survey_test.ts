@@ -2,6 +2,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import type { BoxId } from "../../../core/id.ts";
 import type { Description } from "../../backup/protocol.ts";
 import { Unavailable } from "./box_link.ts";
+import { disksOf, requireNotEmptied } from "./emptied.ts";
 import { surveyOf } from "./survey.ts";
 
 const members = ["a", "b", "c"];
@@ -66,4 +67,45 @@ Deno.test("surveyOf() offers the sound replicas that the others' logs reach as d
   assertEquals(donorsWith({}), ["b", "a", "c"]);
   assertEquals(donorsWith({ isSound: false }), ["b", "c"]);
   assertEquals(donorsWith({ base: 6, checkpoint: 9 }), ["a"]);
+});
+
+const startedEmpty = (agent: string, more = {}) => (
+  { emptyStart: { id: `new ${agent}`, at: 20, agents: [agent], founders: [], ...more } }
+);
+
+const pointOf = (found, last?) => ({ time: 10, disks: disksOf(found, last) });
+
+Deno.test("requireNotEmptied() refuses another disk under an unreplicated agent, whatever the clocks say", () => {
+  const emptied = survey({ single: startedEmpty("notes", { at: 0 }) });
+  const restored = survey({ single: { emptyStart: null } });
+  for (const before of [restored, survey({ single: startedEmpty("notes", { id: "old" }) })]) {
+    assertThrows(() => requireNotEmptied(emptied, pointOf(before)), Unavailable, "up notes:");
+  }
+  for (const now of [emptied, restored, survey({ gateway: startedEmpty("web") })]) {
+    requireNotEmptied(now, pointOf(emptied));
+  }
+});
+
+Deno.test("requireNotEmptied() judges a point of release 0.2.0 by its time", () => {
+  const emptied = survey({ single: startedEmpty("notes") });
+  const files = [{ box: "single" }];
+  assertThrows(() => requireNotEmptied(emptied, { time: 19, files }), Unavailable, "up notes:");
+  requireNotEmptied(emptied, { time: 20, files });
+});
+
+Deno.test("requireNotEmptied() lets replicas rejoin, but refuses a majority that is empty or founded anew", () => {
+  const last = pointOf(survey({}));
+  const waiting = (id: string) => ({ ...startedEmpty(id), replicas: [] });
+  const founding = (id: string) => startedEmpty(id, { founders: [id] });
+  requireNotEmptied(survey({ a: startedEmpty("a"), b: startedEmpty("b"), c: waiting("c") }), last);
+  for (const begin of [waiting, founding]) {
+    requireNotEmptied(survey({ a: begin("a") }), last);
+    const lost = survey({ a: begin("a"), b: begin("b") });
+    assertThrows(() => requireNotEmptied(lost, last), Unavailable, "up bank:");
+  }
+});
+
+Deno.test("disksOf() remembers the disk of a box that is down", () => {
+  const last = pointOf(survey({ a: startedEmpty("a") }));
+  assertEquals(disksOf(survey({ a: "down" }), last)[0].emptyStart, "new a");
 });

@@ -27,11 +27,22 @@ export interface CopiedStore extends Copied {
   lost?: readonly LostRow[] | undefined;
 }
 
+/** What a point knows of the disk of a box. */
+export interface Disk {
+  readonly box: string;
+  /** The agents whose data no other box has. */
+  readonly agents: readonly string[];
+  /** The id of the box's last start on an empty disk; null for none, and undefined if the box has not told. */
+  readonly emptyStart?: string | null | undefined;
+}
+
 /** The data of a grid at one cut. */
 export interface Point {
   /** By the clock of the backup's machine. It has every write that was acknowledged before, and none that began later. */
   readonly time: number;
   readonly grid?: Description["grid"];
+  /** Undefined in a point of release 0.2.0. */
+  readonly disks?: readonly Disk[] | undefined;
   readonly files: readonly Readonly<CopiedFile>[];
   readonly stores: readonly Readonly<CopiedStore>[];
   /** No copy has had this id, or a higher one. */

@@ -1,6 +1,7 @@
 // Keeps the record of a box's grid (../../journal/grid_record.ts) up to date, as the box meets others and changes.
 
-import type { GridVersion } from "../../../core/grid/change.ts";
+import { type GridVersion, isFinished, type Progress } from "../../../core/grid/change.ts";
+import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { type GridId, isSameGrid, joinIds } from "../../../core/grid/grid_id.ts";
 import type { BoxId } from "../../../core/id.ts";
 import { type GridRecord, writeGridRecord } from "../../journal/grid_record.ts";
@@ -68,6 +69,14 @@ export class KnownGrid {
   run(number: number, version: GridVersion): void {
     this.#written ??= "";
     this.update({ number, version, ...this.#metIn(version) });
+  }
+
+  /** In its first change, a box records which agents have begun empty on it. Later ones arrive with their data. */
+  enterStage(progress: Progress | undefined, present: readonly AgentEntry[]): void {
+    const { emptyStart } = this.#record;
+    if (emptyStart === undefined || progress === undefined || isFinished(progress)) return;
+    const { agents = present.map(({ id }) => id) } = emptyStart;
+    this.update({ emptyStart: { ...emptyStart, agents } });
   }
 
   /** There is a link to a box of the same grid. */

@@ -358,6 +358,7 @@ export class BoxStageDriver implements StageDriver {
     const { box, folder, known: { record } } = this.#options;
     const { attrs, progress, ended } = step;
     const whole = stewarded(next, attrs, progress);
+    this.#options.known.enterStage(progress, agentsOf(this.#running.grid, box));
     await enrolMore(folder, { ...next, box });
     await this.#box?.regrid(
       { ...whole, discarded: record.hasOwnPast ? [] : step.discarded },
