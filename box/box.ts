@@ -177,6 +177,7 @@ export class Box {
     this.host.meter = this.#metrics.meter;
     const parts = { host: this.host, mesh: this.#mesh, clientTable, clock, deliver };
     this.#clients = new Clients({
+      restored: () => this.#lineage.origin.hello.restored,
       ...parts,
       options: () => this.#options,
       driver: () => this.#driver,

@@ -41,6 +41,8 @@ export interface ClientsParts {
   readonly clientTable: ClientTable;
   readonly clock: Clock;
   readonly status: () => BoxStatus;
+  /** The name of the restore that the box's data come from, if any. */
+  readonly restored: () => string | undefined;
   readonly deliver: (envelope: Envelope) => void;
 }
 
@@ -126,7 +128,7 @@ export class Clients {
     const { box, grid: { boxes }, stageDriver, addressOf = (id) => id } = options;
     const isMember = stageDriver?.standsBy === false;
     return {
-      ...welcomeFollower(hello, options),
+      ...welcomeFollower(hello, options, this.#parts.restored()),
       ...configAgent === true && { steward: configAgent, at: addressOf(box) },
       ...configAgent === true && describes === true && isMember &&
         stageDriver.running.version.text.length <= gridTextLengthMax && {
@@ -169,12 +171,12 @@ export class Clients {
 
   /** The box runs another grid now. */
   follow(): void {
-    const { options, clientTable, mesh } = this.#parts;
+    const { options, clientTable, mesh, restored } = this.#parts;
     for (const client of clientTable.follow(wholeGridOf(options()))) {
       mesh.dropClient(client, "an agent has got its name");
     }
     this.#tracing.follow(options().grid);
-    for (const follower of this.#followers.values()) follower.follow();
+    for (const follower of this.#followers.values()) follower.follow(restored());
   }
 
   tick(): void {

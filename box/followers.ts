@@ -36,6 +36,7 @@ export interface FollowerOptions {
 export function welcomeFollower(
   hello: Json | undefined,
   options: BoxOptions,
+  restored: string | undefined,
 ): {
   readonly serves?: Served;
   readonly subscribes?: boolean;
@@ -43,7 +44,7 @@ export function welcomeFollower(
   readonly moves?: Moves;
 } {
   const { box, grid: { agents }, definitions } = options;
-  const moves = movesFor(hello, options);
+  const moves = movesFor(hello, options, restored);
   const { follows } = fieldsOf(hello);
   if (typeof follows !== "string") return { ...moves && { moves } };
   const entry = agents.get(follows as AgentId) ?? agents.get(proxyOn(box, follows as AgentId));
@@ -82,12 +83,12 @@ export class Follower {
     if (known?.boxes.some((each) => each !== box)) tell({ type: whereaboutsType, ...known });
   }
 
-  /** The box runs another grid now. */
-  follow(): void {
+  /** The box runs another grid now. See `Moves.restored`. */
+  follow(restored: string | undefined): void {
     const { options, tell } = this.#parts;
     this.#findProxy();
     this.#silentUntil = -Infinity;
-    const welcome = welcomeFollower(this.#hello, options());
+    const welcome = welcomeFollower(this.#hello, options(), restored);
     if (welcome.moves !== undefined) tell({ type: movedType, ...welcome });
   }
 

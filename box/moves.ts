@@ -10,20 +10,24 @@ import type { Moves } from "../core/messages/moves.ts";
 import { groupOf, isPartOf, nameOfProxy, roleOf } from "../core/grid/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
 
-/** Undefined if the client follows nothing, or the grid has never been changed. */
-export function movesFor(hello: Json | undefined, options: BoxOptions): Moves | undefined {
+/** Undefined if the client follows nothing, or the grid has never been changed or restored. */
+export function movesFor(
+  hello: Json | undefined,
+  options: BoxOptions,
+  restored: string | undefined,
+): Moves | undefined {
   const { box, grid, stageDriver, addressOf = (box) => box } = options;
   const { follows, peers } = fieldsOf(hello);
   if (typeof follows !== "string" && !Array.isArray(peers)) return undefined;
   if (stageDriver?.standsBy) return { number: 0, stage: standingBy, isHere: false, places: [] };
-  if (stageDriver?.progress === undefined) return undefined;
-  const { change: { number }, stage } = stageDriver.progress;
+  const { change, stage = 0 } = stageDriver?.progress ?? {};
+  if (change === undefined && !restored) return undefined;
   const entries = Array.isArray(peers) ? kinOf(peers, options) : homesOf(follows as AgentId, grid);
   const isHere = Array.isArray(peers)
     ? entries.some((entry) => entry.box === box)
     : isOn(box, follows as AgentId, grid);
   const places = entries.map(({ id, box }) => ({ agent: id, box, address: addressOf(box) }));
-  return { number, stage, isHere, places };
+  return { ...restored && { restored }, number: change?.number ?? 0, stage, isHere, places };
 }
 
 /** One agent on each box that has the agent `name`, or can run it. */

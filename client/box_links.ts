@@ -1,5 +1,8 @@
 // A client's links to the boxes of its agents. They begin at the addresses that the program gave, and follow the changes
 // of the grid (core/messages/moves.ts): each box that is named gets a link, and a link ends when its box is of no more use.
+//
+// A link to an address of the program only becomes dormant then, since the grid may be restored there. It carries no mail
+// meanwhile: its box may come back with stale data, with an empty disk, or as a part of another grid.
 
 import type { Json } from "../core/data/data.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
@@ -29,7 +32,10 @@ export interface BoxLink {
   link: ClientLink | undefined;
   /** Why it cannot be used; undefined if it can. */
   problem: string | undefined;
+  /** The latest one of its connection; undefined while it has none. */
+  welcome: Welcome | undefined;
   moves: Moves | undefined;
+  isDormant: boolean;
 }
 
 export interface BoxLinksOptions {
@@ -49,7 +55,7 @@ export interface BoxLinksOptions {
   readonly up: (link: BoxLink, welcome: Welcome) => void;
   /** A link cannot be used. */
   readonly down: (link: BoxLink) => void;
-  /** A box has told of a later stage than any before. Its places have links by now. */
+  /** A box has told of a later stage or of a restore, or a place has another link. All places have links by now. */
   readonly moved?: (moves: Moves) => void;
 }
 
@@ -71,9 +77,9 @@ export class BoxLinks {
     return this.#all;
   }
 
-  /** Those that have not ended. */
+  /** Those that have not ended, and are not dormant. */
   get open(): Readonly<BoxLink>[] {
-    return this.#all.filter(({ link }) => link !== undefined);
+    return this.#all.filter(({ link, isDormant }) => link !== undefined && !isDormant);
   }
 
   /** Why the open links that cannot be used cannot. */
@@ -88,14 +94,14 @@ export class BoxLinks {
       .filter((place) => this.#all[place]?.problem === undefined);
   }
 
-  /** The open link to the box of this name. */
+  /** The open or dormant link to the box of this name. */
   to(box: string | null | undefined): Readonly<BoxLink> | undefined {
     return this.#all.find((each) => each.link !== undefined && each.box === box);
   }
 
   /** Whether no other box has told of a later stage than this one. */
   isCurrent({ moves }: Readonly<BoxLink>): boolean {
-    return compareMoves(moves, this.#latest) >= 0;
+    return this.#orderOf(moves) >= 0;
   }
 
   async close(): Promise<void> {
@@ -108,7 +114,16 @@ export class BoxLinks {
       this.#options;
     const problem = `${address} does not answer`;
     const place = this.#all.length;
-    const own: BoxLink = { place, address, box, link: undefined, problem, moves: undefined };
+    const own: BoxLink = {
+      place,
+      address,
+      box,
+      link: undefined,
+      problem,
+      welcome: undefined,
+      moves: undefined,
+      isDormant: false,
+    };
     this.#all.push(own);
     own.link = new ClientLink({
       transport,
@@ -120,17 +135,18 @@ export class BoxLinks {
       random: Math.random,
       receive: (envelope) => {
         const { from, message } = envelope;
-        if (message.type === movedType && from === own.box) this.#hear(own, message as Welcome);
-        else receive(envelope, own);
+        if (message.type === movedType && from === own.box) this.#update(own, message as Welcome);
+        else if (!own.isDormant) receive(envelope, own);
       },
       up: (name, welcome) => {
         if (typeof name === "string") this.#name(own, name);
-        this.#hear(own, welcome);
+        this.#update(own, welcome);
       },
       down: (reason) => {
         if (own.link === undefined) return;
         own.problem = describe(address, reason);
         down(own);
+        this.#update(own, undefined);
       },
     });
   }
@@ -139,22 +155,56 @@ export class BoxLinks {
   #name(own: BoxLink, box: string): void {
     own.box = box;
     const [, ...twins] = this.#all.filter((each) => each.link !== undefined && each.box === box);
-    for (const twin of twins) if (twin.place >= this.#options.addresses.length) this.#retire(twin);
+    for (const twin of twins.filter((each) => !this.#isGiven(each))) {
+      this.#retire(twin);
+      if (this.#latest !== undefined) this.#options.moved?.(this.#latest);
+    }
   }
 
-  #hear(own: BoxLink, welcome: Welcome): void {
-    if (own.link === undefined) return;
+  #isGiven({ place }: BoxLink): boolean {
+    return place < this.#options.addresses.length;
+  }
+
+  /**
+   * Positive if the client should follow these moves from now on, and negative if they are outdated. A restored grid
+   * replaces the present one only while that cannot be reached, since a backup may be tried out beside its grid.
+   */
+  #orderOf(moves: Moves | undefined): number {
+    const restored = this.#latest?.restored;
+    if (moves?.restored === restored) return compareMoves(moves, this.#latest);
+    if (moves?.restored === undefined) return -1;
+    const isReached = this.#all.some((each) =>
+      each.problem === undefined && each.moves?.restored === restored
+    );
+    return isReached ? -1 : 1;
+  }
+
+  /** A box has said something new, or its connection has ended. */
+  #update(own: BoxLink, welcome: Welcome | undefined): void {
+    own.welcome = welcome;
+    own.moves = readMoves(welcome?.moves);
+    this.#hear(own);
+    // A restored box may have greeted while the present grid could still be reached.
+    for (const each of this.#all) {
+      if (each.moves?.isHere && this.#orderOf(each.moves) > 0) this.#hear(each);
+    }
+  }
+
+  #hear(own: BoxLink): void {
+    const { link, welcome, moves } = own;
+    if (link === undefined || welcome === undefined) return;
     const { wanted, up, down, moved } = this.#options;
-    const moves = own.moves = readMoves(welcome.moves);
-    const order = compareMoves(moves, this.#latest);
+    const order = this.#orderOf(moves);
+    if (own.isDormant && (moves?.restored === undefined || order < 0)) return;
+    own.isDormant = false;
     if (order > 0) this.#latest = moves;
     own.problem = moves?.isHere === false ? `${own.address} does not have ${wanted}` : undefined;
-    // Also by an earlier stage, since a grid that is restored from a backup counts its changes again.
+    // Also by an earlier stage, since a box of release 0.2.0 does not tell of its restore.
     for (const place of moves?.places ?? []) this.#reach(place);
     if (moves !== undefined && order > 0) moved?.(moves);
     if (own.problem === undefined) up(own, welcome);
     else down(own);
-    if (moves !== undefined && order >= 0) this.#prune(moves);
+    if (moves !== undefined && order >= 0) this.#keepTo(moves);
   }
 
   #reach({ box, address }: Place): void {
@@ -166,13 +216,21 @@ export class BoxLinks {
     else given.box = box;
   }
 
-  /** Without places the links stay, so that the client hears if the agent is added again. */
-  #prune({ places }: Moves): void {
+  /** Wakes the links to these places, and gives up the others that cannot be used. */
+  #keepTo({ places }: Moves): void {
+    // Without places the links stay, so that the client hears if the agent is added again.
     if (places.length === 0) return;
+    const woken: BoxLink[] = [];
     for (const each of this.#all) {
-      const isNamed = each.box === undefined || places.some(({ box }) => box === each.box);
-      if (!isNamed && each.problem !== undefined) this.#retire(each);
+      if (each.box === undefined || places.some(({ box }) => box === each.box)) {
+        if (each.isDormant && each.moves?.isHere !== false) woken.push(each);
+        each.isDormant = false;
+      } else if (each.problem !== undefined) {
+        if (this.#isGiven(each)) each.isDormant = true;
+        else this.#end(each);
+      }
     }
+    for (const each of woken) this.#hear(each);
   }
 
   #retire(own: BoxLink): void {

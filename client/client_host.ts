@@ -170,7 +170,8 @@ export class ClientHost {
     const { definition, attrs, peersAttr } = this.#options;
     if (places.length === 0 || peersAttr === undefined || this.#closed) return;
     this.#peers = peers;
-    this.#hello.peers = this.peers;
+    // A grid that is restored may know only the first peers.
+    this.#hello.peers = Object.keys({ ...this.#options.peers, ...peers });
     const options = { ...this.#options, peers, attrs: { ...attrs, [peersAttr]: this.peers } };
     const definitions = new Map([[definition.type, definition]]);
     const { batch } = this.#host.regrid(this.#clock.now(), gridOf(this.id, options), definitions);

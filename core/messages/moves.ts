@@ -1,5 +1,5 @@
-// What a box tells a client about where its agents are, once the grid has been changed (see ../grid/change.ts). It says so in
-// its hello, and again whenever it enters a stage. A box of a grid that was never changed says nothing.
+// What a box tells a client about where its agents are, once the grid has been changed (see ../grid/change.ts) or restored.
+// It says so in its hello, and again whenever it enters a stage. A box of any other grid says nothing.
 
 import { fieldsOf } from "../data/record.ts";
 
@@ -16,6 +16,8 @@ export type Place = {
 
 /** The field `moves` of a hello. */
 export type Moves = {
+  /** The name of the restore that the box's data come from, if any. A restored grid counts its changes from 0 again. */
+  readonly restored?: string;
   /** The number of the latest change, and the stage of it that the box runs. */
   readonly number: number;
   readonly stage: number;
@@ -26,11 +28,12 @@ export type Moves = {
 
 /** Undefined if the field is missing or malformed. */
 export function readMoves(value: unknown): Moves | undefined {
-  const { number, stage, isHere, places } = fieldsOf(value);
+  const { restored = "", number, stage, isHere, places } = fieldsOf(value);
   const isPlace = (place: unknown) =>
     ["agent", "box", "address"].every((key) => typeof fieldsOf(place)[key] === "string");
   const isValid = typeof number === "number" && typeof stage === "number" &&
-    typeof isHere === "boolean" && Array.isArray(places) && places.every(isPlace);
+    typeof restored === "string" && typeof isHere === "boolean" && Array.isArray(places) &&
+    places.every(isPlace);
   return isValid ? value as Moves : undefined;
 }
 
