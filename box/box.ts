@@ -473,6 +473,11 @@ export class Box {
     });
   }
 
+  /** @internal */
+  storeTroubleOf(agent: AgentId): string | undefined {
+    return this.#driver.upkeep?.troubleOf(agent);
+  }
+
   /** The condition of the box and its agents. */
   status(): BoxStatus {
     return statusOf({

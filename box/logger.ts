@@ -127,6 +127,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "its move waits, since the new place cannot read the format of its data. Upgrade Ovid on those boxes",
   ],
   [
+    "handover.outdated",
+    "its move waits, since its data are newer than its code here. Restart this box with the new version",
+  ],
+  [
     "replica.outdated",
     "its data are newer than its code. It keeps the log, but cannot run the agent until its box has the new version",
   ],
@@ -135,6 +139,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
 /** The warnings that may come once for each entity or request. */
 const frequent: ReadonlySet<string> = new Set([
   "handover.old_format",
+  "handover.outdated",
   "entity.unwritable",
   "entity.unindexed",
   "store.damaged",

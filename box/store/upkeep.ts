@@ -82,6 +82,13 @@ export class StoreUpkeep {
       .map(([agent, why]) => `has trouble with the store of agent ${agent}. ${why}`);
   }
 
+  /** The damage or the lost rows that the store of an agent or a replica is known to have. */
+  troubleOf(agent: AgentId): string | undefined {
+    const [replicaData] = this.#options.host.stored.entries()
+      .find(([{ group }, owner]) => owner === agent && group !== undefined) ?? [];
+    return this.#troubles.get(agent) ?? replicaData?.damage;
+  }
+
   /** The box has built its agents. */
   start(): void {
     this.#isStarted = true;

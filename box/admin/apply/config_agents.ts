@@ -8,6 +8,7 @@ import { fieldsOf } from "../../../core/data/record.ts";
 import { type AgentId, agentId, type BoxId } from "../../../core/id.ts";
 import { validate } from "../../../core/schemas/schema.ts";
 import type { Transport } from "../../../transport/transport.ts";
+import type { SourceObstacles } from "../change/obstacles.ts";
 import { agreedAt } from "./survey.ts";
 
 /** How long to wait for a box's answer before asking again. */
@@ -16,7 +17,11 @@ const askAgainMs = 1000;
 /** Whether a box can run the new grid: the hashes of its code for that, or why not. */
 export type Preparation =
   /** `outdated` names the code whose files have changed since the box loaded it. */
-  | { readonly code: Readonly<Record<string, unknown>>; readonly outdated: readonly string[] }
+  | {
+    readonly code: Readonly<Record<string, unknown>>;
+    readonly outdated: readonly string[];
+    readonly obstacles: SourceObstacles;
+  }
   /** With `isForeign`, it belongs to another grid. */
   | { readonly problem: string; readonly isForeign: boolean };
 
@@ -106,10 +111,14 @@ export class ConfigAgentLink {
 
   #receive(message: AnyMessage): void {
     if (message.type === "ovid.preparedFor") {
-      const { problem, isForeign, code, outdated = [] } = message;
+      const { problem, isForeign, code, outdated = [], obstacles = {} } = message;
       this.preparation = typeof problem === "string"
         ? { problem, isForeign: isForeign === true }
-        : { code: fieldsOf(code), outdated: outdated as string[] };
+        : {
+          code: fieldsOf(code),
+          outdated: outdated as string[],
+          obstacles: obstacles as SourceObstacles,
+        };
     }
     if (message.type === "ovid.reached") this.reach = message as AnyMessage & Reach;
     if (message.type !== "ovid.report") return;

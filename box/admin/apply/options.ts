@@ -41,7 +41,10 @@ export type ApplyStep =
     | { readonly type: "setAside" }
     /** From here on, the boxes may carry out the change without this call. */
     | { readonly type: "proposed" }
-    /** The grid is in this stage, counted from 1. It is told again with `waitsFor` if the stage takes long. */
+    /**
+     * The grid is in this stage, counted from 1. It is told again with `waitsFor` if the stage takes long,
+     * and its text then has a further line for each trouble of a box.
+     */
     | {
       readonly type: "stage";
       readonly stage: number;

@@ -19,6 +19,7 @@ import type { ApplyGridOptions, ApplyStep } from "./options.ts";
 import { changeAfter, type Need, needsAfter, type Planned, unmetOf } from "./plan.ts";
 import { agreedAt, fingerprintAfter, hasReached, type Survey, surveyOf } from "./survey.ts";
 import { ConfigAgentLink } from "./config_agents.ts";
+import { delaysIn } from "./delays.ts";
 import { askStatus } from "../ask_status.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 
@@ -57,8 +58,10 @@ type Code = Readonly<Record<string, string>>;
 /** A state from which the new grid can be reached. */
 type Reachable = Exclude<Survey, { kind: "changed" | "other" }>;
 
+const indented = (lines: readonly string[]): string => lines.map((line) => `\n  ${line}`).join("");
+
 const reasonsOf = (down: readonly ConfigAgentLink[]): string =>
-  down.map(({ box, problem }) => `\n  ${box}: ${problem}`).join("");
+  indented(down.map(({ box, problem }) => `${box}: ${problem}`));
 
 const boxesOf = (links: readonly ConfigAgentLink[]): BoxId[] => links.map(({ box }) => box);
 
@@ -78,6 +81,9 @@ export class ApplyRun implements AsyncDisposable {
   #brokenSince: number | undefined;
   #endsAt = Infinity;
   #told = { text: "", at: 0 };
+  /** The troubles of the boxes during a long stage, and when to ask for them again. */
+  #delays = { lines: [] as readonly string[], dueAt: 0 };
+  #askingForDelays: Promise<void> | undefined;
 
   constructor(options: ApplyRunOptions) {
     const { transport, addresses, planned: { from } } = this.#options = options;
@@ -131,7 +137,7 @@ export class ApplyRun implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#links.map((link) => link.close()));
+    await Promise.all([this.#askingForDelays, ...this.#links.map((link) => link.close())]);
   }
 
   /** Looks until `look` returns something. */
@@ -233,7 +239,7 @@ export class ApplyRun implements AsyncDisposable {
     throw this.#error("apply.conflict", `the boxes that are up were not started from ${from}`);
   }
 
-  /** Whether all boxes that are up are known to have the code. */
+  /** Whether all boxes that are up are known to have the code, and the data that must be copied. */
   #prepare(): boolean {
     const { from, to } = this.#options.planned;
     const up = this.#links.filter(({ isUp }) => isUp);
@@ -261,7 +267,23 @@ export class ApplyRun implements AsyncDisposable {
       const advice = "give both the same files, and restart the box if it runs older ones";
       throw this.#error("apply.unprepared", `${found}; ${advice}`);
     }
-    return up.every(({ preparation }) => preparation !== undefined);
+    if (up.some(({ preparation }) => preparation === undefined)) return false;
+    this.#requireSources();
+    return true;
+  }
+
+  /** Refuses to copy data that none of their boxes can supply. */
+  #requireSources(): void {
+    const told = this.#old.flatMap(({ box, preparation }) =>
+      Object.entries(preparation && "obstacles" in preparation ? preparation.obstacles : {})
+        .map(([source, obstacle]) => ({ box, source, obstacle }))
+    );
+    for (const [source, copies] of Map.groupBy(told, ({ source }) => source)) {
+      if (copies.some(({ obstacle }) => obstacle === null)) continue;
+      const found = `no box can supply the data of ${source}. Nothing was changed`;
+      const reasons = copies.map(({ box, obstacle }) => `${box} ${obstacle}`);
+      throw this.#error("apply.unprepared", found, indented(reasons));
+    }
   }
 
   async #propose(): Promise<void> {
@@ -416,6 +438,7 @@ export class ApplyRun implements AsyncDisposable {
       if (told < 0 && !this.#hasProposed) told = latest.stage - (isFinished(latest) ? 0 : 1);
       while (told < latest.stage) {
         told++;
+        this.#delays.lines = [];
         stageAt = performance.now();
         onProgress?.(stepOf(told, []));
       }
@@ -427,8 +450,23 @@ export class ApplyRun implements AsyncDisposable {
       const isOver = behind.length === 0 || waitedMs >= downMsMax;
       if (isFinished(latest) && isOver) return number;
       if (waitedMs < tellMs.first) return;
-      this.#tellWait(stepOf(told, isFinished(latest) ? behind : waitedFor(latest)));
+      if (performance.now() >= this.#delays.dueAt) this.#askingForDelays = this.#askForDelays();
+      const step = stepOf(told, isFinished(latest) ? behind : waitedFor(latest));
+      this.#tellWait({ ...step, text: step.text + indented(this.#delays.lines) });
     });
+  }
+
+  async #askForDelays(): Promise<void> {
+    const { transport, addresses } = this.#options;
+    this.#delays.dueAt = Infinity;
+    const answers = await Promise.all(
+      this.#links.map(({ box, problem }) =>
+        problem === undefined
+          ? askStatus(transport, box, addresses.get(box) ?? box)
+          : { box, fault: problem }
+      ),
+    );
+    this.#delays = { lines: delaysIn(answers), dueAt: performance.now() + tellMs.first };
   }
 
   /** So that the next step of a script finds new groups at work, and new replicas up to date. */
@@ -472,7 +510,8 @@ export class ApplyRun implements AsyncDisposable {
       return this.#error("apply.unreachable", `the boxes were not ready in ${timeoutMs} ms`, last);
     }
     const found = `The change to ${JSON.stringify(paths.to)} has not ended in ${timeoutMs} ms`;
-    return gridError("apply.unfinished", `${found}. The boxes go on with it${last}`);
+    const reasons = indented(this.#delays.lines) || last;
+    return gridError("apply.unfinished", `${found}. The boxes go on with it${reasons}`);
   }
 
   #error(code: GridErrorCode, why: string, details = ""): OvidError {

@@ -6,7 +6,9 @@ import { addedBy, type Change, fingerprintOf } from "../../../core/grid/change.t
 import { messageOf } from "../../../core/error.ts";
 import { type AgentEntry, agentsOf } from "../../../core/grid/grid.ts";
 import { attrsOf } from "../../../core/host/instance.ts";
+import { diskFullText, refusesData } from "../../../core/host/room.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
+import type { StewardedBox } from "../../box_options.ts";
 import type { ActivitiesByAgent } from "../../devices/activities.ts";
 import type { Journal } from "../../journal/journal.ts";
 import { readManifest } from "../../journal/manifest.ts";
@@ -14,6 +16,7 @@ import { agentOfGroup, entryOfData, groupOf, roleOf, wholeType } from "../../../
 import { activitiesFor, deploy, type DeployOptions } from "../deploy.ts";
 import type { LoadedGrid } from "../load.ts";
 import { hasOnly, requireShareable } from "../shared_folder.ts";
+import { arrivalsOn, type SourceObstacles, sourceObstaclesOf } from "./obstacles.ts";
 import { type Disk, hasOwnData } from "./stage_data.ts";
 import type { LoadedChange, Stages } from "./stages.ts";
 import type { CodeHashes } from "../versions.ts";
@@ -26,15 +29,24 @@ export interface Preparing extends Disk, DeployOptions {
   readonly isAtHome: boolean;
 }
 
+/** What a box has loaded for a change, and what it has found. */
+export interface Prepared {
+  readonly code: CodeHashes;
+  readonly outdated: string[];
+  readonly activities: ActivitiesByAgent;
+  readonly obstacles: SourceObstacles;
+}
+
 /**
- * Loads the code of a change, and returns its hashes and its activities.
+ * Loads the code of a change, and checks that the box can do its part.
  *
  * @throws {Error} if the box could not carry the change out.
  */
 export async function prepareFor(
   versions: Pick<Change, "from" | "to">,
   preparing: Preparing,
-): Promise<{ code: CodeHashes; outdated: string[]; activities: ActivitiesByAgent }> {
+  running: StewardedBox,
+): Promise<Prepared> {
   const { box, stages, isAtHome } = preparing;
   const change = await stages.change(versions);
   const { from, to, plan: { refusals: [refusal] } } = change;
@@ -57,7 +69,11 @@ export async function prepareFor(
     activities: activitiesFor(to.grid, preparing.activities),
   });
   requireStartable(to, box);
-  await requireRoom(change, preparing);
+  await requireNoEarlierData(change, preparing);
+  const arrivals = arrivalsOn(change.plan, box).join(", ");
+  if (arrivals !== "" && refusesData(running.status().room ?? "enough")) {
+    throw new Error(`it would get the data of ${arrivals}, but ${diskFullText}`);
+  }
   const beside = (name: string) => join(dirname(to.grid.file), name);
   // On this machine, another grid may have a file of either name. The box then leaves that alone.
   const boxes = [...from.grid.boxes, ...to.grid.boxes];
@@ -69,7 +85,8 @@ export async function prepareFor(
       added: addedBy(versions),
     });
   }
-  return { ...await stages.code.hashesOf(to, box, activities), activities };
+  const obstacles = sourceObstaclesOf(change.plan, box, running);
+  return { ...await stages.code.hashesOf(to, box, activities), activities, obstacles };
 }
 
 /** Tries the `init` of each agent, which may throw for its new attrs. */
@@ -91,7 +108,7 @@ function requireStartable({ grid, types }: LoadedGrid, box: BoxId): void {
 }
 
 /** Refuses to let an agent begin on data from another time. */
-async function requireRoom(
+async function requireNoEarlierData(
   { from, to, plan }: LoadedChange,
   { box, folder, journal }: Preparing,
 ): Promise<void> {

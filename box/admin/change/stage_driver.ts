@@ -23,7 +23,7 @@ import {
 import { readBox } from "../../../core/config/address.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import { messageOf } from "../../../core/error.ts";
+import { assert, messageOf } from "../../../core/error.ts";
 import { agentsOf, diskNameOf } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type {
@@ -406,6 +406,7 @@ export class BoxStageDriver implements StageDriver {
 
   async #prepareFor(versions: Pick<Change, "from" | "to">): Promise<AnyMessage> {
     const { prepareFor } = await import("./prepare_for.ts");
+    assert(this.#box !== undefined, "a box has clients only after its start");
     if (this.#isForeignTo(versions)) {
       const { number, version: { file, fingerprint } } = this.running;
       const problem = `it runs another grid: ${file}, ${nameVersion(number, fingerprint)}`;
@@ -414,17 +415,14 @@ export class BoxStageDriver implements StageDriver {
     try {
       this.#prepared = undefined;
       this.#options.stages.forget(agentsOf(this.#running.grid, this.#options.box).length === 0);
-      const given = this.#activitiesFor(versions.to);
-      const { code, outdated, activities } = await prepareFor(versions, {
-        ...this.#options,
-        activities: given,
-      });
+      const preparing = { ...this.#options, activities: this.#activitiesFor(versions.to) };
+      const { activities, ...findings } = await prepareFor(versions, preparing, this.#box);
       this.#prepared = { fingerprint: versions.to.fingerprint, activities };
       // This change is planned for the data that the box has now.
       if (!this.isChanging && versions.from.fingerprint === this.running.version.fingerprint) {
         this.#options.known.update({ hasOwnPast: undefined });
       }
-      return { type: "ovid.preparedFor", code, outdated };
+      return { type: "ovid.preparedFor", ...findings };
     } catch (error) {
       return { type: "ovid.preparedFor", problem: messageOf(error) };
     }

@@ -143,7 +143,9 @@ export class Stages {
     // A box that was away, or is new, may no longer have the code of agents that the change has removed.
     const planned = isKnown || isEdited
       ? undefined
-      : await this.#planned(progress, box).catch(() => {});
+      : await this.#planned(progress, box).catch((error) => {
+        if (!hasCode(error, "grid.invalid")) throw error;
+      });
     if (planned !== undefined) return planned;
     const to = await this.version(change.to);
     const founded = new Set(isKnown ? entered.founded : []);
