@@ -5,7 +5,7 @@ import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import type { AgentId } from "../core/id.ts";
 import type { CallOutcome } from "../agents/group/protocol.ts";
-import { vrClient } from "../agents/group/client.ts";
+import { externalVrClient } from "../agents/group/client.ts";
 import { type Clock, systemClock } from "../transport/clock.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
@@ -95,7 +95,7 @@ export class GroupClient implements AsyncDisposable {
       throw new RangeError("Cannot be a client of no replicas, expected at least one");
     }
     this.#host = new ClientHost({
-      definition: vrClient,
+      definition: externalVrClient,
       attrs: { replicas: names, ...deadlineMs === undefined ? {} : { deadlineMs } },
       peers: replicas,
       peersAttr: "replicas",

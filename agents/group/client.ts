@@ -19,7 +19,7 @@ import {
   type Request,
 } from "./client_state.ts";
 import type { GroupMessage } from "./protocol.ts";
-import { learnGroup, learnView, primaryOfView, rename } from "./view.ts";
+import { learnGroup, learnView, newGroupView, primaryOfView, rename } from "./view.ts";
 
 /** How often a client looks whether the group has taken in the replica on its box. */
 const renewMs = 500;
@@ -124,6 +124,22 @@ export function makeVrClient(rules: VrClientRules = vrClientRules): AgentDefinit
 
 /** The built-in `vr_client`. */
 export const vrClient: AgentDefinition = makeVrClient();
+
+/**
+ * A `vr_client` in a program, which may outlive a restore of its group to an earlier epoch. So it learns the members anew
+ * whenever the boxes tell of another grid.
+ */
+export const externalVrClient: AgentDefinition = {
+  ...vrClient,
+  ...{
+    "~regrid"(state: Client, ctx: ClientContext): void {
+      state.group = newGroupView(ctx.attrs.replicas);
+      // An inquiry must not end on the answers that the former view followed from.
+      state.located.clear();
+      onRegrid(state, ctx);
+    },
+  } as object,
+};
 
 /** Its calls go on, and so does its session. The replica on its box may be another one. */
 function onRegrid(state: Client, ctx: ClientContext): void {

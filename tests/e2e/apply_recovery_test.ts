@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { join } from "@std/path";
 import { dataFolder } from "../../box/admin/folders.ts";
-import { AgentClient, GobbyClient } from "../../client/mod.ts";
+import { AgentClient, GobbyClient, GroupClient } from "../../client/mod.ts";
 import { eventually } from "../eventually.ts";
 import { assertOutcome, counterType, deadlineMs, siteTest } from "./apply_support.ts";
 
@@ -91,3 +91,19 @@ siteTest(
     assertEquals([...types], ["ovid.missed", "counted"]);
   },
 );
+
+siteTest("a GroupClient follows its group back to an earlier epoch", 1, async (site, box) => {
+  const replica = { type: "vr_replica", box, attrs: { replicas: ["r1"], machine: "kv" } };
+  const grid = site.write("grid", { r1: replica });
+  await site.start(grid, [box], "--new");
+  await using client = new GroupClient({ replicas: { r1: box }, deadlineMs });
+  assertEquals(await client.reconfigure(["r1"]), 1);
+  assertOutcome(await site.ovid("backup", grid, "copy"), 0);
+  assertEquals([await client.reconfigure(["r1"]), await client.reconfigure(["r1"])], [2, 3]);
+  await site.kill(box);
+  Deno.removeSync(site.workspace.file(".ovid"), { recursive: true });
+  assertOutcome(await site.ovid("restore", grid, "copy"), 0);
+  await site.start(grid, [box]);
+  assertEquals((await client.members()).epoch, 1);
+  assertEquals(await client.reconfigure(["r1"]), 2);
+});
