@@ -177,8 +177,8 @@ export class Box {
     this.host.meter = this.#metrics.meter;
     const parts = { host: this.host, mesh: this.#mesh, clientTable, clock, deliver };
     this.#clients = new Clients({
-      restored: () => this.#lineage.origin.hello.restored,
       ...parts,
+      restored: () => this.#lineage.origin.hello.restored,
       options: () => this.#options,
       driver: () => this.#driver,
       status: () => this.status(),

@@ -204,7 +204,8 @@ export class BoxLinks {
     if (moves !== undefined && order > 0) moved?.(moves);
     if (own.problem === undefined) up(own, welcome);
     else down(own);
-    if (moves !== undefined && order >= 0) this.#keepTo(moves);
+    if (moves !== undefined && order >= 0) this.#prune(moves);
+    for (const place of moves?.places ?? []) this.#wake(place);
   }
 
   #reach({ box, address }: Place): void {
@@ -216,21 +217,22 @@ export class BoxLinks {
     else given.box = box;
   }
 
-  /** Wakes the links to these places, and gives up the others that cannot be used. */
-  #keepTo({ places }: Moves): void {
-    // Without places the links stay, so that the client hears if the agent is added again.
+  #wake({ box }: Place): void {
+    const own = this.#all.find((each) => each.isDormant && each.box === box);
+    if (own === undefined) return;
+    own.isDormant = false;
+    if (own.moves?.isHere !== false) this.#hear(own);
+  }
+
+  /** Without places the links stay, so that the client hears if the agent is added again. */
+  #prune({ places }: Moves): void {
     if (places.length === 0) return;
-    const woken: BoxLink[] = [];
     for (const each of this.#all) {
-      if (each.box === undefined || places.some(({ box }) => box === each.box)) {
-        if (each.isDormant && each.moves?.isHere !== false) woken.push(each);
-        each.isDormant = false;
-      } else if (each.problem !== undefined) {
-        if (this.#isGiven(each)) each.isDormant = true;
-        else this.#end(each);
-      }
+      const isNamed = each.box === undefined || places.some(({ box }) => box === each.box);
+      if (isNamed || each.problem === undefined) continue;
+      if (this.#isGiven(each)) each.isDormant = true;
+      else this.#end(each);
     }
-    for (const each of woken) this.#hear(each);
   }
 
   #retire(own: BoxLink): void {
