@@ -15,7 +15,7 @@ import { pause } from "../../transport/pause.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { overloadedEvent, OverloadMark } from "../../core/host/caller_queues.ts";
 import { SandboxInputs } from "./inputs.ts";
-import { Sandbox } from "./sandbox.ts";
+import { Sandbox, SandboxDeath } from "./sandbox.ts";
 import { outputsOf, sendsOf } from "./batch.ts";
 import type { SandboxedType, SandboxOptions } from "./type.ts";
 import type { SandboxAnswer, SandboxBatch, StartRequest } from "./protocol.ts";
@@ -80,6 +80,8 @@ export class SandboxAgent {
   #running: Promise<void>;
   readonly #faultsAt: number[] = [];
   #hasFaulted = false;
+  /** Whether one of its sandboxes has died. The later ones interrupt calls themselves: see time_limit.ts. */
+  #hasDied = false;
   /** Whether this life has had mail, or reached its time limit. Only then is its word taken that it failed for a sender: each life costs a process. */
   #hasWorked = false;
   #type: SandboxedType;
@@ -289,7 +291,7 @@ export class SandboxAgent {
       agent,
       image: textsOf(image),
       now: clock.now(),
-      handlerMs: this.#handlerMs,
+      handlerMs: this.#hasDied ? this.#handlerMs : undefined,
     };
     return await sandbox.ask({ do: "start", ...surroundings(), ...about }, limits.loadMs);
   }
@@ -313,7 +315,7 @@ export class SandboxAgent {
     const batch = batchOf(
       await sandbox.ask(
         { do: "step", now, inputs, untyped, room: this.#options.room() },
-        limits.stepMs,
+        this.#hasDied ? limits.stepMs : this.#handlerMs,
       ),
     );
     this.#inputs.stepped(inputs, batch.taken);
@@ -390,6 +392,7 @@ export class SandboxAgent {
     const { entry: { id: agent }, fault, clock, note } = this.#options;
     const at = clock.now();
     this.#hasFaulted = true;
+    this.#hasDied ||= error instanceof SandboxDeath;
     if (!(error instanceof AgentFault && error.isOfSender)) this.#faultsAt.push(at);
     while ((this.#faultsAt[0] ?? at) < at - faultWindowMs) this.#faultsAt.shift();
     const stopped = (error instanceof AgentFault && error.final) ||

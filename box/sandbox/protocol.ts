@@ -52,7 +52,8 @@ export interface StartRequest {
   readonly seed: string;
   readonly loss: number;
   readonly holdsWork: boolean;
-  readonly handlerMs: number;
+  /** Set if the worker is to interrupt a call itself after this time. */
+  readonly handlerMs: number | undefined;
   readonly image: DurableImage | undefined;
   readonly now: number;
   /** The boxes that take only text. */

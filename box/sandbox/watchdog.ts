@@ -15,7 +15,7 @@ export interface WatchdogOptions {
 }
 
 /** How long after its time limit a worker may take to report that it has interrupted a handler. */
-const graceMs = 500;
+export const graceMs = 500;
 
 /** The longest request of the box: it may contain an agent's whole durable state. */
 const requestBytesMax = 2 ** 30;

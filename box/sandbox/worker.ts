@@ -219,7 +219,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
   running = { host, agent: id, untyped };
   const batch = host.boot(now, images);
   // The start has the longer limit of loading.
-  limitCalls(id, request.handlerMs);
+  if (request.handlerMs !== undefined) limitCalls(id, request.handlerMs);
   return merge([batch], 0);
 }
 

@@ -1,20 +1,33 @@
-// Ends a function that takes too long. The timeout of node:vm is the only way to do that in Deno 2.9.5: it ignores
-// `breakOnSigint`, and a worker cannot reach the inspector of the main thread. Each call starts a thread.
+// Ends a function that takes too long, by the timeout of V8's own inspector. That needs no port and starts no thread.
+//
+// V8 cancels the termination under the same lock under which it asks for it (`V8InspectorImpl::EvaluateScope`), so it never
+// hits the caller. The timeout of node:vm does that in Deno 2.9.5, if the time ends just as the function returns.
 
-import { fieldsOf } from "../../core/data/record.ts";
+import type { Session } from "node:inspector";
 import { endGeneratorWatch } from "../../core/workflow/generators.ts";
-import type { Script } from "node:vm";
 
 const slot = "ovid.limited";
 
-/** Made at the first call, since a box without plugins starts faster without Node's library. */
-let script: Script | undefined;
+/** Evaluates an expression in the global scope, and terminates it after `timeout` milliseconds. */
+export type Evaluate = (expression: string, timeout: number) => void;
+
+let session: Session | undefined;
+
+const evaluateByInspector: Evaluate = (expression, timeout) => {
+  if (session === undefined) {
+    session = new (process.getBuiltinModule("node:inspector").Session)();
+    session.connect();
+  }
+  // Only the reply is asynchronous.
+  session.post("Runtime.evaluate", { expression, timeout }, () => {});
+};
 
 /** Calls `act`, and returns its result; undefined if it was interrupted after `ms`. Throws what `act` throws. */
-export function runFor<T>(ms: number, act: () => T): { readonly value: T } | undefined {
-  script ??= new (process.getBuiltinModule("node:vm").Script)(
-    `globalThis[Symbol.for("${slot}")]()`,
-  );
+export function runFor<T>(
+  ms: number,
+  act: () => T,
+  evaluate = evaluateByInspector,
+): { readonly value: T } | undefined {
   let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
   Reflect.set(globalThis, Symbol.for(slot), () => {
     try {
@@ -23,15 +36,9 @@ export function runFor<T>(ms: number, act: () => T): { readonly value: T } | und
       outcome = { error };
     }
   });
-  try {
-    script.runInThisContext({ timeout: ms });
-  } catch (error) {
-    // The time may also end just after `act` has returned, whose outcome counts then.
-    if (fieldsOf(error).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
-    endGeneratorWatch();
-  } finally {
-    Reflect.set(globalThis, Symbol.for(slot), undefined);
-  }
-  if (outcome !== undefined && "error" in outcome) throw outcome.error;
+  evaluate(`globalThis[Symbol.for("${slot}")]()`, ms);
+  Reflect.set(globalThis, Symbol.for(slot), undefined);
+  if (outcome === undefined) endGeneratorWatch();
+  else if ("error" in outcome) throw outcome.error;
   return outcome;
 }

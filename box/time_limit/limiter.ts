@@ -1,10 +1,13 @@
 // Enforces `handlerMs` on a box. docs/decisions/time_limit.md gives the reasons.
 //
+// An ordinary call only tells the watchdog its name, and costs a restart if it does not return. After that, calls of the same
+// code are interrupted in place.
+//
 // A leader that is blocked cannot tell its peers why, and they elect another one, which gets the same request:
 //
 //   1. While a box that fell silent before the takeover stays silent, each call gets only `briefMs`.
 //   2. A call that takes longer is deferred. It is not made again during that silence.
-//   3. The first box interrupts its call, and reports it to all peers. The call then fails everywhere.
+//   3. The first box ends its call, and reports it to all peers. The call then fails everywhere.
 //   4. Without such a report, the call gets its whole limit.
 
 import {
@@ -30,9 +33,11 @@ export interface LimiterRuntime {
   logError(text: string): void;
   /** See interrupt.ts. */
   runFor<T>(ms: number, act: () => T): { readonly value: T } | undefined;
-  /** Restarts the process if a call does not end. `begin` returns whether it watches the call. */
+  /** Restarts the process if a call does not end. The new process gets the `report` of its subject. */
   readonly watchdog: {
-    begin(agent: string, ms: number, call: LimitedCall): boolean;
+    start(): void;
+    register(subject: { text: string; ms: number; report: object }): number;
+    begin(subject: number, key?: string): void;
     end(): void;
   };
 }
@@ -46,9 +51,6 @@ export interface LimitedGrid {
 
 /** The limit of a call that is suspected not to return. It is well below the election timeout. */
 export const briefMs = 50;
-
-/** A token bucket for the calls of one handler that are interrupted in place. Each of those starts a thread. */
-export const allowance = { perMs: 0.1, most: 200 } as const;
 
 /** After so many different overruns of the same code within `ms`, all of its calls are suspected. */
 const series = { count: 3, ms: 60_000 } as const;
@@ -67,9 +69,9 @@ interface Limited extends TimeLimit {
   readonly ms: number;
   /** The boxes that can run the agent, if it has `boxes`. */
   readonly boxes: Set<BoxId>;
-  /** By the names of calls: what is left of their {@linkcode allowance}, and when that was computed. */
-  readonly buckets: Map<string, { calls: number; countedAt: number }>;
-  /** For each of its instances, the boxes that were silent at its first call, and since when. */
+  /** The watchdog's numbers for the agent's calls, by kind, name and factor. */
+  readonly subjects: Map<string, Map<string, number[]>>;
+  /** For each of its instances, the boxes that have been silent since before its first call, and since when. */
   readonly silences: WeakMap<object, (readonly [BoxId, number])[]>;
 }
 
@@ -87,6 +89,8 @@ export class Limiter implements TimeLimits {
   readonly #heardAt = new Map<BoxId, number>();
   readonly #links = new Map<BoxId, (envelope: Envelope) => void>();
   #isRunning = false;
+  /** False only if `#overruns` is empty. It spares ordinary calls a look at the clock. */
+  #hasOverruns = false;
 
   constructor(runtime: LimiterRuntime) {
     this.#runtime = runtime;
@@ -106,7 +110,7 @@ export class Limiter implements TimeLimits {
         agent,
         ms,
         boxes: new Set(),
-        buckets: new Map(),
+        subjects: new Map(),
         silences: new WeakMap(),
         run: (call, act, maySkip = false) => this.#run(limited, call, act, maySkip),
       };
@@ -114,6 +118,7 @@ export class Limiter implements TimeLimits {
       if (role === "executor") limited.boxes.add(box);
       if (ms > (this.#types.get(plugin)?.ms ?? 0)) this.#types.set(plugin, limited);
     }
+    if (this.#agents.size > 0) this.#runtime.watchdog.start();
   }
 
   ofAgent(agent: string): TimeLimit | undefined {
@@ -145,14 +150,14 @@ export class Limiter implements TimeLimits {
       this.#heardAt.set(peer, now);
       return false;
     }
-    if (isOverrun(message.overrun)) this.#overruns.add(message.overrun, now);
+    if (isOverrun(message.overrun)) this.#remember(message.overrun, now);
     return true;
   }
 
   /** Remembers an overrun on this box, and tells the peers. */
   report(overrun: Overrun): void {
     const now = this.#runtime.now();
-    this.#overruns.add(overrun, now);
+    this.#remember(overrun, now);
     this.#own.add(overrun, now);
     for (const send of this.#links.values()) send(reportOf(overrun));
   }
@@ -161,21 +166,40 @@ export class Limiter implements TimeLimits {
     if (this.#isRunning) return act();
     const { watchdog } = this.#runtime;
     const { agent } = limited;
-    const ms = limited.ms * (call.factor ?? 1);
-    const now = this.#runtime.now();
-    const isWaiting = this.#awaitsReport(limited, call, now);
-    const hasOverrun = this.#overruns.alike(agent, ms, call, now).length > 0;
+    const { factor = 1 } = call;
+    const ms = limited.ms * factor;
+    const isWaiting = limited.boxes.size > 0 && this.#awaitsReport(limited, call);
     this.#isRunning = true;
     try {
-      const isPlain = !isWaiting && !hasOverrun;
-      if (isPlain && !takeAllowance(limited, call, now) && watchdog.begin(agent, ms, call)) {
-        return act();
+      if (isWaiting || (this.#hasOverruns && this.#mayOverrun(agent, ms, call))) {
+        return this.#runInterruptibly({ agent, ms, call, isWaiting, maySkip }, act);
       }
-      return this.#runInterruptibly({ agent, ms, call, isWaiting, maySkip }, act);
+      const subject = limited.subjects.get(call.kind)?.get(call.name);
+      watchdog.begin(subject?.[factor] ?? this.#register(limited, call), call.key);
+      return act();
     } finally {
       this.#isRunning = false;
       watchdog.end();
     }
+  }
+
+  #register({ agent, ms, subjects }: Limited, { kind, name, factor = 1 }: LimitedCall): number {
+    const text = describeCall(agent, { kind, name });
+    const subject = { text, ms: ms * factor, report: { agent, kind, name } };
+    const byFactor = subjects.getOrInsert(kind, new Map()).getOrInsert(name, []);
+    return byFactor[factor] = this.#runtime.watchdog.register(subject);
+  }
+
+  /** Just after an overrun on this box, any call counts. Otherwise two loops could take turns at restarting it for ever. */
+  #mayOverrun(agent: string, ms: number, call: LimitedCall): boolean {
+    const now = this.#runtime.now();
+    this.#hasOverruns = this.#overruns.all(now).length > 0;
+    return this.#own.all(now).length > 0 || this.#overruns.alike(agent, ms, call, now).length > 0;
+  }
+
+  #remember(overrun: Overrun, now: number): void {
+    this.#overruns.add(overrun, now);
+    this.#hasOverruns = true;
   }
 
   #runInterruptibly<T>(attempt: Attempt, act: () => T): T {
@@ -223,18 +247,19 @@ export class Limiter implements TimeLimits {
   }
 
   /** Whether the box that ran the agent before may still be blocked by one of its calls. */
-  #awaitsReport({ boxes, ms, silences }: Limited, { instance }: LimitedCall, now: number): boolean {
-    if (boxes.size === 0 || instance === undefined) return false;
+  #awaitsReport({ boxes, ms, silences }: Limited, { instance }: LimitedCall): boolean {
+    if (instance === undefined) return false;
     let silent = silences.get(instance);
-    if (silent === undefined) {
-      silent = [...this.#heardAt].filter(([box, at]) =>
-        boxes.has(box) && now - at >= silenceMs.least
-      );
-      silences.set(instance, silent);
-    }
-    return silent.some(([box, at]) =>
+    if (silent?.length === 0) return false;
+    const now = this.#runtime.now();
+    silent ??= [...this.#heardAt].filter(([box, at]) =>
+      boxes.has(box) && now - at >= silenceMs.least
+    );
+    silent = silent.filter(([box, at]) =>
       this.#heardAt.get(box) === at && now - at < ms + silenceMs.grace
     );
+    silences.set(instance, silent);
+    return silent.length > 0;
   }
 }
 
@@ -252,16 +277,6 @@ const silentPeer = `it took over ${briefMs} ms, and may be why another box is si
 function deferral({ agent, call }: Attempt, why: string, hasRun: boolean): Interruption {
   const text = `Deferred ${describeCall(agent, call)}: ${why}`;
   return new Interruption(text, { isFinal: false, hasRun });
-}
-
-/** Calls beyond the allowance use it up too, so a handler pays for no thread at all while it is busy. */
-function takeAllowance({ buckets }: Limited, { name }: LimitedCall, now: number): boolean {
-  const { most, perMs } = allowance;
-  const bucket = buckets.get(name) ?? buckets.getOrInsert(name, { calls: most, countedAt: now });
-  const left = Math.min(most, bucket.calls + (now - bucket.countedAt) * perMs) - 1;
-  bucket.calls = Math.max(-most / 4, left);
-  bucket.countedAt = now;
-  return left >= 0;
 }
 
 function reportOf(overrun: Overrun): Envelope {

@@ -3,14 +3,16 @@ import { Interruption } from "../../core/contract/time_limit.ts";
 import { partType } from "../../core/grid/parts.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { runFor } from "./interrupt.ts";
-import { allowance, briefMs, Limiter } from "./limiter.ts";
+import { briefMs, Limiter } from "./limiter.ts";
 
 const [a, b] = ["a" as BoxId, "b" as BoxId];
+const restart = new Error("The process restarts");
 const beat = { from: agentId("x"), to: agentId("y"), message: { type: "beat" } };
 
 /** A limiter in virtual time, for an agent on two boxes with a limit of 1000 ms. */
 function newBox() {
   const time = { now: 0, processor: 0, share: 1, needed: 0, watched: 0 };
+  const subjects = [];
   const limiter = new Limiter({
     now: () => time.now,
     processorMs: () => time.processor,
@@ -20,7 +22,19 @@ function newBox() {
       time.processor += Math.min(ms, time.needed) * time.share;
       return time.needed > ms ? undefined : { value: act() };
     },
-    watchdog: { begin: () => ++time.watched > 0, end() {} },
+    watchdog: {
+      start() {},
+      register: (subject) => subjects.push(subject),
+      begin(number, key) {
+        const { ms, report } = subjects[number - 1];
+        time.watched++;
+        time.now += Math.min(ms, time.needed);
+        if (time.needed <= ms) return;
+        limiter.report({ ...report, ms, key });
+        throw restart;
+      },
+      end() {},
+    },
   });
   const entry = {
     type: partType("t", "executor"),
@@ -41,6 +55,7 @@ function newBox() {
     try {
       return [limiter.ofAgent("it")?.run(call, () => "done", true), time.now - begunAt];
     } catch (error) {
+      if (error === restart) return ["restarted", time.now - begunAt];
       if (!(error instanceof Interruption)) throw error;
       return [error.isFinal ? "failed" : "deferred", time.now - begunAt];
     }
@@ -59,7 +74,8 @@ function newSuccessor() {
 
 Deno.test("Limiter gives the same call its whole limit once, and spares a slow one", () => {
   const { ask } = newBox();
-  assertEquals(ask(Infinity), ["failed", 1000]);
+  assertEquals(ask(Infinity), ["restarted", 1000]);
+  assertEquals(ask(Infinity), ["failed", briefMs]);
   assertEquals(ask(Infinity), ["failed", 0]);
   assertEquals(ask(Infinity, "k", "2"), ["failed", briefMs]);
   assertEquals(ask(900, "k", "3"), ["done", 900]);
@@ -78,7 +94,7 @@ Deno.test("Limiter keeps a request that blocks one box from blocking the next", 
   first.ask(Infinity);
   first.limiter.up(b, (report) => next.limiter.receive(a, report));
   next.limiter.receive(a, beat);
-  assertEquals([next.ask(Infinity), next.ask(900, "slow")], [["failed", 0], ["done", 900]]);
+  assertEquals([next.ask(Infinity), next.ask(900, "slow")], [["failed", briefMs], ["done", 900]]);
 });
 
 Deno.test("Limiter runs a deferred call if the silent box never reports", () => {
@@ -97,28 +113,29 @@ Deno.test("Limiter defers nothing after a peer's process has ended", () => {
 
 Deno.test("Limiter excuses a call once whose process was suspended", () => {
   const { ask, time } = newBox();
+  ask(Infinity, "other");
   time.share = 0;
   assertEquals([ask(Infinity)[0], ask(Infinity)[0]], ["deferred", "failed"]);
 });
 
-Deno.test("Limiter leaves calls beyond the allowance to the watchdog, unless their code has overrun", () => {
+Deno.test("Limiter leaves calls to the watchdog, however rare they are, unless their code has overrun", () => {
   const { ask, time, limiter } = newBox();
-  for (let count = 0; count < allowance.most + 7; count++) ask(0);
+  for (let count = 0; count < 7; count++, time.now += 60_000) ask(0);
   limiter.report({ agent: "it", ms: 1000, kind: "message", name: "m", key: "k" });
-  assertEquals([ask(Infinity), time.watched], [["failed", briefMs], 7]);
+  time.now += 60_000;
+  assertEquals([ask(Infinity), ask(0, "other"), time.watched], [
+    ["failed", briefMs],
+    ["done", 0],
+    7,
+  ]);
+  time.now += 1_000_000;
+  assertEquals([ask(0), time.watched], [["done", 0], 8]);
 });
 
-Deno.test("Limiter starts no thread for a busy handler, until that has calmed down", () => {
-  const { ask, time } = newBox();
-  const watchedOf = (calls, everyMs) => {
-    time.watched = 0;
-    for (let count = 0; count < calls; count++, time.now += everyMs) ask(0);
-    return time.watched;
-  };
-  watchedOf(1000, 1);
-  assertEquals(watchedOf(1000, 1), 1000);
-  time.now += 1000;
-  assertEquals(watchedOf(1000, 20), 0);
+Deno.test("Limiter lets no other loop restart a box that has just restarted", () => {
+  const { ask, limiter } = newBox();
+  limiter.report({ agent: "it", ms: 1000, kind: "function", name: "start" });
+  assertEquals(ask(Infinity), ["failed", 1000]);
 });
 
 Deno.test("runFor() ends a pattern that backtracks, and passes results and errors on", () => {

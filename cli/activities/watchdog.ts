@@ -29,7 +29,7 @@ export class Watchdog {
     return Number(Atomics.load(this.#shared, places.epoch)) === epoch;
   }
 
-  start(): Promise<void> {
+  start(): Promise<unknown> {
     return startThread((exit, { shared, places, pipe, sampleMs }) => {
       const box = new (process.getBuiltinModule("node:net").Socket)({ fd: pipe });
       // A main thread that is free exits first, and runs the listeners for that.
@@ -55,6 +55,6 @@ export class Watchdog {
         };
         box.write(`${JSON.stringify([sample])}\n`);
       }, sampleMs);
-    }, { shared: this.#shared, places, pipe: pipes.samples, sampleMs });
+    }, { shared: this.#shared, places, pipe: pipes.samples, sampleMs }).ready;
   }
 }

@@ -12,13 +12,11 @@ import { standardOutput } from "../../box/devices/devices.ts";
 import { onActivityCode } from "../../box/devices/strays.ts";
 import { masterPortMin } from "../../box/master_port.ts";
 import { messageOf } from "../../core/error.ts";
-import { agentsOf } from "../../core/grid/grid.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import { hasAllPermissions, RemoteModules } from "./remote_modules.ts";
 import { readOpenReach, readReach } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
-import { watchAgents } from "../grid/handler_watch.ts";
 import { type Call, exitCodes, readSeed, unknownWord, UsageError } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { openLog, readLogFormat } from "../shell/log.ts";
@@ -127,16 +125,11 @@ export async function runOneBox(
     ? (await import("./grid_file_watch.ts")).watchGridFile(path, (line) => log.warn(line))
     : undefined;
   const activities = { ...options.activities };
-  const { types } = present;
   const modules = await reload?.bundleActivities(present, box) ?? [];
   starting[Symbol.dispose]();
-  // The handlers of built-in types return.
-  const watched = types.values().some(({ plugin }) => plugin !== undefined)
-    ? { acting: watchAgents(agentsOf(options.grid, box).map(({ id }) => id)) }
-    : {};
-  const limiter = startLimiter(log, agentsOf(options.grid, box));
+  const limiter = startLimiter(log);
   const isTogether = call.has("together");
-  return await runBox({ ...options, ...watched, activities, log, limiter, isTogether }, {
+  return await runBox({ ...options, activities, log, limiter, isTogether }, {
     supervised,
     attached,
     usesActivities: used.promise,

@@ -5,23 +5,35 @@ import { Limiter } from "../../box/time_limit/limiter.ts";
 import { runFor } from "../../box/time_limit/interrupt.ts";
 import { isOverrun } from "../../box/time_limit/overruns.ts";
 import { describeOverrun, setTimeLimits } from "../../core/contract/time_limit.ts";
-import type { AgentEntry } from "../../core/grid/grid.ts";
-import { roleOf } from "../../core/grid/parts.ts";
-import { overrunVariable, Watchdog } from "./watchdog.ts";
+import { exitCodes } from "../shell/command.ts";
+import { selfCommand } from "../shell/self.ts";
+import { Watchdog } from "../shell/watchdog.ts";
 
-/** Makes the limiter for the box of this process. Node's library is loaded when a handler of a plugin first runs. */
-export function startLimiter(log: BoxLog, agents: readonly AgentEntry[]): Limiter {
-  // A leader must not fall silent for that load.
-  if (agents.some(({ type }) => roleOf(type) === "executor")) process.getBuiltinModule("node:vm");
+/** The variable that tells a restarted box which call has not returned. */
+const overrunVariable = "OVID_OVERRUN";
+
+/** The operator has given these flags for one start. Repeating them could found a second group, or delete data. */
+const isForOneStart = (word: string, at: number): boolean =>
+  /^--(new|drop-lost)(=|$)/.test(word) || Deno.args[at - 1] === "--drop-lost";
+
+/** Makes the limiter for the box of this process. */
+export function startLimiter(log: BoxLog): Limiter {
+  const { command, args } = selfCommand(Deno.args.filter((word, at) => !isForOneStart(word, at)));
+  const watchdog = new Watchdog({
+    exitCode: exitCodes.failure,
+    restart: { words: [command, ...args], variable: overrunVariable },
+    warningMs: 5000,
+    takesSignals: true,
+  });
   const limiter = new Limiter({
     now: () => performance.now(),
     processorMs() {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1000;
     },
-    runFor: (ms, act) => hasDebugger() ? { value: act() } : runFor(ms, act),
+    runFor: (ms, act) => watchdog.hasDebugger ? { value: act() } : runFor(ms, act),
     logError: (text) => log.error(text),
-    watchdog: new Watchdog(),
+    watchdog,
   });
   setTimeLimits(limiter);
   const overrun: unknown = JSON.parse(Deno.env.get(overrunVariable) || "null");
@@ -31,8 +43,4 @@ export function startLimiter(log: BoxLog, agents: readonly AgentEntry[]): Limite
     limiter.report(overrun);
   }
   return limiter;
-}
-
-function hasDebugger(): boolean {
-  return process.getBuiltinModule("node:inspector").url() !== undefined;
 }

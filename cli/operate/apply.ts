@@ -6,9 +6,11 @@ import type { GridPlan } from "../../box/admin/apply/plan.ts";
 import { nameVersion } from "../../core/grid/change.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
-import { applyGrid } from "../../sim/simulate/apply.ts";
+import { applyLoaded } from "../../sim/simulate/apply.ts";
 import { clientFlags, readOpenReach, readReach } from "../grid/addresses.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
+import { HandlerWatch } from "../grid/handler_watch.ts";
+import { watchedRehearsed } from "../grid/watched_simulation.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";
 import { Progress } from "../shell/progress.ts";
@@ -88,7 +90,13 @@ Without certificates, run this on the machine of the boxes. With them, the clien
         confirm: () => call.has("yes") || ask(),
         onProgress,
       };
-      const applied = await (from ? applyGrid(from, to, options) : applyGrid(to, options));
+      const watch = new HandlerWatch({ takesSignals: true });
+      const applied = await applyLoaded(
+        from,
+        to,
+        options,
+        (rehearsed, loaded) => watchedRehearsed(rehearsed, loaded, watch),
+      );
       if (isJson) print(JSON.stringify(applied));
       else if (applied.outcome !== "planned") print(describeOutcome(applied, newPath));
       return exitCodes.fine;

@@ -101,7 +101,7 @@ export async function leave(code: number): Promise<never> {
     // The export keeps this thread busy.
     await startThread((exit, { code, afterMs }) => {
       setTimeout(() => exit(code), afterMs);
-    }, { code, afterMs: exportMsMax });
+    }, { code, afterMs: exportMsMax }).ready;
   }
   return exitNow(code);
 }

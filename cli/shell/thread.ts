@@ -1,22 +1,22 @@
 // A second thread, for what must happen while the first one is busy: signals, timers and messages wait there.
 
 /**
- * Starts a thread, and waits until it has called `main`.
+ * Starts a thread, which is `ready` once it has called `main`.
  *
  * @param main Gets a function that ends the whole process, and `input`. The thread gets it as text, so it cannot use
  * anything outside of itself.
  */
-export async function startThread<T>(
+export function startThread<T>(
   main: (exit: (code: number) => void, input: T) => void,
   input: T,
-): Promise<void> {
+): { readonly worker: Worker; readonly ready: Promise<unknown> } {
   const source =
-    `onmessage = ({ data }) => { (${main})(${exitProcess}, data); postMessage("ready"); }`;
+    `onmessage = ({ data }) => { onmessage = null; (${main})(${exitProcess}, data); postMessage("ready"); }`;
   const worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
     type: "module",
   });
   worker.postMessage(input);
-  await new Promise((resolve) => worker.onmessage = resolve);
+  return { worker, ready: new Promise((resolve) => worker.onmessage = resolve) };
 }
 
 /** Runs in the thread. `Deno.exit` would only end the thread. */

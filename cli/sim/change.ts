@@ -9,14 +9,10 @@ import type { Scenario } from "../../sim/runs/scenario.ts";
 import { requireSimulation } from "../../sim/simulate/simulation_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
+import { watchedRehearsed } from "../grid/watched_simulation.ts";
 import { BadGridError, type Call, UsageError } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
-import {
-  readSimulatedGrid,
-  requireRightTasks,
-  watchedCode,
-  watchedSimulation,
-} from "./grid_scenario.ts";
+import { readSimulatedGrid, requireRightTasks } from "./grid_scenario.ts";
 
 /**
  * The scenario in which the grid of `path` is applied to a running one.
@@ -47,7 +43,6 @@ export async function loadChange(path: string, applied: Applied, call: Call): Pr
     const wanted = leaving.length > 0 ? oneOf(leaving) : "a box that the change removes";
     throw new UsageError(`Cannot use ${JSON.stringify(stranger)} for --lost, expected ${wanted}`);
   }
-  await watch.start();
   const cannot = `Cannot rehearse the change from ${JSON.stringify(applied.to)} to ${
     JSON.stringify(path)
   }`;
@@ -75,12 +70,7 @@ async function read(
 ): Promise<Rehearsed> {
   const { grid, draft, loaded, problems } = file;
   if (grid === undefined) throw refused("simulate", path, problems);
-  if (draft.simulation === undefined && !isBare) {
-    return { grid, draft, parts: undefined, ...watchedCode(loaded, watch, "agent type") };
-  }
-  const { grid: _grid, definitions, ...parts } = watchedSimulation(
-    await requireSimulation(path, file),
-    watch,
-  );
-  return { grid, draft, definitions, parts, ...parts.stackOf && { stackOf: parts.stackOf } };
+  const hasParts = draft.simulation !== undefined || isBare;
+  const parts = hasParts ? (await requireSimulation(path, file)).parts : undefined;
+  return watchedRehearsed({ grid, draft, parts }, loaded, watch);
 }

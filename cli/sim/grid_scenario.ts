@@ -1,16 +1,14 @@
 // Builds the scenario of a grid file, with the user's code under a watch.
 
 import { type GridFile, inspectGrid, refused } from "../../box/admin/grid_file.ts";
-import { sourcesOf } from "../../box/admin/load.ts";
-import { definitionsOf, type Loaded } from "../../box/loader.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
-import type { ScriptedClient } from "../../sim/grid/scripted_client.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { requireSimulation } from "../../sim/simulate/simulation_file.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
 import { readGridOptions } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
+import { watchedSimulation } from "../grid/watched_simulation.ts";
 import type { Call } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { checkTasks } from "../tasks/check_tasks.ts";
@@ -65,69 +63,7 @@ export async function readGridSimulation(
   call: Call,
   file?: GridFile,
 ): Promise<GridSimulation> {
-  const watch = new HandlerWatch();
-  const simulation = watchedSimulation(await readScenarioFile(path, call, file), watch);
-  await watch.start();
-  return simulation;
-}
-
-/** What a grid file says of its simulation, with all of the user's code under a watch. */
-export function watchedSimulation(
-  { file, grid, parts }: Awaited<ReturnType<typeof readScenarioFile>>,
-  watch: HandlerWatch,
-): GridSimulation {
-  const invariants = parts.invariants.map(({ name, invariant }) => ({
-    name,
-    invariant: watch.over(invariant, name),
-  }));
-  const standIns = parts.standIns && Object.fromEntries(
-    Object.entries(parts.standIns).map(([agent, each]) => [agent, {
-      ...each,
-      activities: watch.over(each.activities, `stand-in ${each.name}`),
-    }]),
-  );
-  for (const { handlerMs = 0 } of grid.agents.values()) watch.allow(handlerMs);
-  const code = watchedCode(file.loaded, watch, "agent type");
-  const scriptedClients = parts.scriptedClients?.map((each) => watchedClient(each, watch)) ?? [];
-  return { ...parts, invariants, scriptedClients, ...standIns && { standIns }, grid, ...code };
-}
-
-/** A generator works only after it has returned, so each of its resumptions is watched. */
-function watchedClient(client: ScriptedClient, watch: HandlerWatch): ScriptedClient {
-  const watched = watch.over(
-    { "a step": <T>(act: () => T) => act() },
-    `scripted client ${client.name}`,
-  );
-  return {
-    ...client,
-    run(context) {
-      const steps = client.run(context);
-      const next = steps.next.bind(steps);
-      return Object.assign(steps, {
-        next: (reply: unknown) => watched["a step"](() => next(reply)),
-      });
-    },
-  };
-}
-
-/** @param what What the watch calls a type, before its name. */
-export function watchedCode(
-  loaded: Loaded,
-  watch: HandlerWatch,
-  what: string,
-): Required<Pick<GridSimulation, "definitions" | "stackOf">> {
-  const sources = sourcesOf(loaded.types);
-  const definitions = Array.from(
-    definitionsOf(loaded),
-    ([type, each]) => [type, watch.over(each, `${what} ${type}`)] as const,
-  );
-  for (const [type, each] of definitions) {
-    if (sources.has(type)) watch.overSchemas(each.type, `${what} ${type}`);
-  }
-  return {
-    definitions: new Map(definitions),
-    stackOf: (type, error) => sources.get(type)?.stackOf(error),
-  };
+  return watchedSimulation(await readScenarioFile(path, call, file), new HandlerWatch());
 }
 
 /** The scenario of a grid file; throws what {@linkcode readGridSimulation} throws. */

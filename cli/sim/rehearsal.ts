@@ -9,13 +9,9 @@ import type { Scenario } from "../../sim/runs/scenario.ts";
 import type { GridFile } from "../../box/admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
+import { watchedCode, watchedSimulation } from "../grid/watched_simulation.ts";
 import { BadGridError, type Call, UsageError } from "../shell/command.ts";
-import {
-  readScenarioFile,
-  readSimulatedGrid,
-  watchedCode,
-  watchedSimulation,
-} from "./grid_scenario.ts";
+import { readScenarioFile, readSimulatedGrid } from "./grid_scenario.ts";
 import { printError } from "../shell/output.ts";
 
 /**
@@ -49,7 +45,6 @@ export async function loadRehearsal(
     const same = next.definitions.get(type);
     if (same !== undefined) definitions.set(type, same);
   }
-  await watch.start();
   let rehearsal;
   try {
     rehearsal = rehearsalOf(next, {

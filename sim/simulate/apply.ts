@@ -3,6 +3,7 @@
 
 import type { AppliedGrid, ApplyGridOptions } from "../../box/admin/apply/options.ts";
 import { type LoadedGrid, loadGrid } from "../../box/admin/load.ts";
+import type { RehearseOptions } from "./rehearse.ts";
 
 /**
  * Changes a running grid, as `ovid apply GRID --yes` does: it compares the file with the grid that runs, rehearses it in the simulator,
@@ -49,6 +50,20 @@ export async function applyGrid(
   const [given, file] = hasTwo
     ? [await load(first), await load(second)]
     : [undefined, await load(first)];
+  return await applyLoaded(given, file, options);
+}
+
+/**
+ * {@linkcode applyGrid} for the command.
+ *
+ * @param given The grid that runs, if the user has named it.
+ */
+export async function applyLoaded(
+  given: LoadedGrid | undefined,
+  file: LoadedGrid,
+  options: ApplyGridOptions,
+  watch?: RehearseOptions["watch"],
+): Promise<AppliedGrid> {
   const { changeGrid, findEnds } = await import("../../box/admin/apply/apply.ts");
   const { origin, to } = await findEnds(given, file, options);
   const { from } = origin;
@@ -60,6 +75,7 @@ export async function applyGrid(
       load: { ...to.written?.options, definitions },
       texts: [from.written?.text, to.written?.text],
       isUnfiled: given === undefined,
+      watch,
       signal: options.signal,
     });
     return { ...found, story: found.kind === "failed" ? found.story : undefined };

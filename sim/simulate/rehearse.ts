@@ -8,7 +8,7 @@ import {
   refused,
 } from "../../box/admin/grid_file.ts";
 import { sourcesOf } from "../../box/admin/load.ts";
-import { definitionsOf } from "../../box/loader.ts";
+import { definitionsOf, type Loaded } from "../../box/loader.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { type ChangeRehearsal, rehearsalOfChange, type Rehearsed } from "../change/rehearsal.ts";
 import type { Changes } from "../runs/plan.ts";
@@ -37,6 +37,8 @@ export interface RehearseOptions {
   readonly isUnfiled?: boolean | undefined;
   /** Ends the rehearsal after the current run, by throwing its reason. */
   readonly signal?: AbortSignal | undefined;
+  /** Puts the code of a grid under a watchdog. Only a program that owns its process has one. */
+  readonly watch?: ((rehearsed: Rehearsed, loaded: Loaded) => Rehearsed) | undefined;
   /** Called after each run. */
   readonly onProgress?: ((progress: { runs: number; elapsedMs: number }) => void) | undefined;
 }
@@ -80,8 +82,8 @@ export async function rehearseChange(
   const { timeMsMax = timeMsDefault, load = {}, texts = [] } = options;
   using modules = openUserModules();
   const [old, next] = [
-    await read(from, { ...load, text: texts[0] }, modules),
-    await read(to, { ...load, text: texts[1] }, modules),
+    await read(from, { ...load, text: texts[0] }, modules, options.watch),
+    await read(to, { ...load, text: texts[1] }, modules, options.watch),
   ];
   const lost = old.grid.boxes.filter((box) =>
     options.lost?.includes(box) && !next.grid.boxes.includes(box)
@@ -145,6 +147,7 @@ async function read(
   path: string,
   { definitions, pluginFolders, nameOption, text }: ReadGridOptions,
   { importModule }: UserModules,
+  watch: RehearseOptions["watch"] = (rehearsed) => rehearsed,
 ): Promise<Rehearsed> {
   const release = guardHandlers();
   try {
@@ -157,13 +160,13 @@ async function read(
     const { parts } = draft.simulation === undefined
       ? { parts: undefined }
       : await requireSimulation(path, file, { importModule });
-    return {
+    return watch({
       grid,
       draft,
       parts,
       definitions: definitionsOf(loaded),
       stackOf: (type, error) => sources.get(type)?.stackOf(error),
-    };
+    }, loaded);
   } finally {
     release();
   }

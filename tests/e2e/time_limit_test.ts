@@ -123,6 +123,7 @@ for (
     const whose = `${isKeyed ? ' for key "ann"' : ""} of agent it`;
     await grid.post("arm", ann);
     await grid.logged(`${limit}alarm "ring"${whose}`);
+    await grid.ready();
     const isHeld = async () => /held/.test((await grid.ovid("work")).stdout);
     await eventually("the alarm is held", isHeld, 30_000);
     assertEquals((await grid.post("add", ann)).count, 1);
@@ -146,6 +147,7 @@ Deno.test("a run that does not return is held, and other runs go on", async () =
   await using grid = await start(workflow, 1);
   assertEquals((await grid.post("start", { key: "a", input: { loops: true } })).status, 200);
   await grid.logged('for key "a" of agent it');
+  await grid.ready();
   assertEquals(
     (await grid.post("start", { key: "b", wait: true, input: { loops: false } })).output,
     7,
@@ -161,3 +163,17 @@ Deno.test("a busy box outlives a handler that does not return, and keeps its dat
   await grid.ready();
   assertEquals((await grid.post("add", { name: "ann" })).count, 2);
 });
+
+for (const count of [1, 3]) {
+  Deno.test(`a request that loops restarts one box of ${count}, and its caller gets an error`, async () => {
+    await using grid = await start(counter(true), count);
+    const send = (type: string) =>
+      grid.ovid("send", JSON.stringify({ type, name: "ann" }), "--timeout", "30000");
+    await send("add");
+    const { stdout, stderr } = await send("spin");
+    assertStringIncludes(stdout + stderr, "was interrupted");
+    await grid.logged(`${limit}message "spin" for key "ann" of agent it`);
+    assertStringIncludes((await send("add")).stdout, '{"count":2}');
+    assertEquals(grid.log().match(/has restarted/g)?.length, 1, grid.log());
+  });
+}

@@ -1,0 +1,165 @@
+// Notices a call of a user's code that does not return, in a box or in a simulation. Each call writes a few words into shared
+// memory, and a second thread looks at them. That thread cannot interrupt the call, so it ends or replaces the process.
+
+import { keyLengthMax } from "../../core/contract/time_limit.ts";
+import { codes } from "./signals.ts";
+import { startThread } from "./thread.ts";
+
+/** A function that is watched. */
+interface Subject {
+  /** Names it in a message. */
+  readonly text: string;
+  /** Its time limit. */
+  readonly ms: number;
+  /** The fields that a restarted process gets, beside `ms` and `key`. */
+  readonly report?: object;
+}
+
+interface WatchdogOptions {
+  /** The exit code after a call has passed its limit. */
+  readonly exitCode: number;
+  /** The command that replaces the process instead, and the variable that tells it of the call, as JSON. */
+  readonly restart?: { readonly words: readonly string[]; readonly variable: string };
+  /** After how long a call is named, if that is before its limit. */
+  readonly warningMs?: number;
+  /** Set if the process listens for signals. It takes none during a call, so the second thread ends it then. */
+  readonly takesSignals?: boolean;
+}
+
+/** The places of the shared words. `subject` is 0 between calls, and `keyLength` is -1 without a key. */
+const at = { subject: 0, calls: 1, hasDebugger: 2, keyLength: 3, key: 4 } as const;
+
+export class Watchdog {
+  readonly #options: WatchdogOptions;
+  readonly #shared = new Int32Array(new SharedArrayBuffer(4 * (at.key + keyLengthMax)));
+  #thread: Worker | undefined;
+  #subjects = 0;
+  #calls = 0;
+  #key: string | undefined = "";
+
+  constructor(options: WatchdogOptions) {
+    this.#options = options;
+  }
+
+  /** Starts the thread, unless it runs. It also sees a call that begins before it is ready. */
+  start(): Worker {
+    if (this.#thread !== undefined) return this.#thread;
+    const shared = this.#shared;
+    const inspector = process.getBuiltinModule("node:inspector");
+    const noteDebugger = () => shared[at.hasDebugger] = Number(inspector.url() !== undefined);
+    noteDebugger();
+    Deno.unrefTimer(Number(setInterval(noteDebugger, 1000)));
+    return this.#thread = startThread(watch, { ...this.#options, shared, at, codes }).worker;
+  }
+
+  /** Whether a debugger may pause this process. No call has a limit then. */
+  get hasDebugger(): boolean {
+    return this.#shared[at.hasDebugger] === 1;
+  }
+
+  /** Returns the number by which {@linkcode begin} names a subject. */
+  register(subject: Subject): number {
+    this.start().postMessage(subject);
+    return ++this.#subjects;
+  }
+
+  /** A call begins. Returns the subject of the call around it, for {@linkcode end}. */
+  begin(subject: number, key?: string): number {
+    const shared = this.#shared;
+    const outer = shared[at.subject] ?? 0;
+    if (key !== this.#key) {
+      this.#key = key;
+      const length = shared[at.keyLength] = Math.min(key?.length ?? -1, keyLengthMax);
+      for (let index = 0; index < length; index++) {
+        shared[at.key + index] = key?.charCodeAt(index) ?? 0;
+      }
+    }
+    // Plain writes cost less than atomic ones, and the thread acts only on what it has seen twice.
+    shared[at.calls] = ++this.#calls;
+    shared[at.subject] = subject;
+    return outer;
+  }
+
+  end(outer = 0): void {
+    this.#shared[at.subject] = outer;
+  }
+}
+
+interface ThreadInput extends WatchdogOptions {
+  readonly shared: Int32Array;
+  readonly at: typeof at;
+  readonly codes: typeof codes;
+}
+
+/** Runs in the second thread, and so uses nothing outside of itself. */
+function watch(exit: (code: number) => void, input: ThreadInput): void {
+  const { shared, at, codes, exitCode, restart, warningMs = Infinity } = input;
+  const tickMs = 100;
+  const subjects: Subject[] = [];
+  addEventListener("message", (event) => subjects.push((event as MessageEvent).data));
+  const read = (place: number) => Atomics.load(shared, place);
+  const isRunning = (call: number) => read(at.subject) !== 0 && read(at.calls) === call;
+
+  function processorMs(): number {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  }
+
+  /** Whether the first thread waits of its own accord, and not for a processor or a disk. Only Linux tells. */
+  function isAsleep(): boolean {
+    try {
+      return Deno.readTextFileSync("/proc/self/status").includes("\nState:\tS");
+    } catch {
+      return false;
+    }
+  }
+
+  function say({ text }: Subject, ms: number): void {
+    // deno-lint-ignore ovid/escaped -- This thread imports nothing, and the text has no user's data.
+    console.error(
+      `ovid: ${text} has not returned for ${ms / 1000} s, expected it to return at once; ` +
+        "a handler cannot wait, but ctx.setTimer calls another one later",
+    );
+  }
+
+  /** The process keeps its id, and so needs no supervisor. */
+  function replaceProcess(
+    { report, ms }: Subject,
+    { words, variable }: Required<ThreadInput>["restart"],
+  ) {
+    const end = at.key + read(at.keyLength);
+    const key = end < at.key ? undefined : String.fromCharCode(...shared.subarray(at.key, end));
+    Deno.env.set(variable, JSON.stringify({ ...report, ms, key }));
+    const bytes = words.map((word) => new TextEncoder().encode(`${word}\0`));
+    const addresses = bytes.map((each) => Deno.UnsafePointer.value(Deno.UnsafePointer.of(each)));
+    const execv = { parameters: ["buffer", "buffer"], result: "i32" } as const;
+    Deno.dlopen(Deno.build.os === "darwin" ? "libSystem.dylib" : "libc.so.6", { execv })
+      .symbols.execv(bytes[0] ?? null, new BigUint64Array([...addresses, 0n]));
+  }
+
+  const newCall = () => ({ number: read(at.calls), since: processorMs(), ms: 0, sleptMs: 0 });
+  let call = newCall();
+  setInterval(() => {
+    const subject = subjects[read(at.subject) - 1];
+    if (!subject || !isRunning(call.number) || read(at.hasDebugger)) return void (call = newCall());
+    // Ticks are counted, and no clock is read, so time in which the process was suspended does not count.
+    call.ms += tickMs;
+    if (isAsleep()) call.sleptMs += tickMs;
+    // With less than a quarter of a processor, a call gets more time in proportion.
+    const spentMs = Math.min(call.ms, 4 * (processorMs() - call.since) + call.sleptMs);
+    if (spentMs < subject.ms) return call.ms === warningMs ? say(subject, warningMs) : undefined;
+    try {
+      if (restart !== undefined) replaceProcess(subject, restart);
+    } finally {
+      say(subject, subject.ms);
+      exit(exitCode);
+    }
+  }, tickMs);
+
+  for (const signal of input.takesSignals ? ["SIGINT", "SIGTERM"] as const : []) {
+    Deno.addSignalListener(signal, () => {
+      const number = read(at.calls);
+      setTimeout(() => isRunning(number) && exit(codes[signal]), 2000);
+    });
+  }
+}
