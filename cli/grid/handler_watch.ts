@@ -32,6 +32,8 @@ export class HandlerWatch {
   constructor({ ms = 10_000, takesSignals = false } = {}) {
     this.#ms = ms;
     this.#watchdog = new Watchdog({ exitCode, takesSignals });
+    // A simulated handler may not start a thread or a timer.
+    this.#watchdog.start();
     this.overSchemas("", "a generated value");
     setTimeLimits({ ofAgent: () => undefined, ofType: (type) => this.#schemas.get(type) });
   }
