@@ -22,7 +22,6 @@ export class FileWatch implements AsyncDisposable {
   readonly #closing = new AbortController();
   readonly #running: Promise<void>;
   #watcher: Deno.FsWatcher | undefined;
-  #timer: Timer | undefined;
 
   constructor(options: FileWatchOptions) {
     this.#options = options;
@@ -51,12 +50,13 @@ export class FileWatch implements AsyncDisposable {
   /** Resolves when files have changed and then stayed unchanged, or when the watch is over. */
   async #changed(watcher: Deno.FsWatcher): Promise<void> {
     const { quietMs = 50 } = this.#options;
+    let timer: Timer | undefined;
     for await (const { paths } of watcher) {
       if (!paths.some((path) => this.#concerns(path))) continue;
-      stopTimer(this.#timer);
-      this.#timer = startTimer(quietMs, () => close(watcher));
+      stopTimer(timer);
+      timer = startTimer(quietMs, () => close(watcher));
     }
-    stopTimer(this.#timer);
+    stopTimer(timer);
   }
 
   // Compared by name only, since a folder may be reached by several paths.

@@ -2,11 +2,11 @@
 // changes nothing; the next change of one of its files triggers the next attempt.
 
 import { messageOf } from "../../core/error.ts";
-import { FileWatch } from "../file_watch.ts";
+import { FileWatch, type FileWatchOptions } from "../file_watch.ts";
 import { BundleError, type PluginBundle } from "./bundle.ts";
 
 /** What to watch, and what to do on a change. */
-export interface WatchOptions {
+export interface WatchOptions extends Pick<FileWatchOptions, "lost" | "quietMs"> {
   /** The running plugins, by type name. */
   readonly plugins: ReadonlyMap<string, PluginBundle>;
   /** Bundles the current version of a plugin. */
@@ -15,10 +15,6 @@ export interface WatchOptions {
   readonly replace: (type: string, bundle: PluginBundle) => Promise<void>;
   /** Reports why a plugin could not be bundled or replaced; the old one keeps running. */
   readonly failed: (type: string, reason: string) => void;
-  /** Reports that files cannot be watched any more. */
-  readonly lost: (reason: string) => void;
-  /** How long files must stay unchanged before they are read, in milliseconds; default 50. */
-  readonly quietMs?: number;
 }
 
 interface Watched {
