@@ -3,6 +3,7 @@
 
 import { assertEquals, assertGreaterOrEqual, fail } from "@std/assert";
 import { inRealTime, Lan } from "./lan.ts";
+import { latestRelease } from "../releases/releases.ts";
 import { skip } from "../rigs/programs.ts";
 import { olderBuild } from "./older.ts";
 import {
@@ -21,8 +22,8 @@ const daySecondsMax = 300;
 const onOneCore = ["taskset", "--cpu-list", "0"];
 const endOfBlock = "(end of block)\n";
 
-/** The build that the boxes run at first: the previous release. */
-const unpack = olderBuild("b633f0ce");
+/** The build that the boxes run at first: the latest release. */
+const unpack = olderBuild(latestRelease);
 const fault = Lan.fault();
 
 // The day runs without either, and these say what it then leaves out.

@@ -4,7 +4,7 @@ import { assert } from "@std/assert";
 import { join } from "@std/path";
 import { loadGrid } from "../../box/mod.ts";
 import { writeExamples } from "./api_examples.ts";
-import { releases } from "./api_files.ts";
+import { releases } from "./releases.ts";
 
 for (const release of releases) {
   Deno.test(`the example grids of ${release} load with their plugins`, async () => {

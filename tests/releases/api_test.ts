@@ -8,8 +8,9 @@ import { resultsFor } from "../../agents/gobby/legacy/older_clients.ts";
 import { readKvResult } from "../../agents/machine/kv.ts";
 import { ROOT } from "../../tools/files.ts";
 import { describeApi } from "./api.ts";
-import { readApiFile, releases } from "./api_files.ts";
+import { readApiFile } from "./api_files.ts";
 import { lost, newNode, parseGraph, refused, strict } from "./api_graph.ts";
+import { releases } from "./releases.ts";
 
 /** Only the simulator makes the view that an invariant gets. */
 const newInView = /Invariant\.always\(0\): needs (wallNow|entities|standIn)$/;
@@ -49,6 +50,7 @@ const accepted: Record<string, readonly RegExp[]> = {
   ],
   "8cd9f530": [newInContext, withinJournal],
   "b633f0ce": [withinJournal],
+  "43c2b4a4": [withinJournal],
 };
 
 /** It answers only requests with `more`, which the first two releases do not send. */

@@ -19,6 +19,7 @@ import { readArchive, writeFiles } from "./data_archive.ts";
 import { connect, gridOf, read, write } from "./data_grid.ts";
 import scribe from "./data_scribe.ts";
 import votes from "./data_votes.ts";
+import { releases, releasesSince } from "./releases.ts";
 
 /** A grid file, and the data of an archive beside it. */
 export function unpack(name: string, into = ".ovid/grid") {
@@ -76,13 +77,15 @@ export async function faultsOf(unpacked: Unpacked): Promise<string[]> {
 }
 
 /** The archives that one release has written alone. */
-export const ofOneRelease = ["dc2de9db", "3777d019", "8cd9f530", "b633f0ce"]
+export const ofOneRelease = releases
   .flatMap((release) => [`${release}_journal`, `${release}_snapshot`]);
 
 /** The archives that must open whole. */
 export const whole = [
   ...ofOneRelease,
-  ...["both_continued", "both_only_read", "3777d019_backup", "8cd9f530_backup", "b633f0ce_backup"],
+  "both_continued",
+  "both_only_read",
+  ...releasesSince("3777d019").map((release) => `${release}_backup`),
 ];
 
 /** Restores a backup, which ends the sessions of Gobby. Returns what clients must see then. */

@@ -9,8 +9,10 @@ import { AgentInstance } from "../../core/host/instance.ts";
 import { readArchive } from "./data_archive.ts";
 import { digestOfDurable } from "./data_grid.ts";
 import { checkOpensWhole, faultsOf, ofOneRelease, unpack, whole } from "./data_open.ts";
+import { startsInGate } from "./releases.ts";
 
-for (const name of whole) {
+// e2e/data_test.ts also restores the backups of older releases.
+for (const name of whole.filter((name) => !name.endsWith("_backup") || startsInGate(name))) {
   Deno.test(`the data of ${name} open whole`, () => checkOpensWhole(name, { goesOn: false }));
 }
 

@@ -6,6 +6,7 @@ import { command } from "../../cli/export/export.ts";
 import { type System, volumesIn } from "../../cli/export/volumes.ts";
 import { parseCall } from "../../cli/shell/command.ts";
 import { exportedGrids, exportsFile } from "./exports_grids.ts";
+import { releasesSince } from "./releases.ts";
 
 /** The volumes of today's export, in a new folder that has this record of volumes, if any. */
 async function exportVolumes(system: System, record: string | undefined, ...flags: string[]) {
@@ -23,7 +24,7 @@ async function exportVolumes(system: System, record: string | undefined, ...flag
   }
 }
 
-for (const release of ["8cd9f530", "b633f0ce"]) {
+for (const release of releasesSince("8cd9f530")) {
   for (const system of ["compose", "kubernetes"] as const) {
     Deno.test(`ovid export ${system}: each box keeps the volume that ${release} gave it`, async () => {
       const old = exportsFile(`${release}_${system}`);

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { ovid, Workspace } from "../../e2e/support.ts";
 import { writeExamples } from "../api_examples.ts";
-import { releases } from "../api_files.ts";
+import { releases } from "../releases.ts";
 
 for (const release of releases) {
   Deno.test(`the examples of ${release} pass their checks, simulations and tests`, async () => {

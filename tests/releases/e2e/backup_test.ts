@@ -6,59 +6,66 @@ import { AgentClient } from "../../../client/mod.ts";
 import { olderBuild } from "../../e2e/older.ts";
 import { ovidCommand, Running } from "../../e2e/support.ts";
 import { MixedGrid } from "../mixed_grid.ts";
+import { rollingReleases } from "../releases.ts";
 
-const release = "b633f0ce";
-const unpack = olderBuild(release);
+for (const release of rollingReleases) {
+  const unpack = olderBuild(release);
 
-Deno.test(`the command and the boxes of a backup may each be those of ${release}`, {
-  ignore: unpack === undefined,
-}, async (t) => {
-  await using grid = new MixedGrid("pending_work", (boxes) => (
-    { pages: { type: "./keyed.ts", activities: "./activities.ts", boxes } }
-  ));
-  const { boxes, project: { path: cwd } } = grid;
-  await unpack?.(grid.release.path);
-  async function run(build: "old" | "new", code: number, ...args: string[]) {
-    const program = ovidCommand(args, build === "old" ? grid.release.path : undefined);
-    await using running = new Running([], { cwd, command: program.command, line: program.args });
-    assertEquals((await running.end()).code, code, running.stderr + grid.logs);
-    return running.stderr;
-  }
-  async function ask(type: string, more = {}) {
-    await using client = new AgentClient({ agent: "pages", boxes, deadlineMs: 120_000 });
-    return await client.ask({ type, key: "page", ...more });
-  }
-  const lines: string[] = [];
-  async function roundTrip(name: string, backsUp: "old" | "new", restores: "old" | "new") {
-    lines.push(name);
-    await ask("write", { line: name });
-    await run(backsUp, 0, "backup", "grid.json", name);
-    assert(globSync(`${name}/**/*.sqlite`, { cwd }).length > 0, "the backup has a store");
-    await ask("write", { line: "too late" });
-    await grid.stop(boxes, "SIGKILL");
-    Deno.removeSync(grid.project.file(".ovid/grid"), { recursive: true });
-    await run(restores, 0, "restore", "grid.json", name);
-    await grid.start(boxes, restores);
-    assertEquals((await ask("read")).lines, lines);
-  }
+  Deno.test(`the command and the boxes of a backup may each be those of ${release}`, {
+    ignore: unpack === undefined,
+  }, async (t) => {
+    await using grid = new MixedGrid("pending_work", (boxes) => (
+      { pages: { type: "./keyed.ts", activities: "./activities.ts", boxes } }
+    ));
+    const { boxes, project: { path: cwd } } = grid;
+    await unpack?.(grid.release.path);
+    async function run(build: "old" | "new", code: number, ...args: string[]) {
+      const program = ovidCommand(args, build === "old" ? grid.release.path : undefined);
+      await using running = new Running([], { cwd, command: program.command, line: program.args });
+      assertEquals((await running.end()).code, code, running.stderr + grid.logs);
+      return running.stderr;
+    }
+    async function ask(type: string, more = {}) {
+      await using client = new AgentClient({ agent: "pages", boxes, deadlineMs: 120_000 });
+      return await client.ask({ type, key: "page", ...more });
+    }
+    const lines: string[] = [];
+    async function roundTrip(name: string, backsUp: "old" | "new", restores: "old" | "new") {
+      lines.push(name);
+      await ask("write", { line: name });
+      await run(backsUp, 0, "backup", "grid.json", name);
+      assert(globSync(`${name}/**/*.sqlite`, { cwd }).length > 0, "the backup has a store");
+      await ask("write", { line: "too late" });
+      await grid.stop(boxes, "SIGKILL");
+      Deno.removeSync(grid.project.file(".ovid/grid"), { recursive: true });
+      await run(restores, 0, "restore", "grid.json", name);
+      await grid.start(boxes, restores);
+      assertEquals((await ask("read")).lines, lines);
+    }
 
-  await grid.start(boxes, "old");
-  for (let round = 0; globSync(".ovid/**/snapshot-*[0-9]", { cwd }).length < 3; round++) {
-    assert(round < 1000, "each box writes a snapshot");
-    await ask("fill");
-  }
-  await t.step("the release restores what today's command has copied from its boxes", async () => {
-    const refusal = await run("new", 1, "backup", "grid.json", "points", "--every", "1s");
-    assertStringIncludes(refusal, "earlier release");
-    await roundTrip("before", "new", "old");
+    await grid.start(boxes, "old");
+    for (let round = 0; globSync(".ovid/**/snapshot-*[0-9]", { cwd }).length < 3; round++) {
+      assert(round < 1000, "each box writes a snapshot");
+      await ask("fill");
+    }
+    await t.step(
+      "the release restores what today's command has copied from its boxes",
+      async () => {
+        if (release === "b633f0ce") {
+          const refusal = await run("new", 1, "backup", "grid.json", "points", "--every", "1s");
+          assertStringIncludes(refusal, "earlier release");
+        }
+        await roundTrip("before", "new", "old");
+      },
+    );
+    await t.step("today's command copies boxes of both releases", async () => {
+      await grid.stop([boxes[0]], "SIGTERM");
+      await grid.start([boxes[0]], "new");
+      await roundTrip("during", "new", "new");
+    });
+    await t.step(
+      "the release's command copies today's boxes",
+      () => roundTrip("after", "old", "new"),
+    );
   });
-  await t.step("today's command copies boxes of both releases", async () => {
-    await grid.stop([boxes[0]], "SIGTERM");
-    await grid.start([boxes[0]], "new");
-    await roundTrip("during", "new", "new");
-  });
-  await t.step(
-    "the release's command copies today's boxes",
-    () => roundTrip("after", "old", "new"),
-  );
-});
+}

@@ -1,14 +1,12 @@
-// Boxes of the latest release and of today share a workflow during a rolling upgrade. The boxes are killed in turn, so
+// Boxes of a release and of today share a workflow during a rolling upgrade. The boxes are killed in turn, so
 // each build must continue runs that the other has begun.
 
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../../client/mod.ts";
 import { olderBuild } from "../../e2e/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
+import { rollingReleases } from "../releases.ts";
 import { storedRuns } from "../workflows/stored_runs.ts";
-
-const release = "b633f0ce";
-const unpack = olderBuild(release);
 
 /** Correct programs whose output depends neither on the time of day nor on the pace of their messages. */
 const names = [
@@ -29,34 +27,37 @@ const runs = Object.entries(storedRuns).filter(([name]) => names.includes(name))
 /** Which box restarts with which build. The old boxes restart too, so that the first new box leads before it dies again. */
 const restarts = [[0, "new"], [1, "old"], [2, "old"], [0, "new"], [1, "new"], [2, "new"]] as const;
 
-Deno.test({
-  name: `runs pass between boxes of ${release} and of today, and end with the right outputs`,
-  ignore: unpack === undefined,
-  async fn() {
-    await using grid = new MixedGrid("workflows/project", (boxes) => {
-      const routes = { children: ["children"] };
-      const workflow = { type: "./runs.ts", activities: "./activities.ts", boxes, routes };
-      return { runs: workflow, children: workflow };
-    });
-    const { boxes } = grid;
-    await unpack?.(grid.release.path);
-    await grid.start(boxes, "old");
-    await using client = new AgentClient({ agent: "runs", boxes, deadlineMs: 60_000 });
+for (const release of rollingReleases) {
+  const unpack = olderBuild(release);
+  Deno.test({
+    name: `runs pass between boxes of ${release} and of today, and end with the right outputs`,
+    ignore: unpack === undefined,
+    async fn() {
+      await using grid = new MixedGrid("workflows/project", (boxes) => {
+        const routes = { children: ["children"] };
+        const workflow = { type: "./runs.ts", activities: "./activities.ts", boxes, routes };
+        return { runs: workflow, children: workflow };
+      });
+      const { boxes } = grid;
+      await unpack?.(grid.release.path);
+      await grid.start(boxes, "old");
+      await using client = new AgentClient({ agent: "runs", boxes, deadlineMs: 60_000 });
 
-    for (const [round, [index, build]] of restarts.entries()) {
-      for (const [name, { before }] of runs) {
-        for (const message of before) await client.ask({ ...message, key: `${name} ${round}` });
-      }
-      const box = boxes[index] ?? "";
-      await grid.stop([box], "SIGKILL");
-      for (const [name, { after = [], end }] of runs) {
-        const key = `${name} ${round}`;
-        for (const message of after) {
-          assertEquals((await client.ask({ ...message, key })).error, undefined, `run "${key}"`);
+      for (const [round, [index, build]] of restarts.entries()) {
+        for (const [name, { before }] of runs) {
+          for (const message of before) await client.ask({ ...message, key: `${name} ${round}` });
         }
-        assertEquals((await client.ask({ type: "result", key })).output, end, `run "${key}"`);
+        const box = boxes[index] ?? "";
+        await grid.stop([box], "SIGKILL");
+        for (const [name, { after = [], end }] of runs) {
+          const key = `${name} ${round}`;
+          for (const message of after) {
+            assertEquals((await client.ask({ ...message, key })).error, undefined, `run "${key}"`);
+          }
+          assertEquals((await client.ask({ type: "result", key })).output, end, `run "${key}"`);
+        }
+        await grid.start([box], build);
       }
-      await grid.start([box], build);
-    }
-  },
-});
+    },
+  });
+}

@@ -1,4 +1,4 @@
-// A grid of the latest release is upgraded box by box under load, and then all of its boxes are killed. The ledger of each
+// A grid of a release is upgraded box by box under load, and then all of its boxes are killed. The ledger of each
 // kind of agent must come through: its pending work, its unanswered requests, its sessions and its idempotency keys.
 
 import { assert, assertEquals } from "@std/assert";
@@ -7,9 +7,7 @@ import { globSync } from "node:fs";
 import { AgentClient } from "../../../client/mod.ts";
 import { olderBuild } from "../../e2e/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
-
-const release = "b633f0ce";
-const unpack = olderBuild(release);
+import { rollingReleases } from "../releases.ts";
 
 /** The receiver of each agent's durable questions. */
 const receivers = {
@@ -145,31 +143,34 @@ async function fill(grid: MixedGrid, clients: Clients): Promise<void> {
   }
 }
 
-Deno.test({
-  name: `a grid of ${release} is upgraded under load: each request and its work take effect once`,
-  ignore: unpack === undefined,
-  async fn() {
-    await using grid = new MixedGrid("pending_work", agentsOn);
-    await unpack?.(grid.release.path);
-    await grid.start(grid.boxes, "old");
-    await using clients = new Clients(grid);
-    await clients.hold();
-    await fill(grid, clients);
-
-    await clients.underLoad(async () => {
+for (const release of rollingReleases) {
+  const unpack = olderBuild(release);
+  Deno.test({
+    name: `a grid of ${release} is upgraded under load: each request and its work take effect once`,
+    ignore: unpack === undefined,
+    async fn() {
+      await using grid = new MixedGrid("pending_work", agentsOn);
+      await unpack?.(grid.release.path);
+      await grid.start(grid.boxes, "old");
+      await using clients = new Clients(grid);
       await clients.hold();
-      for (const [index, box] of grid.boxes.entries()) {
-        await grid.stop([box], index === 1 ? "SIGTERM" : "SIGKILL");
-        await grid.start([box], "new");
-        await clients.hold();
-      }
-      await clients.release(held.upgrade);
-    });
-    await clients.check(held.restart);
+      await fill(grid, clients);
 
-    await grid.stop(grid.boxes, "SIGKILL");
-    await grid.start(grid.boxes, "new");
-    await clients.release(held.restart);
-    await clients.check();
-  },
-});
+      await clients.underLoad(async () => {
+        await clients.hold();
+        for (const [index, box] of grid.boxes.entries()) {
+          await grid.stop([box], index === 1 ? "SIGTERM" : "SIGKILL");
+          await grid.start([box], "new");
+          await clients.hold();
+        }
+        await clients.release(held.upgrade);
+      });
+      await clients.check(held.restart);
+
+      await grid.stop(grid.boxes, "SIGKILL");
+      await grid.start(grid.boxes, "new");
+      await clients.release(held.restart);
+      await clients.check();
+    },
+  });
+}

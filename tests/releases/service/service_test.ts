@@ -5,11 +5,12 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { crc32c } from "../../../core/data/crc.ts";
 import { readArchive } from "../data_archive.ts";
+import { startsInGate } from "../releases.ts";
 import { type ServiceArchive, serviceArchiveNames } from "./archive.ts";
 import { checkOpensWhole } from "./check.ts";
 import { Site } from "./site.ts";
 
-for (const name of serviceArchiveNames()) {
+for (const name of serviceArchiveNames().filter(startsInGate)) {
   Deno.test(`${name} has its entities and its answers, and its pending work ends once`, async () => {
     using site = new Site(readArchive(name));
     await site.restoreIfBackup();

@@ -7,15 +7,14 @@ import type { AgentClient } from "../../../client/mod.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { eventually } from "../../eventually.ts";
 import { storedEntities } from "./stored_entities.ts";
-import { storedRuns } from "./stored_runs.ts";
+import type { StoredRuns } from "./stored_runs.ts";
 
 /** The running boxes of an archive. */
 export interface Service {
   readonly folder: string;
+  readonly runs: StoredRuns;
   clientOf(agent: string): AgentClient;
 }
-
-const runs = Object.entries(storedRuns);
 
 /** Replaces a text in a file of the project. */
 export function edit(folder: string, file: string, old: string | RegExp, text: string): void {
@@ -29,6 +28,7 @@ export function setDeploy(folder: string, deploy: number): void {
 
 /** Checks that each run has its stored status, also in the index, and has had no further effect. */
 export async function checkRunsAsStored(service: Service): Promise<void> {
+  const runs = Object.entries(service.runs);
   const listed = new Map((await list(service, "runs", {})).map(({ key, index }) => [key, index]));
   for (const [key, { status = "running" }] of runs) {
     const answer = await service.clientOf("runs").ask({ type: "status", key });
@@ -47,6 +47,7 @@ export async function checkRunsAsStored(service: Service): Promise<void> {
 /** Drives all runs to their ends, under deploy 3 and once slow work is unblocked. */
 export async function checkRunsEnd(service: Service): Promise<void> {
   const client = service.clientOf("runs");
+  const runs = Object.entries(service.runs);
   const ends = await Promise.all(runs.map(async ([key, { after = [], status: stored }]) => {
     for (const message of after) await client.ask({ ...message, key });
     const { status, output, error } = await eventually(`the end of run "${key}"`, async () => {
@@ -72,16 +73,18 @@ export async function checkRunsEnd(service: Service): Promise<void> {
 }
 
 /** The activities of each run and its child, in order. Attempts with one idempotency key count once. */
-function readEffects({ folder }: Service): Record<string, readonly (string | undefined)[]> {
+function readEffects({ folder, runs }: Service): Record<string, readonly (string | undefined)[]> {
   const attempts: { key: string; name: string; idempotencyKey: string }[] = Deno
     .readTextFileSync(join(folder, "effects.jsonl")).trimEnd().split("\n")
     .map((line) => JSON.parse(line));
   const effects = new Map(attempts.map((attempt) => [attempt.idempotencyKey, attempt]));
   const byRun = Map.groupBy(effects.values(), ({ key }) => key.split("/")[0]);
-  return Object.fromEntries(runs.map(([key, { optionalEffect }]) => {
-    const names = byRun.get(key)?.map(({ name }) => name) ?? [];
-    return [key, names.filter((_, index) => index !== names.indexOf(optionalEffect ?? ""))];
-  }));
+  return Object.fromEntries(
+    Object.entries(runs).map(([key, { optionalEffect }]) => {
+      const names = byRun.get(key)?.map(({ name }) => name) ?? [];
+      return [key, names.filter((_, index) => index !== names.indexOf(optionalEffect ?? ""))];
+    }),
+  );
 }
 
 /** Reads all entities and their index under deploy 3, and changes some. */

@@ -23,6 +23,8 @@ export interface StoredRun {
   readonly end: End;
 }
 
+export type StoredRuns = Readonly<Record<string, StoredRun>>;
+
 const start = (program: string, more = {}): Message => ({
   type: "start",
   input: { program, ...more },
@@ -38,7 +40,14 @@ function reported(before: Message[], effects: string[], outcome: string): Stored
   return { before, after: [go], effects: [[...effects, `saw ${outcome}`]], end: outcome };
 }
 
-export const storedRuns: Readonly<Record<string, StoredRun>> = {
+/** A run that is stuck after these effects, and that no deploy mends. */
+function abandoned(program: string, effects: string[]): StoredRun {
+  const after = [{ ...cancel, force: true }];
+  return { before: [start(program)], status: "stuck", after, effects: [effects], end: cancelled };
+}
+
+/** The runs as release 0.1.0 has stored them. */
+export const storedRuns: StoredRuns = {
   done: {
     before: [start("done")],
     status: "done",
@@ -192,12 +201,7 @@ export const storedRuns: Readonly<Record<string, StoredRun>> = {
     effects: [["book"]],
     end: cancelled,
   },
-  neverMended: {
-    before: [start("neverMended")],
-    status: "stuck",
-    after: [{ ...cancel, force: true }],
-    end: cancelled,
-  },
+  neverMended: abandoned("neverMended", []),
   stuckAfterFinally: {
     before: [start("stuckAfterFinally")],
     status: "stuck",
@@ -207,3 +211,53 @@ export const storedRuns: Readonly<Record<string, StoredRun>> = {
   },
   caughtBug: reported([start("caughtBug")], ["book", "fall back"], "FALL BACK"),
 };
+
+/** The runs that take another course by the rules of format 5. */
+const changedInFormat5: StoredRuns = {
+  usedChildKey: abandoned("usedChildKey", ["bill 1"]),
+  reusedGenerator: abandoned("reusedGenerator", ["failing charge"]),
+  ignoredSecondCancel: {
+    before: [start("billing"), cancel, cancel],
+    after: [note("a")],
+    effects: [[`bill 1 after ${cancelledError}`, `bill 2 after ${cancelledError}`], [
+      "bill 3 after a",
+    ]],
+    end: "billed",
+  },
+  cancelInUndo: {
+    before: [start("slowUndo"), cancel, cancel],
+    status: "cancelled",
+    effects: [["slow undo"]],
+    end: cancelled,
+  },
+  childUndoFailed: reported([start("childUndoFailed"), cancel], ["failing undo"], declinedError),
+  loserUndoFailed: reported([start("loserUndoFailed"), win], ["failing undo"], declinedError),
+  losingChildUndoFailed: reported(
+    [start("losingChildUndoFailed"), win],
+    ["failing undo"],
+    declinedError,
+  ),
+  restartInTry: {
+    before: [start("restartInTry"), go],
+    after: [go],
+    effects: [["lock 1", "unlock 1", "lock 2"], ["unlock 2"]],
+    end: "2",
+  },
+  restartInTryAhead: {
+    before: [start("restartInTry")],
+    after: [go, go],
+    effects: [["lock 1"], ["unlock 1", "lock 2", "unlock 2"]],
+    end: "2",
+  },
+  restartBesideShield: {
+    before: [start("restartBesideShield"), win],
+    after: [note("a"), go],
+    effects: [["undo"], ["saw undefined"]],
+    end: "a",
+  },
+};
+
+/** The runs of a release, given its commit or the name of one of its archives. */
+export function runsOf(name: string): StoredRuns {
+  return name.startsWith("b633f0ce") ? storedRuns : { ...storedRuns, ...changedInFormat5 };
+}

@@ -6,7 +6,9 @@ import { join } from "@std/path";
 import { loadGrid } from "../../../box/mod.ts";
 import { checkData } from "../../../cli/project/check_data.ts";
 import { eventually } from "../../eventually.ts";
+import { slow } from "../../rigs/slow.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
+import { startsInGate } from "../releases.ts";
 import type { SiteArchive } from "../service/archive.ts";
 import { Site } from "../service/site.ts";
 import {
@@ -18,6 +20,7 @@ import {
   type Service,
   setDeploy,
 } from "./check.ts";
+import { runsOf } from "./stored_runs.ts";
 
 /** Unpacks an archive with its bugs mended, at a time when all of its work is due. */
 function unpackMended(name: string): Site<SiteArchive> {
@@ -30,32 +33,39 @@ function unpackMended(name: string): Site<SiteArchive> {
 /** Starts the boxes, runs the checks, and stops the boxes. */
 async function run(
   site: Site<SiteArchive>,
+  name: string,
   ...checks: ((service: Service) => Promise<void>)[]
 ): Promise<void> {
   await using running = await site.start(-1);
-  for (const check of checks) await check({ folder: site.folder, clientOf: running.clientOf });
+  const service = { folder: site.folder, runs: runsOf(name), clientOf: running.clientOf };
+  for (const check of checks) await check(service);
   assertEquals(running.errors, []);
 }
 
-for (const name of archiveNames("").filter((name) => name.includes("_workflows_"))) {
-  Deno.test(`${name} has its entities, and each run ends as it would have`, async () => {
+const names = archiveNames("").filter((name) => name.includes("_workflows_"));
+
+for (const name of names) {
+  const tier = startsInGate(name) ? Deno : slow;
+
+  tier.test(`${name} has its entities, and each run ends as it would have`, async () => {
     using site = unpackMended(name);
     await site.restoreIfBackup();
-    await run(site, checkEntities, checkRunsEnd);
+    await run(site, name, checkEntities, checkRunsEnd);
     // Several boxes take seconds for each start.
-    if (name.includes("_one_")) await run(site, checkChangedEntities);
+    if (name.includes("_one_")) await run(site, name, checkChangedEntities);
   });
 
-  Deno.test(`ovid check --data finds only the run that is never mended in ${name}`, async () => {
+  tier.test(`ovid check --data finds only the runs that are never mended in ${name}`, async () => {
     using site = unpackMended(name);
     const data = join(site.folder, name.endsWith("_backup") ? "backup" : ".ovid/grid");
     const faults = (await checkData(data, await loadGrid(site.gridFile(-1))))
       .flatMap(({ fault, entities }) => entities?.map(({ key }) => key) ?? fault ?? []);
-    assertEquals(new Set(faults), new Set(["neverMended"]));
+    const abandoned = Object.entries(runsOf(name)).filter(([, { after }]) => after?.[0]?.force);
+    assertEquals(new Set(faults), new Set(abandoned.map(([key]) => key)));
   });
 }
 
-/** The release has stored no time of start, and has dropped the history of ended runs. */
+/** Release 0.1.0 has stored no time of start, and has dropped the history of ended runs. */
 async function checkNewestFirst(service: Service): Promise<void> {
   const client = service.clientOf("runs");
   const { entities } = await eventually(
@@ -71,10 +81,10 @@ async function checkNewestFirst(service: Service): Promise<void> {
   assert(times.every((time) => time > 1e12) && new Set(times).size > 1, times.join());
 }
 
-for (const name of ["b633f0ce_workflows_one_journal", "b633f0ce_workflows_one_snapshot"]) {
+for (const name of names.filter((name) => /_one_(journal|snapshot)$/.test(name))) {
   Deno.test(`the runs of ${name} keep their status under unchanged code`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
-    await run(site, checkRunsAsStored, checkNewestFirst);
+    await run(site, name, checkRunsAsStored, checkNewestFirst);
   });
 }
 
@@ -98,8 +108,9 @@ const canaries = [
 
 for (const [what, file, old, text, message] of canaries) {
   Deno.test(`canary: the check fails for ${what}`, async () => {
-    using site = unpackMended("b633f0ce_workflows_one_snapshot");
+    const name = "b633f0ce_workflows_one_snapshot";
+    using site = unpackMended(name);
     edit(site.folder, file, old, text);
-    await assertRejects(() => run(site, checkEntities, checkRunsEnd), Error, message);
+    await assertRejects(() => run(site, name, checkEntities, checkRunsEnd), Error, message);
   });
 }

@@ -21,7 +21,7 @@ import {
 } from "./check.ts";
 import { hourMs, unblockedAt, writtenAt } from "./project/deploy.ts";
 import { storedEntities } from "./stored_entities.ts";
-import { storedRuns } from "./stored_runs.ts";
+import { runsOf } from "./stored_runs.ts";
 
 const [release = "", given = "", ...wanted] = Deno.args;
 const source = resolve(given);
@@ -51,13 +51,13 @@ function gridOf(boxes: readonly string[]): Record<string, object> {
 }
 
 /** Sends the messages of one deploy. Each run gets its first two messages in deploy 1. */
-async function send({ clientOf }: Service, deploy: 1 | 2): Promise<void> {
+async function send({ clientOf, runs }: Service, deploy: 1 | 2): Promise<void> {
   for (const { agent, key, before } of storedEntities) {
     for (const message of before[deploy - 1] ?? []) await clientOf(agent).ask({ ...message, key });
   }
   for (const agent of ["runs", "children"]) await clientOf(agent).ask({ type: "status", key: "" });
   await Promise.all(
-    Object.entries(storedRuns).map(async ([key, { before }]) => {
+    Object.entries(runs).map(async ([key, { before }]) => {
       for (const message of deploy === 1 ? before.slice(0, 2) : before.slice(2)) {
         await clientOf("runs").ask({ ...message, key });
         // Nothing tells a client that a run is at rest. `checkRunsAsStored` fails if one was not.
@@ -77,6 +77,7 @@ async function write(name: string): Promise<void> {
     stack.use(new library.AgentClient({ agent, boxes: at, deadlineMs: 60_000 }));
   const service: Service = {
     folder,
+    runs: runsOf(release),
     clientOf: (agent) => clients.getOrInsertComputed(agent, connect),
   };
   writeFiles(folder, readFiles(fromFileUrl(new URL("project", import.meta.url))));
