@@ -1,4 +1,4 @@
-// A box shares groups only with boxes of its own release and of the previous one. It drops the mail between its members
+// A box shares groups only with boxes of release 0.1.0 or later. It drops the mail between its members
 // of a group and those on an older box. To the group that is a partition, which is safe. All other mail passes.
 
 import type { Json } from "../core/data/data.ts";

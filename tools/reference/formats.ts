@@ -12,7 +12,7 @@ import {
   encodeSnapshot,
   encodeSynced,
 } from "../../core/host/journal/journal_format.ts";
-import { storeVersion } from "../../core/host/store/meta.ts";
+import { ledgerStoreVersion, storeVersion } from "../../core/host/store/meta.ts";
 import { keepShared } from "../../core/data/sharing.ts";
 import { traceVersion } from "../../sim/viewer/trace.ts";
 import { wireVersion } from "../../transport/wire.ts";
@@ -35,6 +35,7 @@ export function formatBlocks(): Record<string, string> {
       ["journal", versionIn(journal), "its first line"],
       ["snapshot", versionIn(snapshot), "its first line"],
       ["store", `${storeVersion}`, "the field `format` in its table `meta`"],
+      ["store with only a ledger", `${ledgerStoreVersion}`, "the same field"],
       ["`agents.json`", `${formatVersions.agents}`, "its key `$version`"],
       ["`heard`", `${formatVersions.heard}`, "its first line, `ovid heard N`"],
       ["`founders`", `${formatVersions.founders}`, "its first line, `ovid founders N`"],
