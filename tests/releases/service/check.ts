@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { OperationError } from "../../../client/mod.ts";
+import { fillPage } from "../../../client/pages.ts";
 import { eventually } from "../../eventually.ts";
 import { type Diary, idempotencyKeyOf, type ServiceArchive } from "./archive.ts";
 import { patienceMs, type RunningSite, type Site } from "./site.ts";
@@ -117,11 +118,23 @@ function releaseDeferred(running: RunningSite, expected: readonly Expected[]): P
   });
 }
 
+/** A box sets an activity aside for minutes after several interrupted attempts, and 0.2.0 has counted moves among them. */
+async function retrySetAside(running: RunningSite, agent: string): Promise<void> {
+  const client = running.clientOf(agent);
+  const { items } = await fillPage({}, (step) => client.inspect("ovid.failing", step));
+  for (const { id } of items.filter(({ error }) => error?.includes("attempts in a row"))) {
+    await client.inspect("ovid.work", { action: "retry", work: id, ifFailing: true });
+  }
+}
+
 async function awaitWork(running: RunningSite, expected: readonly Expected[], withinMs: number) {
   let open = expected.filter(({ stored, lines }) => lines.length > stored.lines.length);
   const hasEnded = async () => {
     const found = await Promise.all(open.map((each) => read(running, each)));
     open = open.filter(({ lines }, index) => (found[index]?.lines.length ?? 0) < lines.length);
+    for (const agent of new Set(open.map(({ agent }) => agent))) {
+      await retrySetAside(running, agent);
+    }
     return open.length === 0;
   };
   await eventually("the end of all pending work", hasEnded, withinMs).catch((cause) => {
