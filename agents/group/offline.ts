@@ -51,7 +51,11 @@ export function logOnly(image: DurableImage): DurableImage {
   return { copy: { version: image.snapshot.version, durable }, records: [], stream };
 }
 
-function followedBy(image: DurableImage | undefined, records: readonly string[]): DurableImage {
+/** An image with more records. */
+export function followedBy(
+  image: DurableImage | undefined,
+  records: readonly string[],
+): DurableImage {
   const longer = streamedImage(image?.snapshot?.version, {
     count: countRecords(image) + records.length,
     pieces: () => piecesOf(image),

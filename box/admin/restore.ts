@@ -2,7 +2,7 @@
 // have other addresses than before.
 
 import { dirname, join } from "@std/path";
-import { fingerprintOf, isConfigAgent, isFinished } from "../../core/grid/change.ts";
+import { fingerprintOf, isFinished } from "../../core/grid/change.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -27,18 +27,18 @@ import { openBackup } from "./backup/open.ts";
 import { inDraft } from "./draft.ts";
 import { gridError, type GridErrorCode } from "./error.ts";
 import { dataFolder, fileNameOf, gridFolder } from "./folders.ts";
-import type { ReadStoreOptions } from "./image_store.ts";
 import { journalsIn, recordsIn } from "./journals.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "./load.ts";
 import type { OnProgress } from "./progress.ts";
 import { findDamage, fitGroups } from "./restore_groups.ts";
-import { restoreLosses } from "./restore_losses.ts";
+import { describeMissing, restoreLosses } from "./restore_losses.ts";
+import { chooseCopies, type Copy, leftOut } from "./restore_places.ts";
 import { drawSeed } from "./seed.ts";
 import { readBoxes } from "./stored_boxes.ts";
 import { versionOf } from "./versions.ts";
 import { writeImages } from "./write_images.ts";
-import { Stages } from "./change/stages.ts";
-import { atOldPlaces, describeVersion, storedVersionOf } from "./change/stored_version.ts";
+import { foldersSetAside } from "./change/set_aside.ts";
+import { describeVersion, type StoredBox, storedVersionOf } from "./change/stored_version.ts";
 
 /** How to restore a grid. */
 export interface RestoreGridOptions {
@@ -85,22 +85,17 @@ export interface RestoredGrid {
 export async function restoreGrid(
   grid: LoadedGrid | string,
   backup: string,
-  { fromSurvivor = false, dropLost = false, until, signal, onProgress }: RestoreGridOptions = {},
+  options: RestoreGridOptions = {},
 ): Promise<RestoredGrid> {
+  const { until, signal, onProgress } = options;
   const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
   requireNoData(loaded.path, loaded.grid);
   // The disk for the data is more likely to have room than the temporary folder.
   const dir = dirname(gridFolder(loaded.path));
   await using opened = await openBackup(backup, { until, dir, signal, onProgress });
   const { folder, time } = opened;
-  const { images, warnings } = await readBackup({ name: backup, folder }, loaded, fromSurvivor, {
-    signal,
-    onProgress,
-  });
-  warnings.push(
-    ...restoreLosses(images, { drops: dropLost, option: loaded.nameOption("dropLost") }),
-  );
-  const all = new Map([...images, ...await restoreGobby(loaded, images)]);
+  const boxes = await readBoxes(folder, (why) => refusal(backup, why));
+  const { images: all, warnings } = await restoredImages({ name: backup, boxes }, loaded, options);
   const { begun = [], unborn = [] } = Object.groupBy(
     groupsOf(loaded),
     (group) => group.some(({ id }) => all.has(id)) ? "begun" : "unborn",
@@ -185,83 +180,96 @@ function requireNoData(path: string, { boxes }: Grid): void {
   }
 }
 
-/** The data of each agent in a backup, and what may be missing from them. */
-async function readBackup(
-  { name: given, folder: backup }: { readonly name: string; readonly folder: string },
-  runnable: LoadedGrid,
-  goesOn: boolean,
-  reading: ReadStoreOptions,
+function refusal(backup: string, why: string, code: GridErrorCode = "restore.unfit"): Error {
+  return gridError(code, `Cannot restore ${JSON.stringify(backup)}: ${why}`);
+}
+
+/** The data with which each agent of a grid begins after a restore, and what may be missing from them. */
+export async function restoredImages(
+  backup: { readonly name: string; readonly boxes: readonly StoredBox[] },
+  file: LoadedGrid,
+  { fromSurvivor = false, dropLost = false, signal, onProgress }: RestoreGridOptions,
 ): Promise<{ images: Map<AgentId, DurableImage>; warnings: string[] }> {
-  const { grid, definitions, nameOption } = runnable;
-  const images = new Map<AgentId, DurableImage>();
-  const writers: [string, Manifest[string]][] = [];
-  const omitted = new Set<AgentId>();
-  let cause = "";
-  const refuse = (why: string, code: GridErrorCode = "restore.unfit") =>
-    gridError(code, `Cannot restore ${JSON.stringify(given)}: ${why}${cause}`);
-  const boxes = await readBoxes(backup, refuse);
-  const { progress, behind, ...version } = storedVersionOf(boxes);
-  let { current } = version;
-  const warnings: string[] = [];
+  const { grid, definitions, nameOption } = file;
+  const option = nameOption("fromSurvivor");
+  const { progress, boxes } = storedVersionOf(backup.boxes);
+  const warnings = boxes.flatMap(({ journal }) => foldersSetAside(journal))
+    .map((folder) => `left out the data that were set aside in ${folder}: see docs/recovery.md`);
   if (progress !== undefined && !isFinished(progress)) {
     const data = `its data ${describeVersion(progress)}`;
-    if (!goesOn) {
-      throw refuse(
-        `${data}. Start its boxes until that is finished. If it never can be, ${
-          nameOption("fromSurvivor")
-        } ` +
-          `goes back to the places that agents had in ${progress.change.from.file}`,
-      );
-    }
-    const from = await new Stages(runnable).version(progress.change.from);
-    current = atOldPlaces(current, from.grid);
-    warnings.push(
-      `${data}: what only the new place of an agent had is lost, even if it was acknowledged`,
-    );
+    const advice =
+      `Start its boxes until that is finished. If it never can be, ${option} gives it up`;
+    if (!fromSurvivor) throw refusal(backup.name, `${data}. ${advice}`);
+    warnings.push(`${data}: what only a missing box had is lost, even if it was acknowledged`);
   }
-  if (progress !== undefined && progress.change.to.fingerprint !== fingerprintOf(grid)) {
-    cause = `. Its data ${describeVersion(progress)}`;
-  }
-  for (const stored of [...current, ...behind]) {
-    const manifest = await readManifest(stored.journal, grid);
-    for (const [id, image] of byPresentNames(stored.images, grid)) {
-      const writer = manifest[id];
-      // The restored grid begins at version 0.
-      if (isConfigAgent(id)) continue;
-      // The box has run without this agent since, and the grid no longer has it.
-      if (writer?.left === true && !isNamed(id, grid)) continue;
-      if (behind.includes(stored) && (images.has(id) || !grid.agents.has(id))) continue;
-      if (images.has(id)) throw refuse(`two of its boxes have data of agent "${id}"`);
-      images.set(id, image);
-      if (isStoreOmitted(stored.journal, id, image)) omitted.add(id);
-      if (writer !== undefined) writers.push([id, writer]);
-    }
-  }
-  if (images.size === 0) throw refuse("it has no data of any agent");
-  const manifest = Object.fromEntries(writers);
+  const isOther = progress !== undefined && progress.change.to.fingerprint !== fingerprintOf(grid);
+  const refuse = (why: string, code?: GridErrorCode) =>
+    refusal(backup.name, isOther ? `${why}. Its data ${describeVersion(progress)}` : why, code);
+  const choice = await chooseCopies(boxes, progress, { file, refuse });
+  const { images, manifest, omitted, removed } = await collect(choice.copies, grid, refuse);
+  const omissions = [...choice.warnings, ...leftOut(removed, "the grid no longer has them")];
+  if (images.size === 0) throw refuse(["it has no data of any agent", ...omissions].join("; "));
+  warnings.push(...omissions);
   for (const box of grid.boxes) {
     const own = new Map([...images].filter(([id]) => grid.agents.get(id)?.box === box));
-    await requireOwn(given, { grid, definitions, box, images: own }, manifest);
+    await requireOwn(backup.name, { grid, definitions, box, images: own }, manifest);
   }
-  warnings.push(...fitGroups(runnable, images, {
-    goesOn,
+  const withStores = new Map(images.entries().filter(([id]) => !omitted.has(id)));
+  warnings.push(...fitGroups(file, images, {
+    goesOn: fromSurvivor,
     omitted,
-    damaged: await findDamage(
-      new Map(images.entries().filter(([id]) => !omitted.has(id))),
-      reading,
-    ),
-    option: nameOption("fromSurvivor"),
+    unsettled: choice.unsettled,
+    damaged: await findDamage(withStores, { signal, onProgress }),
+    option,
     refuse: (why, code) => refuse(why, code ?? "restore.no_majority"),
   }));
   const strange = [...images.keys()].filter((id) => !grid.agents.has(id));
-  for (const box of grid.boxes) requireUndivided(given, { grid, box }, strange);
+  for (const box of grid.boxes) requireUndivided(backup.name, { grid, box }, strange);
   if (strange.length > 0) {
     const names = unnamedIn({ images, grid }).join(", ") || strange.join(", ");
     throw refuse(
       `it has data of ${names}, which the grid does not have; remove an agent from the grid file only after the restore`,
     );
   }
-  return { images, warnings };
+  warnings.push(...describeMissing(file, images, { progress, boxes }));
+  warnings.push(...restoreLosses(images, { drops: dropLost, option: nameOption("dropLost") }));
+  return { images: new Map([...images, ...await restoreGobby(file, images)]), warnings };
+}
+
+/** Copies by the names that a grid has for them. */
+interface Collected {
+  readonly images: Map<AgentId, DurableImage>;
+  readonly manifest: Manifest;
+  /** The replicas whose stores the backup has left out. */
+  readonly omitted: ReadonlySet<AgentId>;
+  /** Those of agents that the grid lacks, and that their boxes have run without. */
+  readonly removed: readonly Copy[];
+}
+
+async function collect(
+  copies: readonly Copy[],
+  grid: Grid,
+  refuse: (why: string) => Error,
+): Promise<Collected> {
+  const images = new Map<AgentId, DurableImage>();
+  const writers: [string, Manifest[string]][] = [];
+  const omitted = new Set<AgentId>();
+  const removed: Copy[] = [];
+  for (const [journal, own] of Map.groupBy(copies, ({ box }) => box.journal)) {
+    const manifest = await readManifest(journal, grid);
+    for (const [id, copy] of byPresentNames(own.map((copy) => [copy.id, copy] as const), grid)) {
+      const writer = manifest[id];
+      if (writer?.left === true && !isNamed(id, grid)) {
+        removed.push(copy);
+        continue;
+      }
+      if (images.has(id)) throw refuse(`two of its boxes have data of agent "${id}"`);
+      images.set(id, copy.image);
+      if (isStoreOmitted(journal, id, copy.image)) omitted.add(id);
+      if (writer !== undefined) writers.push([id, writer]);
+    }
+  }
+  return { images, manifest: Object.fromEntries(writers), omitted, removed };
 }
 
 /** The data of the replicas of every Gobby that the backup has. */

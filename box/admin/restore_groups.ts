@@ -21,9 +21,11 @@ import {
   groupOf,
   keepsDataOf,
   partType,
+  replicaName,
   replicaPartOf,
   roleOf,
   wholeType,
+  withWholeType,
 } from "../../core/grid/parts.ts";
 import { isStoreError } from "../../core/store.ts";
 import { groupName, groupsOf } from "../groups.ts";
@@ -31,7 +33,7 @@ import { foundersOf } from "../journal/founders.ts";
 import { drawStoreName } from "../store/folder.ts";
 import { readStore, type ReadStoreOptions, storeInUse } from "./image_store.ts";
 import type { RunnableGrid } from "./load.ts";
-import { lossesOf } from "./restore_losses.ts";
+import { describeCutShort, lossesOf } from "./restore_losses.ts";
 import { drawSeed } from "./seed.ts";
 
 type Runnable = Pick<RunnableGrid, "grid" | "definitions">;
@@ -43,6 +45,8 @@ export interface Minority {
   readonly damaged: ReadonlyMap<AgentId, string>;
   /** The replicas whose stores the backup has left out, since it has that of another one. */
   readonly omitted?: ReadonlySet<AgentId>;
+  /** The replicas of each group that a change has left between two versions, by its name. */
+  readonly unsettled?: ReadonlyMap<string, readonly AgentEntry[]>;
   /** Whether it goes on from the latest replica. */
   readonly goesOn: boolean;
   /** The name of the option that lets it. */
@@ -74,7 +78,10 @@ export function fitGroups(runnable: Runnable, images: Images, minority: Minority
 
 function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minority: Minority) {
   const { grid } = runnable;
-  const former = formerEntries(runnable, next, images);
+  const [{ id, type }] = next as [AgentEntry];
+  const unsettled = minority.unsettled?.get(groupOf(id))
+    ?.map((entry) => ({ ...entry, type: withWholeType(entry.type, type) }));
+  const former = unsettled ?? formerEntries(runnable, next, images, minority);
   const replicas = (former ?? next).map((entry) => (
     { ...entry, attrs: { ...entry.attrs, bootstrap: false, keepOperations } }
   ));
@@ -84,14 +91,15 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
     agents: new Map([...grid.agents, ...agents]),
   });
   const options = { replicas, definitions, images, wallNow: Date.now(), seed: drawSeed() };
-  const [{ id, type }] = next as [AgentEntry];
   const replace = (by: Images) => {
     for (const { id } of replicas) images.delete(id);
     for (const [id, image] of by) images.set(id, image);
   };
   const present = replicas.filter((entry) => hasTakenPart(entry, definitions, images));
   const latest = latestOf(present, definitions, images);
-  const isWhole = latest?.members.every(({ agent }) => present.some(({ id }) => id === agent));
+  // During a change, the name of a member may belong to the replica that it has replaced.
+  const isWhole = unsettled === undefined &&
+    latest?.members.every(({ agent }) => present.some(({ id }) => id === agent));
   const isMinority = latest !== undefined && !isWhole && !canAgree(options);
   if (isMinority && !minority.goesOn) throw minorityError(next, present, minority);
   const hasShrunk = !isMinority && roleOf(type) === "replica" &&
@@ -103,8 +111,10 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
   if (latest === undefined) replace(new Map());
   else if (definitions.get(type)?.["~replicaOf"] === undefined) {
     if (isMinority) {
-      replace(foundedOn(latest, foundersIn(replicas), definitions));
+      replace(foundedOn(latest, foundersIn(next), definitions));
       warnings.push(describeLoss(next, latest));
+    } else if (unsettled !== undefined) {
+      replace(foundedOn(agreedSurvivor(options) ?? latest, foundersIn(next), definitions));
     } else if (!isWhole) {
       const whole = withAllFounders(options);
       if (whole === undefined) warnings.push(describeAbsent(next, latest, present));
@@ -127,11 +137,16 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
  */
 function withAllFounders(options: OfflineOptions): Images | undefined {
   const { replicas, definitions } = options;
-  const { current, images } = agreedLogs(options);
-  const [agreed, founders] = [latestOf(current, definitions, images), foundersIn(replicas)];
+  const agreed = agreedSurvivor(options);
+  const founders = foundersIn(replicas);
   const hasFounders = agreed?.members.length === founders.length &&
     agreed.members.every(({ agent }) => founders.some(({ id }) => id === agent));
   return hasFounders ? foundedOn(agreed, founders, definitions) : undefined;
+}
+
+function agreedSurvivor(options: OfflineOptions): Survivor | undefined {
+  const { current, images } = agreedLogs(options);
+  return latestOf(current, options.definitions, images);
 }
 
 function foundersIn(replicas: readonly AgentEntry[]): AgentEntry[] {
@@ -189,7 +204,9 @@ function chooseDonor(
     onUnfit: (each: Unfit) => unfit.push(each),
     damaged: new Set([...damaged.keys(), ...options.omitted ?? []]),
   };
-  const agreed = options.isMinority ? undefined : agreedDonor(candidates);
+  const committed = options.isMinority ? undefined : agreedDonor(candidates);
+  // One replica may have the end of a handover that the group has not committed yet.
+  const agreed = committed?.journal.arrival === undefined ? committed : undefined;
   const donor = agreed ?? latestDonor(candidates);
   const misfit = unfit.find(({ cause }) => cause === "code");
   // An earlier state that the code happens to read would lose changes for no reason.
@@ -212,7 +229,8 @@ function chooseDonor(
   const remarks = damages.map(({ id }) =>
     `the store of replica ${id} is damaged, so all get that of ${donor.id}. ${damaged.get(id)}`
   );
-  if (agreed === undefined) remarks.push(describeLoss(group, donor));
+  if (donor.journal.arrival !== undefined) remarks.push(describeCutShort(groupName(group)));
+  else if (agreed === undefined) remarks.push(describeLoss(group, donor));
   return { donor, remarks };
 }
 
@@ -221,6 +239,7 @@ function formerEntries(
   { grid }: Runnable,
   [first]: readonly AgentEntry[],
   images: Images,
+  { refuse }: Minority,
 ): AgentEntry[] | undefined {
   if (first === undefined || roleOf(first.type) !== "replica") return undefined;
   const part = [...images.keys()].filter((id) => !grid.agents.has(id)).map(replicaPartOf)
@@ -228,6 +247,16 @@ function formerEntries(
   if (part === undefined) return undefined;
   const type = partType(wholeType(first.type), part.consensus);
   const { founders, all } = formerReplicas(part, images.keys());
+  const other = images.keys().find((id) =>
+    replicaPartOf(id)?.group === part.group && !all.includes(id)
+  );
+  if (other !== undefined) {
+    throw refuse(
+      `it has data of both ${replicaName(part)} and ${other}, which belong to different groups. ` +
+        "Take the folders of the outdated one away",
+      "restore.unfit",
+    );
+  }
   const attrs = { replicas: founders, machine: "journal" };
   return all.map((id) => ({ id, type, box: first.box, routes: new Map(), attrs }));
 }

@@ -1,8 +1,10 @@
-// What a restore does about the rows that an incomplete backup lacks.
+// What a restore does about the data that a backup lacks: single rows, or all of an agent.
 
 import { DraftStores } from "../../agents/replicated/restore/draft_stores.ts";
+import { keepsData } from "../../core/contract/keeps_data.ts";
 import { finish } from "../../core/data/capture.ts";
-import { groupOf, replicaPartOf } from "../../core/grid/parts.ts";
+import { isFinished } from "../../core/grid/change.ts";
+import { describeGroup, entryOfData, groupOf, replicaPartOf } from "../../core/grid/parts.ts";
 import {
   dropLost,
   listLost,
@@ -14,7 +16,11 @@ import { readMeta } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import type { Change } from "../../core/store.ts";
+import { readGridRecord } from "../journal/grid_record.ts";
+import { gridOfVersion } from "./change/kept_version.ts";
+import { isFolderOf, type StoredVersion } from "./change/stored_version.ts";
 import { storeInUse } from "./image_store.ts";
+import type { LoadedGrid } from "./load.ts";
 
 /** The lost rows in the store of an image. */
 export function lossesOf(image: DurableImage | undefined): LostRow[] {
@@ -65,4 +71,37 @@ export function restoreLosses(
     images.set(id, { ...image, stores });
   }
   return [...warnings];
+}
+
+/** The warning for an agent or a shard whose only data are those of an unfinished handover. */
+export function describeCutShort(name: string): string {
+  return `"${name}" goes on from an unfinished copy: the entities and writes that had not arrived are lost`;
+}
+
+/** A warning for each agent or shard that has no data, and had a box whose folder is missing. */
+export function describeMissing(
+  file: LoadedGrid,
+  images: ReadonlyMap<AgentId, DurableImage>,
+  { boxes, progress }: StoredVersion,
+): string[] {
+  const versions = progress === undefined
+    ? boxes.flatMap(({ journal }) => readGridRecord(journal)?.version ?? []).slice(0, 1)
+    : [progress.change.to, ...isFinished(progress) ? [] : [progress.change.from]];
+  const placeOf = (id: AgentId) => entryOfData(id) === id ? id : groupOf(id);
+  const keepers = [...file.grid.agents.values()].filter(({ type }) =>
+    keepsData(file.definitions.get(type))
+  );
+  const empty = new Set(keepers.map(({ id }) => placeOf(id))).difference(
+    new Set(images.keys().map(placeOf)),
+  );
+  const missing = versions.flatMap((
+    version,
+  ) => [...gridOfVersion(file, version)?.agents.values() ?? []])
+    .filter(({ id, box }) =>
+      empty.has(placeOf(id)) && !boxes.some((each) => isFolderOf(box, each))
+    );
+  return Array.from(Map.groupBy(missing, ({ id }) => placeOf(id)), ([place, entries]) => {
+    const homes = [...new Set(entries.map(({ box }) => box))].join(", ");
+    return `${describeGroup(place)} starts empty: there is no folder of ${homes}`;
+  });
 }

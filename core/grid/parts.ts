@@ -64,6 +64,12 @@ export const partType = (type: string, kind: Kind): string => type + suffixes[ki
 /** The type of the agent that a part belongs to; any other type as it is. */
 export const wholeType = (type: string): string => type.replace(typePattern, "");
 
+/** The type of the same kind of part for the agent that `other` is a type of; any other type as it is. */
+export function withWholeType(type: string, other: string): string {
+  const suffix = typePattern.exec(type)?.[0];
+  return suffix === undefined ? type : wholeType(other) + suffix;
+}
+
 /** The role of each type that was asked for, or null. A simulation asks for all agents after most events. */
 // deno-lint-ignore ovid/pure -- A role follows from its type alone, so this cache cannot influence a result.
 const roles = new Map<string, Role | null>();
@@ -146,6 +152,9 @@ export function replicaPartOf(id: string): ReplicaPart | undefined {
   const consensus = letter === "r" ? "vr" : "paxos";
   return { group, consensus, index: Number(number) - 1, founders: Number(founders) };
 }
+
+/** What the names of a part and of its peers on other boxes have in common. */
+export const withoutNumber = (id: string): string => id.replace(/\d+(?=(of\d+)?$)/, "");
 
 /** The group of an executor, a replica or a client; the composite of one of its agents. Empty for other agents. */
 export const groupOf = (id: string): string => id.slice(0, Math.max(0, id.lastIndexOf("/")));

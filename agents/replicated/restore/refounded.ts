@@ -28,8 +28,9 @@ import {
   type Survivor,
   survivorOf,
 } from "../../stored_replica.ts";
+import { openingOf } from "./cut_short.ts";
 import { DraftStores } from "./draft_stores.ts";
-import { type Journal, positionOf, termOf } from "../log/journal.ts";
+import { type Journal, layoutOf, positionOf, termOf } from "../log/journal.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
 
 /** A replica whose store has all records of its log. */
@@ -56,6 +57,10 @@ export interface Unfit {
 
 /** An attr of replicas that agree offline: none may cut entries from its log that the donor still lacks. */
 export const keepOperations = 1_000_000;
+
+/** The state of a replica of an agent with `boxes`. */
+export const journalIn = ({ durable }: Survivor): Journal =>
+  durable.checkpoint.application.state as unknown as Journal;
 
 /** The logs of a group after its replicas have agreed. */
 export interface AgreedLogs {
@@ -117,7 +122,7 @@ function donorOf(
     return unfit("code", `cannot apply the records of ${entry.id}: ${messageOf(error)}`);
   }
   const { durable, ...survivor } = executed;
-  const journal = durable.checkpoint.application.state as unknown as Journal;
+  const journal = journalIn(executed);
   const store = replicaStoreOf(durable);
   assert(store !== undefined, "a replica of an agent has a store");
   const { data } = store;
@@ -176,8 +181,27 @@ export interface FoundingOptions extends Omit<OfflineOptions, "images"> {
   readonly nameStore: (replica: AgentId) => string;
 }
 
-/** The data with which `replicas` found a group that has the data of a donor. */
-export function refounded(
+/** The data with which `replicas` found a group that has the data of a donor. None if it still awaits all of them. */
+export function refounded(donor: Donor, options: FoundingOptions): Map<AgentId, DurableImage> {
+  if (donor.journal.arrival === undefined) return foundedWith(donor, options);
+  const opening = openingOf(donor.journal);
+  if (opening === undefined) return new Map();
+  const { stored } = layoutOf(donor.journal);
+  // The rest of the last chunk never comes.
+  if (stored !== undefined) stored.rest = "";
+  const replicas = options.replicas.map((entry) => ({
+    ...entry,
+    attrs: { ...entry.attrs, bootstrap: false },
+  }));
+  const images = foundedWith(donor, options);
+  // A session must begin later than that of the founding.
+  const group = new OfflineGroup({ ...options, replicas, images, wallNow: options.wallNow + 1 });
+  group.apply(opening);
+  group.settle();
+  return group.images();
+}
+
+function foundedWith(
   { journal, stores }: Donor,
   { replicas, nameStore, ...options }: FoundingOptions,
 ): Map<AgentId, DurableImage> {
@@ -190,7 +214,7 @@ export function refounded(
   const blank = latestOf(founders, definitions, group.images());
   assert(blank !== undefined, "a group that has answered has data");
   // No handover goes on in a restored grid.
-  const { closed: _closed, arrival: _arrival, ...state } = journal;
+  const { closed: _closed, ...state } = journal;
   Object.assign(blank.durable.checkpoint.application, { state });
   const images = foundedOn(blank, founders, definitions);
   const position = positionOf(journal);

@@ -13,7 +13,7 @@ import {
 import type { DurableImage } from "../../../core/messages/envelope.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
-import { entryOfData, formerOf, groupOf } from "../../../core/grid/parts.ts";
+import { formerOf } from "../../../core/grid/parts.ts";
 import { isFolder } from "../../if_there.ts";
 import { realFiles } from "../../journal/files.ts";
 import type { GridRecord } from "../../journal/grid_record.ts";
@@ -29,64 +29,54 @@ export interface StoredBox {
   readonly images: ReadonlyMap<AgentId, DurableImage>;
 }
 
-/** The boxes that the grid no longer has are left out. */
+/** The data of a box, and how far it has followed the changes of its grid. */
+export interface BoxInChange extends StoredBox {
+  /** The name of its folder. */
+  readonly folder: string;
+  /** Undefined if its config agent has stored nothing. */
+  readonly address: string | undefined;
+  readonly progress: Progress | undefined;
+  /** Whether it has finished the latest change, and is in its grid. Any other box may have outdated data. */
+  readonly isCurrent: boolean;
+}
+
 export interface StoredVersion {
   /** The latest that any box knows of; undefined if the grid was never changed. */
   readonly progress: Progress | undefined;
-  /** The boxes that have come that far. */
-  readonly current: readonly StoredBox[];
-  /** Those that were down meanwhile. They still have the data of agents that have gone since. */
-  readonly behind: readonly StoredBox[];
+  readonly boxes: readonly BoxInChange[];
 }
 
-function configAgentIn({ images }: StoredBox): { box?: BoxId; progress?: Progress | undefined } {
-  const id = images.keys().find(isConfigAgent);
-  const box = id?.slice(configAgentOn("").length) as BoxId | undefined;
-  return id && box ? { box, progress: readConfigAgent(box, images.get(id)).progress } : {};
-}
-
-export function storedVersionOf(boxes: readonly StoredBox[]): StoredVersion {
-  const read = boxes.map((each) => ({ each, ...configAgentIn(each) }));
-  const progress = latestOf(read);
-  if (progress === undefined || !isFinished(progress)) {
-    return { progress, current: boxes, behind: [] };
-  }
-  const members = progress.change.to.boxes as readonly BoxId[];
-  const hasCome = (own?: Progress) => own?.change.id === progress.change.id && isFinished(own);
-  const found = { progress, current: [] as StoredBox[], behind: [] as StoredBox[] };
-  for (const { each, box, progress: own } of read) {
-    const name = basename(dirname(each.journal));
-    const isMember = members.some((member) => member === box || folderNames(member).includes(name));
-    // A backup has no such file, and is made only of boxes that have entered their stage.
-    const isCurrent = hasCome(own) && hasCome(readEntered(each.journal)?.progress ?? own);
-    if (isMember) found[isCurrent ? "current" : "behind"].push(each);
-  }
-  return found;
-}
-
-/** Leaves out what a change that began at the grid `from` has copied, as long as the original is there. */
-export function atOldPlaces(boxes: readonly StoredBox[], from: Grid): StoredBox[] {
-  const read = boxes.map((each) => {
-    const { box } = configAgentIn(each);
-    const isHere = (home?: BoxId) =>
-      home !== undefined &&
-      (home === box || folderNames(home).includes(basename(dirname(each.journal))));
-    // An agent that closes on a single box becomes its own former part.
-    const named = Array.from(each.images, ([id, image]) => {
-      const name = groupOf(id) as AgentId;
-      return [id === formerOf(name) && !from.agents.has(id) ? name : id, image] as const;
-    });
-    const isOld = (id: AgentId) =>
-      isHere((from.agents.get(id) ?? from.agents.get(formerOf(id)))?.box);
-    return { journal: each.journal, named, isOld };
+export function storedVersionOf(stored: readonly StoredBox[]): StoredVersion {
+  const read = stored.map((box) => {
+    const id = box.images.keys().find(isConfigAgent);
+    const address = id?.slice(configAgentOn("").length);
+    const progress = id && readConfigAgent(address as BoxId, box.images.get(id)).progress;
+    return { ...box, folder: basename(dirname(box.journal)), address, progress };
   });
-  const originals = new Set(
-    read.flatMap(({ named, isOld }) => named.map(([id]) => id).filter(isOld).map(entryOfData)),
-  );
-  return read.map(({ journal, named, isOld }) => ({
-    journal,
-    images: new Map(named.filter(([id]) => isOld(id) || !originals.has(entryOfData(id)))),
-  }));
+  const progress = latestOf(read);
+  const hasCome = (own?: Progress) =>
+    own !== undefined && own.change.id === progress?.change.id && isFinished(own);
+  const boxes = read.map((box) => {
+    if (progress === undefined) return { ...box, isCurrent: true };
+    const isMember = progress.change.to.boxes.some((member) => isFolderOf(member, box));
+    // A backup has no such file, and is made only of boxes that have entered their stage.
+    const entered = readEntered(box.journal)?.progress ?? box.progress;
+    return { ...box, isCurrent: isMember && hasCome(box.progress) && hasCome(entered) };
+  });
+  return { progress, boxes };
+}
+
+export function isFolderOf(
+  box: string,
+  { address, folder }: Pick<BoxInChange, "address" | "folder">,
+): boolean {
+  return box === address || folderNames(box as BoxId).includes(folder);
+}
+
+/** Whether a grid keeps the data under `id` on this box. */
+export function isPlacedBy({ agents }: Grid, id: AgentId, box: BoxInChange): boolean {
+  const entry = agents.get(id) ?? agents.get(formerOf(id));
+  return entry !== undefined && isFolderOf(entry.box, box);
 }
 
 /** What a change has made of the grid, for errors about data that do not fit a grid file. */

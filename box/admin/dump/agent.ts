@@ -1,10 +1,11 @@
 // Finds the agent of a dump in a grid. Only its code and its attrs count: the data say how it was placed.
 
+import type { Draft } from "../../../core/config/draft.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { type AgentEntry, ownNameOf } from "../../../core/grid/grid.ts";
 import { formerOf, isPartOf, roleOf, wholeType } from "../../../core/grid/parts.ts";
 import { gridError } from "../error.ts";
-import type { RunnableGrid } from "../load.ts";
+import type { LoadedGrid, RunnableGrid } from "../load.ts";
 
 export interface DumpedAgent {
   /** The entry that it would have on a single box. */
@@ -12,6 +13,8 @@ export interface DumpedAgent {
   readonly definition: AgentDefinition;
   /** Whether its `boxes` begin with the data of a `box`. */
   readonly hasFormer: boolean;
+  /** The composites of its grid file, which other versions of the grid may use too. */
+  readonly services: Draft["services"];
 }
 
 /**
@@ -20,7 +23,7 @@ export interface DumpedAgent {
  * @throws {OvidError} `option.invalid` for an agent that has nothing to dump.
  */
 export function findAgent(
-  { grid, definitions, types }: RunnableGrid,
+  { grid, definitions, types, written }: RunnableGrid & Pick<LoadedGrid, "written">,
   name: string,
 ): DumpedAgent | undefined {
   const refuse = (why: string) => gridError("option.invalid", `Cannot dump ${name}: ${why}`);
@@ -45,5 +48,10 @@ export function findAgent(
   }
   const attrs = type === found.type ? found.attrs : found.attrs["agent"] as AgentEntry["attrs"];
   const entry = { id, type, attrs, box: found.box, routes: new Map() };
-  return { entry, definition, hasFormer: grid.agents.has(formerOf(id)) };
+  return {
+    entry,
+    definition,
+    hasFormer: grid.agents.has(formerOf(id)),
+    services: written?.draft.services,
+  };
 }

@@ -1,14 +1,22 @@
 // Finds the data of one agent in a folder of boxes. The names of its replicas say how it was placed, so the grid file
 // may have other boxes, shards or another consensus by now.
 
+import { parseGrid } from "../../../core/config/parse.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
 import { isFinished } from "../../../core/grid/change.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
 import { agentOfGroup, replicaPartOf, shardIn, shardName } from "../../../core/grid/parts.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { DurableImage } from "../../../core/messages/envelope.ts";
 import { decodeWriter, readWriters, type Writer } from "../../journal/manifest_file.ts";
 import { newerAdvice } from "../../journal/markers.ts";
-import { describeVersion, type StoredBox, storedVersionOf } from "../change/stored_version.ts";
+import {
+  type BoxInChange,
+  describeVersion,
+  isPlacedBy,
+  type StoredBox,
+  storedVersionOf,
+} from "../change/stored_version.ts";
 import type { DumpedAgent } from "./agent.ts";
 
 /** A single box, or a group. */
@@ -27,23 +35,21 @@ export interface Places {
 }
 
 /** @throws {Error} unless the boxes have one set of data, which this agent has written. */
-export function placesOf(agent: DumpedAgent, boxes: readonly StoredBox[]): Places {
-  const { id: name } = agent.entry;
-  const { progress, current, behind } = storedVersionOf(boxes);
+export function placesOf(agent: DumpedAgent, stored: readonly StoredBox[]): Places {
+  const { entry: { id: name }, services } = agent;
+  const { progress, boxes } = storedVersionOf(stored);
   if (progress !== undefined && !isFinished(progress)) {
     throw new Error(
       `the data ${describeVersion(progress)}. Start the boxes until that is finished`,
     );
   }
+  // A box that has missed a change may still have the data of a place that the agent has left.
+  const latest = progress &&
+    parseGrid(progress.change.to.text, "", { ...services && { services } }).grid;
   const images = new Map<AgentId, DurableImage | undefined>();
-  for (const [id, image] of current.flatMap((box) => imagesIn(box, agent))) {
+  for (const [id, image] of boxes.flatMap((box) => imagesIn(box, agent, latest))) {
     if (image && images.get(id)) throw new Error(`two boxes have data of "${id}"`);
     images.set(id, image ?? images.get(id));
-  }
-  // A box that has missed a change may still have the data of a place that the agent has left.
-  const known = new Set(images.keys().map((id) => replicaPartOf(id)?.group));
-  for (const [id, image] of behind.flatMap((box) => imagesIn(box, agent))) {
-    if (known.size === 0 || known.has(replicaPartOf(id)?.group)) images.getOrInsert(id, image);
   }
   if (images.size === 0) throw new Error("no box has data of that agent");
   const byGroup = Map.groupBy(images, ([id]) => replicaPartOf(id)?.group);
@@ -55,11 +61,14 @@ export function placesOf(agent: DumpedAgent, boxes: readonly StoredBox[]): Place
   };
 }
 
-function imagesIn({ journal, images }: StoredBox, agent: DumpedAgent) {
+/** @param latest The grid after the last change. Without it, outdated data count too, and conflict with the others. */
+function imagesIn(box: BoxInChange, agent: DumpedAgent, latest: Grid | undefined) {
+  const { journal, images, isCurrent } = box;
   const { id: name } = agent.entry;
   const writers = new Map(Object.entries(readWriters(journal)));
   const ids = [...new Set([...images.keys(), ...writers.keys()])] as AgentId[];
   return ids.filter((id) => id === name || agentOfGroup(replicaPartOf(id)?.group ?? "") === name)
+    .filter((id) => isCurrent || latest === undefined || isPlacedBy(latest, id, box))
     .flatMap((id) => {
       const [written, image] = [writers.get(id), images.get(id)];
       const writer = written && decodeWriter(written);

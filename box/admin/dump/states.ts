@@ -4,12 +4,13 @@
 import { NoMajority, type OfflineOptions } from "../../../agents/group/offline.ts";
 import { requireRunnable } from "../../../agents/replay_log.ts";
 import { withParts } from "../../../agents/replicated/definitions.ts";
-import { type Journal, layoutOf, positionOf } from "../../../agents/replicated/log/journal.ts";
+import { layoutOf, positionOf } from "../../../agents/replicated/log/journal.ts";
 import { DraftStores } from "../../../agents/replicated/restore/draft_stores.ts";
 import {
   type AgreedLogs,
   agreedLogs,
   formerReplicas,
+  journalIn,
   keepOperations,
 } from "../../../agents/replicated/restore/refounded.ts";
 import { hasTakenPart, type Survivor, survivorOf } from "../../../agents/stored_replica.ts";
@@ -64,8 +65,11 @@ export function statesInGroup(
   const [first] = current;
   assert(first !== undefined, "a group that agrees has a replica with its last commit");
   const logged = survivorOf(first, definitions, images.get(first.id), { until });
-  const journal = journalOf(logged);
+  const journal = journalIn(logged);
   requireVersion(agent.definition.version, Math.max(journal.version, journal.agreed ?? 1));
+  if (journal.arrival !== undefined) {
+    throw new Error("its data have not arrived from its old place");
+  }
   if (journal.version === 0) return undefined;
   if (layoutOf(journal).stored === undefined) {
     return inMemory(
@@ -106,9 +110,6 @@ function inMemory({ definition }: DumpedAgent, whole: unknown): States {
     entries: [...whole.keys()].sort().map((key) => [key, () => whole.get(key)]),
   };
 }
-
-const journalOf = ({ durable }: Survivor) =>
-  durable.checkpoint.application.state as unknown as Journal;
 
 function offlineGroupOf({ entry, definition }: DumpedAgent, place: Place): OfflineOptions {
   const images = new Map(
@@ -157,7 +158,7 @@ function entitiesOf(survivor: Survivor): Entities | OvidError {
   const data = replicaStoreOf(survivor.durable)?.data;
   assert(data !== undefined, "a replica of an agent has a store");
   if (data.isStopped) return new OvidError("store.corrupt", data.damage ?? "");
-  if (data.position < (positionOf(journalOf(survivor)) ?? 0)) {
+  if (data.position < (positionOf(journalIn(survivor)) ?? 0)) {
     return storeError(data.store.name, "it is older than its log");
   }
   const missing = data.missingUpgrade();

@@ -138,6 +138,20 @@ export function* afterArrival(
     ? arrivalField in fieldsOf(copy.durable)
     : isOfArrival(firstOf(snapshot === undefined ? recordsOf(image) : piecesOf(image)));
   if (!isArrival) return image;
+  const { arrival, count } = yield* readArrival(image, definition, quick);
+  if (!hasArrived(arrival)) throw partlyArrived();
+  const durable = storedAfter(arrival, definition);
+  const records = [...recordsOf(image).drop(count)];
+  return { copy: { version: definition.version, durable }, records };
+}
+
+/** The arrival that the disk of a single box begins with, and how many records belong to it. Pauses. */
+export function* readArrival(
+  image: DurableImage | undefined,
+  definition: AgentDefinition,
+  quick: QuickChecks,
+): Generator<void, { arrival: Arrival; count: number }> {
+  const { snapshot, copy } = image ?? {};
   const base = snapshot === undefined ? copy?.durable : yield* readPieces(piecesOf(image));
   const arrival = (fieldsOf(base)[arrivalField] ?? []) as Arrival;
   let count = 0;
@@ -147,10 +161,7 @@ export function* afterArrival(
     count++;
     yield;
   }
-  if (!hasArrived(arrival)) throw partlyArrived();
-  const durable = storedAfter(arrival, definition);
-  const records = [...recordsOf(image).drop(count)];
-  return { copy: { version: definition.version, durable }, records };
+  return { arrival, count };
 }
 
 /** Records are applied with the attrs that they were written with, since new entities begin by them. */
