@@ -45,7 +45,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
   const cacheOf = (path: string) =>
     join("/cache/deno", relative(Deno.realPathSync(cacheFolder()), Deno.realPathSync(path)));
   const addressOf = (box: BoxId) => `${names.get(box)}:${portOf(box)}`;
-  const reach = reachFlags(grid, grid.boxes, addressOf);
+  const reach = reachFlags(grid, addressOf);
   // A container has no certificate but that of its box.
   const identityOf = (box: BoxId) =>
     grid.security === undefined ? [] : [`--identity=${fileNameOf(box)}`];
@@ -81,7 +81,6 @@ export function composeFile(deployment: Deployment, folder: string): string {
     ...client,
   };
   const services = grid.boxes.map((box) => {
-    const itself = [...reachFlags(grid, [box], addressOf), ...identityOf(box)];
     const hasTerminal = terminals.some((id) => grid.agents.get(id)?.box === box);
     return [names.get(box) ?? "", {
       ...common,
@@ -99,7 +98,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
       ],
       environment: { [ownDataVariable]: "true", ...cache },
       healthcheck: {
-        test: ["CMD", "ovid", "status", file, box, "--ready", ...itself],
+        test: ["CMD", "ovid", "status", file, box, "--ready", ...reach, ...identityOf(box)],
         interval: "10s",
         timeout: "5s",
         start_period: "30s",

@@ -70,8 +70,7 @@ export function deploymentName(file: string): string {
 
 /** The flags with which boxes and clients find some boxes at the addresses that `addressOf` gives them. */
 export function reachFlags(
-  { security }: Grid,
-  boxes: readonly BoxId[],
+  { boxes, security }: Grid,
   addressOf: (box: BoxId) => string,
 ): string[] {
   const at = boxes.map((box) => `${box}=${addressOf(box)}`).join(",");

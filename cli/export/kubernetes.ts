@@ -77,7 +77,7 @@ export function kubernetesManifest(deployment: Deployment): string {
   const numbers = namesByBox(volumes);
   const podOf = (box: BoxId) => `${name}-${numbers.get(box)}`;
   const replicas = Math.max(...grid.boxes.map((box) => Number(numbers.get(box)))) + 1;
-  const reach = reachFlags(grid, grid.boxes, (box) => `${podOf(box)}.${name}:${port}`);
+  const reach = reachFlags(grid, (box) => `${podOf(box)}.${name}:${port}`);
   const { config, secret, sources, digest } = carryFiles(deployment, metadata);
   const service: Service = {
     apiVersion: "v1",
@@ -449,7 +449,6 @@ function commandsOf(
   const itself = `"$1=$POD:${port}"`;
   // The running boxes dial a new one where it says that it listens, and cannot resolve its short name.
   const listens = running === undefined ? itself : `"$1=$(hostname -f):${port}"`;
-  const insecure = grid.security === undefined ? ["--insecure"] : [];
   const probe = (flag: string): Probe => ({
     exec: {
       command: script(
@@ -458,8 +457,7 @@ function commandsOf(
         shellLiteral(file),
         '"$1"',
         flag,
-        ...insecure,
-        `--at=${itself}`,
+        `${shellLine(reach)},${itself}`,
       ),
     },
     periodSeconds: 10,

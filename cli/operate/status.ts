@@ -13,7 +13,12 @@ import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { clientFlags, readAddresses, shiftedAddress, withBoxesOfAt } from "../grid/addresses.ts";
-import { answerMsMax, askStatus, type StatusAnswer } from "../../box/admin/ask_status.ts";
+import {
+  answerMsMax,
+  askStatus,
+  type AskStatusOptions,
+  type StatusAnswer,
+} from "../../box/admin/ask_status.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { gridFlags, readGridFile, refused } from "../grid/file.ts";
 import { nextCommand, pastable } from "../grid/next_command.ts";
@@ -22,6 +27,7 @@ import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
 import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
+import { askReadiness } from "./ask_readiness.ts";
 import { describeBackup, lastBackupIn } from "./last_backup.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { type Reported, WholeStatus } from "./whole_status.ts";
@@ -53,7 +59,7 @@ A line that begins with "!" is a trouble, and makes the exit code 1. A handler i
 the last within a minute. A line that begins with "warning:" changes the exit code only with --strict. It names overload,
 stuck runs, failing work, recent handler errors, a silent replica, a nearly full disk or an overdue backup.
 
---live and --ready are for supervisors, such as Kubernetes, and look at BOX alone. A box is ready once it has linked to
+--live and --ready are for supervisors, such as Kubernetes, and judge BOX alone. A box is ready once it has linked to
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
 state. It is not ready if one of its agents has failed for good, or its disk is stalled. They never wait for a quorum:
 if too few boxes are up for a group, --ready says so and exits with 0, so that the next box can be started.
@@ -146,7 +152,9 @@ async function probe(
   }
   const isFine = (answer: StatusAnswer) =>
     !("fault" in answer) && (answer.status.awaits.length === 0 || !call.has("ready"));
-  const look = () => askStatus(transport, box, addresses.get(box) ?? box);
+  const ask = (id: BoxId, options?: AskStatusOptions) =>
+    askStatus(transport, id, addresses.get(id) ?? id, options);
+  const look = () => call.has("ready") ? askReadiness(box, [...addresses.keys()], ask) : ask(box);
   const answer = await lookUntil(isFine, waitMs, look);
   const disk = "fault" in answer ? undefined : answer.status.disk;
   const caveat = disk === undefined ? "" : `, but its disk is ${disk}`;
