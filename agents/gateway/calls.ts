@@ -28,14 +28,19 @@ import {
 import { reportFor, wantedBy, withReport } from "../../core/messages/open_report.ts";
 import { answerField, receiptType, requestField, withoutTags } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
+import { enterReserve, leaveReserve } from "./reserve.ts";
 import type { Question } from "./routes.ts";
-import type { Call, Gateway, GatewayContext } from "./state.ts";
+import { shardFor, shardingOf } from "./shards.ts";
+import type { Call, Gateway, GatewayContext, LargeCalls } from "./state.ts";
 import { queuedIn } from "../../core/messages/deadline.ts";
-import { copyOf, crowdsOutOthers, noteQueued, overloadedAnswer } from "./overload.ts";
+import { copyOf, noteQueued, overloadedAnswer } from "./overload.ts";
 import { advanceListing, type Listing, nextMessageOf, partialAnswer } from "./listing.ts";
 
 /** How often the gateway looks for calls that are late. */
 const lookMs = 50;
+
+/** The most full windows that an agent's shards have together, since all of them may share the queue of one link. */
+const windowsMax = 4;
 
 const backoff = { retryMs: clientRetryMs, retryMsMax: 1000 };
 
@@ -83,9 +88,10 @@ export function regridCalls(state: Gateway, ctx: GatewayContext): void {
 export function openCall(
   state: Gateway,
   ctx: GatewayContext,
-  { id: exchange, headers: { origin } }: HttpRequest,
+  request: HttpRequest,
   { agent, exposed: { type, kind, answer }, fields, key, refusal, hint, listing }: Question,
 ): void {
+  const { id: exchange, headers: { origin } } = request;
   const session = sessionWith(state, agent);
   const tag = nextTag(session, ctx.wallNow, key === undefined ? { session: state.life } : { key });
   const [number] = tag;
@@ -102,12 +108,13 @@ export function openCall(
     exchange,
     origin,
     length: roughLength(fields),
+    large: undefined,
     sent: 0,
     refused: 0,
     repeatAt: 0,
     endsAt: ctx.now + ctx.attrs.timeoutMs,
   };
-  if (crowdsOutOthers(state, ctx, agent)) {
+  if (!enterReserve(state.reserve, request, () => groupsOf(call, ctx))) {
     return respond(ctx, exchange, overloadedAnswer(call), origin);
   }
   const trace = internalsOf(ctx).tracing.toSave;
@@ -117,6 +124,12 @@ export function openCall(
   offerCopy(state, ctx, call);
   if (!state.isLooking) ctx.setTimer("look", lookMs);
   state.isLooking = true;
+}
+
+function groupsOf(call: Call, ctx: GatewayContext): unknown[] {
+  const { agent, type, message } = call;
+  const keyedBy = internalsOf(ctx).declaredBy(agent)?.keyedBy;
+  return [agent, shardFor(call, ctx), type, keyedBy && message[keyedBy]];
 }
 
 /** Takes a message from any agent. One that answers no open call is late, and is dropped. */
@@ -200,24 +213,23 @@ export function sessionWith({ sessions }: Gateway, agent: AgentId): Session<Map<
   return session;
 }
 
-/** Sends a copy of a call: at once, or when its agent's window has room if it is large. */
+/** Sends a copy of a call: at once, or when its shard's window has room if it is large. */
 function offerCopy(state: Gateway, ctx: GatewayContext, call: Call): void {
   if (call.length < windowLimits.largeLength) return sendCopy(call, ctx);
-  const { window, waiting } = state.windows.getOrInsertComputed(
-    call.agent,
+  const large = call.large ??= state.windows.getOrInsertComputed(
+    `${call.agent} ${shardFor(call, ctx)}`,
     () => ({ window: newWindow(), waiting: new Set() }),
   );
-  if (window.lengths.has(call.number)) return sendCopy(call, ctx);
-  waiting.add(call);
-  sendWaiting(state, ctx, call.agent);
+  if (large.window.lengths.has(call.number)) return sendCopy(call, ctx);
+  large.waiting.add(call);
+  sendWaiting(large, ctx);
 }
 
-function sendWaiting({ windows }: Gateway, ctx: GatewayContext, agent: AgentId): void {
-  const large = windows.get(agent);
-  if (large === undefined) return;
+function sendWaiting(large: LargeCalls, ctx: GatewayContext): void {
   for (const call of large.waiting) {
     if (call.endsAt <= ctx.now) continue;
-    if (!enterWindow(large.window, call.number, call.length, ctx.now)) return;
+    const weight = Math.ceil((shardingOf(call.agent, ctx)?.into ?? 1) / windowsMax);
+    if (!enterWindow(large.window, call.number, weight * call.length, ctx.now)) return;
     large.waiting.delete(call);
     sendCopy(call, ctx);
   }
@@ -238,15 +250,15 @@ function endCall(
   answer: GatewayAnswer | undefined,
 ): void {
   removeCall(state, ctx, call);
+  leaveReserve(state.reserve, call.exchange);
   if (answer !== undefined) respond(ctx, call.exchange, answer, call.origin);
   if (state.isStopping && state.calls.size === 0) ctx.stop();
 }
 
 function removeCall(state: Gateway, ctx: GatewayContext, call: Call): void {
-  const { agent, number, exchange } = call;
-  const large = state.windows.get(agent);
+  const { agent, number, exchange, large } = call;
   large?.waiting.delete(call);
-  if (large && leaveWindow(large.window, number)) sendWaiting(state, ctx, agent);
+  if (large && leaveWindow(large.window, number)) sendWaiting(large, ctx);
   sessionWith(state, agent).open.delete(number);
   state.calls.delete(exchange);
 }

@@ -414,7 +414,7 @@ Deno.test("gateway leaves it to the agent whether a request with a key has taken
 Deno.test("gateway's full port promises nothing for a key, and allows credentials", () => {
   const origin = "http://shop.example";
   const { begin } = site(undefined, { origins: [origin], allowCredentials: true });
-  for (let count = 0; count < httpLimits.requests; count++) begin("/counter/get", {});
+  for (let count = 0; count < 2 * httpLimits.requests; count++) begin("/counter/get", {});
   const { answer, body } = begin("/counter/add", {}, { origin, "idempotency-key": "k" });
   assertEquals([answer?.status, JSON.parse(body).certain], [503, false]);
   assertEquals(answer?.headers?.["access-control-allow-credentials"], "true");

@@ -1,4 +1,4 @@
-// `GET /health`, for load balancers: whether any exposed agent answers. If all had to, one agent that is down would take
+// `GET /health`, for load balancers: whether any exposed agent or shard answers. If all had to, one that is down would take
 // every gateway out of service.
 
 import type { HttpRequest } from "../../core/contract/devices.ts";
@@ -8,6 +8,7 @@ import { requestField } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond } from "../http/answer.ts";
 import { healthy, probeMs, refuseProbe } from "../http/probe.ts";
 import { sessionWith } from "./calls.ts";
+import { keyOfEachShard, shardingOf } from "./shards.ts";
 import type { Gateway, GatewayContext } from "./state.ts";
 
 const asksMax = 3;
@@ -31,8 +32,12 @@ export function askAgents(state: Gateway, ctx: GatewayContext): void {
     return endProbes(state, ctx, errorAnswer(503, "No exposed agent answers", true));
   }
   for (const agent of ctx.attrs.expose) {
-    const tag = nextTag(sessionWith(state, agent), ctx.wallNow, { session: state.life });
-    internalsOf(ctx).sendUnchecked(agent, { type: "ovid.entity", key: "-", [requestField]: tag });
+    // One shard is enough unless it is down, so only a repetition goes to all.
+    const sharding = state.health.asks > 1 ? shardingOf(agent, ctx) : undefined;
+    for (const key of keyOfEachShard(sharding?.into ?? 1)) {
+      const tag = nextTag(sessionWith(state, agent), ctx.wallNow, { session: state.life });
+      internalsOf(ctx).sendUnchecked(agent, { type: "ovid.entity", key, [requestField]: tag });
+    }
   }
   ctx.setTimer("health", askMs);
 }

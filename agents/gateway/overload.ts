@@ -1,20 +1,15 @@
 // What a gateway does about an agent that cannot keep up. The agent's side is in core/host/caller_queues.ts.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { httpLimits } from "../../core/contract/devices.ts";
 import { retryAfter } from "../../core/contract/http_rules.ts";
 import { optionsOf, requestTagOf } from "../../core/contract/tags.ts";
 import { internalsOf } from "../../core/host/context.ts";
-import type { AgentId } from "../../core/id.ts";
-import { burstMs, type QueuedRange, withDeadline } from "../../core/messages/deadline.ts";
+import { type QueuedRange, withDeadline } from "../../core/messages/deadline.ts";
 import { errorAnswer, type GatewayAnswer } from "../http/answer.ts";
 import type { Call, Gateway, GatewayContext } from "./state.ts";
 
 /** For how long a call counts as queued after its agent has said so. */
 const queuedMs = 500;
-
-/** How many of the port's requests may be open before an agent that stays behind gets no more. */
-const crowdedMin = httpLimits.requests * 0.75;
 
 /** The next copy of a call. Where handlers take no time, as in most simulations, it needs no deadline. */
 export function copyOf({ message, endsAt }: Call, ctx: GatewayContext): AnyMessage {
@@ -24,7 +19,7 @@ export function copyOf({ message, endsAt }: Call, ctx: GatewayContext): AnyMessa
 
 /** An agent says that these calls wait for their turn, so they are not repeated. */
 export function noteQueued(
-  { sessions, queued }: Gateway,
+  { sessions }: Gateway,
   { from, now }: GatewayContext,
   [first, last]: QueuedRange,
 ): void {
@@ -34,20 +29,6 @@ export function noteQueued(
     if (call.number < first || call.number > last) continue;
     call.repeatAt = Math.max(call.repeatAt, now + queuedMs);
   }
-  const known = queued.get(from);
-  if (known !== undefined && now < known.at + queuedMs) known.at = now;
-  else queued.set(from, { since: now, at: now });
-}
-
-/** Whether a further call of this agent would take room that the gateway's other agents need. */
-export function crowdsOutOthers(
-  { calls, queued, sessions }: Gateway,
-  { now }: GatewayContext,
-  agent: AgentId,
-): boolean {
-  if (calls.size < crowdedMin || sessions.size === 1) return false;
-  const known = queued.get(agent);
-  return known !== undefined && now < known.at + queuedMs && now >= known.since + burstMs / 2;
 }
 
 /** The answer to a call of which no copy has run. With an idempotency key, an earlier call may have. */

@@ -12,6 +12,7 @@ import { answerMs, type GatewayAnswer } from "../http/answer.ts";
 import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";
 import type { Listing } from "./listing.ts";
+import { newReserve, type Reserve } from "./reserve.ts";
 
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
@@ -54,12 +55,20 @@ export interface Call extends Exposed {
   readonly origin: string | undefined;
   /** The rough length of the message. */
   readonly length: number;
+  /** Set once it has been offered, if it is large. */
+  large: LargeCalls | undefined;
   /** How many copies have been sent. */
   sent: number;
   /** How many of them the agent has refused as overloaded. */
   refused: number;
   repeatAt: number;
   endsAt: number;
+}
+
+/** The large calls under way to one shard, and those that wait for room among them, oldest first. */
+export interface LargeCalls {
+  readonly window: SendWindow;
+  readonly waiting: Set<Call>;
 }
 
 /** A request for events whose answer has not begun. */
@@ -119,10 +128,9 @@ export interface Gateway {
   readonly sessions: Map<AgentId, Session<Map<number, Call>>>;
   /** The open calls of all sessions, by their exchanges: as many as the device allows. */
   readonly calls: Map<number, Call>;
-  /** For each agent that has said that calls are queued: since when, and when it last did. */
-  readonly queued: Map<AgentId, { readonly since: number; at: number }>;
-  /** For each agent: its large calls under way, and those that wait for room among them, oldest first. */
-  readonly windows: Map<AgentId, { readonly window: SendWindow; readonly waiting: Set<Call> }>;
+  readonly reserve: Reserve;
+  /** By agent and shard, so that a shard that is down holds back no calls of the others. */
+  readonly windows: Map<string, LargeCalls>;
   readonly streams: Streams;
   readonly health: {
     /** The Origin of each probe that waits, by its exchange. */
@@ -147,7 +155,7 @@ export const parts = {
     sessions: new Map(),
     calls: new Map(),
     windows: new Map(),
-    queued: new Map(),
+    reserve: newReserve(),
     streams: {
       publishers: new Map(),
       channels: new Map(),

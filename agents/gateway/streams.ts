@@ -7,9 +7,15 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
-import { describeRefusal, missed, type Refusal } from "../../core/messages/events.ts";
+import {
+  describeRefusal,
+  missed,
+  type Refusal,
+  subscribeType,
+} from "../../core/messages/events.ts";
+import { shardOf } from "../../core/grid/shard.ts";
 import { internalsOf } from "../../core/host/context.ts";
-import { asksForStream, retryLine } from "../../core/contract/http_rules.ts";
+import { asksForStream, retryAfter, retryLine } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   hearAgent,
@@ -33,6 +39,8 @@ import {
   wrongMethod,
 } from "../http/answer.ts";
 import { refuseEncoding } from "../http/encoding.ts";
+import { enterReserve, leaveReserve } from "./reserve.ts";
+import { shardingOf } from "./shards.ts";
 import type { Channel, Gateway, GatewayContext, Publisher, Reader } from "./state.ts";
 
 /** The first event of a stream without a gap. Some readers drop an id that comes without data. */
@@ -58,9 +66,10 @@ const frameOf = (event: AnyMessage) => `data: ${JSON.stringify(event)}\n\n`;
 export function openStream(
   state: Gateway,
   ctx: GatewayContext,
-  { id, method, query, headers }: HttpRequest,
+  request: HttpRequest,
   agent: AgentId,
 ): GatewayAnswer | undefined {
+  const { id, method, query, headers } = request;
   if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
   const refusal = refuseEncoding(query);
   if (refusal !== undefined) return refusal;
@@ -80,8 +89,15 @@ export function openStream(
   const channel = channelOf(state, ctx, agent, first?.[1] ?? null);
   streams.lingering.delete(channel);
   streams.channels.set(id, channel);
-  if (channel.id === undefined) channel.waiting.set(id, reader);
-  else beginStream(ctx, channel, id, reader);
+  if (channel.id !== undefined) return void beginStream(ctx, channel, id, reader);
+  const hasRoom = enterReserve(state.reserve, request, () => groupsOf(channel, ctx));
+  if (hasRoom) channel.waiting.set(id, reader);
+  else turnAway(state, ctx, id, reader, crowdedAnswer(agent));
+}
+
+function groupsOf({ agent, topic }: Channel, ctx: GatewayContext): unknown[] {
+  const sharding = topic === null ? undefined : shardingOf(agent, ctx);
+  return [agent, sharding && shardOf(topic, sharding.into), subscribeType, topic];
 }
 
 /** The reader has gone. */
@@ -92,6 +108,7 @@ export function dropStream(state: Gateway, ctx: GatewayContext, exchange: number
   channels.delete(exchange);
   channel.open.delete(exchange);
   channel.waiting.delete(exchange);
+  leaveReserve(state.reserve, exchange);
   if (channel.open.size + channel.waiting.size > 0) return;
   if (channel.id === undefined) return closeChannel(state, ctx, channel);
   lingering.set(channel, ctx.now + lingerMs);
@@ -229,7 +246,10 @@ function portsOf(
       if (channel === undefined) return;
       state.streams.starting.delete(channel);
       channel.id = channel.latestId = nextId(state);
-      for (const [id, reader] of channel.waiting) beginStream(ctx, channel, id, reader);
+      for (const [id, reader] of channel.waiting) {
+        leaveReserve(state.reserve, id);
+        beginStream(ctx, channel, id, reader);
+      }
       channel.waiting.clear();
     },
     deliver(topic, event) {
@@ -296,6 +316,11 @@ function lateAnswer(agent: AgentId): GatewayAnswer {
   const why = "it is down or cut off, or its box runs a version of Ovid without events";
   const error = `${agent} has not answered the subscription in time: ${why}`;
   return errorAnswer(503, error, true, { code: "timeout" });
+}
+
+function crowdedAnswer(agent: AgentId): GatewayAnswer {
+  const error = `Too many requests wait for ${agent}; try again later`;
+  return { ...errorAnswer(503, error, true, { code: "overloaded" }), headers: retryAfter };
 }
 
 function refusalAnswer(agent: AgentId, why: Refusal): GatewayAnswer {

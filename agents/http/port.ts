@@ -67,7 +67,7 @@ export const loopbackUnlessPublic = z.refine<Pick<PortAttrs, "public" | "hostnam
 
 export function listen(
   ctx: PortContext & { readonly attrs: PortAttrs },
-  own?: Pick<PortRules, "takesKeys">,
+  own?: Pick<PortRules, "takesKeys" | "hasReserve">,
 ): void {
   const { hostname, port, origins, allowCredentials } = ctx.attrs;
   const rules: PortRules = {

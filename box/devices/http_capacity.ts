@@ -3,7 +3,12 @@
 
 import type { HttpLimits } from "../../core/contract/devices.ts";
 import { assert } from "../../core/error.ts";
-import { type HttpProblem, httpProblems } from "../../core/contract/http_rules.ts";
+import {
+  type HttpProblem,
+  httpProblems,
+  type PortRules,
+  withReserve,
+} from "../../core/contract/http_rules.ts";
 import { ReadPacer } from "../../transport/read_pacer.ts";
 
 /** The most open files that are kept for the rest of the box. */
@@ -31,11 +36,16 @@ export class Quota {
     this.problem = { ...problem, error: problem.error + advice };
   }
 
-  /** Returns whether there was enough. */
-  take(amount: number): boolean {
-    if (this.#used + amount > this.#max) return false;
+  /** Returns whether there was enough. With the `rules` of a port, its reserve counts too. */
+  take(amount: number, rules: PortRules = {}): boolean {
+    if (this.#used + amount > withReserve(this.#max, rules)) return false;
     this.#used += amount;
     return true;
+  }
+
+  /** The fraction of the reserve that an amount holds which was just taken; 0 within the limit. */
+  reserveShareOf(amount: number): number {
+    return this.#used > this.#max ? amount / this.#max : 0;
   }
 
   release(amount: number): void {

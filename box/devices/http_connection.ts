@@ -216,10 +216,10 @@ export class HttpConnection {
   }
 
   #takeBody(bytes: Uint8Array): void {
-    const { limits, capacity: { bodies } } = this.#port;
+    const { limits, rules, capacity: { bodies } } = this.#port;
     const length = this.#bodyBytes + bytes.length;
     if (length > limits.bodyBytes) return this.#refuse(httpProblems.longBody(limits.bodyBytes));
-    if (!bodies.take(bytes.length)) return this.#refuseAsFull(bodies);
+    if (!bodies.take(bytes.length, rules)) return this.#refuseAsFull(bodies);
     if (length > this.#body.length) {
       const larger = Buffer.allocUnsafe(Math.max(length, 2 * this.#body.length));
       larger.set(this.#body);
@@ -234,7 +234,7 @@ export class HttpConnection {
     const bytes = this.#body.subarray(0, this.#bodyBytes);
     if (!isUtf8(bytes)) return this.#refuse({ status: 400, error: "The body is not UTF-8" });
     const quota = asksForStream(headers) ? port.capacity.streams : port.requests;
-    if (!quota.take(1)) {
+    if (!quota.take(1, quota === port.requests ? port.rules : {})) {
       // The request has been read, and a new connection for each refusal would add to the overload.
       return this.#refuseAsFull(quota, keepsAlive && quota === port.requests);
     }
@@ -248,7 +248,18 @@ export class HttpConnection {
     const mark = target.indexOf("?");
     const path = mark < 0 ? target : target.slice(0, mark);
     const query = mark < 0 ? "" : target.slice(mark + 1);
-    port.ask({ id, method, path, query, headers, body: bytes.toString() }, this);
+    const request = { id, method, path, query, headers, body: bytes.toString() };
+    const share = port.rules.hasReserve ? this.#reserveShare(quota) : 0;
+    port.ask(share === 0 ? request : { ...request, "~reserveShare": share }, this);
+  }
+
+  /** The fraction of the port's reserve that the request takes: by its place or by its body, whichever is more. */
+  #reserveShare(places: Quota): number {
+    const { bodies } = this.#port.capacity;
+    const ofPlaces = places.reserveShareOf(1);
+    const share = Math.max(ofPlaces, bodies.reserveShareOf(this.#bodyBytes));
+    if (share > 0) this.#port.note("http.full", (ofPlaces > 0 ? places : bodies).problem.error);
+    return share;
   }
 
   #releaseBody(): void {

@@ -150,6 +150,23 @@ Deno.test("HttpConnection limits all bodies together", async () => {
   using _second = await ask(a, post);
 });
 
+Deno.test("HttpConnection says how much of a port's reserve a request takes", async () => {
+  await using a = await bench({ requests: 2, allBodiesBytes: 4, lingerMs: 0 });
+  const rules = { origins: [], hasReserve: true };
+  a.servers.takeOutput(agent, { type: "listen", hostname: "127.0.0.1", port: a.port, ...rules });
+  await a.next("listening");
+  const post = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc";
+  using stack = new DisposableStack();
+  const shareOf = async (text: string) => {
+    await send(stack.use(await a.connect()), text);
+    return (await a.next("request"))["~reserveShare"];
+  };
+  assertEquals([await shareOf(post), await shareOf(post)], [undefined, 3 / 4]);
+  assertStringIncludes(await refusalOf(a, post), "bytes of bodies already");
+  assertEquals([await shareOf(again), await shareOf(again)], [1 / 2, 1 / 2]);
+  assertStringIncludes(await refusalOf(a), "requests already");
+});
+
 Deno.test("HttpConnection that is idle or silent makes room for a new one, and a busy one does not", async () => {
   await using a = await bench({ connections: 3 });
   using busy = await ask(a);

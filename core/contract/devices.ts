@@ -128,6 +128,8 @@ export interface HttpRequest {
   readonly headers: { readonly [name: string]: string };
   /** The body as text, which in UTF-8 is exactly the bytes that were sent; empty without one. */
   readonly body: string;
+  /** The fraction of a gateway's reserve that it takes; missing within the port's limits. @internal */
+  readonly "~reserveShare"?: number;
 }
 
 /** The CORS headers that let a page of `origin` read an answer; none if that is not one of `origins`. */

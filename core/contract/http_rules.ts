@@ -111,6 +111,13 @@ export interface PortRules {
   readonly allowCredentials?: boolean;
   /** Whether a request with an `Idempotency-Key` may repeat one that has taken effect. */
   readonly takesKeys?: boolean;
+  /** Whether it has a reserve beyond its limits on requests and their bodies. The agent decides who may wait there. */
+  readonly hasReserve?: boolean;
+}
+
+/** A limit together with the reserve of a port, which is as large again. */
+export function withReserve(limit: number, { hasReserve }: PortRules): number {
+  return hasReserve ? 2 * limit : limit;
 }
 
 /** The CORS headers of any answer to a page of `origin`. */

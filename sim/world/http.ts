@@ -22,6 +22,7 @@ import {
   joinHeaders,
   type PortRules,
   refusalOf,
+  withReserve,
 } from "../../core/contract/http_rules.ts";
 import type { Observer } from "./transcript.ts";
 
@@ -152,11 +153,14 @@ export class SimulatedHttp {
     }
     port.open.set(id, open);
     if (asksForStream(told)) port.streams.add(id);
+    const { requests } = httpLimits;
+    const isInReserve = !port.streams.has(id) && port.open.size - port.streams.size > requests;
+    const request = { type: "request", id, method, path, query, headers: told, body } as const;
+    const event = isInReserve ? { ...request, "~reserveShare": 1 / requests } : request;
     const { now } = this.#world;
     // After the `listening` event, which may still be on its way.
     this.#world.at(now, () => {
-      if (exchange.state !== "open") return;
-      this.#deliverEvent(agent, { type: "request", id, method, path, query, headers: told, body });
+      if (exchange.state === "open") this.#deliverEvent(agent, event);
     });
     this.#world.at(now + httpLimits.answerMs, () => {
       if (exchange.answer !== undefined || exchange.state !== "open") return;
@@ -178,7 +182,7 @@ export class SimulatedHttp {
   #validateRoom(port: Port, headers: HttpHeaders): HttpProblem | undefined {
     if (asksForStream(headers)) return this.#validateStreams(port);
     const { requests } = httpLimits;
-    const isFull = port.open.size - port.streams.size >= requests;
+    const isFull = port.open.size - port.streams.size >= withReserve(requests, port.rules);
     return isFull ? httpProblems.full(requests, "requests") : undefined;
   }
 

@@ -1,0 +1,32 @@
+// What a gateway knows of an agent's shards. The proxy on its box routes the calls; the gateway only tells them apart.
+
+import { proxyOn } from "../../core/grid/parts.ts";
+import { type Sharding, shardOf } from "../../core/grid/shard.ts";
+import { internalsOf } from "../../core/host/context.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { Call, GatewayContext } from "./state.ts";
+
+/** Undefined if the agent is not divided at present. */
+export function shardingOf(agent: AgentId, ctx: GatewayContext): Sharding | undefined {
+  const box = internalsOf(ctx).neighbour(ctx.self)?.entry.box;
+  const proxy = box && internalsOf(ctx).neighbour(proxyOn(box, agent));
+  const { by, actors: shards } = proxy?.entry.attrs ?? {};
+  return typeof by === "string" && Array.isArray(shards) ? { by, into: shards.length } : undefined;
+}
+
+/** Undefined if the agent is not divided, and for a listing, which visits all shards. */
+export function shardFor(
+  { agent, message, listing }: Call,
+  ctx: GatewayContext,
+): number | undefined {
+  const sharding = listing === undefined ? shardingOf(agent, ctx) : undefined;
+  return sharding && shardOf(message[sharding.by], sharding.into);
+}
+
+export function keyOfEachShard(shards: number): Iterable<string> {
+  const keys = new Map<number, string>();
+  for (let count = 0; keys.size < shards; count++) {
+    keys.set(shardOf(`-${count}`, shards), `-${count}`);
+  }
+  return keys.values();
+}
