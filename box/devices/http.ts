@@ -12,7 +12,7 @@ import type { Clock } from "../../transport/clock.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
 import { NoteThrottle } from "../../transport/throttle.ts";
 import type { Listener, Transport } from "../../transport/transport.ts";
-import { HttpCapacity, openFilesMax } from "./http_capacity.ts";
+import { HttpCapacity, openFilesMax, Quota } from "./http_capacity.ts";
 import type { HttpConnection, HttpPort } from "./http_connection.ts";
 
 export interface HttpServersOptions {
@@ -195,6 +195,7 @@ class HttpServer {
       backlog,
       capacity,
       requests: capacity.requests(),
+      bodies: new Quota(limits.allBodiesBytes, "bytes of bodies"),
       rules,
       nextId,
       ask: (request, connection) => {

@@ -57,8 +57,6 @@ export class Quota {
 export class HttpCapacity {
   readonly connections: Quota;
   readonly streams: Quota;
-  /** The bytes of the bodies that are arriving, or wait for an answer. */
-  readonly bodies: Quota;
   /** The connections for which no agent works, oldest first. They make room for new ones. */
   readonly spare = new Set<{ cut(): void }>();
   readonly reads = new ReadPacer();
@@ -77,6 +75,5 @@ export class HttpCapacity {
     this.requests = () => quota("requests", room / 4);
     // With all streams open, there is room for all requests, and for some that are refused.
     this.streams = quota("streams", room - 1.25 * Math.min(room / 4, limits.requests));
-    this.bodies = new Quota(limits.allBodiesBytes, "bytes of bodies");
   }
 }

@@ -30,6 +30,8 @@ export interface HttpPort {
   readonly backlog: Backlog;
   readonly capacity: HttpCapacity;
   readonly requests: Quota;
+  /** The bytes of the bodies that are arriving, or wait for an answer. */
+  readonly bodies: Quota;
   readonly rules: PortRules;
   nextId(): number;
   /** A complete request has arrived. */
@@ -67,7 +69,7 @@ export class HttpConnection {
   #rawHead = "";
   #head: RequestHead | undefined;
   #body: Buffer = empty;
-  /** The length of the body so far, all of which is taken from the capacity. */
+  /** The length of the body so far, all of which is taken from the port's quota. */
   #bodyBytes = 0;
   /** The request that the agent works on, and the quota in which it counts. */
   #exchange: { readonly id: number; quota: Quota } | undefined;
@@ -216,7 +218,7 @@ export class HttpConnection {
   }
 
   #takeBody(bytes: Uint8Array): void {
-    const { limits, rules, capacity: { bodies } } = this.#port;
+    const { limits, rules, bodies } = this.#port;
     const length = this.#bodyBytes + bytes.length;
     if (length > limits.bodyBytes) return this.#refuse(httpProblems.longBody(limits.bodyBytes));
     if (!bodies.take(bytes.length, rules)) return this.#refuseAsFull(bodies);
@@ -255,7 +257,7 @@ export class HttpConnection {
 
   /** The fraction of the port's reserve that the request takes: by its place or by its body, whichever is more. */
   #reserveShare(places: Quota): number {
-    const { bodies } = this.#port.capacity;
+    const { bodies } = this.#port;
     const ofPlaces = places.reserveShareOf(1);
     const share = Math.max(ofPlaces, bodies.reserveShareOf(this.#bodyBytes));
     if (share > 0) this.#port.note("http.full", (ofPlaces > 0 ? places : bodies).problem.error);
@@ -263,7 +265,7 @@ export class HttpConnection {
   }
 
   #releaseBody(): void {
-    this.#port.capacity.bodies.release(this.#bodyBytes);
+    this.#port.bodies.release(this.#bodyBytes);
     this.#body = empty;
     this.#bodyBytes = 0;
   }

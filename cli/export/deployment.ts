@@ -68,7 +68,7 @@ export function deploymentName(file: string): string {
   return /^[a-z]/.test(name) ? name : `grid-${name}`.replace(/-$/, "");
 }
 
-/** The flags with which boxes and clients find some boxes at the addresses that `addressOf` gives them. */
+/** The flags with which boxes and clients find the boxes at the addresses that `addressOf` gives them. */
 export function reachFlags(
   { boxes, security }: Grid,
   addressOf: (box: BoxId) => string,

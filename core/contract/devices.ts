@@ -157,7 +157,7 @@ export const httpLimits = {
   headers: 100,
   headBytes: 16_384,
   bodyBytes: 1024 * 1024,
-  /** The bodies of all requests to a box that are not answered yet. */
+  /** The bodies of all requests to one agent that are not answered yet. */
   allBodiesBytes: 128 * 1024 * 1024,
   /** How much of a stream may wait for a slow reader before it is cut off. */
   waitingBytes: 4 * 1024 * 1024,
