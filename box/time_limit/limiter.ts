@@ -52,6 +52,9 @@ export interface LimitedGrid {
 /** The limit of a call that is suspected not to return. It is well below the election timeout. */
 export const briefMs = 50;
 
+/** How many times longer that limit may become on a box that is short of processor time. */
+const slowdownMax = 16;
+
 /** After so many different overruns of the same code within `ms`, all of its calls are suspected. */
 const series = { count: 3, ms: 60_000 } as const;
 
@@ -91,6 +94,8 @@ export class Limiter implements TimeLimits {
   #isRunning = false;
   /** False only if `#overruns` is empty. It spares ordinary calls a look at the clock. */
   #hasOverruns = false;
+  /** The duration of the latest interrupted call over its processor time, from 1 to {@linkcode slowdownMax}. */
+  #slowdown = 1;
 
   constructor(runtime: LimiterRuntime) {
     this.#runtime = runtime;
@@ -215,13 +220,15 @@ export class Limiter implements TimeLimits {
     if (maySkip && isWaiting && !isSuspected && this.#deferred.find(agent, ms, call, now)) {
       throw deferral(attempt, silentPeer, false);
     }
-    const givenMs = isSuspected || isWaiting ? briefMs : ms;
-    const usedMs = runtime.processorMs();
+    const givenMs = isSuspected || isWaiting ? Math.min(ms, briefMs * this.#slowdown) : ms;
+    const usedBeforeMs = runtime.processorMs();
     const outcome = runtime.runFor(givenMs, act);
     if (outcome !== undefined) return outcome.value;
+    const usedMs = runtime.processorMs() - usedBeforeMs;
+    this.#slowdown = Math.max(1, Math.min(Math.round(givenMs / usedMs), slowdownMax));
     const overrun = overrunOf(agent, ms, call);
     // A call that waits for ever uses no processor either, so each call is excused only once.
-    const wasSuspended = runtime.processorMs() - usedMs < givenMs / 10;
+    const wasSuspended = usedMs < givenMs / 4;
     if (wasSuspended && !this.#suspended.find(agent, ms, call, now)) {
       this.#suspended.add(overrun, runtime.now());
       if (call.isPure) return this.#runInterruptibly(attempt, act);

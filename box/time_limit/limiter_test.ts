@@ -132,6 +132,17 @@ Deno.test("Limiter leaves calls to the watchdog, however rare they are, unless t
   assertEquals([ask(0), time.watched], [["done", 0], 8]);
 });
 
+Deno.test("Limiter gives suspected calls more time on a box that is short of processor time", () => {
+  const { ask, time } = newSuccessor();
+  time.share = 0.1;
+  assertEquals([ask(200), ask(200), ask(200, "other")], [["deferred", briefMs], ["done", 200], [
+    "done",
+    200,
+  ]]);
+  time.share = 1;
+  assertEquals([ask(Infinity, "a")[1], ask(Infinity, "b")[1]], [10 * briefMs, briefMs]);
+});
+
 Deno.test("Limiter lets no other loop restart a box that has just restarted", () => {
   const { ask, limiter } = newBox();
   limiter.report({ agent: "it", ms: 1000, kind: "function", name: "start" });

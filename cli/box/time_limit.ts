@@ -12,13 +12,9 @@ import { Watchdog } from "../shell/watchdog.ts";
 /** The variable that tells a restarted box which call has not returned. */
 const overrunVariable = "OVID_OVERRUN";
 
-/** The operator has given these flags for one start. Repeating them could found a second group, or delete data. */
-const isForOneStart = (word: string, at: number): boolean =>
-  /^--(new|drop-lost)(=|$)/.test(word) || Deno.args[at - 1] === "--drop-lost";
-
 /** Makes the limiter for the box of this process. */
 export function startLimiter(log: BoxLog): Limiter {
-  const { command, args } = selfCommand(Deno.args.filter((word, at) => !isForOneStart(word, at)));
+  const { command, args } = selfCommand(Deno.args.filter((word) => word !== "--new"));
   const watchdog = new Watchdog({
     exitCode: exitCodes.failure,
     restart: { words: [command, ...args], variable: overrunVariable },
