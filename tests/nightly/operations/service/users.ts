@@ -1,0 +1,56 @@
+// Users with unique emails. A release with a flaw fails for those who are fragile, and for no others.
+
+import { defineAgent } from "ovid";
+import { z } from "zod";
+import type { Release } from "./release.ts";
+
+declare const release: Release;
+
+const user = z.string();
+const durable = z.object({
+  email: z.string().optional(),
+  team: z.string().default(""),
+  isFragile: z.boolean().default(false),
+  ballast: z.string().default(""),
+});
+
+function labelOf(isFragile: boolean, flaw: Release["flaw"]): string {
+  if (isFragile && flaw === "indexThrows") throw new Error("The index has a flaw");
+  return isFragile && flaw === "indexTooLong" ? "long".repeat(1000) : "short";
+}
+
+export default defineAgent({
+  type: "user",
+  version: release.version,
+  keyedBy: "user",
+  unknownFields: "drop",
+  protocol: {
+    put: durable.extend({ user }),
+    remove: z.object({ user }),
+    done: z.object({}),
+    get: z.object({ user }),
+    profile: durable.pick({ email: true }),
+  },
+  requests: { put: "done", remove: "done" },
+  queries: { get: "profile" },
+  durable,
+  upgrade(old) {
+    const state = durable.parse(old);
+    if (!state.isFragile) return state;
+    if (release.flaw === "upgradeThrows") throw new Error("The upgrade has a flaw");
+    return release.flaw === "upgradeMisfits" ? { ...state, ballast: 0 as never } : state;
+  },
+  index: ({ email, team, isFragile }) => ({ email, team, label: labelOf(isFragile, release.flaw) }),
+  unique: ["email"],
+  on: {
+    put(_, { email, team, isFragile, ballast }, ctx) {
+      ctx.update({ email, team, isFragile, ballast });
+      ctx.answer({ type: "done" });
+    },
+    remove(_state, _message, ctx) {
+      ctx.answer({ type: "done" });
+      ctx.delete();
+    },
+    get: ({ durable: { email } }, _, ctx) => ctx.answer({ type: "profile", email }),
+  },
+});
