@@ -23,7 +23,7 @@ import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
 import { formerOf, groupOf } from "../core/grid/parts.ts";
 import type { Snapshot } from "../core/host/journal/journal_format.ts";
-import type { Clock, ClockTimer } from "../transport/clock.ts";
+import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 import { socketsCaughtUp } from "../transport/socket_events.ts";
 import { earlyMsMax } from "../transport/timer.ts";
@@ -34,6 +34,7 @@ import type { JournalStores } from "./journal/contract.ts";
 import type { Journal } from "./journal/journal.ts";
 import { isDiskFull } from "./journal/files.ts";
 import { DiskMonitor } from "./disk_monitor.ts";
+import { measureRunDelay } from "./run_delay.ts";
 import { StoreUpkeep, type UpkeepOptions } from "./store/upkeep.ts";
 import { inTurns, stretchMs, turn } from "./turns.ts";
 
@@ -140,8 +141,9 @@ export class Driver {
     const failed = (error: unknown) => this.#fail(error);
     this.#monitor = new DiskMonitor({ journal, condition: host.disk, note: options.note, failed });
     host.unsynced.release(0);
+    const budgetClock = clock === systemClock ? { ...clock, runDelayMs: measureRunDelay() } : clock;
     host.limitBy(
-      this.#budget = new Budget(clock, {
+      this.#budget = new Budget(budgetClock, {
         isDiskBehind: (writers) => this.isDiskBehind(writers),
         isCongested: (receiver) => this.#recheckIf(options.isCongested?.(receiver) ?? false),
       }),

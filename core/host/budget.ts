@@ -1,5 +1,8 @@
 // The time that agents may use before their box must serve its sockets and its disk again. It spans steps, since a box
 // can take many without waiting in between. The driver supplies the clock and renews the budget, so the host stays pure.
+//
+// Time without a processor is refunded. Otherwise a box on a busy machine would cut its batches short, and pay for more
+// commits just when it can least afford them.
 
 import { type Backpressure, noBackpressure } from "./backpressure.ts";
 
@@ -9,25 +12,40 @@ export const budgetMs = 16;
 /** How long one agent goes on while others wait. */
 export const turnMs = 2;
 
+/** How much is refunded between two renewals. With the budget, it stays below the default election timeout. */
+export const refundMsMax = 64;
+
 /** A backlog that lasts this long is no mere burst. */
 const saturatedMs = 60;
 
 /** About how many characters of mail a box encodes and writes in a millisecond. */
 const charactersPerMs = 100_000;
 
+/** The time as a budget sees it. @internal */
+export interface BudgetClock {
+  now(): number;
+  /** How long the thread has waited for a processor since the last call. It is asked only when time has run out. */
+  runDelayMs?(now: number): number;
+}
+
 /** The budget of a box, which its host shares with the hosts of its executors. @internal */
 export class Budget {
   readonly backpressure: Backpressure;
-  readonly #clock: { now(): number };
+  readonly #clock: BudgetClock;
   #leftMs = budgetMs;
+  #refundedMs = 0;
+  /** When the box last had to wait long for a processor. */
+  #starvedAt = -Infinity;
   /** When the current step first asked for time. A step of the protocols alone never reads the clock. */
   #begunAt: number | undefined;
   #endsAt = 0;
+  /** Whether a refund was not enough. The step then asks for no other, since each takes a system call. */
+  #isStepOver = false;
   #overrunAt = -Infinity;
   /** Since when work has been waiting for its turn, without a break. */
   #behindSince = Infinity;
 
-  constructor(clock: { now(): number }, backpressure: Backpressure = noBackpressure) {
+  constructor(clock: BudgetClock, backpressure: Backpressure = noBackpressure) {
     this.backpressure = backpressure;
     this.#clock = clock;
   }
@@ -39,7 +57,7 @@ export class Budget {
 
   /** Whether the driver should renew it. It begins early, so that a box which keeps up never waits for that. */
   get needsRenewal(): boolean {
-    return this.#leftMs < budgetMs * 0.75;
+    return this.#leftMs - this.#refundedMs < budgetMs * 0.75;
   }
 
   /** Whether a step that took far more than the budget has ended since that time. */
@@ -49,7 +67,7 @@ export class Budget {
 
   /** Whether the box has more work than time. */
   isSaturated(now: number): boolean {
-    return now - this.#behindSince >= saturatedMs;
+    return now - this.#behindSince >= saturatedMs || now - this.#starvedAt < saturatedMs;
   }
 
   /** A step has ended, with or without work that only lacks time. */
@@ -60,10 +78,27 @@ export class Budget {
   /** Whether another handler of an agent may begin in this step. */
   hasTime(): boolean {
     if (this.leftMs <= 0) return false;
-    if (this.#begunAt !== undefined) return this.#clock.now() < this.#endsAt;
+    if (this.#begunAt !== undefined) {
+      const now = this.#clock.now();
+      if (now >= this.#endsAt) this.#refund(now, this.#begunAt);
+      return now < this.#endsAt;
+    }
     this.#begunAt = this.#clock.now();
     this.#endsAt = this.#begunAt + this.#leftMs;
+    this.#isStepOver = false;
     return true;
+  }
+
+  #refund(now: number, begunAt: number): void {
+    if (this.#isStepOver) return;
+    const spentMs = budgetMs - this.#leftMs + now - begunAt;
+    const delayMs = this.#clock.runDelayMs?.(now) ?? 0;
+    const ms = Math.min(delayMs, spentMs, refundMsMax - this.#refundedMs);
+    this.#refundedMs += ms;
+    this.#leftMs += ms;
+    this.#endsAt += ms;
+    this.#isStepOver = now >= this.#endsAt;
+    if (this.#refundedMs >= refundMsMax / 2) this.#starvedAt = now;
   }
 
   /** Counts the time that mail of this length will take after the step. Short mail is not worth counting. */
@@ -82,14 +117,16 @@ export class Budget {
   endStep(): void {
     if (this.#begunAt === undefined) return;
     const now = this.#clock.now();
+    if (now >= this.#endsAt) this.#refund(now, this.#begunAt);
     this.#leftMs -= now - this.#begunAt;
-    if (this.#leftMs < -budgetMs) this.#overrunAt = now;
+    if (this.#leftMs - this.#refundedMs < -budgetMs) this.#overrunAt = now;
     this.#begunAt = undefined;
   }
 
   /** The box has served its sockets and its disk. */
   renew(): void {
     this.#leftMs = budgetMs;
+    this.#refundedMs = 0;
     this.#begunAt = undefined;
   }
 }

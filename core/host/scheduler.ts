@@ -211,7 +211,8 @@ export class Scheduler {
     this.#backlogs.delete(backlog.agent);
     this.#backlogs.set(backlog.agent, backlog);
     backlog.beginTurn();
-    budget.beginTurn();
+    // Short turns make small batches, so they are only worth it while another agent waits.
+    if (this.#backlogs.size > 1) budget.beginTurn();
     return backlog;
   }
 

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { bootPuppets, go, mail, puppet, type PuppetActs } from "../../tests/rigs/hosts.ts";
 import { agentId } from "../id.ts";
-import { Budget, budgetMs } from "./budget.ts";
+import { Budget, budgetMs, refundMsMax } from "./budget.ts";
 
 /** Two puppets, each of whose handlers spends the whole budget. */
 function start(onMail?: PuppetActs["go"]) {
@@ -56,4 +56,33 @@ Deno.test("a backlog goes to the agent's new code, in order", () => {
   host.replace(0, [agentId("a")], puppet(acts));
   host.step(0, [go("4")]);
   assertEquals(finish(), "1 2 3 4");
+});
+
+/** How many handlers run after each of two renewals. Each takes 1 ms, and waits `delayMs` for a processor. */
+function batchesWith(delayMs: number): number[] {
+  const { host, ran } = start();
+  let reported = 0;
+  const budget = new Budget({
+    now: () => ran.length * (1 + delayMs),
+    runDelayMs() {
+      const count = ran.length - reported;
+      reported = ran.length;
+      return count * delayMs;
+    },
+  });
+  host.limitBy(budget);
+  host.step(0, Array.from({ length: 100 }, () => go("a")));
+  const first = ran.length;
+  budget.renew();
+  host.step(0, []);
+  return [first, ran.length - first];
+}
+
+Deno.test("an agent that keeps no other waiting gets the whole budget in one step", () => {
+  assertEquals(batchesWith(0), [budgetMs, budgetMs]);
+});
+
+Deno.test("waiting for a processor shrinks no batch, until the box must serve its sockets", () => {
+  assertEquals(batchesWith(3), [budgetMs, budgetMs]);
+  assertEquals(batchesWith((budgetMs + refundMsMax) / 2), [2, 2]);
 });
