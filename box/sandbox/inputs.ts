@@ -1,8 +1,8 @@
 // The inputs that wait for a sandbox. Callers take turns and are refused as on any box: see core/host/caller_queues.ts.
 
-import { requestTagOf } from "../../core/contract/tags.ts";
+import { requestIdentity } from "../../core/contract/tags.ts";
 import { type CallerEvents, CallerQueues } from "../../core/host/caller_queues.ts";
-import { Queue } from "../../core/host/queue.ts";
+import { InputQueue } from "../../core/host/input_queue.ts";
 import type { Input, MailInput } from "../../core/messages/envelope.ts";
 
 /** How many inputs from agents and devices may wait; further ones are dropped, as mail may be. */
@@ -13,7 +13,7 @@ const stepInputsMax = 256;
 
 export class SandboxInputs {
   readonly #callers: CallerQueues<MailInput>;
-  readonly #others = new Queue<Input>();
+  readonly #others = new InputQueue<Input>();
   /** The inputs that the last step had no time for. They can no longer expire, so they are kept few. */
   #untaken: Input[] = [];
   #stepInputs = 1;
@@ -36,9 +36,7 @@ export class SandboxInputs {
     if (isFromCaller && input.kind === "mail") {
       return this.#callers.add(input, input.envelope.from, input.envelope.message, now);
     }
-    if (this.#others.size >= othersMax) return false;
-    this.#others.push(input);
-    return true;
+    return this.#others.add(input, input.kind === "mail" ? input.envelope : undefined, othersMax);
   }
 
   /** Removes the inputs for the next step. */
@@ -70,9 +68,8 @@ export class SandboxInputs {
   }
 }
 
-/** The sender and the number of a request; undefined for any other input. */
+/** The identity of a request; undefined for any other input. */
 function requestIn(input: Input | undefined): string | undefined {
   if (input?.kind !== "mail") return undefined;
-  const tag = requestTagOf(input.envelope.message);
-  return tag && `${input.envelope.from} ${tag[0]}`;
+  return requestIdentity(input.envelope.from, input.envelope.message);
 }

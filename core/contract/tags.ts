@@ -84,6 +84,15 @@ export function requestTagOf(message: AnyMessage): RequestTag | undefined {
   return isRequestTag(tag) ? tag : undefined;
 }
 
+/** What the copies of one request have in common. Undefined for other mail, and for a copy that carries a report. */
+export function requestIdentity(sender: string, message: AnyMessage): string | undefined {
+  const tag = requestTagOf(message);
+  if (tag === undefined || fieldsOf(tag.at(-1)).report !== undefined) return undefined;
+  const [number, at] = tag;
+  const { shard, session } = optionsOf(tag) ?? {};
+  return JSON.stringify([sender, shard, session, number, at]);
+}
+
 /** A message as its schema and its handler see it. */
 export function withoutTags(message: AnyMessage): AnyMessage {
   if (message[answerField] !== undefined) return without(message, answerField, shardField);

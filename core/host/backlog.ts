@@ -1,12 +1,12 @@
 // The work that waits for one agent because its box is out of time. It is of three kinds, which take turns: due timers,
 // the mail of callers, and the rest, which is the mail of agents and the events of devices.
 
-import { roughLength } from "../data/lengths.ts";
 import type { Grid } from "../grid/grid.ts";
 import type { MailInput } from "../messages/envelope.ts";
-import { callerLimits, CallerQueues, overloadedEvent } from "./caller_queues.ts";
+import { CallerQueues, overloadedEvent } from "./caller_queues.ts";
 import type { Hosted, QueuedInput } from "./dispatcher.ts";
 import type { Effects } from "./effects.ts";
+import { InputQueue } from "./input_queue.ts";
 import { isBlocked, isCaller, unwrap, wrapReply } from "./priority.ts";
 import { Queue } from "./queue.ts";
 import type { Timer } from "./timers.ts";
@@ -17,9 +17,7 @@ export class Backlog {
   readonly agent: Hosted;
   readonly timers = new Queue<Timer>();
   readonly callers: CallerQueues<MailInput>;
-  readonly others = new Queue<QueuedInput>();
-  /** The rough length of the mail in `others`. */
-  #othersLength = 0;
+  readonly others = new InputQueue<QueuedInput>();
   /** The kind of the current or last turn, and whether callers have had one since the others. */
   #kind: Kind = "callers";
   #wereCallersLast = true;
@@ -65,17 +63,11 @@ export class Backlog {
 
   /** Returns false if there is no room. `othersMax` is the room for what comes from agents and devices. */
   add(input: QueuedInput, grid: Grid, now: number, othersMax: number): boolean {
-    if (input.kind === "mail") {
-      const { from, message } = unwrap(this.agent.priority, input.envelope);
-      if (isCaller(from, grid)) return this.callers.add(input, from, message, now);
-    }
-    if (this.others.size >= othersMax) return false;
-    if (input.kind === "mail") {
-      if (this.#othersLength >= callerLimits.length) return false;
-      this.#othersLength += roughLength(input.envelope.message);
-    }
-    this.others.push(input);
-    return true;
+    if (input.kind !== "mail") return this.others.add(input, undefined, othersMax);
+    const mail = unwrap(this.agent.priority, input.envelope);
+    return isCaller(mail.from, grid)
+      ? this.callers.add(input, mail.from, mail.message, now)
+      : this.others.add(input, mail, othersMax);
   }
 
   /** Picks the kind of work for a turn. Timers get every other one, so that a few are never far behind the mail. */
@@ -92,18 +84,13 @@ export class Backlog {
   /** The next work of the current turn. */
   next(now: number): Timer | QueuedInput | undefined {
     if (this.#kind === "timers") return this.timers.shift();
-    if (this.#kind === "others") return this.#shiftOther();
+    if (this.#kind === "others") return this.others.shift();
     return this.#hasCallers ? this.callers.shift(now, true) : undefined;
-  }
-
-  #shiftOther(): QueuedInput | undefined {
-    const input = this.others.shift();
-    if (input?.kind === "mail") this.#othersLength -= roughLength(input.envelope.message);
-    return input;
   }
 
   /** Takes out all inputs, for the agent's successor. */
   *drain(now: number): Generator<QueuedInput, void> {
-    for (let input; (input = this.#shiftOther() ?? this.callers.shift(now));) yield input;
+    for (let input; (input = this.others.shift());) yield input;
+    yield* this.callers.drain(now);
   }
 }

@@ -9,7 +9,7 @@
 // finished with is dropped.
 
 import type { AnyMessage } from "../contract/agent.ts";
-import { requestTagOf } from "../contract/tags.ts";
+import { requestIdentity, requestTagOf } from "../contract/tags.ts";
 import { roughLength } from "../data/lengths.ts";
 import type { AgentId } from "../id.ts";
 import {
@@ -29,6 +29,8 @@ export const callerLimits = {
   /** How many messages may wait for an agent, and how many characters they may have. */
   count: 200_000,
   length: 128 << 20,
+  /** How many copies of a queued request are counted. Further ones are lost, as mail may be. */
+  copies: 64,
   /** A shorter queue is never too slow: its handlers are. */
   queuedMin: 16,
   /** A longer wait counts as overload even if nothing is refused. */
@@ -44,11 +46,13 @@ const paceMs = 250;
 interface Entry<T> {
   /** The latest copy of a request, which says through which box its caller is reached now. */
   item: T;
-  /** How many copies of the request have arrived since it was queued, including the first. */
+  /** How many refusals its sender would need: one for each copy that has arrived. */
   copies: number;
   readonly since: number;
   /** The number of a request with a deadline. Other mail has none, and never expires. */
   readonly number: number | undefined;
+  /** What its copies are known by; undefined if it is no request. */
+  readonly identity: number | string | undefined;
   readonly endsAt: number;
   readonly length: number;
 }
@@ -56,8 +60,8 @@ interface Entry<T> {
 interface CallerQueue<T> {
   readonly caller: AgentId;
   readonly entries: Queue<Entry<T>>;
-  /** The queued requests that have a deadline, by their numbers. */
-  readonly numbered: Map<number | undefined, Entry<T>>;
+  /** The queued requests by their identities. */
+  readonly requests: Map<Entry<T>["identity"], Entry<T>>;
   /** The highest number of its requests. */
   last: number;
   /** The time between two of its messages when last measured, and how many have run since. */
@@ -121,10 +125,12 @@ export class CallerQueues<T> {
     const known = this.#queues.get(caller);
     const isFull = this.#size >= callerLimits.count || this.#length >= callerLimits.length;
     if (known !== undefined && deadline !== undefined) known.acked = tag?.[2] ?? 0;
-    const earlier = known?.numbered.get(number);
+    // A sender of deadlines has a single session, so the number is enough.
+    const identity = number ?? requestIdentity(caller, message);
+    const earlier = known?.requests.get(identity);
     if (earlier !== undefined) {
       earlier.item = item;
-      earlier.copies++;
+      if (deadline !== undefined && earlier.copies < callerLimits.copies) earlier.copies++;
       return true;
     }
     if (deadline === undefined) {
@@ -136,9 +142,9 @@ export class CallerQueues<T> {
     const queue = known ?? this.#open(caller, now);
     const length = roughLength(message);
     const endsAt = now + (deadline?.leftMs ?? Infinity);
-    const entry = { item, copies: 1, since: now, number, endsAt, length };
+    const entry = { item, copies: 1, since: now, number, identity, endsAt, length };
     queue.entries.push(entry);
-    if (number !== undefined) queue.numbered.set(number, entry);
+    if (identity !== undefined) queue.requests.set(identity, entry);
     queue.last = Math.max(queue.last, number ?? 0);
     this.#size++;
     this.#length += length;
@@ -147,6 +153,17 @@ export class CallerQueues<T> {
 
   /** The next item that is still worth running. With `skipsBlocked`, not one whose answer would wait in a link. */
   shift(now: number, skipsBlocked = false): T | undefined {
+    return this.#next(now, skipsBlocked)?.item;
+  }
+
+  /** Takes out all items, each as often as it has arrived, so that the next queue can refuse every copy. */
+  *drain(now: number): Generator<T, void> {
+    for (let entry; (entry = this.#next(now, false));) {
+      for (let copy = 0; copy < entry.copies; copy++) yield entry.item;
+    }
+  }
+
+  #next(now: number, skipsBlocked: boolean): Entry<T> | undefined {
     for (let queue, left = this.#turns.size; left > 0 && (queue = this.#turns.shift()); left--) {
       this.#expire(queue, now);
       if (skipsBlocked && this.#isBlocked(queue)) {
@@ -157,7 +174,7 @@ export class CallerQueues<T> {
       queue.served++;
       if (queue.entries.size > 0) this.#turns.push(queue);
       else this.#queues.delete(queue.caller);
-      if (entry !== undefined) return entry.item;
+      if (entry !== undefined) return entry;
     }
   }
 
@@ -179,7 +196,7 @@ export class CallerQueues<T> {
     const queue: CallerQueue<T> = {
       caller,
       entries: new Queue(),
-      numbered: new Map(),
+      requests: new Map(),
       last: 0,
       eachMs: 0,
       measuredAt: now,
@@ -215,10 +232,10 @@ export class CallerQueues<T> {
     }
   }
 
-  #remove({ entries, numbered }: CallerQueue<T>): Entry<T> | undefined {
+  #remove({ entries, requests }: CallerQueue<T>): Entry<T> | undefined {
     const entry = entries.shift();
     if (entry === undefined) return undefined;
-    numbered.delete(entry.number);
+    requests.delete(entry.identity);
     this.#size--;
     this.#length -= entry.length;
     return entry;

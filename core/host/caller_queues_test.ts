@@ -43,7 +43,7 @@ Deno.test("CallerQueues refuses requests while too many bytes wait", () => {
 
 Deno.test("CallerQueues holds a limited number of messages", () => {
   const { refused, add } = start();
-  for (let count = 1; count < callerLimits.count; count++) add(1, {});
+  for (let count = 1; count < callerLimits.count; count++) add(4 + count, {});
   assertEquals([add(2, {}), add(3, {}), add(4, { leftMs: 1 }), refused], [true, false, true, [4]]);
 });
 
@@ -67,4 +67,18 @@ Deno.test("CallerQueues refuses each copy of a queued request, since its sender 
   const { queues, refused, add } = start();
   for (const number of [1, 2, 1, 1]) add(number, { leftMs: 100 });
   assertEquals([queues.shift(101), refused], [undefined, [1, 1, 1, 2]]);
+});
+
+Deno.test("CallerQueues hands on the copies of a request, up to a limit", () => {
+  const { queues, add } = start();
+  for (let copy = 0; copy <= callerLimits.copies; copy++) add(1, { leftMs: 100 });
+  add(2, { leftMs: 100 });
+  assertEquals([...queues.drain(0)], [...Array(callerLimits.copies).fill(1), 2]);
+});
+
+Deno.test("CallerQueues tells the copies of a question from reports and from other sessions", () => {
+  const { queues, add } = start();
+  const distinct = [{}, { shard: 1 }, { session: "1" }];
+  for (const more of [...distinct, ...distinct, { report: [0, 1, []] }]) add(1, more);
+  assertEquals(queues.size, 4);
 });
