@@ -14,7 +14,9 @@ const queuedMs = 500;
 /** The next copy of a call. Where handlers take no time, as in most simulations, it needs no deadline. */
 export function copyOf({ message, endsAt }: Call, ctx: GatewayContext): AnyMessage {
   if (internalsOf(ctx).budget === undefined) return message;
-  return withDeadline(message, { leftMs: endsAt - ctx.now, queueMs: ctx.attrs.queueMs });
+  const { queueMs } = ctx.attrs;
+  const leftMs = endsAt - ctx.now;
+  return withDeadline(message, queueMs === undefined ? { leftMs } : { leftMs, queueMs });
 }
 
 /** An agent says that these calls wait for their turn, so they are not repeated. */

@@ -28,8 +28,8 @@ const attrs = z.strictObject({
   // The gateway must answer before the device does.
   timeoutMs: z.int().min(1).max(httpLimits.answerMs - 5000).default(answerMs)
     .describe("How long to wait for the answer of an agent, in milliseconds"),
-  queueMs: z.int().min(1).default(750).describe(
-    "New calls get 503 while the wait for an agent stays above this, in milliseconds",
+  queueMs: z.int().min(1).optional().describe(
+    "New calls get 503 while the wait for an agent stays above this, in milliseconds; by default they may wait for timeoutMs",
   ),
   metrics: z.boolean().default(true).describe(
     "Whether it serves the metrics of its box at /metrics",

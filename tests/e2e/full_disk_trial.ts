@@ -36,7 +36,7 @@ Deno.writeTextFileSync(
   `${cwd}/grid.json`,
   JSON.stringify({
     notes: { type: "./note.ts", ...count === 1 ? { box: boxes[0] } : { boxes } },
-    web: { type: "gateway", box: boxes[0], attrs: { port, expose: ["notes"], queueMs: 10_000 } },
+    web: { type: "gateway", box: boxes[0], attrs: { port, expose: ["notes"] } },
   }),
 );
 

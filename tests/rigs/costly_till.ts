@@ -5,7 +5,7 @@ import { type AgentDefinition, defineAgent } from "../../core/definitions/define
 
 const keyed = z.object({ key: z.string() });
 
-/** Counts sales and renewals by key. Each of them calls `spend` with its key, and renewals of keys with "bad" then throw. */
+/** Counts sales and renewals by key. Each of them, and each quote, calls `spend` with its key, and renewals of keys with "bad" then throw. */
 export function costlyTill(spend: (key: string) => void): AgentDefinition {
   return defineAgent({
     type: "till",
@@ -15,10 +15,11 @@ export function costlyTill(spend: (key: string) => void): AgentDefinition {
       plan: keyed.extend({ renewals: z.int(), inMs: z.int() }),
       wait: keyed.extend({ ms: z.int() }),
       look: keyed,
+      quote: keyed,
       total: z.object({ count: z.int() }),
     },
     requests: { sell: "total", plan: "total", wait: "total" },
-    queries: { look: "total" },
+    queries: { look: "total", quote: "total" },
     timers: ["renew", "waited"],
     durable: z.object({ count: z.int().default(0) }),
     on: {
@@ -32,6 +33,10 @@ export function costlyTill(spend: (key: string) => void): AgentDefinition {
           ctx.setAlarm("renew", ctx.wallNow + inMs, `${index}`);
         }
         ctx.answer({ type: "total", count: 0 });
+      },
+      quote({ durable: { count } }, { key }, ctx) {
+        spend(key);
+        ctx.answer({ type: "total", count });
       },
       wait: (_state, { ms }, ctx) => ctx.setAlarm("waited", ctx.wallNow + ms),
       look: ({ durable: { count } }, _, ctx) => ctx.answer({ type: "total", count }),

@@ -2,10 +2,12 @@
 // budget of time, which must collapse.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
+import { z } from "zod";
 import { asNew } from "../../agents/new_group.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
 import { SimulatedHttp } from "../../sim/world/http.ts";
 import { World } from "../../sim/world/world.ts";
 import { costlyTill } from "../rigs/costly_till.ts";
@@ -24,14 +26,54 @@ const homes = {
 
 type Exchange = ReturnType<SimulatedHttp["request"]>;
 
+/** Asks the till for 200 quotes at once. */
+const buyer = defineAgent({
+  type: "buyer",
+  protocol: {
+    buy: z.object({ durable: z.boolean() }),
+    quote: z.object({ key: z.string() }),
+    total: z.object({ count: z.int() }),
+  },
+  requests: { buy: "total" },
+  routes: ["till"],
+  asks: { quote: "total" },
+  durable: z.object({ count: z.int().default(0) }),
+  on: {
+    buy(_state, { durable }, ctx) {
+      for (let index = 0; index < 200; index++) {
+        ctx.ask("till", { type: "quote", key: "a" }, { durable });
+      }
+    },
+  },
+  onAnswer: {
+    quote({ durable }, _answers, ctx) {
+      ctx.update({ count: durable.count + 1 });
+      if (durable.count === 200) ctx.answer({ type: "total", count: durable.count });
+    },
+  },
+});
+
+interface ShopOptions {
+  readonly hasBudget?: boolean;
+  readonly gateway?: { readonly queueMs?: number };
+  readonly buyerHome?: object;
+}
+
 class Shop {
   readonly world: World;
   readonly events: string[] = [];
+  /** How many costly handlers have run. */
+  handled = 0;
   readonly #http: SimulatedHttp;
   #spentUs = 0;
 
-  constructor(home: object, { hasBudget = true } = {}) {
-    const attrs = { port: 8080, expose: ["till", "other"], timeoutMs: 30_000 };
+  constructor(home: object, options: ShopOptions = {}) {
+    const { hasBudget = true, gateway = { queueMs: 750 }, buyerHome } = options;
+    const buyers = {
+      ...buyerHome && { user: { type: "buyer", routes: { till: ["till"] }, ...buyerHome } },
+    };
+    const expose = ["till", "other", ...Object.keys(buyers)];
+    const attrs = { port: 8080, expose, timeoutMs: 30_000, ...gateway };
     const till = { type: "till", ...home };
     // Agents get their leaders in the order of their names. With two between them, `other` and `till` share the first box.
     const between = "shard" in home ? {} : { second: till, third: till };
@@ -39,12 +81,16 @@ class Shop {
       till,
       other: till,
       ...between,
+      ...buyers,
       web: { type: "gateway", box: "127.0.0.1:4", attrs },
     };
     const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
     assert(grid !== undefined);
-    const code = costlyTill(() => this.#spentUs += 1000 * handlerMs);
-    const definitions = withParts(new Map([...builtIns, ["till", code]]), grid);
+    const code = costlyTill(() => {
+      this.handled++;
+      this.#spentUs += 1000 * handlerMs;
+    });
+    const definitions = withParts(new Map([...builtIns, ["till", code], ["buyer", buyer]]), grid);
     const world = this.world = new World({
       grid: asNew(grid, definitions),
       laterGrid: grid,
@@ -191,6 +237,32 @@ for (const [where, home] of Object.entries(homes)) {
     assertEquals(sales.map(({ json }) => Object(json).count), sales.map((_, index) => index + 1));
     assert(!shop.events.includes("request.repeated"));
   });
+}
+
+Deno.test("without queueMs, a steady queue is answered in full", () => {
+  const shop = new Shop(homes["one box"], { gateway: {} });
+  const sales: Exchange[] = [];
+  while (sales.length < 600) {
+    const open = sales.filter(({ state }) => state === "open");
+    if (open.length < 2 * capacity) sales.push(shop.post("/till/sell", { key: "a" }));
+    else shop.world.runFor(50);
+  }
+  shop.finish(sales);
+  assertEquals(sales.filter(isOk).length, 600);
+});
+
+for (const where of ["one box", "three boxes"] as const) {
+  for (const durable of [true, false]) {
+    const kind = durable ? "durable" : "volatile";
+    Deno.test(`repeated ${kind} questions add little work for an agent on ${where}`, () => {
+      const buyerHome = where === "one box" ? { box: boxes[1] } : { boxes };
+      const shop = new Shop(homes[where], { buyerHome });
+      const purchase = shop.post("/user/buy", { durable });
+      shop.world.runFor(10_000);
+      assertEquals(purchase.json, { count: 200 });
+      assert(shop.handled <= 230, `200 questions ran ${shop.handled} handlers`);
+    });
+  }
 }
 
 Deno.test("no call that is refused as certain takes effect, though the leader crashes under overload", () => {

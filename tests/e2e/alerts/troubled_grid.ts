@@ -54,7 +54,7 @@ export class TroubledGrid implements AsyncDisposable {
 
   constructor() {
     const boxes = this.boxes.addresses;
-    const attrs = { port: this.#port, expose: ["notes", "trips", "drafts"] };
+    const attrs = { port: this.#port, expose: ["notes", "trips", "drafts"], queueMs: 750 };
     const grid = {
       notes: { type: "./note.ts", boxes, shard: { by: "key", into: 2 } },
       trips: { type: "./trip.ts", boxes },

@@ -24,7 +24,7 @@ function gridOf(boxes: string[], port: number): object {
     sharded: { ...order, ...group, shard: { by: "key", into: 2 } },
     flow: { ...order, type: "./flow.ts", ...group },
   };
-  const attrs = { port, expose: Object.keys(agents), timeoutMs: waitMs, queueMs: waitMs };
+  const attrs = { port, expose: Object.keys(agents), timeoutMs: waitMs };
   return { agents: { ...agents, web: { type: "gateway", box, attrs } } };
 }
 
