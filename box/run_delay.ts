@@ -7,6 +7,8 @@ const intervalMsMax = 1000;
 /** The run delay since the thread began. Only Linux reports it; elsewhere all time counts as used. */
 function totalMs(): number {
   try {
+    // A prompt for the permission would hold up the box.
+    if (Deno.permissions.querySync({ name: "read" }).state !== "granted") return NaN;
     const [, delayNs] = Deno.readTextFileSync("/proc/thread-self/schedstat").split(" ");
     return Number(delayNs) / 1e6;
   } catch {
