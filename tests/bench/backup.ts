@@ -12,7 +12,7 @@ import { isContinuous } from "../../box/admin/backup/points.ts";
 import { gridFolder } from "../../box/admin/folders.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { seededRandom } from "../../core/random.ts";
-import { ovidCommand, Running } from "../e2e/support.ts";
+import { ovidCommand } from "../e2e/support.ts";
 import { megabytesOf, repeat, startPeople } from "./people.ts";
 import { round } from "./support.ts";
 
@@ -36,7 +36,7 @@ if (!numbers.every((each) => Number.isInteger(each) && each > 0)) {
 const wanted = { pointBytes: 5e6, ratio: 0.9, megabytes: 500 };
 
 await using stack = new AsyncDisposableStack();
-const { workspace, grid, boxes, running, client } = startPeople(stack, boxCount);
+const { site, workspace, grid, running, client } = startPeople(stack, boxCount);
 const control = startPeople(stack, boxCount);
 const folder = workspace.file("points");
 const random = seededRandom(1n);
@@ -84,11 +84,6 @@ async function nextPoint() {
     const { points } = isContinuous(folder) ? await listPoints(folder) : { points: [] };
     if (points.at(-1)?.time > now) return points.reduce((sum, { bytes }) => sum + bytes, 0);
   }
-}
-
-async function killBoxes() {
-  for (const box of running) box.kill("SIGKILL");
-  for (const box of running) await box.end();
 }
 
 async function writesPerSecond(to) {
@@ -141,13 +136,9 @@ report(
 );
 await delay(5000);
 const before = await nextPoint();
-await killBoxes();
+await site.stopAll("SIGKILL");
 const killedAt = performance.now();
-running.splice(
-  0,
-  Infinity,
-  ...boxes.map((box) => stack.use(new Running(["box", grid, box, "--supervised"]))),
-);
+running.splice(0, Infinity, ...site.startBoxes());
 const rescanned = await nextPoint() - before;
 const gap = round((performance.now() - killedAt) / 1000);
 console.log(
@@ -161,7 +152,7 @@ await backup.ended;
 if (!flags["only-points"]) {
   const lines = await start("dump", grid, "people").ended;
   report(`the dump has ${lines} lines`, lines === size);
-  await killBoxes();
+  await site.stopAll("SIGKILL");
   Deno.removeSync(gridFolder(grid), { recursive: true });
   await start("restore", grid, folder).ended;
 }

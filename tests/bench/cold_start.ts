@@ -20,9 +20,10 @@ import type { AgentId } from "../../core/id.ts";
 import { type Consensus, replicaPartOf } from "../../core/grid/parts.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { pause } from "../../transport/pause.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
+import { Workspace } from "../e2e/support.ts";
 import { startBusyProcesses } from "../../tools/busy.ts";
 import { eventually } from "../eventually.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const shards = 4;
 const recordsPerKey = 12;
@@ -58,28 +59,25 @@ export default defineAgent({
 `;
 
 /** Three boxes on free ports, with their data in `folder`. Disposing of them is `kill -9`. */
-class Boxes implements AsyncDisposable {
-  readonly ports = freePorts(3);
-  readonly addresses = this.ports.map((port) => `127.0.0.1:${port}`);
-  readonly running: readonly Running[];
+class Boxes extends RealBoxes {
+  readonly ports = this.addresses.map((box) => Number(box.split(":")[1]));
 
   constructor(folder: string, readonly consensus: Consensus, ...flags: string[]) {
-    const grid = join(folder, "grid.json");
+    super({ grid: join(folder, "grid.json"), supervised: true });
     const shard = { by: "key", into: shards };
     const tally = { type: "./tally.ts", boxes: this.addresses, consensus, shard };
-    Deno.writeTextFileSync(grid, JSON.stringify({ tally }));
+    this.writeFile(this.grid, { tally });
     Deno.writeTextFileSync(join(folder, "tally.ts"), source);
-    this.running = this.addresses.map((box, index) => {
-      const data = join(folder, `box${index + 1}`);
-      return new Running(["box", grid, box, "--supervised", "--data", data, ...flags]);
-    });
+    for (const [index, box] of this.addresses.entries()) {
+      this.startBox(box, "--data", join(folder, `box${index + 1}`), ...flags);
+    }
   }
 
   /** How many views or ballots the replicas of each group have noted. They need `--debug` for that. */
   elections(): number[] {
     const tried = new Map<string, Set<string>>();
     const note = /(\S+) (vr\.view_change\.started|paxos\.scout) (.*)/g;
-    for (const { stderr } of this.running) {
+    for (const { stderr } of this.running.values()) {
       for (const [, agent = "", event, detail = ""] of stderr.matchAll(note)) {
         const group = replicaPartOf(agent as AgentId)?.group ?? agent;
         // Two members may try the same round, and those are two ballots.
@@ -90,17 +88,12 @@ class Boxes implements AsyncDisposable {
     assertEquals(tried.size, shards, "every group has held an election");
     return [...tried].sort().map(([, elections]) => elections.size);
   }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const box of this.running) box.kill("SIGKILL");
-    await Promise.all(this.running.map((box) => box.end()));
-  }
 }
 
 /** Fills a new grid and kills it. */
 async function fill(folder: string, consensus: Consensus, records: number) {
   await using boxes = new Boxes(folder, consensus, "--new");
-  await Promise.all(boxes.running.map((box) => box.up()));
+  await boxes.up();
   const options = { boxes: boxes.addresses, retryMs: 2000, deadlineMs: patienceMs };
   await using client = new AgentClient({ agent: "tally", ...options });
   let keys = 0;
@@ -174,7 +167,7 @@ async function restart(filled: string, consensus: Consensus, records: number, bu
     );
     return isFine;
   } catch (error) {
-    for (const { stderr } of boxes.running) console.error(stderr.slice(-2000));
+    console.error(boxes.lastLines());
     throw error;
   }
 }

@@ -9,8 +9,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { AgentClient } from "../../client/agent_client.ts";
 import { seededRandom } from "../../core/random.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
 import { median, round } from "./support.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const { values: flags } = parseArgs({
   args: Deno.args,
@@ -82,14 +82,11 @@ async function rateOf(
 
 /** Each customer has 100 orders, which lie far apart. */
 async function startShop(stack: AsyncDisposableStack, size: number, index: keyof typeof indexes) {
-  const workspace = stack.use(new Workspace());
-  const [grid, box] = [workspace.file("bench.json"), `127.0.0.1:${freePorts(1)[0]}`];
-  Deno.writeTextFileSync(
-    workspace.file("order.js"),
-    codeWith(indexes[index]),
-  );
-  Deno.writeTextFileSync(grid, JSON.stringify({ orders: { type: "./order.js", box } }));
-  stack.use(new Running(["box", grid, box, "--new", "--supervised"]));
+  const site = stack.use(new RealBoxes({ boxes: 1, supervised: true }));
+  const [box = ""] = site.addresses;
+  site.writeFile("order.js", codeWith(indexes[index]));
+  site.writeFile(site.grid, { orders: { type: "./order.js", box } });
+  site.startBoxes("--new");
   const client = stack.use(new AgentClient({ agent: "orders", boxes: [box], deadlineMs: 60_000 }));
   const draw = (count: number) => Math.floor(random() * count);
   const set = (at: number) =>

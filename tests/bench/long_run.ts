@@ -3,8 +3,8 @@
 
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../client/agent_client.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
 import { cpuMicros } from "./support.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const workflow = `
 import { defineWorkflow } from "ovid";
@@ -23,23 +23,17 @@ export default defineWorkflow({
 
 for (const count of (Deno.args[0] ?? "1,3").split(",").map(Number)) {
   await using stack = new AsyncDisposableStack();
-  const workspace = stack.use(new Workspace());
-  const boxes = freePorts(count).map((port) => `127.0.0.1:${port}`);
+  const site = stack.use(new RealBoxes({ boxes: count, supervised: true }));
+  const boxes = site.addresses;
   const runs = {
     type: "./flow.js",
     activities: "./next.js",
     ...count === 1 ? { box: boxes[0] } : { boxes },
   };
-  const grid = workspace.file("bench.json");
-  Deno.writeTextFileSync(workspace.file("flow.js"), workflow);
-  Deno.writeTextFileSync(
-    workspace.file("next.js"),
-    "export default { next: (count) => count + 1 };",
-  );
-  Deno.writeTextFileSync(grid, JSON.stringify({ runs }));
-  const running = boxes.map((box) =>
-    stack.use(new Running(["box", grid, box, "--new", "--supervised"]))
-  );
+  site.writeFile("flow.js", workflow);
+  site.writeFile("next.js", "export default { next: (count) => count + 1 };");
+  site.writeFile(site.grid, { runs });
+  const running = site.startBoxes("--new");
   const client = stack.use(new AgentClient({ agent: "runs", boxes, deadlineMs: 600_000 }));
   const used = () => running.reduce((sum, { process }) => sum + cpuMicros(process.pid), 0) / 1000;
   const costOf = async (steps: number) => {

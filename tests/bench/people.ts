@@ -1,7 +1,7 @@
 // A large service on real boxes, for the benchmarks of operators' commands. Linux only.
 
 import { AgentClient } from "../../client/agent_client.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const code = `
 import { defineAgent } from "ovid";
@@ -42,15 +42,12 @@ export function megabytesOf(pid: number, field = "VmRSS"): number {
 }
 
 export function startPeople(stack: AsyncDisposableStack, boxCount: number) {
-  const workspace = stack.use(new Workspace());
-  const grid = workspace.file("bench.json");
-  const boxes = freePorts(boxCount).map((port) => `127.0.0.1:${port}`);
+  const site = stack.use(new RealBoxes({ boxes: boxCount, supervised: true }));
+  const boxes = site.addresses;
   const place = boxCount === 1 ? { box: boxes[0] } : { boxes };
-  Deno.writeTextFileSync(workspace.file("person.js"), code);
-  Deno.writeTextFileSync(grid, JSON.stringify({ people: { type: "./person.js", ...place } }));
-  const running = boxes.map((box) =>
-    stack.use(new Running(["box", grid, box, "--new", "--supervised"]))
-  );
+  site.writeFile("person.js", code);
+  site.writeFile(site.grid, { people: { type: "./person.js", ...place } });
+  const running = site.startBoxes("--new");
   const client = stack.use(new AgentClient({ agent: "people", boxes, deadlineMs: 60_000 }));
-  return { workspace, grid, boxes, running, client };
+  return { site, workspace: site.workspace, grid: site.grid, running, client };
 }

@@ -10,7 +10,6 @@ import { ClientLink } from "../../client/link.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { nativeTcp } from "../../transport/native_tcp.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
 import {
   Boxes,
   type Contender,
@@ -21,6 +20,7 @@ import {
   round,
   type Slice,
 } from "./support.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const clients = 64;
 const warmUpMs = 3000;
@@ -126,15 +126,12 @@ function group(name: string, batch: Record<string, number>): Contender {
 
 /** An agent that knows nothing of replication, on three boxes. Clients connect to the boxes that run it. */
 function agent(name: string, into: number): Contender {
-  const workspace = new Workspace().copy("examples", "guide", "10_one_word");
-  const grid = workspace.file("grid.json");
-  const boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
+  const site = new RealBoxes({ boxes: 3, supervised: true });
+  site.workspace.copy("examples", "guide", "10_one_word");
+  const boxes = site.addresses;
   const shard = into === 1 ? {} : { shard: { by: "name", into } };
-  Deno.writeTextFileSync(
-    grid,
-    JSON.stringify({ counter: { type: "./counter.ts", boxes, ...shard } }),
-  );
-  const running = boxes.map((box) => new Running(["box", grid, box, "--new", "--supervised"]));
+  site.writeFile(site.grid, { counter: { type: "./counter.ts", boxes, ...shard } });
+  const running = site.startBoxes("--new");
   const askers = Array.from(
     { length: clients },
     (_, index) => new Asker(index, boxes[index % Math.min(into, boxes.length)] ?? "", "counter"),
@@ -148,8 +145,7 @@ function agent(name: string, into: number): Contender {
     ),
     async [Symbol.asyncDispose]() {
       for (const { link } of askers) await link.close();
-      for (const box of running) await box[Symbol.asyncDispose]();
-      workspace[Symbol.dispose]();
+      await site[Symbol.asyncDispose]();
     },
   };
 }

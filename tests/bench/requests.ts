@@ -3,8 +3,8 @@
 // `deno run -A tests/bench/requests.ts [ROUNDS] [BOXES,..] [CALLS,..]`
 
 import { AgentClient } from "../../client/agent_client.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
 import { type Contender, measure, median, round, type Slice } from "./support.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const [rounds = [], boxCounts = [], callCounts = []] = ["9", "1,3", "1,64,1024"]
   .map((usual, index) => (Deno.args[index] ?? usual).split(",").map(Number));
@@ -17,14 +17,13 @@ const wantedRatio = 0.9;
 /** The my_counter.ts of a folder on so many boxes, with one client. */
 async function startCounter(name: string, folder: string[], count: number): Promise<Contender> {
   await using stack = new AsyncDisposableStack();
-  const grid = stack.use(new Workspace().copy(...folder)).file("bench.json");
-  const boxes = freePorts(count).map((port) => `127.0.0.1:${port}`);
+  const site = stack.use(new RealBoxes({ boxes: count, supervised: true }));
+  site.workspace.copy(...folder);
+  const boxes = site.addresses;
   const place = count === 1 ? { box: boxes[0] } : { boxes };
   const counter = { type: "./my_counter.ts", ...place };
-  Deno.writeTextFileSync(grid, JSON.stringify({ counter }));
-  const running = boxes.map((box) =>
-    stack.use(new Running(["box", grid, box, "--new", "--supervised"]))
-  );
+  site.writeFile(site.grid, { counter });
+  const running = site.startBoxes("--new");
   const client = stack.use(new AgentClient({ agent: "counter", boxes, deadlineMs: 60_000 }));
   const ask = () => client.ask({ type: "add", amount: 1 });
   await ask();

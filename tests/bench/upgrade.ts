@@ -3,8 +3,9 @@
 //
 //   deno run -A tests/bench/upgrade.ts [MEGABYTES ...]     default: 1, 10 and 100
 
-import { freePorts, ovid, Running, Workspace } from "../e2e/support.ts";
+import { ovid } from "../e2e/support.ts";
 import { Client, Service } from "../soak/kills.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 /** A counter with a Map beside it. A negative amount adds a megabyte, in entries of 200 characters. */
 const sourceOf = (version: number) => `
@@ -34,22 +35,17 @@ export default defineAgent({
 `;
 
 async function measure(megabytes: number): Promise<string> {
-  using workspace = new Workspace();
-  await using stack = new AsyncDisposableStack();
-  const boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
-  const grid = workspace.file("grid.json");
-  Deno.writeTextFileSync(grid, JSON.stringify({ counter: { type: "./heavy.ts", boxes } }));
-  const start = (box: string, version: number, ...flags: string[]) => {
-    Deno.writeTextFileSync(workspace.file("heavy.ts"), sourceOf(version));
-    return stack.use(new Running(["box", grid, box, "--supervised", ...flags]));
-  };
-  const running = boxes.map((box) => start(box, 1, "--new"));
-  const client = stack.use(new Client(boxes));
+  await using site = new RealBoxes({ supervised: true });
+  const { grid, addresses: boxes } = site;
+  site.writeFile(grid, { counter: { type: "./heavy.ts", boxes } });
+  site.writeFile("heavy.ts", sourceOf(1));
+  site.startBoxes("--new");
+  const client = site.adopt(new Client(boxes));
   for (let id = 1; id <= megabytes; id++) {
     await client.ask("counter", { type: "add", id, amount: -id }, (answer) => answer.id === id);
   }
   const service = new Service();
-  const counting = service.count(stack.use(new Client(boxes)));
+  service.count(site.adopt(new Client(boxes)));
   const longestDuring = async (work: () => Promise<unknown>) => {
     await service.goesOn("before");
     service.longestMs = 0;
@@ -57,12 +53,10 @@ async function measure(megabytes: number): Promise<string> {
     await service.goesOn("afterwards");
     return Math.round(service.longestMs);
   };
-  const stop = (at: number) => {
-    running[at]?.kill("SIGTERM");
-    return Promise.resolve(running[at]?.end());
-  };
+  const stop = (at: number) => site.stop(boxes[at] ?? "", "SIGTERM");
   const restart = async (at: number, version: number) => {
-    running[at] = start(boxes[at] ?? "", version);
+    site.writeFile("heavy.ts", sourceOf(version));
+    site.startBox(boxes[at] ?? "");
     await ovid(["status", grid, "--wait", "120000"]);
   };
   // A replica that has started again makes all compare their states.
@@ -76,8 +70,7 @@ async function measure(megabytes: number): Promise<string> {
   await stop(1);
   await restart(1, 2);
   const raising = await longestDuring(() => stop(2));
-  service.ended = true;
-  await counting;
+  await service.end();
   return `${megabytes} MB: comparing ${comparing} ms, moving ${moving} ms, raising the version ${raising} ms`;
 }
 

@@ -2,8 +2,8 @@
 // `deno run -A tests/bench/waiting.ts [QUESTIONS] [BOXES,..]`
 
 import { AgentClient } from "../../client/agent_client.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
 import { cpuMicros } from "./support.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const [[questions = 0] = [], boxCounts = []] = ["100000", "1,3"]
   .map((usual, index) => (Deno.args[index] ?? usual).split(",").map(Number));
@@ -37,15 +37,12 @@ const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 for (const count of boxCounts) {
   await using stack = new AsyncDisposableStack();
-  const workspace = stack.use(new Workspace());
-  const boxes = freePorts(count).map((port) => `127.0.0.1:${port}`);
+  const site = stack.use(new RealBoxes({ boxes: count, supervised: true }));
+  const boxes = site.addresses;
   const entry = { type: "./party.js", ...count === 1 ? { box: boxes[0] } : { boxes } };
-  const grid = workspace.file("bench.json");
-  Deno.writeTextFileSync(workspace.file("party.js"), agent);
-  Deno.writeTextFileSync(grid, JSON.stringify({ asker: entry, receiver: entry }));
-  const running = boxes.map((box) =>
-    stack.use(new Running(["box", grid, box, "--new", "--supervised"]))
-  );
+  site.writeFile("party.js", agent);
+  site.writeFile(site.grid, { asker: entry, receiver: entry });
+  const running = site.startBoxes("--new");
   const client = stack.use(new AgentClient({ agent: "asker", boxes, deadlineMs: 60_000 }));
   const used = () => running.reduce((sum, { process }) => sum + cpuMicros(process.pid), 0);
   let asked = 0;

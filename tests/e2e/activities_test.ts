@@ -3,7 +3,8 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { eventually } from "../eventually.ts";
-import { freePorts, ovid, Running, Workspace } from "./support.ts";
+import { ovid } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 const order = `import { defineAgent } from "ovid"; import { z } from "zod";
 const order = z.string();
@@ -42,23 +43,19 @@ export default {
   },
 };`;
 
-class Shop extends Workspace {
-  readonly boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
-  readonly first = this.boxes[0] ?? "";
-  readonly grid = this.file("grid.json");
+class Shop extends RealBoxes {
+  readonly first = this.addresses[0] ?? "";
 
   constructor() {
     super();
-    this.write("order.ts", order);
-    this.write("bank.ts", bank);
+    this.writeFile("order.ts", order);
+    this.writeFile("bank.ts", bank);
     this.place({ box: this.first });
   }
 
-  write = (name: string, text: string) => Deno.writeTextFileSync(this.file(name), text);
-
   place(where: object) {
     const orders = { type: "./order.ts", activities: "./bank.ts", ...where };
-    this.write("grid.json", JSON.stringify({ orders }));
+    this.writeFile("grid.json", JSON.stringify({ orders }));
   }
 
   async ask(message: { type: string; at?: number }, idempotencyKey?: string) {
@@ -77,26 +74,20 @@ class Shop extends Workspace {
       const log = await this.ask({ type: "get" });
       return log.length >= length && log;
     });
-
-  async run(...args: string[]) {
-    const { code, stdout, stderr } = await ovid(args);
-    assertEquals(code, 0, stdout + stderr);
-    return stdout;
-  }
 }
 
 const farAhead = Date.UTC(2100, 0);
 
 Deno.test("an answer, an alarm and an activity survive kill -9, a move to boxes, and a restore on fewer", async () => {
-  using shop = new Shop();
-  const { grid, first, boxes } = shop;
+  await using shop = new Shop();
+  const { grid, first, addresses: boxes } = shop;
   const place = () => shop.ask({ type: "place", at: farAhead }, "once");
   const assertPending = async () => {
-    const status = await shop.run("status", grid, "--wait=60000");
+    const status = await shop.fine("status", grid, "--wait=60000");
     assertStringIncludes(status, "1 activity, 1 alarm (next at 2100-01-01T00:00:00Z)");
     assert(/orders +activity charge +o1 .* the bank is closed/.test(status), status);
   };
-  await using single = new Running(["box", grid, first]);
+  await using single = shop.run("box", grid, first);
   const placed = await place();
   await eventually("a stray", () => single.stderr.includes('nothing awaits it: "a stray"'));
   await assertPending();
@@ -105,38 +96,41 @@ Deno.test("an answer, an alarm and an activity survive kill -9, a move to boxes,
   {
     shop.place({ box: first, boxes });
     await using running = new AsyncDisposableStack();
-    for (const box of boxes) running.use(new Running(["box", grid, box, "--new"]));
+    for (const box of boxes) running.use(shop.run("box", grid, box, "--new"));
     assertEquals(await place(), placed);
     await assertPending();
-    await shop.run("backup", grid, shop.file("saved"));
+    await shop.fine("backup", grid, shop.workspace.file("saved"));
   }
-  await shop.run("check", grid, "--data", shop.file("saved"));
-  Deno.removeSync(shop.file(".ovid"), { recursive: true });
+  await shop.fine("check", grid, "--data", shop.workspace.file("saved"));
+  Deno.removeSync(shop.workspace.file(".ovid"), { recursive: true });
   shop.place({ box: first, boxes: [first] });
-  await shop.run("restore", grid, shop.file("saved"));
-  shop.write("open", "");
-  await using _restored = new Running(["box", grid, first]);
+  await shop.fine("restore", grid, shop.workspace.file("saved"));
+  shop.writeFile("open", "");
+  await using _restored = shop.run("box", grid, first);
   assertEquals(await shop.log(3), [...placed, `o1 paid by ${placed[0]}`, "soon"]);
   assertEquals(await place(), placed);
-  assertStringIncludes(await shop.run("status", grid), "1 alarm (next at 2100-01-01T00:00:00Z)");
+  assertStringIncludes(await shop.fine("status", grid), "1 alarm (next at 2100-01-01T00:00:00Z)");
 });
 
 Deno.test("--watch reloads an agent with pending work, and its activities", async () => {
-  using shop = new Shop();
-  await using box = new Running(["box", shop.grid, shop.first, "--watch"]);
+  await using shop = new Shop();
+  await using box = shop.run("box", shop.grid, shop.first, "--watch");
   const [id] = await shop.ask({ type: "place", at: farAhead });
-  shop.write("order.ts", order.replace("ctx.append(value)", 'ctx.append("new " + value)'));
+  shop.writeFile("order.ts", order.replace("ctx.append(value)", 'ctx.append("new " + value)'));
   await eventually("the reload", () => /reloaded \S*order.ts for orders/.test(box.stderr));
-  shop.write("bank.ts", "export default {};");
+  shop.writeFile("bank.ts", "export default {};");
   await eventually("the refusal", () => box.stderr.includes("there is no function charge"));
-  shop.write("bank.ts", "export default { charge: (_, { idempotencyKey }) => idempotencyKey };");
+  shop.writeFile(
+    "bank.ts",
+    "export default { charge: (_, { idempotencyKey }) => idempotencyKey };",
+  );
   assertEquals(await shop.log(3), [id, `new ${id}`, "soon"]);
   assertEquals(await shop.ask({ type: "get" }), [id, `new ${id}`, "soon"]);
 });
 
 Deno.test("ovid box and ovid check refuse activities that cannot run", async () => {
-  using shop = new Shop();
-  shop.write("empty.ts", "export default {};");
+  await using shop = new Shop();
+  shop.writeFile("empty.ts", "export default {};");
   const cases: [object, string, string][] = [
     [{ activities: undefined }, 'has no "activities"', "there is no code for charge"],
     [{ activities: "./empty.ts" }, "there is no function charge", "there is no function charge"],
@@ -156,8 +150,8 @@ Deno.test("ovid box and ovid check refuse activities that cannot run", async () 
 });
 
 Deno.test("a sandboxed agent has requests, entities, alarms and durable questions", async () => {
-  using shop = new Shop();
-  shop.write(
+  await using shop = new Shop();
+  shop.writeFile(
     "order.ts",
     order.replace(/ {2}(activities|onResult):.*\n/g, "")
       .replace(
@@ -168,7 +162,7 @@ Deno.test("a sandboxed agent has requests, entities, alarms and durable question
       .replace("protocol: {", "protocol: { take: z.object({}), taken: z.object({}),")
       .replace("  on: {", '  onAnswer: { take: (_, __, ctx) => ctx.append("taken") }, on: {'),
   );
-  shop.write(
+  shop.writeFile(
     "stock.ts",
     `import { defineAgent } from "ovid"; import { z } from "zod";
     export default defineAgent({
@@ -182,16 +176,16 @@ Deno.test("a sandboxed agent has requests, entities, alarms and durable question
     sandbox: true,
     routes: { stock: ["stock"] },
   };
-  const stock = { type: "./stock.ts", box: shop.boxes[1] };
-  shop.write("grid.json", JSON.stringify({ orders, stock }));
+  const stock = { type: "./stock.ts", box: shop.addresses[1] };
+  shop.writeFile("grid.json", JSON.stringify({ orders, stock }));
   const at = Date.now() + 300;
   const place = () => shop.ask({ type: "place", at }, "once");
   {
-    await using _killed = new Running(["box", shop.grid, shop.first]);
+    await using _killed = shop.run("box", shop.grid, shop.first);
     assertEquals(await place(), []);
   }
-  await using _orders = new Running(["box", shop.grid, shop.first]);
-  await using _stock = new Running(["box", shop.grid, stock.box ?? ""]);
+  await using _orders = shop.run("box", shop.grid, shop.first);
+  await using _stock = shop.run("box", shop.grid, stock.box ?? "");
   assertEquals((await shop.log(2)).toSorted(), ["due", "taken"]);
   assertEquals(await place(), []);
 });

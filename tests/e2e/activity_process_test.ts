@@ -3,7 +3,8 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { eventually } from "../eventually.ts";
-import { freePorts, ovid, Running, Workspace } from "./support.ts";
+import { ovid, Running } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 const job = `import { defineAgent } from "ovid"; import { z } from "zod";
 export default defineAgent({
@@ -54,52 +55,48 @@ const acts = {
 };
 export default { work: async (key) => (await loaded, await acts[key](), "${version}") };`;
 
-class Jobs extends Workspace {
-  readonly boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
-  readonly first = this.boxes[0] ?? "";
-  readonly grid = this.file("grid.json");
+class Jobs extends RealBoxes {
+  readonly first = this.addresses[0] ?? "";
 
   constructor(activities: string) {
     super();
-    this.write("job.ts", job);
-    this.write("work.ts", activities);
+    this.writeFile("job.ts", job);
+    this.writeFile("work.ts", activities);
     this.place({ box: this.first });
   }
 
-  write = (name: string, text: string) => Deno.writeTextFileSync(this.file(name), text);
-
   place(entry: object) {
-    this.write(
+    this.writeFile(
       "grid.json",
       JSON.stringify({ jobs: { type: "./job.ts", activities: "./work.ts", ...entry } }),
     );
   }
 
   async go(key: string, agent = "jobs"): Promise<string> {
-    await using client = new AgentClient({ agent, boxes: this.boxes, deadlineMs: 60_000 });
+    await using client = new AgentClient({ agent, boxes: this.addresses, deadlineMs: 60_000 });
     return String((await client.ask({ type: "go", key })).said);
   }
 }
 
 for (const activitiesInBox of [false, true]) {
   Deno.test(`stray errors and exits of activities end nothing, also after a reload and a change, but a failed assertion ends ${activitiesInBox ? "the box" : "their process"}`, async () => {
-    using jobs = new Jobs(straying("first"));
+    await using jobs = new Jobs(straying("first"));
     jobs.place({ box: jobs.first, activitiesInBox });
-    await using box = new Running(["box", jobs.grid, jobs.first, "--watch"]);
+    await using box = jobs.run("box", jobs.grid, jobs.first, "--watch");
     for (const key of ["deno", "node", "named"]) {
       assertStringIncludes(await jobs.go(key), "Cannot call exit(7)");
     }
     for (const key of ["untraced", "closed", "all"]) assertEquals(await jobs.go(key), "first");
-    jobs.write("next.ts", straying("applied"));
+    jobs.writeFile("next.ts", straying("applied"));
     const { jobs: entry } = JSON.parse(Deno.readTextFileSync(jobs.grid));
-    jobs.write(
+    jobs.writeFile(
       "next.json",
       JSON.stringify({ jobs: entry, more: { ...entry, activities: "./next.ts" } }),
     );
-    const applied = await ovid(["apply", jobs.grid, jobs.file("next.json"), "--yes"]);
+    const applied = await ovid(["apply", jobs.grid, jobs.workspace.file("next.json"), "--yes"]);
     assertEquals(applied.code, 0, applied.stderr);
     assertEquals(await jobs.go("all", "more"), "applied");
-    jobs.write("work.ts", straying("reloaded"));
+    jobs.writeFile("work.ts", straying("reloaded"));
     await eventually("the reload", () => box.stderr.includes("reloaded"));
     assertEquals(await jobs.go("all"), "reloaded");
     for (const code of ["work.ts", "next.ts", "activity work of agent jobs"]) {
@@ -120,8 +117,8 @@ for (const activitiesInBox of [false, true]) {
 }
 
 Deno.test("a program that embeds a box keeps its own errors, and gets none of activities", async () => {
-  using jobs = new Jobs(straying("first"));
-  jobs.write(
+  await using jobs = new Jobs(straying("first"));
+  jobs.writeFile(
     "main.ts",
     `${strays}
     import { startBox } from "ovid/grid"; import { AgentClient } from "ovid/client";
@@ -139,7 +136,7 @@ Deno.test("a program that embeds a box keeps its own errors, and gets none of ac
     }
     Deno.exit(9);`,
   );
-  await using program = Running.program(jobs.file("main.ts"), [jobs.grid, jobs.first]);
+  await using program = Running.program(jobs.workspace.file("main.ts"), [jobs.grid, jobs.first]);
   assertEquals([(await program.end()).code, program.stdout], [9, "0\n7\n7\n14\n"], program.stderr);
 });
 
@@ -157,17 +154,16 @@ for (
   const [kind, target] of [["box", "box"], ["boxes", "box"], ["shard", "box"], ["boxes", "grid"]]
 ) {
   Deno.test(`with ${kind}, an attempt that ends after a SIGTERM to its ${target} does not run again`, async () => {
-    using jobs = new Jobs(gated);
+    await using jobs = new Jobs(gated);
     if (kind !== "box") {
       // On a busy machine the default timeout allows an election, after which the attempt must run again.
       jobs.place({
-        boxes: jobs.boxes,
+        boxes: jobs.addresses,
         electionTimeoutMs: 2000,
         ...kind === "shard" && { shard: { by: "key", into: 2 } },
       });
     }
-    await using running = new AsyncDisposableStack();
-    const grid = running.use(new Running(["box", jobs.grid, "--new"]));
+    const grid = jobs.run("box", jobs.grid, "--new");
     await grid.up();
     const said = jobs.go("a");
     const [, pid] = await eventually(
@@ -177,11 +173,11 @@ for (
     );
     Deno.kill(target === "box" ? Number(pid) : grid.process.pid, "SIGTERM");
     await eventually("the box waits", () => grid.stderr.includes("for running activities: 1"));
-    jobs.write("open", "");
+    jobs.writeFile("open", "");
     let last = grid;
     if (kind === "box" || target === "grid") {
       assertEquals((await grid.end()).code, 143);
-      last = running.use(new Running(["box", jobs.grid]));
+      last = jobs.run("box", jobs.grid);
     } else await eventually("its end", () => grid.stderr.includes("was ended by SIGTERM"));
     assertEquals(await said, pid, grid.stderr);
     assert(await jobs.go("a") !== pid);

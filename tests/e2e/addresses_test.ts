@@ -10,12 +10,12 @@ Deno.test("ovid gobby and ovid trace reach boxes where --at says", async () => {
   const ports = freePorts(own.length);
   const at = `--at=${own.map((box, index) => `${box}=localhost:${ports[index]}`).join(",")}`;
   await using _grid = new Running(["box", boxes.grid, "--new", at], { cwd: boxes.workspace.path });
-  const put = await boxes.run(["--timeout", "60000", at, "put", "colour", "blue"]);
+  const put = await boxes.gobby(["--timeout", "60000", at, "put", "colour", "blue"]);
   assertEquals(put.code, 0, put.stderr);
-  const get = await boxes.run(["get", "colour"].concat(at));
+  const get = await boxes.gobby(["get", "colour"].concat(at));
   assertStringIncludes(get.stdout, "blue", get.stderr);
   const trace = await ovid(["trace", boxes.grid, "--count", "1", at]);
   assertEquals([trace.code, trace.stdout.split("\n").length], [0, 2], trace.stderr);
-  const unreachable = await boxes.run(["get", "colour", "--timeout", "200"]);
+  const unreachable = await boxes.gobby(["get", "colour", "--timeout", "200"]);
   assertEquals(unreachable.code, 1);
 });

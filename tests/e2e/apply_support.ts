@@ -7,11 +7,11 @@ import { ifThere } from "../../box/if_there.ts";
 import type { BoxId } from "../../core/id.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import type { Json } from "../../core/data/data.ts";
-import { History } from "../../sim/checker/history.ts";
-import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.ts";
 import type { Model } from "../../sim/checker/model.ts";
 import { eventually } from "../eventually.ts";
-import { freePorts, type Outcome, ovid, Running, Workspace } from "./support.ts";
+import { type Outcome, ovid } from "./support.ts";
+import { Load } from "./load.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 /** The type of the keyed counter in a {@linkcode Site}. */
 export const counterType = "./counter.ts";
@@ -57,31 +57,17 @@ export default defineAgent({
 export type Agents = Readonly<Record<string, Readonly<Record<string, Json>>>>;
 
 /** A folder with grid files and the counter, and the processes that run there. */
-export class Site implements AsyncDisposable {
-  readonly workspace = new Workspace();
-  /** Free addresses. */
-  readonly boxes: readonly string[];
-  /** The process that was started last for each box. */
-  readonly running = new Map<string, Running>();
-  readonly #all: [name: string, Running][] = [];
+export class Site extends RealBoxes {
+  readonly boxes: readonly string[] = this.addresses;
 
   constructor(boxes: number) {
-    this.boxes = freePorts(boxes).map((port) => `127.0.0.1:${port}`);
-    Deno.writeTextFileSync(this.workspace.file("counter.ts"), counterSource);
+    super({ boxes, supervised: true });
+    this.writeFile("counter.ts", counterSource);
   }
 
   /** Writes a grid file, and returns its path. */
   write(name: string, agents: Agents, more: object = {}): string {
-    const path = this.workspace.file(`${name}.json`);
-    Deno.writeTextFileSync(path, JSON.stringify({ agents, ...more }, undefined, 2));
-    return path;
-  }
-
-  /** Starts the program, which runs until the site is disposed of. */
-  run(...args: string[]): Running {
-    const running = new Running(args, { cwd: this.workspace.path });
-    this.#all.push([args.join(" "), running]);
-    return running;
+    return this.writeFile(`${name}.json`, JSON.stringify({ agents, ...more }, undefined, 2));
   }
 
   /** Runs the program to its end. */
@@ -91,27 +77,7 @@ export class Site implements AsyncDisposable {
 
   /** Starts boxes, and waits until they are up. */
   async start(grid: string, boxes: readonly string[], ...flags: string[]): Promise<void> {
-    await Promise.all(boxes.map((box) => {
-      const running = this.run("box", grid, box, "--supervised", ...flags);
-      this.running.set(box, running);
-      return running.up();
-    }));
-  }
-
-  async kill(box: string): Promise<void> {
-    await this.running.get(box)?.[Symbol.asyncDispose]();
-    this.running.delete(box);
-  }
-
-  /** What all processes have printed, for the message of a failure. */
-  get logs(): string {
-    return this.#all.map(([name, { stdout, stderr }]) => `$ ovid ${name}\n${stdout}${stderr}`)
-      .join("\n");
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#all.map(([, running]) => running[Symbol.asyncDispose]()));
-    this.workspace[Symbol.dispose]();
+    await Promise.all(boxes.map((box) => this.runAs(box, "box", grid, box, ...flags).up()));
   }
 }
 
@@ -240,58 +206,24 @@ const model: Model<number> = {
   }),
 };
 
-/** Clients that count and read all the time. */
-class Load {
-  readonly history = new History(20_000_000);
-  /** The acknowledged counts of each key. */
-  readonly added = new Map<string, number>();
-  readonly #answered: number[];
-  readonly #loops: Promise<void>[];
-  longestMs = 0;
-  #failure: unknown;
-  #isOver = false;
-
-  constructor(clients: readonly Counting[], thinkMs: number) {
-    this.#answered = clients.map(() => 0);
-    this.#loops = clients.map((client, index) =>
-      this.#count(client, index, thinkMs).catch((error) => void (this.#failure ??= error))
-    );
-  }
-
-  get answered(): number {
-    return this.#answered.reduce((a, b) => a + b);
-  }
-
-  /** Waits until each client has got further answers. */
-  async goesOn(when: string): Promise<void> {
-    const before = [...this.#answered];
-    await eventually(`all clients get answers ${when}`, () => {
-      if (this.#failure !== undefined) throw this.#failure;
-      return before.every((count, index) => (this.#answered[index] ?? 0) >= count + 5);
-    });
-  }
-
-  async end(): Promise<void> {
-    this.#isOver = true;
-    await Promise.all(this.#loops);
-    if (this.#failure !== undefined) throw this.#failure;
-  }
-
-  async #count(client: Counting, index: number, thinkMs: number): Promise<void> {
-    for (let turn = 0; !this.#isOver; turn++) {
+/** Lets clients count and read all the time. Returns the acknowledged counts of each key, which grow with the load. */
+function keepCounting(load: Load, clients: readonly Counting[]): ReadonlyMap<string, number> {
+  const added = new Map<string, number>();
+  for (const [index, client] of clients.entries()) {
+    load.addClient((turn) => {
       const key = keys[(index + 7 * turn) % keys.length] ?? "";
       const kind = turn % 5 === 4 ? "total" : "add";
-      const startedAt = performance.now();
-      const call = this.history.invoke(`c${index}`, [kind, key], Math.floor(1000 * startedAt));
-      const total = await client[kind](key);
-      const now = performance.now();
-      this.history.answer(call, total, Math.ceil(1000 * now));
-      this.longestMs = Math.max(this.longestMs, now - startedAt);
-      if (kind === "add") this.added.set(key, (this.added.get(key) ?? 0) + 1);
-      this.#answered[index] = turn + 1;
-      if (thinkMs > 0) await new Promise((resolve) => setTimeout(resolve, thinkMs));
-    }
+      return {
+        operation: [kind, key],
+        async send() {
+          const total = await client[kind](key);
+          if (kind === "add") added.set(key, (added.get(key) ?? 0) + 1);
+          return total;
+        },
+      };
+    });
   }
+  return added;
 }
 
 const ballastOf = (index: number) => `${index}:`.padEnd(1000, index.toString(36));
@@ -329,7 +261,8 @@ async function runAt(site: Site, options: TrialOptions): Promise<Measured[]> {
   const auditor = stack.use(connect(first));
   const entities = Math.round(1000 * megabytes);
   await forBallast(entities, (key, text) => auditor.store(key, text));
-  const load = new Load(Array.from({ length: count }, () => stack.use(connect(first))), thinkMs);
+  const load = new Load({ thinkMs });
+  const counts = keepCounting(load, Array.from({ length: count }, () => stack.use(connect(first))));
   const measured: Measured[] = [];
   for (const [index, step] of steps.entries()) {
     const next = site.write(`v${index + 1}`, step.agents);
@@ -338,9 +271,8 @@ async function runAt(site: Site, options: TrialOptions): Promise<Measured[]> {
   }
   await load.end();
 
-  const verdict = checkLinearizable(load.history.calls(), model);
-  assertEquals(verdict.kind, "linearizable", verdictLines(verdict).join("\n"));
-  for (const [key, added] of load.added) {
+  load.assertLinearizable(model);
+  for (const [key, added] of counts) {
     assertEquals(await auditor.total(key), added, `the total of ${key} is what was acknowledged`);
   }
   await forBallast(
@@ -365,8 +297,8 @@ async function change(
   await Promise.all(boxes.filter((box) => !old.includes(box)).map(start));
   await load.goesOn("before the change");
   const bytesBefore = old.map((box) => bytesIn(dataFolder(from, box as BoxId)));
-  const [answered, startedAt] = [load.answered, performance.now()];
-  load.longestMs = 0;
+  const [answered, startedAt] = [load.answers, performance.now()];
+  load.slowestCallMs = 0;
   const startApply = () => site.run("apply", from, to, "--yes", "--delete-data");
   let apply = startApply();
   for (const { who, after } of kills) {
@@ -391,9 +323,9 @@ async function change(
   await new Promise((resolve) => setTimeout(resolve, afterMs));
   const bytesAfter = boxes.map((box) => bytesIn(dataFolder(to, box as BoxId)));
   return {
-    pauseMs: load.longestMs,
+    pauseMs: load.slowestCallMs,
     applyMs,
-    answered: load.answered - answered,
+    answered: load.answers - answered,
     bytesBefore,
     bytesAfter,
   };

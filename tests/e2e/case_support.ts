@@ -1,15 +1,14 @@
 // Shared code of the exact cases on real processes: the boxes of a test's grid, each a process, with links between them
 // on which mail is lost or late if the case wants it.
 
-import { parseBox } from "../../core/config/address.ts";
 import type { Json } from "../../core/data/data.ts";
 import { compareBytes } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
-import { dataFolder } from "../../box/admin/folders.ts";
 import { formatControl } from "../../cli/shell/terminal.ts";
 import { FaultyWay, type MailFaults, type Toll } from "./faulty_way.ts";
-import { freePorts, Running, Workspace } from "./support.ts";
+import type { Running } from "./support.ts";
 import { eventually } from "../eventually.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 /** A generous time limit: a case should not fail because the machine is busy. */
 export const withinMs = 120_000;
@@ -33,17 +32,8 @@ export interface CaseAgent {
   readonly routes?: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-/** The addresses of this many boxes. */
-export function freeBoxes(count: number): string[] {
-  return freePorts(count).map((port) => `127.0.0.1:${port}`);
-}
-
 /** See the top of this file. */
-export class CaseBoxes implements AsyncDisposable {
-  readonly workspace = new Workspace();
-  readonly grid: string = this.workspace.file("case.json");
-  readonly boxes: readonly string[];
-  readonly running = new Map<string, Running>();
+export class CaseBoxes extends RealBoxes {
   /** How much mail between boxes was lost or late. */
   readonly toll: Toll = { lost: 0, late: 0 };
   /** The links by dialling box, then by dialled box. */
@@ -54,15 +44,18 @@ export class CaseBoxes implements AsyncDisposable {
   #fallen: string | undefined;
 
   constructor(agents: Readonly<Record<string, CaseAgent>>, faults?: MailFaults) {
+    const boxes = [...new Set(Object.values(agents).map(({ box }) => box))];
+    super({ boxes, grid: "case.json", supervised: true });
     const withRoutes = Object.entries(agents).map(([id, agent]) => [id, { routes: {}, ...agent }]);
-    Deno.writeTextFileSync(this.grid, JSON.stringify(Object.fromEntries(withRoutes)));
+    this.writeFile(this.grid, Object.fromEntries(withRoutes));
     this.#ids = new Map(Object.entries(agents).toReversed().map(([id, { box }]) => [box, id]));
-    this.boxes = [...new Set(Object.values(agents).map(({ box }) => box))];
     if (faults === undefined) return;
-    for (const from of this.boxes) {
+    for (const from of boxes) {
       // A box dials the boxes whose ids sort below its own.
-      const dialled = this.boxes.filter((to) => compareBytes(to, from) < 0);
-      const ways = dialled.map((to) => [to, this.wayTo(to, faults, this.toll)] as const);
+      const dialled = boxes.filter((to) => compareBytes(to, from) < 0);
+      const ways = dialled.map((to) =>
+        [to, this.adopt(this.wayTo(to, faults, this.toll))] as const
+      );
       this.#ways.set(from, new Map(ways));
     }
   }
@@ -78,16 +71,14 @@ export class CaseBoxes implements AsyncDisposable {
     return new FaultyWay({ target: Number(box.split(":")[1]), faults, toll, random });
   }
 
-  /** Starts a box. Supervised, it ends with this process, however that ends. */
+  /** Starts a box, whose links take the faulty ways. */
   start(box: string, ...flags: readonly string[]): Running {
     const detours = Array.from(
       this.#ways.get(box) ?? [],
       ([to, { port }]) => `${to}=127.0.0.1:${port}`,
     );
     const at = detours.length === 0 ? [] : ["--at", detours.join(",")];
-    const args = ["box", this.grid, box, "--supervised", ...at, ...flags];
-    const running = new Running(args, { cwd: this.workspace.path });
-    this.running.set(box, running);
+    const running = this.startBox(box, ...at, ...flags);
     running.process.status.then(({ code, signal }) => {
       // A box that is killed on purpose ends by a signal.
       if (signal === null && code !== 0) {
@@ -95,11 +86,6 @@ export class CaseBoxes implements AsyncDisposable {
       }
     });
     return running;
-  }
-
-  /** What a box has logged since it was started. */
-  logOf(box: string): string {
-    return this.running.get(box)?.stderr ?? "";
   }
 
   /** How often a box has logged `words`. */
@@ -110,12 +96,6 @@ export class CaseBoxes implements AsyncDisposable {
   /** Types a line at the terminal of a box's agent. */
   async type(box: string, line: string): Promise<void> {
     await this.running.get(box)?.type(formatControl({ line }));
-  }
-
-  /** Kills a box with SIGKILL. */
-  async kill(box: string): Promise<void> {
-    await this.running.get(box)?.[Symbol.asyncDispose]();
-    this.running.delete(box);
   }
 
   /** Waits for a condition that the case must reach. */
@@ -146,14 +126,6 @@ export class CaseBoxes implements AsyncDisposable {
   }
 
   #pathOf(box: string, path: string): string {
-    return `${dataFolder(this.grid, parseBox(box))}/files/${path}`;
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(Array.from(this.running.keys(), (box) => this.kill(box)));
-    for (const ways of this.#ways.values()) {
-      for (const way of ways.values()) await way[Symbol.asyncDispose]();
-    }
-    this.workspace[Symbol.dispose]();
+    return `${this.folderOf(box)}/files/${path}`;
   }
 }

@@ -8,32 +8,22 @@ import { shareFolder } from "../../box/admin/shared_folder.ts";
 import { natsForTests } from "../rigs/nats_server.ts";
 import { Proposer } from "../rigs/proposer.ts";
 import { eventually } from "../eventually.ts";
-import { freePorts, ovid, Running, Workspace } from "./support.ts";
+import { ovid, type Running } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
-class Site extends Workspace {
-  readonly boxes = freePorts(4).map((port) => `127.0.0.1:${port}`);
-  readonly running = new Map<string, Running>();
-
+class Site extends RealBoxes {
   constructor() {
-    super();
-    this.copy("examples", "embedded");
+    super({ boxes: 4 });
+    this.workspace.copy("examples", "embedded");
   }
 
-  grid(name: string, agents: object, more = {}) {
-    Deno.writeTextFileSync(this.file(name), JSON.stringify({ agents, ...more }));
+  loadGrid(name: string, agents: object, more = {}) {
     // Only the boxes run sandboxes.
-    return loadGrid(this.file(name), { sandbox: "ignored" });
+    return loadGrid(this.writeFile(name, { agents, ...more }), { sandbox: "ignored" });
   }
 
   start(file: string, box = "", ...flags: string[]): Running {
-    const running = new Running(["box", this.file(file), ...box === "" ? [] : [box], ...flags]);
-    this.running.set(box, running);
-    return running;
-  }
-
-  async [Symbol.asyncDispose]() {
-    for (const running of this.running.values()) await running[Symbol.asyncDispose]();
-    this[Symbol.dispose]();
+    return this.runAs(box, "box", this.workspace.file(file), ...box === "" ? [] : [box], ...flags);
   }
 }
 
@@ -56,9 +46,9 @@ const says = (running: Running, text: string) =>
 
 Deno.test("a change is finished though a box is killed whenever it enters a stage", async () => {
   await using site = new Site();
-  const [a, b, c] = site.boxes;
-  const old = await site.grid("old.json", { stays: list(a), moves: list(b), goes: list(b) });
-  const next = await site.grid("next.json", {
+  const [a, b, c] = site.addresses;
+  const old = await site.loadGrid("old.json", { stays: list(a), moves: list(b), goes: list(b) });
+  const next = await site.loadGrid("next.json", {
     stays: list(a),
     moves: list(c),
     group: list([a, c]),
@@ -96,15 +86,15 @@ Deno.test("a change is finished though a box is killed whenever it enters a stag
   assertEquals(await add("moves", [c], "x"), ["moves", "x"]);
   assertEquals(await add("group", [a, c], "x"), ["x"]);
   await says(site.running.get(b), "was removed in version 1");
-  const manifest = site.file(`.ovid/next/${b.replace(":", "_")}/journal/agents.json`);
+  const manifest = site.workspace.file(`.ovid/next/${b.replace(":", "_")}/journal/agents.json`);
   assertEquals(Object.keys(JSON.parse(Deno.readTextFileSync(manifest))), ["$version", "$checksum"]);
 });
 
 Deno.test("ovid box GRID starts the boxes that a change needs, stops the removed, and remembers", async () => {
   await using site = new Site();
-  const [a, b, c, d] = site.boxes;
-  const old = await site.grid("old.json", { stays: list(a), moves: list(b) });
-  const next = await site.grid("next.json", { stays: list(a), moves: list(c), more: list(d) });
+  const [a, b, c, d] = site.addresses;
+  const old = await site.loadGrid("old.json", { stays: list(a), moves: list(b) });
+  const next = await site.loadGrid("next.json", { stays: list(a), moves: list(c), more: list(d) });
   const first = site.start("old.json");
   await add("moves", [b], "red");
   // This one is started by hand, before it can know the secret.
@@ -126,7 +116,7 @@ Deno.test("ovid box GRID starts the boxes that a change needs, stops the removed
   assertEquals(await add("more", [d], "blue"), ["green", "blue"]);
   await says(second, "old.json is older than the running grid");
   assert(!second.stderr.includes(`${b} |`), second.stderr);
-  const checked = await ovid(["check", next.path, "--data", site.file(".ovid/next")]);
+  const checked = await ovid(["check", next.path, "--data", site.workspace.file(".ovid/next")]);
   assertEquals(checked.code, 0, checked.stdout + checked.stderr);
   second.kill("SIGTERM");
   await second.end();
@@ -154,13 +144,13 @@ export default defineAgent({
 
 Deno.test("a change starts, restarts and removes agents in sandboxes, which reach no config agent", async () => {
   await using site = new Site();
-  const [a] = site.boxes;
+  const [a] = site.addresses;
   const own = (word: string) => ({ type: "./greeter.ts", box: a, sandbox: true, attrs: { word } });
   const greet = async (to = "") => (await ask("greeter", [a], { type: "greet", to })).text;
-  Deno.writeTextFileSync(site.file("greeter.ts"), greeter);
-  const plain = await site.grid("plain.json", { list: list(a) });
-  const hello = await site.grid("hello.json", { list: list(a), greeter: own("hello") });
-  const hi = await site.grid("hi.json", { list: list(a), greeter: own("hi") });
+  Deno.writeTextFileSync(site.workspace.file("greeter.ts"), greeter);
+  const plain = await site.loadGrid("plain.json", { list: list(a) });
+  const hello = await site.loadGrid("hello.json", { list: list(a), greeter: own("hello") });
+  const hi = await site.loadGrid("hi.json", { list: list(a), greeter: own("hi") });
   const box = site.start("hello.json", a);
   assertEquals(await greet(`ovid.steward/${a}`), "hello 1");
   assertEquals((await new Proposer(hello, hi).report(a)).disk, undefined);
@@ -168,9 +158,9 @@ Deno.test("a change starts, restarts and removes agents in sandboxes, which reac
   assertEquals(await greet(), "hi 2");
   await new Proposer(hi, plain).apply();
 
-  Deno.renameSync(site.file("greeter.ts"), site.file("away.ts"));
+  Deno.renameSync(site.workspace.file("greeter.ts"), site.workspace.file("away.ts"));
   assertStringIncludes((await new Proposer(plain, hi).prepare(a)).problem, "greeter.ts");
-  Deno.renameSync(site.file("away.ts"), site.file("greeter.ts"));
+  Deno.renameSync(site.workspace.file("away.ts"), site.workspace.file("greeter.ts"));
   await new Proposer(plain, hi).apply();
   assertEquals(await greet(), "hi 1");
   assert(!/ERROR|WARN|dropped/.test(box.stderr), box.stderr);
@@ -183,10 +173,10 @@ Deno.test({
   ignore: nats === undefined,
   async fn() {
     await using site = new Site();
-    const [a, b] = site.boxes;
+    const [a, b] = site.addresses;
     const links = { nats: nats.url };
-    const old = await site.grid("old.json", { list: list(b) }, { links });
-    const next = await site.grid("next.json", { list: list(a), more: list(b) }, { links });
+    const old = await site.loadGrid("old.json", { list: list(b) }, { links });
+    const next = await site.loadGrid("next.json", { list: list(a), more: list(b) }, { links });
     site.start("old.json", b);
     await add("list", [b], "red");
     await says(site.start("next.json", a), "stands by");

@@ -3,27 +3,21 @@
 import { assertEquals, assertNotEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "../../client/agent_client.ts";
 import { delayedBy, Proxy } from "../rigs/proxy.ts";
-import { Workspace } from "./support.ts";
-import { ThreeBoxes } from "./three_boxes.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 Deno.test("boxes that are far apart keep their leader and their data while their times change", async () => {
-  await using stack = new AsyncDisposableStack();
-  const workspace = stack.use(new Workspace().copy("examples", "own_agent"));
-  const three = new ThreeBoxes(workspace.file("grid.json"));
+  await using three = new RealBoxes();
+  three.workspace.copy("examples", "own_agent");
   const { addresses: boxes, grid } = three;
   const routes = boxes.map((box) => {
-    const proxy = stack.use(new Proxy(Number(box.split(":")[1]), { intercept: delayedBy(80) }));
+    const proxy = three.adopt(new Proxy(Number(box.split(":")[1]), { intercept: delayedBy(80) }));
     return `${box}=127.0.0.1:${proxy.port}`;
   });
-  stack.use(three);
   const start = (index: number, ...flags: string[]) =>
-    three.start(boxes[index], `--at=${routes.toSpliced(index, 1)}`, ...flags);
+    three.startBox(boxes[index], `--at=${routes.toSpliced(index, 1)}`, ...flags);
   const write = (times: object) =>
-    Deno.writeTextFileSync(
-      grid,
-      JSON.stringify({ counter: { type: "./my_counter.ts", boxes, ...times } }),
-    );
-  const client = stack.use(new AgentClient({ agent: "counter", boxes, deadlineMs: 30_000 }));
+    three.writeFile(grid, { counter: { type: "./my_counter.ts", boxes, ...times } });
+  const client = three.adopt(new AgentClient({ agent: "counter", boxes, deadlineMs: 30_000 }));
   let total = 0;
   const add = async () =>
     assertEquals((await client.ask({ type: "add", amount: 1 })).total, ++total);
@@ -34,7 +28,7 @@ Deno.test("boxes that are far apart keep their leader and their data while their
   await add();
   const before = await three.views();
   write({ electionTimeoutMs: 1500, leaseMs: 0 });
-  assertStringIncludes(await three.ovid("apply", grid, "--yes"), "set leaseMs of counter to 0");
+  assertStringIncludes(await three.fine("apply", grid, "--yes"), "set leaseMs of counter to 0");
   while (total < 5) await add();
   assertEquals(await three.views(), before);
 

@@ -2,23 +2,23 @@
 
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { eventually } from "../eventually.ts";
-import { freePorts, Running, Workspace } from "./support.ts";
+import { freePorts, type Running } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 const token = "correct-horse-battery";
 
 /** A box with a group of one, its client and a gateway. */
-class Gateway implements AsyncDisposable {
-  readonly #workspace = new Workspace();
+class Gateway extends RealBoxes {
   readonly box: Running;
   readonly port: number;
   readonly url: string;
 
   constructor() {
-    const [boxPort = 0, port = 0] = freePorts(2);
-    const box = `127.0.0.1:${boxPort}`;
+    super({ boxes: 1 });
+    const [box = ""] = this.addresses;
+    const [port = 0] = freePorts(1);
     const servers = ["s"];
     const replicas = ["r"];
-    const grid = this.#workspace.file("gateway.json");
     const machine = "gobby_service";
     const agents = {
       s: { type: "gobby_server", box, attrs: { servers, group: "group" } },
@@ -27,8 +27,8 @@ class Gateway implements AsyncDisposable {
       c: { type: "gobby_client", box, attrs: { servers } },
       g: { type: "gobby_gateway", box, attrs: { client: "c", port, token } },
     };
-    Deno.writeTextFileSync(grid, JSON.stringify(agents));
-    this.box = new Running(["box", grid, box], { cwd: this.#workspace.path });
+    this.writeFile(this.grid, agents);
+    this.box = this.startBox(box);
     this.port = port;
     this.url = `http://127.0.0.1:${port}`;
   }
@@ -81,11 +81,6 @@ class Gateway implements AsyncDisposable {
     }
     connection.close();
     return answer;
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.box[Symbol.asyncDispose]();
-    this.#workspace[Symbol.dispose]();
   }
 }
 

@@ -6,8 +6,9 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { GobbyClient } from "../../client/gobby.ts";
 import { RefusedError } from "../../client/gobby_error.ts";
 import { searchSize } from "../rigs/search_size.ts";
-import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide, withinMs } from "./case_support.ts";
+import { type CaseAgent, CaseBoxes, sideBySide, withinMs } from "./case_support.ts";
 import type { FaultyWay, MailFaults, Toll } from "./faulty_way.ts";
+import { freeBoxes } from "./real_boxes.ts";
 
 /** How often each client increments the number, which starts at 1. */
 const increments = 50;
@@ -51,7 +52,7 @@ class Gobby implements AsyncDisposable {
 
   constructor(servers: number, { between, outside }: GobbyFaults = {}) {
     this.boxes = new CaseBoxes(gobbyGrid(servers), between);
-    for (const [index, box] of this.boxes.boxes.entries()) {
+    for (const [index, box] of this.boxes.addresses.entries()) {
       this.boxes.start(box, "--new");
       const way = outside === undefined ? undefined : this.boxes.wayTo(box, outside, this.toll);
       this.#servers[`s${index + 1}`] = way === undefined ? box : `127.0.0.1:${way.port}`;

@@ -71,7 +71,7 @@ async function statesOf(gobby: GobbyClient): Promise<string[]> {
 }
 
 const changeMembers = (boxes: GobbyBoxes, ...args: string[]) =>
-  boxes.run(["members", ...args, "--timeout", "20000"]);
+  boxes.gobby(["members", ...args, "--timeout", "20000"]);
 
 for (const engine of ["paxos_member", "vr_replica"]) {
   Deno.test({
@@ -153,7 +153,7 @@ Deno.test("ovid gobby members says what is wrong with a change", async () => {
       "locks/r2",
     ]]
   ) {
-    assertEquals((await boxes.run(["members", ...args])).code, 2, args.join(" "));
+    assertEquals((await boxes.gobby(["members", ...args])).code, 2, args.join(" "));
   }
 });
 
@@ -169,11 +169,11 @@ Deno.test("ovid gobby says what is wanted where nothing runs, and no file is the
       [["restore", "nowhere"], 'Cannot restore "nowhere": there is no such file'],
     ] as const
   ) {
-    const { code, stdout, stderr } = await boxes.run(args);
+    const { code, stdout, stderr } = await boxes.gobby(args);
     assertEquals([code, stdout], [1, ""]);
     assertStringIncludes(stderr, wanted);
   }
-  const { code, stderr } = await boxes.run([], "get a --timeout 200\n");
+  const { code, stderr } = await boxes.gobby([], "get a --timeout 200\n");
   assertEquals([code, stderr], [
     1,
     "Cannot use --timeout at the prompt, expected ovid gobby GRID --timeout MS\n",

@@ -1,28 +1,26 @@
 // Shared code of the tests of Gobby on real processes: the example's three boxes, on free ports.
 
 import { GobbyClient, type GobbyClientOptions } from "../../client/gobby.ts";
-import { dataFolder } from "../../box/admin/folders.ts";
-import { parseBox } from "../../core/config/address.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import { type Outcome, ovid, Running, Workspace } from "./support.ts";
+import { type Outcome, ovid } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 /** The example's lease, and how long a round for it may take: they bound the outage after a kill. */
 export const leaseMs = 1000;
 export const roundMs = 200;
 
-/** The boxes of examples/gobby, each a process. */
-export class GobbyBoxes implements AsyncDisposable {
-  readonly workspace = new Workspace().copy("examples", "gobby");
-  readonly grid: string;
+/** The boxes of examples/gobby, each a process that is named after its server. */
+export class GobbyBoxes extends RealBoxes {
   /** The servers, and the addresses of their boxes. */
   readonly servers: Readonly<Record<string, string>>;
   /** The replicas that keep their data, and the addresses of their boxes. */
   readonly replicas: Readonly<Record<string, string>>;
-  readonly running = new Map<string, Running>();
+  readonly #started = new Set<string>();
 
   /** @param options Which grid of the example to use, and the type of its replicas, if not that of the grid. */
   constructor({ file = "grid.json", engine = "paxos_member" } = {}) {
-    this.grid = this.workspace.file(file);
+    super({ boxes: [], grid: file, supervised: true });
+    this.workspace.copy("examples", "gobby");
     const { grid } = parseGrid(Deno.readTextFileSync(this.grid), file);
     const agents = Array.from(grid?.agents ?? [], ([id, { type, box, attrs }]) => {
       return { id, type: type === "paxos_member" ? engine : type, box, attrs };
@@ -42,10 +40,9 @@ export class GobbyBoxes implements AsyncDisposable {
 
   /** Starts the box of a server, with these flags; with `--new` the first time. */
   start(server: string, ...flags: string[]): void {
-    if (!this.running.has(server)) flags.push("--new");
-    // Supervised, it ends with this process, however that ends.
-    const args = ["box", this.grid, this.servers[server] ?? "", "--supervised", ...flags];
-    this.running.set(server, new Running(args, { cwd: this.workspace.path }));
+    if (!this.#started.has(server)) flags.push("--new");
+    this.#started.add(server);
+    this.runAs(server, "box", this.grid, this.servers[server] ?? "", ...flags);
   }
 
   startAll(): this {
@@ -53,20 +50,13 @@ export class GobbyBoxes implements AsyncDisposable {
     return this;
   }
 
-  /** Kills the box of a server with SIGKILL. */
-  async kill(server: string): Promise<void> {
-    await this.running.get(server)?.[Symbol.asyncDispose]();
-  }
-
-  /** Deletes everything that the box of a server has on its disk. */
-  async loseDisk(server: string): Promise<void> {
-    const folder = dataFolder(this.grid, parseBox(this.servers[server] ?? ""));
-    await Deno.remove(folder, { recursive: true });
+  override folderOf(server: string): string {
+    return super.folderOf(this.servers[server] ?? "");
   }
 
   /** Whether the box of a server has started. */
   isUp(server: string): boolean {
-    return this.running.get(server)?.stderr.includes("up, seed") ?? false;
+    return this.logOf(server).includes("up, seed");
   }
 
   client(options: Omit<GobbyClientOptions, "servers" | "replicas"> = {}): GobbyClient {
@@ -74,12 +64,7 @@ export class GobbyBoxes implements AsyncDisposable {
   }
 
   /** Runs `ovid gobby` to its end. */
-  run(args: readonly string[], stdin = ""): Promise<Outcome> {
+  gobby(args: readonly string[], stdin = ""): Promise<Outcome> {
     return ovid(["gobby", this.grid, ...args], { stdin, cwd: this.workspace.path });
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(Array.from(this.running.keys(), (server) => this.kill(server)));
-    this.workspace[Symbol.dispose]();
   }
 }

@@ -33,7 +33,7 @@ Deno.test("what is old is read from one server alone, with how old it is", async
   }, 30_000);
   const killedAt = performance.now();
   for (const server of [master, ...others]) await boxes.kill(server);
-  const read = await boxes.run(["get", "a", "--stale", "--json", "--timeout", "20000"]);
+  const read = await boxes.gobby(["get", "a", "--stale", "--json", "--timeout", "20000"]);
   assertEquals(read.code, 0, read.stderr);
   const found = JSON.parse(read.stdout);
   assertEquals([found.entry.value, found.revision >= revision], ["1", true]);
@@ -43,9 +43,9 @@ Deno.test("what is old is read from one server alone, with how old it is", async
     found.ageMs > 0 && found.ageMs <= sinceMs + 30_000,
     `it is ${found.ageMs} ms old ${sinceMs} ms after the others were killed`,
   );
-  const shown = await boxes.run(["range", "a", "--stale", "--timeout", "20000"]);
+  const shown = await boxes.gobby(["range", "a", "--stale", "--timeout", "20000"]);
   assertStringIncludes(shown.stdout, "ms old at most)");
-  const fresh = await boxes.run(["get", "a", "--timeout", "1000"]);
+  const fresh = await boxes.gobby(["get", "a", "--timeout", "1000"]);
   assertEquals(fresh.code, 1, fresh.stdout);
 });
 
@@ -53,9 +53,9 @@ Deno.test("ovid gobby reports wrong arguments, and servers that do not answer", 
   await using boxes = new GobbyBoxes();
   for (
     const args of [["sing"], ["put", "a"], ["cas", "a", "x", "b"], ["get", "a", "--timeout", "0"]]
-  ) assertEquals((await boxes.run(args)).code, 2, args.join(" "));
+  ) assertEquals((await boxes.gobby(args)).code, 2, args.join(" "));
   assertEquals((await ovid(["gobby", "examples/kvs/grid.json", "get", "a"])).code, 3);
-  const silent = await boxes.run(["put", "a", "1", "--timeout", "300"]);
+  const silent = await boxes.gobby(["put", "a", "1", "--timeout", "300"]);
   assertEquals(silent.code, 1);
   assertStringIncludes(silent.stderr, "the operation did not happen");
 });
@@ -65,14 +65,14 @@ Deno.test("ovid gobby lock and elect run a command with the lock's token, and pa
   await using gobby = boxes.client({ deadlineMs: 30_000 });
   await gobby.put("a", "1");
   const script = "echo $OVID_LOCK $OVID_TOKEN; exit 7";
-  const done = await boxes.run(["lock", "jobs", "--", "sh", "-c", script]);
+  const done = await boxes.gobby(["lock", "jobs", "--", "sh", "-c", script]);
   assertEquals(done.code, 7, done.stderr);
   assert(Number(/^jobs (\d+)\n$/.exec(done.stdout)?.[1]) > 0, done.stdout);
-  const none = await boxes.run(["lock", "jobs", "--", "no_such_program"]);
+  const none = await boxes.gobby(["lock", "jobs", "--", "no_such_program"]);
   assertEquals(none.code, 2);
   assertStringIncludes(none.stderr, 'Cannot run "no_such_program": there is no such program');
   await using lock = await gobby.lock("jobs", { waitMs: 0 });
-  const busy = await boxes.run(["lock", "jobs", "--wait", "0", "--", "echo", "no"]);
+  const busy = await boxes.gobby(["lock", "jobs", "--wait", "0", "--", "echo", "no"]);
   assertEquals([busy.stdout, busy.code], ["", 75]);
   assertStringIncludes(busy.stderr, `held under token ${lock.token}`);
   assertMatch(busy.stderr, /; client has the lock\n$/);

@@ -5,13 +5,12 @@ import { gridFolder } from "../../box/admin/folders.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { eventually } from "../eventually.ts";
 import { forEach, Tabs } from "./tabs.ts";
-import { ThreeBoxes } from "./three_boxes.ts";
-import { freePorts } from "./support.ts";
+import { freeBoxes, RealBoxes } from "./real_boxes.ts";
 
 Deno.test("a replica copies its store beside kept data, which outlast kill -9 and a restore", async () => {
   await using tabs = new Tabs(100_000);
   const [box] = tabs.boxes;
-  await using boxes = new ThreeBoxes(tabs.grid, [...tabs.boxes, `127.0.0.1:${freePorts(1)}`]);
+  await using boxes = new RealBoxes({ grid: tabs.grid, boxes: [...tabs.boxes, ...freeBoxes(1)] });
   const group = { type: "./tab.ts", boxes: boxes.addresses };
   const whole = { group, tabs: { type: "./tab.ts", box } };
   await using client = new AgentClient({
@@ -25,7 +24,7 @@ Deno.test("a replica copies its store beside kept data, which outlast kill -9 an
   const snapshots = () => boxes.filesOf(box, /^snapshot-\d+$/);
   async function start(grid: object, ...flags: string[]): Promise<void> {
     Deno.writeTextFileSync(tabs.grid, JSON.stringify(grid));
-    for (const each of boxes.addresses) boxes.start(each, ...flags);
+    boxes.startBoxes(...flags);
     await boxes.whole();
   }
 
@@ -40,7 +39,7 @@ Deno.test("a replica copies its store beside kept data, which outlast kill -9 an
   await boxes.stopAll("SIGKILL");
 
   const check = (folder: string) =>
-    boxes.ovid("check", tabs.grid, "--data", folder, "--run-plugins");
+    boxes.fine("check", tabs.grid, "--data", folder, "--run-plugins");
   const [records] = /tabs can read its data, [1-9].*/.exec(await check(gridFolder(tabs.grid))) ??
     [];
   assert(records !== undefined, "the agent has records beside its store");
@@ -49,13 +48,13 @@ Deno.test("a replica copies its store beside kept data, which outlast kill -9 an
   await boxes.stop(box, "SIGKILL");
   for (const file of boxes.filesOf(box, /^store-group/)) Deno.removeSync(file);
   const before = snapshots().join();
-  const copying = boxes.start(box, "--debug");
+  const copying = boxes.startBox(box, "--debug");
   await eventually("the replica has its copy", () => copying.stderr.includes("store.copied"));
   await boxes.whole();
   assertStringIncludes(copying.stderr, "keeps the data of tabs");
   await eventually("the snapshot is replaced", () => !snapshots().includes(before));
   const backup = tabs.workspace.file("backup");
-  await boxes.ovid("backup", tabs.grid, backup);
+  await boxes.fine("backup", tabs.grid, backup);
   await boxes.stopAll("SIGKILL");
 
   await start(whole);
@@ -67,7 +66,7 @@ Deno.test("a replica copies its store beside kept data, which outlast kill -9 an
     records,
   );
   Deno.removeSync(gridFolder(tabs.grid), { recursive: true });
-  await boxes.ovid("restore", tabs.grid, backup);
+  await boxes.fine("restore", tabs.grid, backup);
   await start(whole);
   await tabs.verify();
 });

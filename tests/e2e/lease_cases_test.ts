@@ -4,8 +4,9 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { searchSize } from "../rigs/search_size.ts";
-import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide } from "./case_support.ts";
+import { type CaseAgent, CaseBoxes, sideBySide } from "./case_support.ts";
 import { wasStarved } from "./support.ts";
+import { freeBoxes } from "./real_boxes.ts";
 
 // Long enough that an owner loses it on a busy machine only after a second of silence, which boxes notice.
 const times = { leaseMs: 1500, maxLeaseMs: 1500, renewMs: 400, roundMs: 300, retryMs: 50 };
@@ -35,7 +36,7 @@ class Nodes implements AsyncDisposable {
   constructor(count: number, loss = 0) {
     this.boxes = new CaseBoxes(leaseGrid(count));
     this.#flags = ["--debug", "--loss", `${loss}`];
-    for (const box of this.boxes.boxes) this.start(box);
+    for (const box of this.boxes.addresses) this.start(box);
   }
 
   get running(): string[] {

@@ -6,8 +6,9 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Json } from "../../core/data/data.ts";
 import { commandsOf, validateDumps } from "../../sim/scenarios/paxos_chatroom/scenario.ts";
 import { searchSize } from "../rigs/search_size.ts";
-import { type CaseAgent, CaseBoxes, freeBoxes, sideBySide } from "./case_support.ts";
+import { type CaseAgent, CaseBoxes, sideBySide } from "./case_support.ts";
 import type { MailFaults } from "./faulty_way.ts";
+import { freeBoxes } from "./real_boxes.ts";
 
 const output = "replica.output";
 const clientOf = (node: number) => 100 + node;

@@ -5,7 +5,8 @@ import { AgentClient, OperationError } from "ovid/client";
 import { shellLiteral } from "../../core/config/wording.ts";
 import { eventually } from "../eventually.ts";
 import type order from "./repair_order.ts";
-import { freePorts, ovidCommand, projectPath, Running, Workspace } from "./support.ts";
+import { ovidCommand, projectPath, Running } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 const bank = `import { existsSync } from "node:fs"; import { NonRetryableError } from "ovid";
 export default {
@@ -17,27 +18,27 @@ export default {
   },
 };`;
 
-class Shop extends Workspace {
-  readonly boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
-
+class Shop extends RealBoxes {
   constructor() {
     super();
-    Deno.copyFileSync(projectPath("tests/e2e/repair_order.ts"), this.file("order.ts"));
-    this.write("bank.js", bank);
-    const place = { boxes: this.boxes, shard: { by: "order", into: 2 } };
-    this.write(
+    Deno.copyFileSync(projectPath("tests/e2e/repair_order.ts"), this.workspace.file("order.ts"));
+    this.writeFile("bank.js", bank);
+    const place = { boxes: this.addresses, shard: { by: "order", into: 2 } };
+    this.writeFile(
       "g.json",
       JSON.stringify({ orders: { type: "./order.ts", activities: "./bank.js", ...place } }),
     );
   }
 
-  write = (name: string, text: string) => Deno.writeTextFileSync(this.file(name), text);
-
   /** Runs a line in a shell, and returns all that it prints. */
   async type(line: string, code = 0): Promise<string> {
     const { command, args } = ovidCommand([]);
     const script = `ovid() { ${[command, ...args].map(shellLiteral).join(" ")} "$@"; }; ${line}`;
-    await using shell = new Running([], { command: "bash", line: ["-c", script], cwd: this.path });
+    await using shell = new Running([], {
+      command: "bash",
+      line: ["-c", script],
+      cwd: this.workspace.path,
+    });
     const [status, printed] = [await shell.end(), shell.stdout + shell.stderr];
     assertEquals(status.code, code, `${line}\n${printed}`);
     assert(!printed.includes("\x1b") && !printed.includes("\u202e"), printed);
@@ -52,12 +53,12 @@ class Shop extends Workspace {
   }
 
   /** Runs the grid during `use`, and returns its log. */
-  async run(flag: string, use: (client: Client) => Promise<void>): Promise<string> {
-    await using grid = new Running(["box", "g.json", flag], { cwd: this.path });
+  async during(flag: string, use: (client: Client) => Promise<void>): Promise<string> {
+    await using grid = this.run("box", "g.json", flag);
     await this.type("ovid status g.json --wait 60000");
     await using client: Client = new AgentClient({
       agent: "orders",
-      boxes: this.boxes,
+      boxes: this.addresses,
       deadlineMs: 60_000,
     });
     await use(client);
@@ -122,7 +123,7 @@ async function repairOne(shop: Shop, client: Client): Promise<void> {
   );
   const entity = await shop.follow(found, "To see one");
   assertMatch(entity, /"status": "placed".*last error +closed\\u001b/s);
-  shop.write("open", "");
+  shop.writeFile("open", "");
   await shop.follow(entity, "To retry");
   await untilCount(client, "paid", 1);
   const cancel = `ovid work g.json orders cancel ${/id +(.*alarm.*)/.exec(entity)?.[1]}`;
@@ -148,10 +149,10 @@ async function repairAll(shop: Shop, client: Client): Promise<void> {
 }
 
 Deno.test("an operator finds and repairs orders on three boxes and two shards", async () => {
-  using shop = new Shop();
+  await using shop = new Shop();
   assertMatch(await shop.type("ovid work g.json orders", 1), /To start the grid/);
   assertMatch(await shop.type("ovid work g.json order", 2), /did you mean orders/);
-  const log = await shop.run("--new", async (client) => {
+  const log = await shop.during("--new", async (client) => {
     await placeAndList(client);
     await repairOne(shop, client);
     await repairAll(shop, client);
@@ -160,7 +161,7 @@ Deno.test("an operator finds and repairs orders on three boxes and two shards", 
   const actions = new Set(log.match(/work\.action .*"by":".+ \(claimed\)"/g));
   assertEquals(actions.size, 3 + 121 + 120);
 
-  const heldLog = await shop.run("--hold-work", async (client) => {
+  const heldLog = await shop.during("--hold-work", async (client) => {
     await client.ask({ type: "place", order: "z", customer: "bo" });
     assertMatch(await shop.type("ovid status g.json"), /without --hold-work/);
     const { state, work } = JSON.parse(await shop.type("ovid entity g.json orders z --json"));
@@ -171,8 +172,8 @@ Deno.test("an operator finds and repairs orders on three boxes and two shards", 
   });
   assertEquals(heldLog.match(/holds all activities/g)?.length, 3);
 
-  const code = Deno.readTextFileSync(shop.file("order.ts"));
-  shop.write(
+  const code = Deno.readTextFileSync(shop.workspace.file("order.ts"));
+  shop.writeFile(
     "order.ts",
     code.replace("=> ({ status, customer })", '=> ({ n: customer === "bo" ? NaN : 1 })'),
   );
@@ -198,13 +199,13 @@ export default defineAgent({
 });`;
 
 Deno.test("a sandboxed agent has its index, and its work can be held and retried", async () => {
-  using shop = new Shop();
-  shop.write("note.js", note);
-  shop.write(
+  await using shop = new Shop();
+  shop.writeFile("note.js", note);
+  shop.writeFile(
     "g.json",
-    JSON.stringify({ notes: { type: "./note.js", box: shop.boxes[0], sandbox: true } }),
+    JSON.stringify({ notes: { type: "./note.js", box: shop.addresses[0], sandbox: true } }),
   );
-  await shop.run("--hold-work", async () => {
+  await shop.during("--hold-work", async () => {
     await shop.type(`ovid send g.json notes '{"type":"set","key":"n1"}' --timeout 60000`);
     await shop.follow(await shop.type("ovid entity g.json notes n1"), "To retry");
     await eventually(

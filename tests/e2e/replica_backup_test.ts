@@ -1,14 +1,12 @@
 // Backup, check and restore of replicas that have more entities than fit in memory.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { dataFolder, gridFolder } from "../../box/admin/folders.ts";
-import type { BoxId } from "../../core/id.ts";
+import { gridFolder } from "../../box/admin/folders.ts";
 import { eventually } from "../eventually.ts";
-import { freePorts, Running } from "./support.ts";
 import { Tabs } from "./tabs.ts";
+import { freeBoxes } from "./real_boxes.ts";
 
 class ReplicatedTabs {
-  #running: Running[] = [];
   #copies = 0;
 
   constructor(readonly tabs: Tabs) {
@@ -18,23 +16,23 @@ class ReplicatedTabs {
   /** Gives the agent so many boxes, with new addresses. */
   place(count: number, consensus = "vr"): void {
     const { tabs, tabs: { boxes } } = this;
-    boxes.splice(0, Infinity, ...freePorts(count).map((port) => `127.0.0.1:${port}`));
+    boxes.splice(0, Infinity, ...freeBoxes(count));
     tabs.writeGrid({ box: undefined, boxes, consensus, cacheMb: 4 });
   }
 
   async start(...flags: string[]): Promise<void> {
     const { tabs } = this;
     // Only the commands have a small heap.
-    this.#running = tabs.boxes.map((box) =>
-      tabs.adopt(new Running(["box", tabs.grid, box, ...flags]))
-    );
-    for (const box of this.#running) await box.up();
+    const { env } = tabs;
+    tabs.env = {};
+    tabs.startBoxes(...flags);
+    tabs.env = env;
+    await tabs.up();
   }
 
   async kill(): Promise<void> {
     await this.tabs.disconnect();
-    for (const box of this.#running) box.kill("SIGKILL");
-    for (const box of this.#running) await box.end();
+    await this.tabs.stopAll("SIGKILL");
   }
 
   moveDataAway(): string {
@@ -93,9 +91,7 @@ Deno.test("the entities of replicas are backed up, checked, and restored to othe
   grid.place(3, "paxos");
   await grid.restore(grid.moveDataAway());
 
-  for (const box of tabs.boxes.slice(1)) {
-    Deno.removeSync(dataFolder(tabs.grid, box as BoxId), { recursive: true });
-  }
+  for (const box of tabs.boxes.slice(1)) await tabs.loseDisk(box);
   assertStringIncludes(await grid.restore(grid.moveDataAway(), "--from-survivor"), "goes on from");
   await grid.check(0);
 });

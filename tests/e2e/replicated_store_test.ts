@@ -10,7 +10,7 @@ import { testSeed } from "../rigs/seed.ts";
 import { olderBuild } from "./older.ts";
 import { ReplicatedTabs } from "./replicated_tabs.ts";
 import { ovidCommand, type Running } from "./support.ts";
-import type { ThreeBoxes } from "./three_boxes.ts";
+import type { RealBoxes } from "./real_boxes.ts";
 
 const release = "8cd9f530";
 const unpack = olderBuild(release);
@@ -29,7 +29,7 @@ async function withTabs(entry: object, test: (tabs: ReplicatedTabs) => Promise<v
 }
 
 /** The stores that a snapshot of the box names. A start ignores all others. */
-function namedStores(boxes: ThreeBoxes, box: string): string[] {
+function namedStores(boxes: RealBoxes, box: string): string[] {
   try {
     const snapshots = boxes.filesOf(box, snapshotPattern)
       .map((path) => Buffer.from(Deno.readFileSync(path)));
@@ -56,7 +56,7 @@ function writeUntilStored(tabs: ReplicatedTabs, shards = 1): Promise<void> {
 }
 
 async function found(tabs: ReplicatedTabs, entities = 400): Promise<void> {
-  for (const box of tabs.boxes.addresses) tabs.boxes.start(box, "--new");
+  for (const box of tabs.boxes.addresses) tabs.boxes.startBox(box, "--new");
   await tabs.beginWork();
   await tabs.boxes.whole();
   await tabs.fill(entities);
@@ -67,12 +67,12 @@ async function noted(box: Running, note: string): Promise<void> {
 }
 
 /** Restarts each other leader until this box runs the agent. In VR, the replicas lead in turn. */
-async function moveTo(boxes: ThreeBoxes, box: string): Promise<void> {
+async function moveTo(boxes: RealBoxes, box: string): Promise<void> {
   await eventually(`${box} runs the agent`, async () => {
     const leader = /^tabs +(\S+) +leads/m.exec(await boxes.whole())?.[1];
     if (leader === undefined || leader === box) return leader === box;
     await boxes.stop(leader, "SIGTERM");
-    boxes.start(leader);
+    boxes.startBox(leader);
     return false;
   });
 }
@@ -121,7 +121,7 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
 
   async function killAll(): Promise<void> {
     await boxes.stopAll("SIGKILL");
-    for (const box of boxes.addresses) boxes.start(box);
+    for (const box of boxes.addresses) boxes.startBox(box);
     await boxes.whole();
     await tabs.serves();
   }
@@ -175,7 +175,7 @@ for (const [name, damage] of Object.entries(damages)) {
       await writeUntilStored(tabs);
       await boxes.stop(box, "SIGTERM");
       damage(namedStores(boxes, box)[0]);
-      const repairing = boxes.start(box, "--debug");
+      const repairing = boxes.startBox(box, "--debug");
       await repairing.up();
       await tabs.addToAll();
       await tabs.underLoad(() => noted(repairing, "store.copied"));
@@ -191,17 +191,17 @@ Deno.test("a lost disk is refilled under load, though its box is killed during t
     await tabs.underLoad(async () => {
       await boxes.stop(box, "SIGKILL");
       Deno.removeSync(boxes.folderOf(box), { recursive: true });
-      const first = boxes.start(box, "--debug");
+      const first = boxes.startBox(box, "--debug");
       await noted(first, "store.copying");
       await boxes.stop(box, "SIGKILL");
       assert(!first.stderr.includes("store.copied"), "the copy has ended before the kill");
 
       // The second kill comes when the copy has reached the disk.
-      await noted(boxes.start(box, "--debug"), "store.copying");
+      await noted(boxes.startBox(box, "--debug"), "store.copying");
       await eventually("the copy has a file", () => boxes.storesOf(box).length > 0);
       await boxes.stop(box, "SIGKILL");
     });
-    const last = boxes.start(box, "--debug");
+    const last = boxes.startBox(box, "--debug");
     await tabs.underLoad(async () => void await boxes.whole());
     await verifyOn(tabs, box, last);
   }));

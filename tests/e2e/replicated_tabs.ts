@@ -6,9 +6,8 @@ import { AgentClient } from "../../client/agent_client.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { eventually } from "../eventually.ts";
 import { testSeed } from "../rigs/seed.ts";
-import { Workspace } from "./support.ts";
 import { forEach } from "./tabs.ts";
-import { ThreeBoxes } from "./three_boxes.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 // `begin` asks a peer, which answers when its activity has passed the gate. The alarm `poll` sets itself again until
 // that answer is there, so no test depends on how long the work has to stay pending.
@@ -82,8 +81,8 @@ const textOf = (key: string) => key.padEnd(20_000, "x");
 const askers = 8;
 
 export class ReplicatedTabs implements AsyncDisposable {
-  readonly workspace = new Workspace();
-  readonly boxes = new ThreeBoxes(this.workspace.file("grid.json"));
+  readonly boxes = new RealBoxes();
+  readonly workspace = this.boxes.workspace;
   readonly #client = new AgentClient({
     agent: "tabs",
     boxes: this.boxes.addresses,
@@ -192,6 +191,5 @@ export class ReplicatedTabs implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#client.close();
     await this.boxes[Symbol.asyncDispose]();
-    this.workspace[Symbol.dispose]();
   }
 }

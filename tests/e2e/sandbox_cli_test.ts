@@ -5,7 +5,8 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { dataFolder } from "../../box/admin/folders.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { eventually } from "../eventually.ts";
-import { freePorts, ovid, projectPath, Running } from "./support.ts";
+import { ovid, projectPath, type Running } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 /** An agent that counts the lines it is given; `more` runs at each. */
 const counter = (words: string, more = "") =>
@@ -38,23 +39,15 @@ export default defineAgent({
 const careless = `if (event.text === "spin") for (;;);
       if (event.text === "read") Deno.readTextFileSync("/etc/hostname");`;
 
-class Workshop implements Disposable {
-  readonly path: string = Deno.makeTempDirSync({ prefix: "ovid-sandbox-" });
-  readonly box = `127.0.0.1:${freePorts(1)[0]}`;
-  readonly grid = `${this.path}/grid.json`;
+class Workshop extends RealBoxes {
+  readonly path = this.workspace.path;
+  readonly box = this.addresses[0] ?? "";
 
   constructor(agent: object, text: string) {
+    super({ boxes: 1 });
     const own = { type: "./own.ts", box: this.box, ...agent };
-    this.write("grid.json", JSON.stringify({ agents: { own } }));
-    this.write("own.ts", text);
-  }
-
-  write(name: string, text: string): void {
-    Deno.writeTextFileSync(`${this.path}/${name}`, text);
-  }
-
-  [Symbol.dispose](): void {
-    Deno.removeSync(this.path, { recursive: true });
+    this.writeFile("grid.json", JSON.stringify({ agents: { own } }));
+    this.writeFile("own.ts", text);
   }
 }
 
@@ -92,9 +85,9 @@ for (
   ] as const
 ) {
   Deno.test(`${how}: what was acknowledged survives kill -9, and no sandbox is left behind`, async () => {
-    using workshop = new Workshop(agent, counter("count", careless));
+    await using workshop = new Workshop(agent, counter("count", careless));
     const run = () =>
-      new Running(["box", workshop.grid, workshop.box, "--sandbox-ms=60000", ...flags]);
+      workshop.run("box", workshop.grid, workshop.box, "--sandbox-ms=60000", ...flags);
     for (let life = 0; life < 3; life++) {
       await using box = run();
       await shows(box, `start ${2 * life}\n`);
@@ -120,8 +113,8 @@ for (
 }
 
 Deno.test("ovid box GRID --sandbox --sandbox-ms passes both on, and ends with its agent", async () => {
-  using workshop = new Workshop({}, counter("count", careless));
-  await using grid = new Running(["box", workshop.grid, "--sandbox", "--sandbox-ms=2500"]);
+  await using workshop = new Workshop({}, counter("count", careless));
+  await using grid = workshop.run("box", workshop.grid, "--sandbox", "--sandbox-ms=2500");
   await shows(grid, "start 0\n");
   await grid.type("spin\n");
   await shows(grid, "starts again from its durable state: It did not return within 2500 ms");
@@ -133,26 +126,26 @@ Deno.test("ovid box GRID --sandbox --sandbox-ms passes both on, and ends with it
 });
 
 Deno.test("--watch reloads a plugin in its sandbox, through upgrade(), or leaves the old one running", async () => {
-  using workshop = new Workshop({ sandbox: true }, counter("first"));
+  await using workshop = new Workshop({ sandbox: true }, counter("first"));
   {
-    await using box = new Running([
+    await using box = workshop.run(
       "box",
       workshop.grid,
       workshop.box,
       "--watch",
       "--sandbox-ms=60000",
-    ]);
+    );
     await shows(box, "start 0\n");
     await box.type("a line\n");
     await shows(box, "first 1\n");
-    workshop.write("own.ts", counter("second", "oops("));
+    workshop.writeFile("own.ts", counter("second", "oops("));
     await shows(box, "plugin ./own.ts goes on as it was");
     const next = counter("second").replace("version: 1", "version: 2");
-    workshop.write("own.ts", next);
+    workshop.writeFile("own.ts", next);
     await shows(box, "its durable state has version 1, expected 2 or an upgrade()");
     await box.type("a line\n");
     await shows(box, "first 2\n");
-    workshop.write("own.ts", next.replace("init:", "upgrade: () => ({ count: 40 }), init:"));
+    workshop.writeFile("own.ts", next.replace("init:", "upgrade: () => ({ count: 40 }), init:"));
     await shows(box, "start 40\n");
     await box.type("a line\n");
     await shows(box, "second 41\n");
@@ -161,13 +154,13 @@ Deno.test("--watch reloads a plugin in its sandbox, through upgrade(), or leaves
       "version: 1",
       "version: 2",
     );
-    workshop.write("own.ts", throwing);
+    workshop.writeFile("own.ts", throwing);
     await eventually("its end, or many faults", async () => {
       await box.type("a line\n");
       await new Promise((resolve) => setTimeout(resolve, 50));
       return box.stderr.includes("own was stopped") || box.stdout.split("start ").length > 12;
     }, 120_000);
-    workshop.write("own.ts", throwing.replace("throw new Error('edit me');", ""));
+    workshop.writeFile("own.ts", throwing.replace("throw new Error('edit me');", ""));
     await eventually("a line", async () => {
       await box.type("a line\n");
       await new Promise((resolve) => setTimeout(resolve, 50));
@@ -181,13 +174,13 @@ Deno.test("--watch reloads a plugin in its sandbox, through upgrade(), or leaves
     box.kill("SIGKILL");
     await box.end();
   }
-  await using box = new Running(["box", workshop.grid, workshop.box]);
+  await using box = workshop.run("box", workshop.grid, workshop.box);
   await eventually("its start", () => /^start (4[2-9]|[5-9]\d|\d{3,})\n/.test(box.stdout), 120_000);
 });
 
 Deno.test("ovid check and ovid agents look at a sandboxed plugin without running it themselves", async () => {
   const loud = `${counter("count")}\nconsole.error("it ran here");`;
-  using workshop = new Workshop({ sandbox: true, attrs: { limit: 11, lmit: 1 } }, loud);
+  await using workshop = new Workshop({ sandbox: true, attrs: { limit: 11, lmit: 1 } }, loud);
   const check = await ovid(["check", workshop.grid]);
   assertEquals([check.code, check.stdout], [3, ""]);
   assertStringIncludes(check.stderr, "agents.own.attrs.limit is 11");
@@ -215,7 +208,7 @@ Deno.test("where there can be no sandbox, --sandbox is refused, and a built-in t
     const { code, stderr } = await ovid([...args, "--sandbox"]);
     assertEquals([code, stderr.includes("Cannot use --sandbox")], [2, true], stderr);
   }
-  using workshop = new Workshop({ type: "dummy", sandbox: true }, "");
+  await using workshop = new Workshop({ type: "dummy", sandbox: true }, "");
   const { code, stderr } = await ovid(["check", workshop.grid]);
   assertEquals(code, 3);
   assertStringIncludes(stderr, "agents.own.sandbox is true, but dummy is built in");

@@ -2,10 +2,9 @@
 
 import { assertEquals } from "@std/assert";
 import { join } from "@std/path";
-import { dataFolder } from "../../box/admin/folders.ts";
 import { AgentClient } from "../../client/agent_client.ts";
-import type { BoxId } from "../../core/id.ts";
-import { freePorts, ovidCommand, Running, Workspace } from "./support.ts";
+import { ovidCommand, Running } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 /** @param more Further parts of its definition. */
 const sourceOf = (more: string) => `
@@ -51,63 +50,43 @@ export async function forEach(
   }));
 }
 
-export class Tabs implements AsyncDisposable {
-  readonly workspace = new Workspace();
-  readonly boxes = freePorts(2).map((port) => `127.0.0.1:${port}`);
-  readonly grid = this.workspace.file("grid.json");
+export class Tabs extends RealBoxes {
+  readonly boxes = this.addresses;
   /** How often each entity has been added to. */
   counts = new Map<string, number>();
-  readonly #running: Running[] = [];
   #client: AgentClient | undefined;
 
   /** @param heapMb Limits the heap of each process. */
-  constructor(readonly textLength: number, readonly heapMb?: number) {
+  constructor(readonly textLength: number, heapMb?: number) {
+    super({ boxes: 2 });
+    if (heapMb !== undefined) this.env = { DENO_V8_FLAGS: `--max-old-space-size=${heapMb}` };
     this.writeAgent();
     this.writeGrid();
   }
 
   writeAgent(more = ""): void {
-    Deno.writeTextFileSync(this.workspace.file("tab.ts"), sourceOf(more));
+    this.writeFile("tab.ts", sourceOf(more));
   }
 
   writeGrid(entry: object = { cacheMb: 4 }, path = this.grid): string {
-    Deno.writeTextFileSync(
-      path,
-      JSON.stringify({ tabs: { type: "./tab.ts", box: this.boxes[0], ...entry } }),
-    );
-    return path;
+    return this.writeFile(path, { tabs: { type: "./tab.ts", box: this.boxes[0], ...entry } });
   }
 
   /** The folder of the first box's journal. */
   journal(): string {
-    return join(dataFolder(this.grid, this.boxes[0] as BoxId), "journal");
+    return join(this.folderOf(this.boxes[0]), "journal");
   }
 
   /** The files of the stores in it. */
   stores(): string[] {
-    const journal = this.journal();
-    const names = Array.from(Deno.readDirSync(journal), ({ name }) => name);
-    return names.filter((name) => name.endsWith(".sqlite")).map((name) => join(journal, name));
+    return this.filesOf(this.boxes[0], /\.sqlite$/);
   }
 
-  /** Starts the program. It is killed in the end. */
-  run(...args: string[]): Running {
-    const env = this.heapMb === undefined
-      ? {}
-      : { DENO_V8_FLAGS: `--max-old-space-size=${this.heapMb}` };
-    return this.adopt(new Running(args, { env }));
-  }
-
-  /** The same, and no file can grow beyond this size. */
+  /** Starts a command that cannot make any file grow beyond this size. */
   runLimited(megabytes: number, ...args: string[]): Running {
     const { command, args: all } = ovidCommand(args);
     const limited = `trap "" XFSZ; ulimit -f ${megabytes * 2048}; exec "$0" "$@"`;
     return this.adopt(new Running([], { command: "sh", line: ["-c", limited, command, ...all] }));
-  }
-
-  adopt(running: Running): Running {
-    this.#running.push(running);
-    return running;
   }
 
   /** Runs a command to its end, which must have this exit code. Returns what it has printed. */
@@ -158,9 +137,8 @@ export class Tabs implements AsyncDisposable {
     this.#client = undefined;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  override async [Symbol.asyncDispose](): Promise<void> {
     await this.disconnect();
-    for (const running of this.#running) await running[Symbol.asyncDispose]();
-    this.workspace[Symbol.dispose]();
+    await super[Symbol.asyncDispose]();
   }
 }

@@ -18,7 +18,8 @@ import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.t
 import { seededRandom } from "../../core/random.ts";
 import { nativeTcp } from "../../transport/native_tcp.ts";
 import { Proxy } from "../rigs/proxy.ts";
-import { freePorts, Running, Workspace } from "./support.ts";
+import { freePorts, type Running, type Workspace } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 const replicaName = (id: number): AgentId => agentId(`r${id}`);
 
@@ -88,7 +89,8 @@ export interface Remains {
 
 /** Servers of one group, `ovid vr server`, with a proxy in the middle of each link. */
 export class Servers implements AsyncDisposable {
-  readonly workspace = new Workspace();
+  readonly #boxes: RealBoxes;
+  readonly workspace: Workspace;
   readonly ports: readonly number[];
   readonly members: string;
   readonly running: Running[] = [];
@@ -99,10 +101,14 @@ export class Servers implements AsyncDisposable {
   constructor(count: number) {
     this.ports = freePorts(count);
     this.#addresses = this.ports.map((port) => `127.0.0.1:${port}` as BoxId);
+    this.#boxes = new RealBoxes({ boxes: this.#addresses });
+    this.workspace = this.#boxes.workspace;
     this.members = this.#addresses.join(",");
     for (let a = 0; a < count; a++) {
       for (let b = 0; b < count; b++) {
-        if (this.#dials(a, b)) this.#proxies.set(`${a} ${b}`, new Proxy(this.ports[b] ?? 0));
+        if (this.#dials(a, b)) {
+          this.#proxies.set(`${a} ${b}`, this.#boxes.adopt(new Proxy(this.ports[b] ?? 0)));
+        }
       }
     }
   }
@@ -118,7 +124,7 @@ export class Servers implements AsyncDisposable {
       ...["--port", `${this.ports[id]}`],
       ...detours.length > 0 ? ["--at", detours.join(",")] : [],
     ];
-    return this.running[id] = new Running(args, { cwd: this.workspace.path });
+    return this.running[id] = this.#boxes.run(...args);
   }
 
   async kill(id: number): Promise<void> {
@@ -203,9 +209,7 @@ export class Servers implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const observer of this.#observers.values()) await observer.close();
-    for (const id of this.running.keys()) await this.kill(id);
-    for (const proxy of this.#proxies.values()) await proxy[Symbol.asyncDispose]();
-    this.workspace[Symbol.dispose]();
+    await this.#boxes[Symbol.asyncDispose]();
   }
 
   // A box dials the boxes whose ids sort below its own.

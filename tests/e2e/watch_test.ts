@@ -2,7 +2,7 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { eventually } from "../eventually.ts";
-import { freePorts, Running } from "./support.ts";
+import { RealBoxes } from "./real_boxes.ts";
 
 /** An agent that counts lines; `words` come before the count, which is durable. */
 function counter(words: string, more = ""): string {
@@ -53,37 +53,25 @@ const nextVersion = counter("third").replace("version: 1", "version: 2")
 const format = (sign: string) =>
   `export const format = (words: string, count: number): string => words + "${sign}" + count;`;
 
-class Workshop implements Disposable {
-  readonly path: string = Deno.makeTempDirSync({ prefix: "ovid-watch-" });
-  readonly box = `127.0.0.1:${freePorts(1)[0]}`;
-
-  write(name: string, text: string): void {
-    Deno.writeTextFileSync(`${this.path}/${name}`, text);
-  }
+class Workshop extends RealBoxes {
+  readonly path = this.workspace.path;
+  readonly box = this.addresses[0] ?? "";
 
   /** Writes a file as most editors do. */
   replace(name: string, text: string): void {
-    this.write(`${name}.new`, text);
+    this.writeFile(`${name}.new`, text);
     Deno.renameSync(`${this.path}/${name}.new`, `${this.path}/${name}`);
-  }
-
-  run(...args: string[]): Running {
-    return new Running(["box", `${this.path}/grid.json`, ...args]);
-  }
-
-  [Symbol.dispose](): void {
-    Deno.removeSync(this.path, { recursive: true });
   }
 }
 
 Deno.test("--watch reloads a plugin in place, keeps what is durable, and keeps the old one when it must", async () => {
-  using workshop = new Workshop();
+  await using workshop = new Workshop();
   const grid = { agents: { own: { type: "./own.ts", box: workshop.box } } };
-  workshop.write("grid.json", JSON.stringify(grid));
-  workshop.write("format.ts", format(": "));
-  workshop.write("own.ts", counter("first"));
+  workshop.writeFile("grid.json", JSON.stringify(grid));
+  workshop.writeFile("format.ts", format(": "));
+  workshop.writeFile("own.ts", counter("first"));
   {
-    await using box = workshop.run(workshop.box, "--watch");
+    await using box = workshop.run("box", workshop.grid, workshop.box, "--watch");
     const printed = async (line: string) => {
       await eventually(line, () => box.stdout.split("\n").includes(line), 60_000);
     };
@@ -103,20 +91,20 @@ Deno.test("--watch reloads a plugin in place, keeps what is durable, and keeps t
     await typed("second 1: 3");
 
     // Edit a file that it imports.
-    workshop.write("format.ts", format("; "));
+    workshop.writeFile("format.ts", format("; "));
     await printed("start recovered; 3");
     await typed("second 1; 4");
 
-    workshop.write("own.ts", counter("broken").replace("record: z", "record: {{ z"));
+    workshop.writeFile("own.ts", counter("broken").replace("record: z", "record: {{ z"));
     await logged("own.ts goes on as it was");
     await logged(`${workshop.path}/own.ts:11:`);
     await typed("second 2; 5");
 
-    workshop.write("own.ts", counter("broken").replace("on: {}", "on: { none() {} }"));
+    workshop.writeFile("own.ts", counter("broken").replace("on: {}", "on: { none() {} }"));
     await logged("on.none handles a message that protocol does not have");
     await typed("second 3; 6");
 
-    workshop.write(
+    workshop.writeFile(
       "own.ts",
       nextVersion.replace("({ counts: Array", "oops({ counts: Array") +
         "\nfunction oops(..._: unknown[]): never {\n  throw new Error('no upgrade today');\n}\n",
@@ -124,25 +112,25 @@ Deno.test("--watch reloads a plugin in place, keeps what is durable, and keeps t
     await logged("no upgrade today");
     await typed("second 4; 7");
 
-    workshop.write("own.ts", nextVersion);
+    workshop.writeFile("own.ts", nextVersion);
     await printed("start recovered; 7");
     await typed("third 1; 8");
     box.kill("SIGKILL");
     await box.end();
   }
   // The result of upgrade() is on disk, and the old version's records are not read again.
-  await using box = workshop.run(workshop.box);
+  await using box = workshop.run("box", workshop.grid, workshop.box);
   await eventually("its start", () => box.stdout.includes("start recovered; 8\n"), 60_000);
   await box.type("a line\n");
   await eventually("the next count", () => box.stdout.includes("third 1; 9\n"), 60_000);
 });
 
 Deno.test("ovid box GRID --watch watches in every box, and a fault names the file of its author", async () => {
-  using workshop = new Workshop();
-  const other = `127.0.0.1:${freePorts(1)[0]}`;
-  workshop.write("own.ts", counter("first"));
-  workshop.write("format.ts", format(": "));
-  workshop.write(
+  await using workshop = new Workshop();
+  const other = workshop.addresses[1];
+  workshop.writeFile("own.ts", counter("first"));
+  workshop.writeFile("format.ts", format(": "));
+  workshop.writeFile(
     "grid.json",
     JSON.stringify({
       agents: {
@@ -151,12 +139,12 @@ Deno.test("ovid box GRID --watch watches in every box, and a fault names the fil
       },
     }),
   );
-  await using grid = workshop.run("--watch");
+  await using grid = workshop.run("box", workshop.grid, "--watch");
   const logged = async (words: string) => {
     await eventually(words, () => grid.stderr.includes(words), 60_000);
   };
   await eventually("its start", () => grid.stdout.includes("start new: 0\n"), 60_000);
-  workshop.write(
+  workshop.writeFile(
     "own.ts",
     counter("second", `if (event.text === "oops") throw new Error("oops");`),
   );

@@ -24,7 +24,7 @@ Deno.test("GobbyClient puts, swaps and watches on real boxes, over a kill -9 of 
 
 Deno.test("ovid gobby puts, gets, swaps, lists, watches, saves and restores", async () => {
   await using boxes = new GobbyBoxes().startAll();
-  const run = (args: string[], stdin = "") => boxes.run([...args, "--timeout", "120000"], stdin);
+  const run = (args: string[], stdin = "") => boxes.gobby([...args, "--timeout", "120000"], stdin);
   const put = await run(["put", "colour", "blue"]);
   assertEquals(put.code, 0, put.stderr);
   assertEquals(put.stdout, "stored\n");

@@ -9,20 +9,17 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { journalResult } from "../../agents/replicated/protocol.ts";
-import { dataFolder } from "../../box/admin/folders.ts";
-import { parseBox } from "../../core/config/address.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { GroupClient } from "../../client/group_client.ts";
 import { ClientLink } from "../../client/link.ts";
-import { History } from "../../sim/checker/history.ts";
-import { checkLinearizable } from "../../sim/checker/linearizable.ts";
 import { counterModel } from "../../sim/checker/model.ts";
 import { tcp } from "../../transport/tcp.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
 import { eventually } from "../eventually.ts";
+import { Load } from "../e2e/load.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const waitMs = 120_000;
 
@@ -78,34 +75,26 @@ export class Client implements AsyncDisposable {
   }
 }
 
-/** What the clients have seen. */
-export class Service {
-  readonly history = new History();
-  answers = 0;
-  /** The longest time without an answer since this was last set to 0. */
-  longestMs = 0;
-  ended = false;
-  #answeredAt = performance.now();
-
-  /** Adds one amount after the other. */
-  async count(client: Client): Promise<void> {
-    const nowUs = () => Math.round(1000 * performance.now());
-    for (let id = 1; !this.ended; id++) {
-      const amount = 1 + id % 9;
-      const call = this.history.invoke(client.id, { kind: "add", amount }, nowUs());
-      const message = { type: "add", id, amount };
-      const { total = null } = await client.ask("counter", message, (answer) => answer.id === id);
-      this.history.answer(call, { kind: "total", total }, nowUs());
-      this.answers++;
-      this.longestMs = Math.max(this.longestMs, performance.now() - this.#answeredAt);
-      this.#answeredAt = performance.now();
-    }
+/** A load on the agent `counter`. */
+export class Service extends Load {
+  constructor() {
+    super({ answersMin: 100, withinMs: waitMs });
   }
 
-  /** Waits until requests that were made from now on are answered. */
-  async goesOn(when: string): Promise<void> {
-    const enough = this.answers + 100;
-    await eventually(`answers ${when}`, () => this.answers >= enough, waitMs);
+  /** Adds one amount after the other. */
+  count(client: Client): Promise<void> {
+    return this.addClient((turn) => {
+      const id = turn + 1;
+      const amount = 1 + id % 9;
+      const message = { type: "add", id, amount };
+      return {
+        operation: { kind: "add", amount },
+        async send() {
+          const { total = null } = await client.ask("counter", message, (each) => each.id === id);
+          return { kind: "total", total };
+        },
+      };
+    });
   }
 }
 
@@ -133,24 +122,17 @@ export interface KillOptions {
 export async function surviveKills(
   { kills, clients: clientCount, disks = false, signal = "SIGKILL", onKill }: KillOptions,
 ): Promise<Report> {
-  using workspace = new Workspace().copy("examples", "own_agent");
-  const boxes = freePorts(3).map((port) => `127.0.0.1:${port}`);
-  const grid = workspace.file("three.json");
-  const agents = { counter: { type: "./my_counter.ts", boxes } };
-  Deno.writeTextFileSync(grid, JSON.stringify({ agents }));
+  await using site = new RealBoxes({ grid: "three.json", supervised: true });
+  const boxes = site.addresses;
+  site.workspace.copy("examples", "own_agent");
+  site.writeFile(site.grid, { agents: { counter: { type: "./my_counter.ts", boxes } } });
   const homes = Object.fromEntries(boxes.map((box, index) => [`counter/r${index + 1}of3`, box]));
 
-  await using stack = new AsyncDisposableStack();
-  const start = (box: string, ...flags: string[]) => {
-    return stack.use(new Running(["box", grid, box, "--supervised", ...flags]));
-  };
-  const running = new Map(boxes.map((box) => [box, start(box, "--new")]));
-  const group = stack.use(
-    new GroupClient({ replicas: homes }),
-  );
-  const clients = Array.from({ length: clientCount }, () => stack.use(new Client(boxes)));
+  site.startBoxes("--new");
+  const group = site.adopt(new GroupClient({ replicas: homes }));
+  const clients = Array.from({ length: clientCount }, () => site.adopt(new Client(boxes)));
   const service = new Service();
-  const counting = clients.map((client) => service.count(client));
+  for (const client of clients) service.count(client);
   await service.goesOn("at first");
 
   const outagesMs: number[] = [];
@@ -161,28 +143,23 @@ export async function surviveKills(
     const box = homes[primary];
     assert(box !== undefined);
     service.longestMs = 0;
-    const ending = running.get(box);
-    assert(ending !== undefined);
     const begunAt = performance.now();
-    ending.kill(signal);
-    await ending.end();
+    await site.stop(box, signal);
     endsMs.push(Math.round(performance.now() - begunAt));
-    if (disks) await Deno.remove(dataFolder(grid, parseBox(box)), { recursive: true });
+    if (disks) await site.loseDisk(box);
     await service.goesOn(`after kill ${kill}`);
     outagesMs.push(Math.round(service.longestMs));
     // The others know that this box is not new, even if its user says so.
-    running.set(box, disks ? start(box, "--new") : start(box));
+    site.startBox(box, ...disks ? ["--new"] : []);
     const areThere = async () =>
       (await group.members()).replicas.every(({ state }) => state === "present");
     await eventually(`${box} to be back`, areThere, waitMs);
     await service.goesOn(`with ${box} again`);
-    assertEquals(running.get(box)?.stderr.includes("is not new, but has lost its disk"), disks);
+    assertEquals(site.logOf(box).includes("is not new, but has lost its disk"), disks);
   }
 
-  service.ended = true;
-  await Promise.all(counting);
-  const verdict = checkLinearizable(service.history.calls(), counterModel);
-  assertEquals(verdict.kind, "linearizable");
+  await service.end();
+  service.assertLinearizable(counterModel);
   await requireEqualJournals(Object.entries(homes));
   return { answers: service.answers, outagesMs, endsMs };
 }

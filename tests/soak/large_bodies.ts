@@ -7,8 +7,8 @@ import { assertEquals } from "@std/assert";
 import { parseArgs } from "@std/cli/parse-args";
 import { AgentClient } from "../../client/agent_client.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { freePorts, Workspace } from "../e2e/support.ts";
-import { ThreeBoxes } from "../e2e/three_boxes.ts";
+import { freePorts } from "../e2e/support.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const { boxes: only, count = 300, bytes = 200_000, consensus = "vr" } = parseArgs(Deno.args);
 const text = "x".repeat(Number(bytes));
@@ -57,7 +57,7 @@ function peakMb(pid: number | undefined): number {
 }
 
 async function burst(
-  grid: ThreeBoxes,
+  grid: RealBoxes,
   name: string,
   call: (index: number) => Promise<unknown>,
 ): Promise<void> {
@@ -78,10 +78,9 @@ async function burst(
 }
 
 for (const size of only === undefined ? [1, 3] : [Number(only)]) {
-  using workspace = new Workspace();
   const [port, ...ports] = freePorts(size + 1);
   const boxes = ports.map((each) => `127.0.0.1:${each}`);
-  await using grid = new ThreeBoxes(workspace.file("grid.json"), boxes);
+  await using grid = new RealBoxes({ boxes });
   const pages = { type: "./pages.ts", ...size === 1 ? { box: boxes[0] } : { boxes, consensus } };
   // The first box leads, so the gateway's traffic shares a link with that of the replicas.
   const web = {
@@ -89,9 +88,9 @@ for (const size of only === undefined ? [1, 3] : [Number(only)]) {
     box: boxes.at(-1),
     attrs: { port, expose: ["pages"], timeoutMs: deadlineMs },
   };
-  Deno.writeTextFileSync(workspace.file("pages.ts"), source);
-  Deno.writeTextFileSync(grid.grid, JSON.stringify({ pages, web }));
-  for (const box of boxes) grid.start(box, "--new");
+  grid.writeFile("pages.ts", source);
+  grid.writeFile(grid.grid, { pages, web });
+  grid.startBoxes("--new");
   await grid.whole();
   await using client = new AgentClient({ agent: "pages", boxes, deadlineMs });
   const ways: Record<string, Ask> = {

@@ -9,8 +9,7 @@ import { assert, assertEquals } from "@std/assert";
 import { parseArgs } from "@std/cli/parse-args";
 import { AgentClient } from "../../client/agent_client.ts";
 import { pause } from "../../transport/pause.ts";
-import { Workspace } from "../e2e/support.ts";
-import { ThreeBoxes } from "../e2e/three_boxes.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const { runs = 50_000, callers = 400, seconds = 60 } = parseArgs(Deno.args);
 
@@ -29,12 +28,11 @@ export default defineWorkflow({
 });
 `;
 
-using workspace = new Workspace();
-await using grid = new ThreeBoxes(workspace.file("grid.json"));
+await using grid = new RealBoxes();
 const boxes = grid.addresses;
-Deno.writeTextFileSync(workspace.file("sleeper.ts"), source);
-Deno.writeTextFileSync(grid.grid, JSON.stringify({ runs: { type: "./sleeper.ts", boxes } }));
-for (const box of boxes) grid.start(box, "--new");
+grid.writeFile("sleeper.ts", source);
+grid.writeFile(grid.grid, { runs: { type: "./sleeper.ts", boxes } });
+grid.startBoxes("--new");
 await grid.whole();
 await using client = new AgentClient({ agent: "runs", boxes, deadlineMs: 120_000 });
 

@@ -11,7 +11,7 @@ import { AgentClient } from "../../client/agent_client.ts";
 import { seededRandom } from "../../core/random.ts";
 import { bookedParts, type Bookings, serve } from "../../examples/workflows/saga/agency.ts";
 import type trip from "../../examples/workflows/saga/trip.ts";
-import { Running, Workspace } from "../e2e/support.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 /** It fails before or after it has acted. */
 function serveAgency(bookings: Bookings) {
@@ -35,19 +35,14 @@ function upgrade(file: string): void {
 }
 
 export async function surviveTrips(count: number, kills: number, say = (_progress: string) => {}) {
-  using workspace = new Workspace().copy("examples", "workflows", "saga");
+  await using site = new RealBoxes({ boxes: [], supervised: true });
+  const workspace = site.workspace.copy("examples", "workflows", "saga");
   const file = workspace.file("grid.json");
   const boxes: string[] = JSON.parse(Deno.readTextFileSync(file)).agents.trips.boxes;
-  await using stack = new AsyncDisposableStack();
   const bookings: Bookings = new Map();
-  const env = { AGENCY_URL: `http://127.0.0.1:${stack.use(serveAgency(bookings)).addr.port}` };
-  const start = async (box: string, ...flags: string[]) => {
-    const started = stack.use(new Running(["box", file, box, "--supervised", ...flags], { env }));
-    await started.up();
-    return started;
-  };
-  const running = await Promise.all(boxes.map((box) => start(box, "--new")));
-  const trips = stack.use(
+  site.env = { AGENCY_URL: `http://127.0.0.1:${site.adopt(serveAgency(bookings)).addr.port}` };
+  await Promise.all(boxes.map((box) => site.startBox(box, "--new").up()));
+  const trips = site.adopt(
     new AgentClient<typeof trip>({ agent: "trips", boxes, deadlineMs: 300_000 }),
   );
   const keys = Array.from({ length: count }, (_, number) => `trip ${number}`);
@@ -61,9 +56,8 @@ export async function surviveTrips(count: number, kills: number, say = (_progres
     if (turn === kills >> 1) upgrade(workspace.file("trip.ts"));
     await Promise.all(boxes.map(async (box, at) => {
       if (turn !== kills >> 2 && at !== turn % boxes.length) return;
-      running[at].kill("SIGKILL");
-      await running[at].end();
-      running[at] = await start(box);
+      await site.kill(box);
+      await site.startBox(box).up();
     }));
     say(`kill ${turn + 1} of ${kills + 1}`);
   }

@@ -13,8 +13,9 @@ import type { Charges } from "../../examples/shop/bank.ts";
 import { serveBank } from "../../examples/shop/mock_bank.ts";
 import { centsPerUnit, type default as order } from "../../examples/shop/order.ts";
 import type stock from "../../examples/shop/stock.ts";
-import { Running, Workspace } from "../e2e/support.ts";
+import type { Workspace } from "../e2e/support.ts";
 import { eventually } from "../eventually.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const deadlineMs = 300_000;
 const items = ["tea", "jam", "oats"];
@@ -108,30 +109,22 @@ export function surviveShopping(
 
 /** Runs the shop for so many customers until `disturb` is done. Throws unless its books agree. */
 export async function shopDuring(count: number, disturb: (shop: OpenShop) => Promise<void>) {
-  using workspace = new Workspace().copy("examples", "shop");
+  await using site = new RealBoxes({ boxes: [], supervised: true });
+  const workspace = site.workspace.copy("examples", "shop");
   const file = workspace.file("grid.json");
   const grid = JSON.parse(Deno.readTextFileSync(file));
   grid.agents.stock.attrs.unitsOfEach = 1e9;
   Deno.writeTextFileSync(file, JSON.stringify(grid));
   const boxes: string[] = grid.agents.orders.boxes;
 
-  await using stack = new AsyncDisposableStack();
   const charges: Charges = new Map();
-  const { addr } = stack.use(serveBank(charges, 0, seededRandom(2n)));
-  const env = { BANK_URL: `http://127.0.0.1:${addr.port}` };
-  const running = new Map<string, Running>();
-  const start = async (box: string, ...flags: string[]) => {
-    const started = stack.use(new Running(["box", file, box, "--supervised", ...flags], { env }));
-    running.set(box, started);
-    await started.up();
-  };
-  const kill = async (box: string) => {
-    running.get(box)?.kill("SIGKILL");
-    await running.get(box)?.end();
-  };
+  const { addr } = site.adopt(serveBank(charges, 0, seededRandom(2n)));
+  site.env = { BANK_URL: `http://127.0.0.1:${addr.port}` };
+  const start = (box: string, ...flags: string[]) => site.startBox(box, ...flags).up();
+  const kill = (box: string) => site.kill(box);
   await Promise.all(boxes.map((box) => start(box, "--new")));
 
-  const orders = stack.use(new AgentClient<typeof order>({ agent: "orders", boxes, deadlineMs }));
+  const orders = site.adopt(new AgentClient<typeof order>({ agent: "orders", boxes, deadlineMs }));
   const customers = new Customers(orders, `http://127.0.0.1:${grid.agents.web.attrs.port}`);
   // Half of them go through the gateway. The others must go on while its box is down.
   const shopping = Promise.all(
@@ -148,7 +141,7 @@ export async function shopDuring(count: number, disturb: (shop: OpenShop) => Pro
   customers.isClosing = true;
   await shopping;
 
-  const stocks = stack.use(new AgentClient<typeof stock>({ agent: "stock", boxes, deadlineMs }));
+  const stocks = site.adopt(new AgentClient<typeof stock>({ agent: "stock", boxes, deadlineMs }));
   return await audit(customers, stocks, charges);
 }
 

@@ -2,8 +2,8 @@
 // own, and a small disk that can fill and hang.
 
 import { statfsSync } from "node:fs";
-import { freePorts, programCommand, projectPath, Running, Workspace } from "../support.ts";
-import { ThreeBoxes } from "../three_boxes.ts";
+import { freePorts, programCommand, projectPath, Running } from "../support.ts";
+import { RealBoxes } from "../real_boxes.ts";
 
 const note = `import { defineAgent } from "ovid";
 import { z } from "zod";
@@ -40,10 +40,9 @@ export default defineWorkflow({
 const freeAddress = (): string => `127.0.0.1:${freePorts(1)[0]}`;
 
 export class TroubledGrid implements AsyncDisposable {
-  readonly #stack = new AsyncDisposableStack();
-  readonly #workspace = this.#stack.use(new Workspace());
-  readonly file = this.#workspace.file("grid.json");
-  readonly boxes = this.#stack.use(new ThreeBoxes(this.file));
+  readonly boxes = new RealBoxes();
+  readonly #workspace = this.boxes.workspace;
+  readonly file = this.boxes.grid;
   readonly smallBox = freeAddress();
   /** For each box, the address of its metrics. */
   readonly targets: ReadonlyMap<string, string> = new Map(
@@ -65,11 +64,11 @@ export class TroubledGrid implements AsyncDisposable {
     Deno.writeTextFileSync(this.#workspace.file("trip.ts"), trip);
     Deno.writeTextFileSync(this.file, JSON.stringify(grid));
     for (const box of boxes) this.start(box, "--new");
-    this.#small = this.#stack.use(this.#startSmallBox());
+    this.#small = this.boxes.adopt(this.#startSmallBox());
   }
 
   start(box: string, ...flags: string[]): void {
-    this.boxes.start(box, `--metrics=${this.targets.get(box)}`, ...flags);
+    this.boxes.startBox(box, `--metrics=${this.targets.get(box)}`, ...flags);
   }
 
   #startSmallBox(): Running {
@@ -121,7 +120,7 @@ export class TroubledGrid implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#stack.disposeAsync();
+    return this.boxes[Symbol.asyncDispose]();
   }
 }
 
