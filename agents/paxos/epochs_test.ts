@@ -262,3 +262,13 @@ Deno.test("paxos_member: a member that hears of a later configuration learns up 
   replaced.deliver("r1", handOver);
   assertEquals(sentTo(replaced, "r1", "takenOver"), []);
 });
+
+Deno.test("paxos_member: a member that stays informs the new one, whom the leader may not reach", () => {
+  const agent = follower("r1", "r0", "r1", "r3");
+  agent.take();
+  for (let ms = 0; ms < 400; ms += 20) {
+    agent.deliver("r0", { type: "ping", epoch: 1, ballot: ballot(1, "r0"), decided: 3 });
+    agent.advance(20);
+  }
+  assertEquals(sentTo(agent, "r3", "handOver")[0], { type: "handOver", epoch: 1, decided: 3 });
+});

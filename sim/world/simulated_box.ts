@@ -219,7 +219,7 @@ export class SimulatedBox {
     const plain = setting?.grid ?? (this.#starts === 0 ? code.grid : code.laterGrid);
     const grid = this.load?.scale(plain) ?? plain;
     // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
-    // numbers, which the seeds in tests/sim/seeds.txt rely on.
+    // numbers, which the seeds in tests/sim/canaries.json rely on.
     const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
     const { diskBytes, ignoresRoom } = this.#options;
     const capacity = this.#capacity = diskBytes && new Capacity(this.disk, () => diskBytes(box));

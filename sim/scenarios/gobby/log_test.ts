@@ -84,6 +84,13 @@ Deno.test("GobbyLog: keeps a term that another replica has too", () => {
   assertEquals([masters(), happened, undone], [["s1"], ["s1"], []]);
 });
 
+Deno.test("GobbyLog: keeps what a replica has executed right before its crash", () => {
+  const { execute, tell, masters } = logOfTwo();
+  execute("r1", "s1");
+  tell("crash", "r1");
+  assertEquals(masters(), ["s1"]);
+});
+
 /** Gives the first primary a slow disk, and cuts its power once it has executed something ahead of that disk. */
 function cutPowerBeforeSync(world: World): void {
   let [unsynced, revision, hasCrashed] = [0, 0, false];

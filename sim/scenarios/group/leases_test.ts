@@ -26,3 +26,15 @@ Deno.test("LeaseWatch holds a replica to its promise while a leader of an earlie
   breaksPromise(2);
   assertThrows(() => breaksPromise(1), Error, "r1 votes against r0");
 });
+
+Deno.test("LeaseWatch holds no replica to a promise from the epoch before", () => {
+  const breaksPromise = (epoch: number) => {
+    const states = { r0: replica(2, "r0"), r1: replica(epoch, "r0") };
+    const watch = new LeaseWatch(leadership, new ScriptedWorld(states), violated);
+    for (const agent of ["r0", "r1"]) watch.judgeLeaders(agent, 0);
+    states.r1 = replica(2, "r2");
+    watch.judgeLeaders("r1", 0);
+  };
+  breaksPromise(1);
+  assertThrows(() => breaksPromise(2), Error, "r1 votes against r0");
+});

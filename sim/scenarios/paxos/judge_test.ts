@@ -1,11 +1,11 @@
-// Each epoch has its own ballots. The judge must not take one for an equal ballot of another epoch.
+// The judge of Paxos in states that few seeds reach, such as equal ballots of different epochs.
 
-import { assertThrows } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { newDurable, newVolatile } from "../../../agents/paxos/state.ts";
 import { ballot, p1b, p2b } from "../../../tests/rigs/paxos_member.ts";
 import { ScriptedWorld, violated } from "../../../tests/rigs/scripted_world.ts";
 import { PaxosDisks } from "./disks.ts";
-import { PaxosWatch } from "./judge.ts";
+import { PaxosReports, PaxosWatch } from "./judge.ts";
 
 /** r0 asks for promises to its first ballot in epoch 2. */
 function scouting() {
@@ -92,4 +92,46 @@ Deno.test("PaxosDisks lets ballots begin anew in each epoch, and notices a vote 
   promise(1, 5);
   promise(2, 1);
   assertThrows(() => promise(1, 6), Error, "r1 votes in epoch 1, and has voted in epoch 2");
+});
+
+Deno.test("PaxosReports does not take the refusal of an earlier ballot for a report", () => {
+  const leadsAfter = (asked: object) => {
+    const reports = new PaxosReports(() => {}, violated);
+    reports.heard(p1b({ epoch: 2, asked, decided: 9 }));
+    reports.judge("r0", scouting().world.stateOf("r0"), new Map());
+  };
+  leadsAfter(ballot(0, "r0"));
+  assertThrows(() => leadsAfter(ballot(1, "r0")), Error, "has forgotten what led to 9");
+});
+
+Deno.test("PaxosDisks knows what a member has accepted, also before the sync", () => {
+  const disks = new PaxosDisks(() => {}, violated);
+  disks.appended("r0", { kind: "accept", slot: 5, ballot: ballot(1, "r1"), value: [] });
+  assertEquals(disks.acceptedBy("r0").get(5)?.ballot, ballot(1, "r1"));
+});
+
+/** r1 breaks its promise to r0, which is elected. `r0` and `r2` have further fields of their leaders. */
+function breakPromise({ r0, r2 }: { r0?: object; r2?: object }) {
+  const member = (promisedTo: string, fields?: object) => {
+    const { world, leader } = scouting();
+    const elected = fields &&
+      { ...leader, ballot: ballot(1, promisedTo), scout: undefined, ...fields };
+    return { ...world.stateOf("r0"), leader: elected, promisedTo, promisedUntil: 100 };
+  };
+  const states = { r0: member("r0", r0 ?? {}), r1: member("r0"), r2: member("r2", r2) };
+  const world = new ScriptedWorld(states);
+  new PaxosWatch(world, world.boxes, () => {}, violated);
+  for (const agent of world.boxes.keys()) world.report(agent, "wake");
+  states.r1.promisedTo = "r2";
+  world.report("r1", "wake");
+}
+
+Deno.test("PaxosWatch guards a lease only once its leader has executed what it has adopted", () => {
+  breakPromise({ r0: { adoptedTop: 9 } });
+  assertThrows(() => breakPromise({}), Error, "r1 votes against r0");
+});
+
+Deno.test("PaxosWatch takes a leader for replaced as soon as the next one is elected", () => {
+  breakPromise({ r2: { adoptedTop: 9 } });
+  assertThrows(() => breakPromise({ r2: { scout: {} } }), Error, "r1 votes against r0");
 });

@@ -60,3 +60,85 @@ Deno.test("VrLogs does not take a primary's view of an earlier epoch for later t
   begins(6);
   assertThrows(() => begins(4), Error, "not the latest of a quorum's");
 });
+
+/** A watch of r0, whose peers are down. */
+function watching(r0: object) {
+  const states = { r0, r1: undefined, r2: undefined };
+  const world = new ScriptedWorld(states);
+  new VrWatch(world, world.boxes, () => {}, violated);
+  world.report("r0", "start");
+  /** r0 gets into another state, and appends one record. */
+  function become(state: object) {
+    states.r0 = state;
+    world.report("r0", "append");
+  }
+  return { world, become };
+}
+
+/** A replica in the view of `entry`, which is its op 5. */
+function logging(entry: Entry, more = {}) {
+  const state = replica(2, entry.view, more);
+  state.durable.log = [entry];
+  return state;
+}
+
+/** Two states contradict each other. With a crash between them, that is a violation only if the first was synced. */
+function assertCrashUndoes(first: object, second: object, violation: string) {
+  const crashes = (isSynced: boolean) => {
+    const { world, become } = watching(replica(2, 0));
+    become(first);
+    if (isSynced) world.report("r0", "sync", { records: 1 });
+    world.report("r0", "crash");
+    become(second);
+  };
+  crashes(false);
+  assertThrows(() => crashes(true), Error, violation);
+}
+
+Deno.test("VrWatch lets a crash undo what a group of one has not synced", () => {
+  const alone = (entry: Entry) => {
+    const state = logging(entry, { commit: 5 });
+    state.durable.replicas = state.durable.replicas.slice(0, 1);
+    return state;
+  };
+  assertCrashUndoes(alone(add(1)), alone(add(2)), "as op 5, which was");
+});
+
+Deno.test("VrWatch lets a crash undo a commit that has not left its box", () => {
+  const committed = (entry: Entry) => logging(entry, { commit: 5 });
+  assertCrashUndoes(committed(add(1)), committed(add(2, 1, 1)), "as op 5, which was");
+});
+
+Deno.test("VrWatch lets a view that was not on disk begin again with another log", () => {
+  assertCrashUndoes(logging(add(1, 1, 3)), logging(add(2, 1, 3)), "and others have request 1");
+});
+
+Deno.test("VrWatch remembers a view that a replica has left before its disk had it", () => {
+  const { world, become } = watching(replica(2, 0));
+  const envelope = { from: "r0", to: "r1", message: { type: "prepare", epoch: 2, view: 3 } };
+  const prepare = () => world.report("r1", "mail", { to: "r1", envelope, sentAtUs: 0 });
+  become(replica(2, 3));
+  become(replica(2, 4));
+  assertThrows(prepare, Error, "which was not on its disk yet");
+  world.report("r0", "sync", { records: 2 });
+  prepare();
+});
+
+Deno.test("VrWatch counts a replica that ends in the step in which it begins an epoch", () => {
+  const { world } = watching(replica(2, 0));
+  const note = (agent: string, event: string) =>
+    world.report(agent, "note", { note: { event, detail: { epoch: 2 } } });
+  note("r1", "vr.normal");
+  assertThrows(() => note("r0", "vr.replaced"), Error, "only 1 of 3 replicas have begun");
+  note("r2", "vr.normal");
+  note("r0", "vr.replaced");
+});
+
+Deno.test("VrLogs does not take a restart in the first view for the beginning of that view", () => {
+  const logs = new VrLogs(violated);
+  logs.leads("r0", logging(add(1), { viewOp: 5 }));
+  const backup = replica(2, 0);
+  logs.compare("r1", backup);
+  backup.durable.base = 3;
+  assertThrows(() => logs.compare("r1", backup), Error, "which began with op 4");
+});
