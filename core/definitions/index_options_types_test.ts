@@ -9,7 +9,7 @@ type Post = z.infer<typeof durable>;
 
 const define = (options: object) => defineAgent({ ...parts, ...options });
 
-Deno.test("sortable and unique are typed by the index", () => {
+Deno.test("sortable and unique must name fields of the index", () => {
   defineAgent({ ...parts, sortable: ["at"], unique: ["tags"], index: (post) => post });
   // @ts-expect-error: An array has no order.
   defineAgent({ ...parts, index: (post) => post, sortable: ["tags"] });

@@ -1,5 +1,5 @@
 // Tests run without the type checker. So this one runs it on the unit tests that make claims about our types: those
-// that mark a line which must not compile.
+// that mark a line which must not compile. The tests in types/ mean little without the checker, so they run only here.
 
 import { assert, assertRejects } from "@std/assert";
 import { join } from "@std/path";
@@ -8,12 +8,16 @@ import { projectFiles, ROOT, runDeno } from "../../tools/files.ts";
 const check = (files) => runDeno(["check", "--quiet", "--config", "deno.json", ...files]);
 
 Deno.test("the public types accept the samples, and refuse each marked line", async () => {
-  const samples = (await projectFiles(ROOT)).filter((path) =>
+  const files = await projectFiles(ROOT);
+  const samples = files.filter((path) =>
     /^(?!tests\/).*_test\.ts$/.test(path) &&
     /^ *\/\/ @ts-expect-error/m.test(Deno.readTextFileSync(join(ROOT, path)))
   );
-  assert(samples.includes("core/contract/agent_types_test.ts"), samples.join());
-  await check(samples);
+  assert(samples.includes("core/workflow/types_test.ts"), samples.join());
+  const fixtures = files.filter((path) => path.startsWith("tests/long/types/"));
+  assert(fixtures.length > 0);
+  await check([...samples, ...fixtures]);
+  await runDeno(["test", "--no-check", ...fixtures]);
 });
 
 Deno.test("canary: the checker notices a marked line that compiles", async () => {

@@ -2,10 +2,10 @@
 
 import { assertThrows } from "@std/assert";
 import { z } from "zod";
-import type { ContextOf, StateOf } from "./agent.ts";
-import { defineAgent } from "../definitions/define.ts";
-import { type AgentId, agentId, type VirtualId, virtualId } from "../id.ts";
-import { text } from "./text.ts";
+import type { ContextOf, StateOf } from "../../../core/contract/agent.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
+import { type AgentId, agentId, type VirtualId, virtualId } from "../../../core/id.ts";
+import { text } from "../../../core/contract/text.ts";
 
 const base = {
   version: 1,

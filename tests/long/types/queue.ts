@@ -1,10 +1,10 @@
 // The types of `queue.by`. The type check is the test.
 
 import { z } from "zod";
-import { defineAgent } from "../definitions/define.ts";
-import { defineWorkflow } from "../workflow/define.ts";
-import type { ActivityDeclarations } from "./activity.ts";
-import type { Activities } from "./activity_types.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
+import { defineWorkflow } from "../../../core/workflow/define.ts";
+import type { ActivityDeclarations } from "../../../core/contract/activity.ts";
+import type { Activities } from "../../../core/contract/activity_types.ts";
 
 const job = { input: z.object({ tenant: z.string().default("") }), output: z.int() };
 
