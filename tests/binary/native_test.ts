@@ -38,7 +38,7 @@ Deno.test({
     const binary = join(folder, "ovid");
     const made = await runDeno(["task", "--quiet", "compile", "--out", binary]);
     assertMatch(made.text, /, made by deno compile\n$/);
-    const tests = ["test", "-A", "tests/binary/binary_test.ts"];
+    const tests = ["test", "-A", "--no-check", "tests/binary/binary_test.ts"];
     const { success, text } = await runDeno(tests, { OVID_BINARY: binary });
     assertEquals(success, true, text);
   },

@@ -12,7 +12,7 @@ import { Box } from "../../box/box.ts";
 import { TextWriter } from "../../box/devices/devices.ts";
 import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
 import { bundleConfined, describeConfined, type SandboxOptions } from "../../box/sandbox/type.ts";
-import { sandboxLimits } from "../../box/sandbox/limits.ts";
+import { type SandboxLimits, sandboxLimits } from "../../box/sandbox/limits.ts";
 import { startSandbox } from "../../cli/grid/sandbox.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { faultsMax } from "../../core/host/host.ts";
@@ -21,6 +21,7 @@ import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../rigs/hosts.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { callerLimits } from "../../core/host/caller_queues.ts";
 import { eventually } from "../eventually.ts";
+import { isBundled, ovidCommand } from "./support.ts";
 
 const file = fromFileUrl(new URL("./sandbox_probe.ts", import.meta.url));
 const probe = agentId("probe");
@@ -33,10 +34,21 @@ function test(name: string, fn: (t: Deno.TestContext) => Promise<void>): void {
   Deno.test({ ...bundling, name, fn });
 }
 
+let probeBundle: ReturnType<typeof bundleConfined> | undefined;
+const bundleProbe = () => probeBundle ??= bundleConfined(file);
+
+/** Starts a sandbox as the bundled program does. From the sources, each start takes seconds. */
+function startBundled({ heapMegabytes }: SandboxLimits): Deno.ChildProcess {
+  const { command, args } = ovidCommand(["box", `--sandboxed=${heapMegabytes}`]);
+  const env = { DENO_V8_FLAGS: `--max-old-space-size=${heapMegabytes}` };
+  return new Deno.Command(command, { args, env, stdin: "piped", stdout: "piped", stderr: "null" })
+    .spawn();
+}
+
 function options(limits: Partial<SandboxOptions["limits"]> = {}): SandboxOptions {
   // The machine may be slow: tests that are not about time must not hit a time limit.
   return {
-    start: startSandbox,
+    start: isBundled ? startBundled : startSandbox,
     limits: { ...sandboxLimits, stepMs: 60_000, loadMs: 120_000, ...limits },
   };
 }
@@ -56,7 +68,7 @@ class Grounds implements AsyncDisposable {
     sandbox: SandboxOptions = options(),
     { store = new MemoryStore(), folder }: { store?: MemoryStore; folder?: string } = {},
   ): Promise<Grounds> {
-    const type = await describeConfined(await bundleConfined(file), [{}], sandbox);
+    const type = await describeConfined(await bundleProbe(), [{}], sandbox);
     const definitions = new Map([["probe", type.definition], ["puppet", puppet()]]);
     const grid = makeGrid({
       probe: { type: "probe", routes: { friend: { other: 0 } } },
@@ -136,7 +148,7 @@ class Bait implements AsyncDisposable {
 test("a sandboxed agent cannot read files, use the network, or run programs", async (t) => {
   await using bait = new Bait();
   const { targets } = bait;
-  await using grounds = await Grounds.open();
+  await using grounds = await Grounds.open({ ...options(), start: startSandbox });
   assertEquals(Reflect.get(globalThis, "ovidProbeRan"), undefined, "the box ran the code itself");
   const attempts = [
     ...["read", "write", "list", "listen", "run", "environment", "library", "signal", "system"],
@@ -332,7 +344,7 @@ test("a plugin that cannot be sandboxed says why, with its place", async () => {
 
 test("the attrs of a sandboxed agent are judged by its own schema, in its sandbox", async () => {
   const attrs = [{}, { limit: 3 }, { limit: 11 }, { lmit: 3 }];
-  const { definition } = await describeConfined(await bundleConfined(file), attrs, options());
+  const { definition } = await describeConfined(await bundleProbe(), attrs, options());
   const verdicts = [...attrs, { limit: 4 }].map((each) => {
     const result = definition.attrs["~standard"].validate(each);
     return "issues" in result && result.issues !== undefined

@@ -12,6 +12,8 @@ const root = fromFileUrl(new URL("../../", import.meta.url));
 /** The program as program.ts has bundled it. Without it, the tests run the sources. */
 const bundled = Deno.env.get("OVID_PROGRAM") || undefined;
 
+export const isBundled: boolean = bundled !== undefined;
+
 /** The command line that runs the program, or another build of it from the sources in `folder`. */
 export function ovidCommand(
   args: readonly string[],

@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
 import { parseHistory } from "../../sim/checker/history.ts";
+import { ovid, ovidCommand } from "../e2e/support.ts";
 
 const root = fromFileUrl(new URL("../..", import.meta.url));
 const seeds = "200";
@@ -29,10 +30,12 @@ async function deno(cwd: string, ...args: string[]): Promise<Run> {
 class Folder implements Disposable {
   readonly path = Deno.makeTempDirSync();
 
+  /** @param options With `sources`, commands do not run the bundled program. */
+  constructor(readonly options: { sources?: boolean } = {}) {}
+
   async ovid(...args: string[]): Promise<Run> {
-    const config = ["--config", join(root, "deno.json")];
-    const flags = ["run", "-A", "--quiet", "--no-check", ...config, join(root, "cli/main.ts")];
-    return await deno(this.path, ...flags, ...args);
+    const { code, stdout, stderr } = await ovid(args, { cwd: this.path, ...this.options });
+    return { code, out: stdout, err: stderr };
   }
 
   async read(name: string): Promise<string> {
@@ -58,7 +61,7 @@ class Folder implements Disposable {
 
 for (const kind of ["typed", "text"]) {
   Deno.test(`ovid new agent --${kind}: what it writes passes as it is written`, async () => {
-    using folder = new Folder();
+    using folder = new Folder({ sources: true });
     const written = await folder.ovid("new", "agent", "mine", `--${kind}`);
     assertEquals([written.code, written.err], [0, ""]);
     const files = [...Deno.readDirSync(folder.path)].map(({ name }) => name).sort();
@@ -103,7 +106,7 @@ for (const kind of ["typed", "text"]) {
 }
 
 Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes where it is told to", async () => {
-  using folder = new Folder();
+  using folder = new Folder({ sources: true });
   await folder.write("mine.ts", "// Mine.");
   await folder.write("mine_test.ts", "// Mine.");
   const refusals: [string[], string][] = [
@@ -188,10 +191,10 @@ Deno.test("ovid sim GRID --runs: Ctrl-C ends the batch, and its summary is print
   using folder = new Folder();
   await folder.ovid("new", "agent", "mine");
   await folder.edit("mine.ts", "export default", 'console.error("loaded");\n\nexport default');
-  const config = ["--config", join(root, "deno.json")];
   const sim = ["sim", "mine.json", "1", "--runs", "1000000", "--jobs", "2"];
-  const child = new Deno.Command(Deno.execPath(), {
-    args: ["run", "-A", "--quiet", "--no-check", ...config, join(root, "cli/main.ts"), ...sim],
+  const { command, args } = ovidCommand(sim);
+  const child = new Deno.Command(command, {
+    args,
     cwd: folder.path,
     env: { NO_COLOR: "1" },
     stdout: "piped",
@@ -408,8 +411,7 @@ export default model;
 
 Deno.test("ovid sim: the example with an agent of one's own passes, as its README says", async () => {
   const grid = "examples/own_agent/grid.json";
-  const config = ["run", "-A", "--quiet", "--no-check", "cli/main.ts"];
-  const { code, out, err } = await deno(root, ...config, "sim", grid, "1", "--runs", seeds);
+  const { code, stdout: out, stderr: err } = await ovid(["sim", grid, "1", "--runs", seeds]);
   // A batch of a hundred runs or more must also have reached the marks of its "sometimes".
   assertEquals(code, 0, out + err);
   assertStringIncludes(out, `fine ${seeds}`);

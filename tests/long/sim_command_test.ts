@@ -12,7 +12,9 @@ interface Run {
 }
 
 async function sim(...args: string[]): Promise<Run> {
-  const { code, stdout, stderr } = await ovid(["sim", ...args], { sources: true });
+  // The scenario files of these tests import the project's own modules.
+  const sources = args.some((arg) => arg.endsWith(".ts"));
+  const { code, stdout, stderr } = await ovid(["sim", ...args], { sources });
   return { code, out: stdout, err: stderr };
 }
 
