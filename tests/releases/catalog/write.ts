@@ -106,7 +106,10 @@ async function write(firstSize: number, lastSize: number): Promise<CatalogArchiv
 
 for (const name of wanted.length > 0 ? wanted : Object.keys(sizes)) {
   const size = sizes[name];
-  assert(size !== undefined, `"${name}" is none of ${Object.keys(sizes).join(", ")}`);
+  assert(
+    size !== undefined,
+    `There is no size "${name}", expected one of ${Object.keys(sizes).join(", ")}`,
+  );
   writeArchive(`${release}_catalog_${name}`, await write(...size));
   console.log(`wrote ${name}`);
 }
