@@ -11,6 +11,7 @@ interface Runs {
   readonly checks?: Run;
   readonly tests?: Run;
   readonly sim?: Run;
+  readonly cost?: Run;
   readonly journeys?: Run;
   /** The last tier never ends. */
   readonly hang?: boolean;
@@ -22,16 +23,17 @@ const TESTS: Run = [
   0,
 ];
 const SIM: Run = ["ok: 100 passed, 0 failed, in 1 s\n", 0];
+const COST: Run = ["ok: 4 passed, 0 failed\n", 0];
 const JOURNEYS: Run = ["ok: 20 passed, 0 failed, in 1 s\n", 0];
 
-async function runCi(
-  { checks = CHECKS, tests = TESTS, sim = SIM, journeys = JOURNEYS, hang = false }: Runs,
-): Promise<{ code: number; out: string }> {
+async function runCi(runs: Runs): Promise<{ code: number; out: string }> {
+  const { checks = CHECKS, tests = TESTS, sim = SIM, cost = COST, journeys = JOURNEYS, hang } =
+    runs;
   const folder = await Deno.makeTempDir();
   try {
     await Deno.mkdir(join(folder, ".ci"));
     await Deno.copyFile(join(ROOT, ".ci/run"), join(folder, ".ci/run"));
-    for (const [name, [output]] of Object.entries({ checks, tests, sim, journeys })) {
+    for (const [name, [output]] of Object.entries({ checks, tests, sim, cost, journeys })) {
       await Deno.writeTextFile(join(folder, `${name}.txt`), output);
     }
     const end = hang ? "wait" : `exit ${journeys[1]}`;
@@ -40,6 +42,7 @@ async function runCi(
         "-y deno@2.9.5 task ok --static") cat checks.txt; exit ${checks[1]} ;;
         "-y deno@2.9.5 task test") sleep 1000 & cat tests.txt; exit ${tests[1]} ;;
         "-y deno@2.9.5 task test:sim") cat sim.txt; exit ${sim[1]} ;;
+        "-y deno@2.9.5 task cost") cat cost.txt; exit ${cost[1]} ;;
         "-y deno@2.9.5 task test:journeys") sleep 1000 & cat journeys.txt; ${end} ;;
       esac
       echo "unexpected: $*"; exit 1`;
@@ -64,33 +67,35 @@ async function verdict(runs: Runs): Promise<[code: number, line: string | undefi
 }
 
 Deno.test(".ci/run shows everything in order, adds up the tiers, and waits for no process left behind", async () => {
-  const out = `${CHECKS[0]}${TESTS[0]}${SIM[0]}${JOURNEYS[0]}125 passed, 0 failed\n`;
+  const out = `${CHECKS[0]}${TESTS[0]}${SIM[0]}${COST[0]}${JOURNEYS[0]}129 passed, 0 failed\n`;
   assertEquals(await runCi({}), { code: 0, out });
 });
 
 Deno.test(".ci/run goes on after a tier has failed, and reads the last totals of each", async () => {
   const tests = ["FAILED: 4 passed, 3 failed, 1 skipped, in 2 s\n", 1] as const;
-  assertEquals(await verdict({ tests }), [1, "124 passed, 3 failed"]);
-  assertEquals(await verdict({ journeys: tests }), [1, "109 passed, 3 failed"]);
-  assertEquals(await verdict({ sim: tests }), [1, "29 passed, 3 failed"]);
+  assertEquals(await verdict({ tests }), [1, "128 passed, 3 failed"]);
+  assertEquals(await verdict({ journeys: tests }), [1, "113 passed, 3 failed"]);
+  assertEquals(await verdict({ sim: tests }), [1, "33 passed, 3 failed"]);
+  const cost = ["FAILED: 3 passed, 1 failed\n", 1] as const;
+  assertEquals(await verdict({ cost }), [1, "128 passed, 1 failed"]);
   const inner = "ok: 99 passed, 0 failed, in 1 s\nok: 2 passed, 0 failed, in 1 s\n";
-  assertEquals(await verdict({ tests: [inner, 0] }), [0, "122 passed, 0 failed"]);
+  assertEquals(await verdict({ tests: [inner, 0] }), [0, "126 passed, 0 failed"]);
 });
 
 Deno.test(".ci/run counts each failed check, or one if the checks could not run", async () => {
   const two =
     "FAILED    0.4 s  lint\nok   1.0 s  fmt\nFAILED   12.0 s  check\nFAILED: lint, check, of 3\n";
-  assertEquals(await verdict({ checks: [two, 1] }), [1, "125 passed, 2 failed"]);
-  assertEquals(await verdict({ checks: ["npm error\n", 1] }), [1, "125 passed, 1 failed"]);
+  assertEquals(await verdict({ checks: [two, 1] }), [1, "129 passed, 2 failed"]);
+  assertEquals(await verdict({ checks: ["npm error\n", 1] }), [1, "129 passed, 1 failed"]);
 });
 
 Deno.test(".ci/run never succeeds if a tier has no tests, or fails without naming one", async () => {
   const none = "ok: 0 passed, 0 failed, in 1 s\n";
   for (const run of [["", 0], ["error: Module not found\n", 1], [none, 0]] as const) {
-    assertEquals(await verdict({ tests: run }), [1, "120 passed, 1 failed"]);
-    assertEquals(await verdict({ journeys: run }), [1, "105 passed, 1 failed"]);
+    assertEquals(await verdict({ tests: run }), [1, "124 passed, 1 failed"]);
+    assertEquals(await verdict({ journeys: run }), [1, "109 passed, 1 failed"]);
   }
-  assertEquals(await verdict({ tests: [TESTS[0], 1] }), [1, "125 passed, 1 failed"]);
+  assertEquals(await verdict({ tests: [TESTS[0], 1] }), [1, "129 passed, 1 failed"]);
 });
 
 Deno.test(".ci/run ends tests that hang, behind the name of the one that does", async () => {
@@ -100,6 +105,6 @@ Deno.test(".ci/run ends tests that hang, behind the name of the one that does", 
   assertEquals(out.trimEnd().split("\n").slice(-3), [
     busy,
     "ended: it took longer than 2 s",
-    "105 passed, 1 failed",
+    "109 passed, 1 failed",
   ]);
 });

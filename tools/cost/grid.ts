@@ -1,0 +1,142 @@
+// Real boxes that run the service behind probes, and their clients.
+
+import { cpSync } from "node:fs";
+import { join } from "@std/path";
+import { freePorts } from "../../tests/ports.ts";
+import { pause } from "../../transport/pause.ts";
+import { ROOT } from "../files.ts";
+import { Meter } from "./meter.ts";
+import { burstLength, type Clients, creation, type Operation, operations } from "./operations.ts";
+import type { ProbeSettings } from "./probe/protocol.ts";
+import type { Program } from "./program.ts";
+
+export interface GridOptions {
+  readonly boxes: number;
+  readonly isTimed: boolean;
+  /** The grid's files go below this folder. */
+  readonly scratch: string;
+}
+
+/** Calls may wait for a timer, so they get a tick after this much real time. Only a start needs many. */
+const patienceMs = { starting: 50, running: 5000 } as const;
+/** Real time after which a wait counts as hung. */
+const hungMs = 300_000;
+
+export class Grid implements AsyncDisposable {
+  readonly meter: Meter;
+  readonly #program: Program;
+  readonly #folder: string;
+  readonly #ports: readonly number[];
+  readonly #boxes: readonly string[];
+  readonly #processes: readonly Deno.ChildProcess[];
+  #clients: Clients | undefined;
+  #serial = 0;
+
+  constructor(program: Program, { boxes, isTimed, scratch }: GridOptions) {
+    const [meterPort = 0, ...ports] = freePorts(1 + boxes);
+    this.meter = new Meter(meterPort);
+    this.#program = program;
+    this.#ports = ports;
+    this.#boxes = ports.map((port) => `127.0.0.1:${port}`);
+    this.#folder = Deno.makeTempDirSync({ dir: scratch });
+    writeService(this.#folder, this.#boxes);
+    const { command, mainModule, commitModule } = program;
+    const settings: ProbeSettings = { meterPort, mainModule, commitModule, isTimed };
+    this.#processes = this.#boxes.map((box) =>
+      new Deno.Command(command, {
+        args: ["box", "grid.json", box, "--new"],
+        cwd: this.#folder,
+        env: { OVID_COST: JSON.stringify(settings) },
+        stdin: "null",
+      }).spawn()
+    );
+  }
+
+  /** Creates the orders, and uses each operation, so that leaders are elected and activity processes run. */
+  async prepare(): Promise<void> {
+    await this.#finish(Promise.all(this.#ports.map(untilListening)), patienceMs.starting);
+    for (let burst = 0; burst < creation.bursts; burst++) {
+      await this.#finish(this.#call(creation, burstLength), patienceMs.starting);
+    }
+    for (const operation of operations) {
+      await this.#finish(this.#call(operation, 1), patienceMs.starting);
+    }
+    // The timers of the start run out now, however many ticks the start has taken.
+    await this.meter.tick(200);
+    // A client that has met a silent box would avoid it, and cause a further hop.
+    await this.#disconnect();
+    for (const operation of operations) {
+      await this.#finish(this.#call(operation, 1), patienceMs.running);
+    }
+    await this.meter.read();
+  }
+
+  /** Makes one burst of calls, while the clocks stand still. */
+  burst(operation: Operation): Promise<void> {
+    return this.#finish(this.#call(operation, burstLength), patienceMs.running);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.meter[Symbol.dispose]();
+    await Promise.all(this.#processes.map(({ status }) => status));
+    await this.#disconnect();
+  }
+
+  async #call(operation: Operation, length: number): Promise<void> {
+    const clients = this.#clients ??= await this.#connect();
+    await Promise.all(Array.from({ length }, () => operation.call(clients, this.#serial++)));
+  }
+
+  /** Waits for `work`, with a tick after each `tickAfterMs` of real time. */
+  async #finish(work: Promise<unknown>, tickAfterMs: number): Promise<void> {
+    const done = work.then(() => "done");
+    const ends = this.#processes.map(({ status }) => status.then(() => "ended"));
+    for (let waitedMs = 0; waitedMs < hungMs; waitedMs += tickAfterMs) {
+      const outcome = await Promise.race([done, ...ends, pause(tickAfterMs)]);
+      if (outcome === "done") return;
+      if (outcome === "ended") throw this.#error("A box has ended");
+      await this.meter.tick();
+    }
+    throw this.#error(`The grid has not answered for ${hungMs / 1000} s`);
+  }
+
+  #error(what: string): Error {
+    return new Error(`${what}. The log:\n${Deno.readTextFileSync(join(this.#folder, "log"))}`);
+  }
+
+  async #connect(): Promise<Clients> {
+    const { AgentClient } = await import(this.#program.clientModule);
+    const options = { boxes: this.#boxes, clock: this.meter.clock };
+    return {
+      orders: new AgentClient({ agent: "orders", ...options }),
+      flows: new AgentClient({ agent: "flows", ...options }),
+    };
+  }
+
+  async #disconnect(): Promise<void> {
+    await this.#clients?.orders.close();
+    await this.#clients?.flows.close();
+    this.#clients = undefined;
+  }
+}
+
+function writeService(folder: string, boxes: readonly string[]): void {
+  const place = boxes.length === 1 ? { box: boxes[0] } : { boxes };
+  const grid = {
+    orders: { type: "./order.ts", ...place },
+    flows: { type: "./workflow.ts", activities: "./steps.ts", ...place },
+  };
+  cpSync(join(ROOT, "tools/cost/service"), folder, { recursive: true });
+  Deno.writeTextFileSync(join(folder, "grid.json"), JSON.stringify(grid));
+}
+
+async function untilListening(port: number): Promise<void> {
+  for (;;) {
+    try {
+      return (await Deno.connect({ hostname: "127.0.0.1", port })).close();
+    } catch (error) {
+      if (!(error instanceof Deno.errors.ConnectionRefused)) throw error;
+      await pause(patienceMs.starting);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+// The operations whose cost is measured. Each checks its answer, so that a wrong one cannot pass as a cheap one.
+
+import { assert, assertEquals } from "@std/assert";
+import type { AgentClient } from "../../client/mod.ts";
+import type order from "./service/order.ts";
+import type workflow from "./service/workflow.ts";
+
+export interface Clients {
+  readonly orders: AgentClient<typeof order>;
+  readonly flows: AgentClient<typeof workflow>;
+}
+
+export interface Operation {
+  readonly name: string;
+  /** How many bursts are measured. They must allocate far more than the 0.5 MB by which the total varies. */
+  readonly bursts: number;
+  /** `serial` is different for each call on a grid. */
+  call(clients: Clients, serial: number): Promise<void>;
+}
+
+/** How many calls are made at once. */
+export const burstLength = 64;
+
+const orderCount = 1024;
+const pageLength = 20;
+const lines = [1, 2, 3, 4].map((units) => ({
+  sku: "s".repeat(10),
+  title: "t".repeat(24),
+  units,
+  cents: 1000,
+}));
+
+const orderOf = (serial: number): string => `order-${10_000 + serial % orderCount}`;
+const customerOf = (serial: number): string => `c${serial % 32}`;
+
+/** Its bursts create all orders that the other operations use. */
+export const creation: Operation = {
+  name: "create",
+  bursts: orderCount / burstLength,
+  async call({ orders }, serial): Promise<void> {
+    const fields = { customer: customerOf(serial), address: "a".repeat(60), lines };
+    const { revision } = await orders.ask({ type: "create", order: orderOf(serial), ...fields });
+    assertEquals(revision, 1);
+  },
+};
+
+export const operations: readonly Operation[] = [{
+  name: "read",
+  bursts: 128,
+  async call({ orders }, serial): Promise<void> {
+    const found = await orders.ask({ type: "get", order: orderOf(serial) });
+    assertEquals(found.lines.length, lines.length);
+  },
+}, {
+  name: "update",
+  // Each order changes once: a second change would share the write of its rows.
+  bursts: orderCount / burstLength,
+  async call({ orders }, serial): Promise<void> {
+    const fields = { status: `status ${serial % 5}`, note: `${serial}`.padEnd(30) };
+    const { revision } = await orders.ask(
+      { type: "change", order: orderOf(serial), ...fields },
+      { idempotencyKey: `${serial}`.padStart(36, "0") },
+    );
+    assert(revision > 1, "an update raises the revision");
+  },
+}, {
+  name: "page",
+  bursts: 4,
+  async call({ orders }, serial): Promise<void> {
+    const where = { customer: customerOf(serial) };
+    const { entities } = await orders.list({ where, limit: pageLength, ask: { type: "get" } });
+    assertEquals(entities[pageLength - 1]?.answer?.lines.length, lines.length);
+  },
+}, {
+  name: "workflow",
+  bursts: 4,
+  async call({ flows }, n): Promise<void> {
+    const run = await flows.ask({ type: "start", key: `flow-${n}`, input: { n }, wait: true });
+    assertEquals(run.output, n + 3);
+  },
+}];

@@ -1,0 +1,5 @@
+// The activity of workflow.ts.
+
+export default {
+  step: ({ n }: { n: number }): Promise<{ n: number }> => Promise.resolve({ n: n + 1 }),
+};
