@@ -253,6 +253,8 @@ export const groupProtocol = {
 
   /** An agent asks the replica on its box to lead the group. The replica may ignore this. */
   lead: z.object({}),
+  /** An agent asks the replica on its box whether it would obey `lead`. If so, the replica sends this back. */
+  mayLead: z.object({}),
   /** An agent on its box has no more use for this replica's lead, so another one is to lead. */
   stepDown: z.object({}),
 
@@ -316,7 +318,7 @@ export const groupProtocol = {
 /** The messages of {@linkcode groupProtocol}. */
 export type GroupProtocol = typeof groupProtocol;
 
-const { request, reply, locate, group, lead, stepDown, follow, leading, look, looked } =
+const { request, reply, locate, group, lead, mayLead, stepDown, follow, leading, look, looked } =
   groupProtocol;
 const { review, standing, catchUp, getRows, rows, unsettled } = groupProtocol;
 
@@ -327,6 +329,7 @@ export const replicaProtocol = {
   locate,
   group,
   lead,
+  mayLead,
   stepDown,
   follow,
   leading,

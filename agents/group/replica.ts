@@ -223,11 +223,10 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       look: open<GroupMessage<"look">>(onLook),
       leaseRead: open(onLeaseRead),
       lead: open((step: Step<S, C, R>) => {
-        // With other code than the group's, or a slow disk, it would only hand over again. In a slow group, the agent that asks has
-        // probably lost patience too early, and an election would slow the group further.
-        const isWelcome = isFitToLead(step) && !isSlow(step) && !hasSlowDisk(step) &&
-          !isBackingOff(step) && shortageOf(step) === 0;
-        if (isWelcome || isMember(step, step.ctx.from)) consensus.lead(step);
+        if (mayLead(step) || isMember(step, step.ctx.from)) consensus.lead(step);
+      }),
+      mayLead: open((step: Step<S, C, R>) => {
+        if (mayLead(step)) step.ctx.sendTo(step.ctx.from, { type: "mayLead" });
       }),
       stepDown: open(onStepDown),
       follow: open((step: Step<S, C, R>, { leaderOrder }: GroupMessage<"follow">) => {
@@ -243,6 +242,15 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       }),
     },
   };
+}
+
+/**
+ * With other code than the group's, or a slow disk, a replica would only hand over again. In a slow group, the agent that
+ * asks has probably lost patience too early, and an election would slow the group further.
+ */
+function mayLead(step: Step): boolean {
+  return isFitToLead(step) && !isSlow(step) && !hasSlowDisk(step) && !isBackingOff(step) &&
+    shortageOf(step) === 0;
 }
 
 /**

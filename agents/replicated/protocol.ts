@@ -35,8 +35,11 @@ const mail = {
  * proxy; older boxes know it by that name.
  */
 export const proxyProtocol = {
-  /** A proxy asks an executor whether it runs the agent, and tells it the latest term that it knows of. */
-  "ovid.who": z.object({ door: agentSchema, term: count }),
+  /**
+   * A proxy asks an executor whether it runs the agent, and tells it the latest term that it knows of. With `claims`, the
+   * sender is an executor that takes over once it has the answer.
+   */
+  "ovid.who": z.object({ door: agentSchema, term: count, claims: z.boolean().optional() }),
   /** A proxy reaches no executor that runs the agent, and asks this one to do it. */
   "ovid.lead": z.object({ door: agentSchema }),
   /**

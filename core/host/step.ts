@@ -73,7 +73,10 @@ export interface Scope {
 }
 
 /** The attempts that a driver runs for an agent: the `run` of each by its id. They outlast a rebuild of the agent. */
-export type Attempts = Map<string, number>;
+export type Attempts = Map<string, number> & {
+  /** No further attempt starts before this time, since another box is about to take the agent over. */
+  pausedUntil?: number;
+};
 
 /** What takes up the pending work in a store: see work/agenda.ts. */
 export interface WorkAgenda {

@@ -122,6 +122,85 @@ Deno.test("a simulated box that stops commits the result of its attempt, and sta
   }
 });
 
+/** Keeps two attempts of `attemptMs` running, while the box that the agent belongs to restarts. */
+function restartPreferredBox(attemptMs: number) {
+  const endless = defineAgent({
+    type: "endless",
+    protocol: {},
+    activities: { link: { input: z.int(), output: z.any(), concurrency: 2, timeoutMs: 600_000 } },
+    record: z.null(),
+    durable: () => ({ hasBegun: false }),
+    apply: (durable) => void (durable.hasBegun = true),
+    start({ durable }, ctx) {
+      if (durable.hasBegun) return;
+      ctx.append(null);
+      for (const input of [1, 2, 3]) ctx.run("link", input);
+    },
+    on: {},
+    onResult: { link: (_, __, ctx, input) => void ctx.run("link", input + 3) },
+  });
+  const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
+  // An agent belongs to a box only if it shares its boxes with another.
+  const agents = { c: { type: "endless", boxes }, d: { type: "chain", boxes } };
+  const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
+  assert(grid !== undefined);
+  const types: AgentDefinition[] = [endless, chain, vrClient];
+  const definitions = withParts(new Map(types.map((each) => [each.type, each])), grid);
+  const standIn = standInOf(() => null);
+  const standIns = { c: standIn, d: standIn };
+  const world = new World({
+    grid: asNew(grid, definitions),
+    laterGrid: grid,
+    definitions,
+    seed: 1n,
+    standIns,
+  });
+  const starts: { box: string; input: unknown }[] = [];
+  world.activities.troubleOf = ({ agent, box, start: { input } }) => {
+    if (!agent.startsWith("c/")) return undefined;
+    starts.push({ box, input });
+    return { acts: false, hold: (goOn) => world.at(world.now + attemptMs, goOn) };
+  };
+  world.start();
+  world.runFor(2000);
+  const home = starts.at(-1)?.box ?? "";
+  world.crash(home);
+  starts.length = 0;
+  world.runFor(3000);
+  world.start(home);
+  return { world, starts, home };
+}
+
+Deno.test("a box that takes its agent back lets the running attempts end", () => {
+  const { world, starts, home } = restartPreferredBox(3000);
+  world.runFor(18_000);
+  assertEquals([starts[0]?.box === home, starts.at(-1)?.box], [false, home]);
+  const inputs = starts.map(({ input }) => input);
+  assertEquals(inputs, [...new Set(inputs)]);
+});
+
+Deno.test("attempts start again if the box that has claimed their agent dies", () => {
+  const { world, starts, home } = restartPreferredBox(4000);
+  world.runFor(12_000);
+  world.crash(home);
+  const count = starts.length;
+  world.runFor(2500);
+  assertEquals(starts.length, count, "the attempts pause");
+  world.runFor(2500);
+  assertEquals(starts.length, count + 2);
+});
+
+Deno.test("a long attempt that a returning box cuts short does not count as a crash", () => {
+  const { world, starts, home } = restartPreferredBox(500_000);
+  const events = new Set<string>();
+  world.observe((event) => void (event.kind === "note" && events.add(event.note.event)));
+  world.runFor(18_000);
+  assertEquals(starts.at(-1)?.box, home);
+  world.crash(home);
+  world.runFor(3000);
+  assertEquals([starts.length, events.has("activity.set_aside")], [6, false]);
+});
+
 Deno.test("a stand-in gets an input that its schema has converted", () => {
   const dated = defineAgent({
     type: "dated",

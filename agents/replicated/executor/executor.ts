@@ -10,6 +10,7 @@ import { leaderOrdersOf } from "../../../core/grid/leader_order.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { isPartOf, partType, proxyOn } from "../../../core/grid/parts.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
+import { announceClaim, completeClaim, continueDrain, onClaim } from "./claim.ts";
 import {
   confirmByClient,
   hasData,
@@ -88,8 +89,13 @@ export function executorOf(
         if (onPart(stepOf(state, ctx), part)) sayBusy(stepOf(state, ctx));
       },
       "ovid.busy": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, followMs),
-      "ovid.acting": (state, { term }, ctx) => hearRival(stepOf(state, ctx), term, 0),
-      "ovid.who": (state, { door: proxy, term }, ctx) => onWho(stepOf(state, ctx), proxy, term),
+      "ovid.acting"(state, { term }, ctx) {
+        hearRival(stepOf(state, ctx), term, 0);
+        completeClaim(stepOf(state, ctx));
+      },
+      mayLead: (state, _, ctx) => announceClaim(stepOf(state, ctx)),
+      "ovid.who": (state, { door: proxy, term, claims }, ctx) =>
+        claims ? onClaim(stepOf(state, ctx)) : onWho(stepOf(state, ctx), proxy, term),
       "ovid.lead": (state, { door: proxy }, ctx) => onLead(stepOf(state, ctx), proxy),
       "ovid.mail"(state, mail, ctx) {
         const { name } = ctx.attrs;
@@ -105,6 +111,8 @@ export function executorOf(
         followReplica(stepOf(state, ctx));
         followHandover(stepOf(state, ctx));
       },
+      claim: (state: Executor, ctx) => completeClaim(stepOf(state, ctx)),
+      drain: (state: Executor, ctx) => continueDrain(stepOf(state, ctx)),
       wake: (state: Executor, ctx) => wakeAgent(stepOf(state, ctx)),
       resume: (state: Executor, ctx) =>
         (state.phase.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),

@@ -160,6 +160,12 @@ export interface Executor {
   acceptsDamage?: boolean;
   /** When this executor started, or last asked for the lead as the preferred one. */
   ledAt: number;
+  /** Whether it has claimed the agent, and waits for the acting executor: see claim.ts. */
+  isClaiming?: boolean;
+  /** Set while the acting executor waits for its attempts, and then for the commit of `lastStep`. */
+  drain?:
+    | { readonly claimant: AgentId; readonly until: number; lastStep?: Held | undefined }
+    | undefined;
   /** Whether entities are in stores, or the replica has said that entities or a ledger can move there. */
   stores?: "used" | "possible" | undefined;
   /** The stored format that the journal is known to have reached. It never decreases. */
@@ -214,7 +220,17 @@ export interface Arrived {
 
 const protocol = { ...groupProtocol, ...proxyProtocol, ...formerProtocol, ...handoverProtocol };
 
-const timers = ["look", "wake", "resume", "commit", "confirm", "prepare", "pull"] as const;
+const timers = [
+  "look",
+  "wake",
+  "resume",
+  "commit",
+  "confirm",
+  "prepare",
+  "pull",
+  "claim",
+  "drain",
+] as const;
 
 export const parts = { attrs, protocol, timers } as const;
 
@@ -274,7 +290,7 @@ export function storeOf(step: ExecutorStep): ReplicaStore | undefined {
 }
 
 /** Sends a request to each replica on the executor's box. */
-export function tellReplicas(ctx: ExecutorContext, type: "lead" | "stepDown"): void {
+export function tellReplicas(ctx: ExecutorContext, type: "lead" | "mayLead" | "stepDown"): void {
   for (const replica of replicasOf(ctx)) ctx.sendTo(replica, { type });
 }
 

@@ -13,16 +13,15 @@ import type { Data, Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import { storedAfter } from "../../../core/host/transfer/arrival.ts";
 import type { Infer } from "../../../core/schemas/schema.ts";
+import { beginClaim } from "./claim.ts";
 import { hasData, lookMs, resign, returnUncommitted } from "./execution.ts";
 import {
   askWhoLeads,
   type ExecutorStep,
-  isPreferred,
   replicaOf,
   replicasOf,
   storeOf,
   submitToGroup,
-  tellReplicas,
   versionField,
 } from "./executor_state.ts";
 import { beginArrival, incoming, onPiecesCommitted } from "./handing_over.ts";
@@ -36,9 +35,6 @@ import { stayClosed } from "./term_start.ts";
 
 /** How often an executor reminds the replica on its box, which may have restarted, to say when it leads. */
 export const followMs = 1000;
-
-/** How often an executor that should run the agent asks the group to make its replica the leader. */
-const leadMs = 10_000;
 
 /** How long new code waits for boxes with the old code that are down, unless a message needs the agent sooner. */
 const upgradeMs = 10_000;
@@ -77,7 +73,7 @@ export function onLeading(
   state.stores = stores ? "possible" : undefined;
   state.phase.deferredSince = waits ? state.phase.deferredSince ?? ctx.now : undefined;
   if (ctx.now < state.waitsUntil) return ctx.setTimer("look", state.waitsUntil - ctx.now);
-  if (!leads) return claimLead(step);
+  if (!leads) return beginClaim(step);
   if (ctx.now >= (state.phase.deferredSince ?? -Infinity) + upgradeMs) takeOver(step);
 }
 
@@ -94,16 +90,6 @@ function checkTerm(step: ExecutorStep): void {
     id: step.state.request,
     operation: { kind: "confirm" },
   });
-}
-
-/** Brings the agent back to the box that it belongs to, so that agents and shards do not gather on one. */
-function claimLead(step: ExecutorStep): void {
-  const { state, ctx, grid } = step;
-  if (!isPreferred(step) || ctx.now < state.ledAt + leadMs) return;
-  // With another executor on either side, a handover would copy the data again.
-  if (grid.agents.get(ctx.self)?.handover !== undefined) return;
-  state.ledAt = ctx.now;
-  tellReplicas(ctx, "lead");
 }
 
 /** Begins a term. */

@@ -69,7 +69,7 @@ export function hearRival(step: ExecutorStep, term: number, waitMs: number): voi
 }
 
 /** The other executors of the same agent, or of the same shard. */
-function rivalsIn({ agents }: Grid, self: AgentId): AgentId[] {
+export function rivalsIn({ agents }: Grid, self: AgentId): AgentId[] {
   const isRival = ({ id, type }: AgentEntry) =>
     id !== self && groupOf(id) === groupOf(self) && roleOf(type) === "executor";
   return [...agents.values()].filter(isRival).map(({ id }) => id);

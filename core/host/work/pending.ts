@@ -1,6 +1,13 @@
 // The timers of pending work.
 
-import { attemptTimer, deliverResult, onAttemptTimeout, queueAttempt } from "./activities.ts";
+import {
+  attemptTimer,
+  deliverResult,
+  onAttemptTimeout,
+  onPauseEnd,
+  pauseTimer,
+  queueAttempt,
+} from "./activities.ts";
 import { queuesTimer, roundTimer, sweepTimer } from "./agenda.ts";
 import { fireAlarm } from "./alarms.ts";
 import { repeatQuestion, sendProbe } from "./durable_questions.ts";
@@ -12,6 +19,7 @@ import { repeatSome, repeatTimer } from "./repeats.ts";
 /** The handlers of the timers that pending work sets. */
 export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknown> = new Map([
   [workTimer, continueWork],
+  [pauseTimer, onPauseEnd],
   [dueTimer, (step) => agendaOf(step).releaseDue(step)],
   [roundTimer, (step) => agendaOf(step).continueRound(step)],
   [queuesTimer, (step) => agendaOf(step).scanQueues(step)],
