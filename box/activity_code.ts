@@ -1,6 +1,8 @@
 // Which agents of a box run activities, and whether the code that it was given fits them.
 
 import { type AgentEntry, agentsOf, ownNameOf } from "../core/grid/grid.ts";
+import type { Host } from "../core/host/host.ts";
+import { fieldsOf } from "../core/data/record.ts";
 import type { AgentId } from "../core/id.ts";
 import { roleOf, wholeType } from "../core/grid/parts.ts";
 import type { BoxOptions } from "./box_options.ts";
@@ -23,6 +25,15 @@ export function activitiesOf(
 ): ActivityCode | undefined {
   const entry = grid.agents.get(agent);
   return entry && activities[ownNameOf(entry)];
+}
+
+/** Whether an agent with activities runs on this host, or an executor of one has begun a term. */
+export function leadsActivities(host: Host): boolean {
+  return host.agents.some((agent) => {
+    const { definition, state } = host.inspect(agent) ?? {};
+    if (definition?.["~activity"] === undefined) return definition?.activities !== undefined;
+    return (fieldsOf(fieldsOf(state).phase).status ?? "idle") !== "idle";
+  });
 }
 
 export function activityUsers(

@@ -16,7 +16,7 @@ import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts"
 import type { Mesh } from "../transport/mesh.ts";
 import { tcp } from "../transport/tcp.ts";
 import { pause } from "../transport/pause.ts";
-import { activitiesOf, requireActivities } from "./activity_code.ts";
+import { activitiesOf, leadsActivities, requireActivities } from "./activity_code.ts";
 import type { BoxEnd, BoxLog, BoxOptions, Guest, Regrid, Replacement } from "./box_options.ts";
 import { Clients } from "./clients.ts";
 import { Lineage } from "./lineage.ts";
@@ -187,6 +187,7 @@ export class Box {
     this.#devices = this.#createDevices(network);
     this.#room = this.#createRoom();
     this.#driver = this.#createDriver();
+    if (options.activityPool) options.activityPool.isNeeded = () => leadsActivities(parts.host);
     this.#stop = new GracefulStop({ ...parts, activities: this.#devices.activities, log });
     if (masterPort !== undefined) {
       const command = (line: string) => this.command(line);

@@ -102,6 +102,12 @@ export interface BoxOptions {
    * @internal
    */
   readonly limiter?: Limiter;
+  /**
+   * The processes that run its activities. The box tells them whether they are needed.
+   *
+   * @internal
+   */
+  readonly activityPool?: { readonly objections: readonly string[]; isNeeded: () => boolean };
   /** Logs every note of every agent. */
   readonly debug?: boolean;
   /** The events of notes that are always logged, and what each says of its agent. */

@@ -146,7 +146,11 @@ export function statusOf(
 ): BoxStatus {
   const { box, grid, definitions, version = "" } = options;
   const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
-  const objections = [...parts.objections, ...options.stageDriver?.objections ?? []];
+  const objections = [
+    ...parts.objections,
+    ...options.stageDriver?.objections ?? [],
+    ...options.activityPool?.objections ?? [],
+  ];
   const { level, description, freeBytes, storeBytes } = parts.room;
   const replicas: ReplicaStatus[] = [];
   const conditions = host.statuses(now).map((each): AgentCondition => {

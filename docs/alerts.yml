@@ -160,7 +160,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.box }} needs an operator, as for a damaged store or a wrong clock"
+          summary: "{{ $labels.box }} needs an operator, as for its store, clock or activities"
           description: Do what `ovid status` says. See troubleshooting.md in Ovid's manual.
       - alert: OvidDiskStalled
         expr: 'ovid_disk_trouble{trouble="stalled"} == 1'

@@ -3,7 +3,7 @@
 
 import type { ChildProcess } from "node:child_process";
 import type { Duplex } from "node:stream";
-import { messageOf, OvidError } from "../../core/error.ts";
+import { messageOf, OvidError, unlessThrown } from "../../core/error.ts";
 import type { BoxLog } from "../box_options.ts";
 import { type AttemptRequest, timeoutOf } from "../devices/attempt.ts";
 import {
@@ -41,8 +41,9 @@ export interface ChildEnd {
 }
 
 export interface ChildOptions {
-  readonly command: string;
-  readonly args: readonly string[];
+  readonly command: () => { readonly command: string; readonly args: readonly string[] };
+  /** A module has begun to listen for a signal. */
+  readonly listens: (signal: Deno.Signal) => void;
   readonly log: BoxLog;
   readonly quarantine: Quarantine | undefined;
   /** It has become blocked or free, or gives back jobs that have not begun. */
@@ -62,7 +63,7 @@ const limits = {
   /** How many attempts that were given up can still bring a result. */
   abandoned: 10_000,
   /** How long a process may take to exit. */
-  exitMs: 1000,
+  exitMs: 1500,
   /** How long its last reports may take. A program that it has started can keep the pipe open. */
   lastReportsMs: 100,
 } as const;
@@ -73,7 +74,11 @@ export class Child {
   readonly programs = new Set<number>();
   /** Whether its main thread has been stalled for a second or more. */
   isBlocked = false;
-  /** For how many calls of `tick` it has had nothing to do. */
+  /** The runtime remembers a failed import, so such a process loads nothing more. */
+  hasFailedLoad = false;
+  /** For how many calls of `tick` it has been loading modules. */
+  loadingSeconds = 0;
+  /** For how many calls of `tick` it has had nothing to do, and was not to be kept. */
   idleSeconds = 0;
   readonly send: (command: Command) => void;
   readonly #options: ChildOptions;
@@ -97,13 +102,12 @@ export class Child {
     this.quarantine = options.quarantine;
     this.#residentBytesMax = limits.memoryShare *
       Math.min(Deno.systemMemoryInfo().total, process.constrainedMemory?.() || Infinity);
-    this.#process = process.getBuiltinModule("node:child_process").spawn(
-      options.command,
-      options.args,
-      {
-        stdio: ["ignore", "inherit", "inherit", "pipe", "pipe", "pipe"],
-      },
-    );
+    const { command, args } = options.command();
+    this.#process = process.getBuiltinModule("node:child_process").spawn(command, args, {
+      // In a process group of its own, it gets no Ctrl-C, and the programs that it starts can be killed with it.
+      detached: Deno.build.os !== "windows",
+      stdio: ["ignore", "inherit", "inherit", "pipe", "pipe", "pipe"],
+    });
     // A pipe breaks when the process ends, and `#awaitEnd` reports that.
     for (const pipe of this.#process.stdio) pipe?.on("error", () => {});
     this.send = batching((line) => this.#pipe("commands")?.write(line));
@@ -116,8 +120,8 @@ export class Child {
     return this.#end !== undefined;
   }
 
-  get isIdle(): boolean {
-    return this.#jobs.size === 0 && this.#loads.size === 0;
+  canRun({ id }: Program): boolean {
+    return this.programs.has(id) || this.#loads.has(id) || !this.hasFailedLoad;
   }
 
   /** Whether it is blocked by an attempt of the same activity as `job`. */
@@ -155,21 +159,19 @@ export class Child {
   }
 
   /** Call this once a second. */
-  tick(): void {
-    this.idleSeconds = this.isIdle ? this.idleSeconds + 1 : 0;
+  tick(isKept: boolean): void {
+    const isIdle = !isKept && this.#jobs.size === 0 && this.#loads.size === 0;
+    this.idleSeconds = isIdle ? this.idleSeconds + 1 : 0;
+    this.loadingSeconds = this.#loads.size > 0 ? this.loadingSeconds + 1 : 0;
     if (this.#silentSeconds === undefined || ++this.#silentSeconds < limits.silentSeconds) return;
     this.#kill({ why: `was silent for ${limits.silentSeconds} s` });
   }
 
-  signal(signal: "SIGTERM" | "SIGKILL"): void {
-    if (this.#process.pid !== undefined) this.#process.kill(signal);
-  }
-
   /** Lets the process exit after the commands so far, or kills it. */
-  async close(): Promise<void> {
-    this.#end ??= { why: "was no longer needed" };
-    queueMicrotask(() => this.#pipe("commands")?.end());
-    const timer = setTimeout(() => this.signal("SIGKILL"), this.isBlocked ? 0 : limits.exitMs);
+  async close(signal: Deno.Signal): Promise<void> {
+    const end = this.#end ??= { why: "was no longer needed" };
+    this.send({ type: "exit", signal });
+    const timer = setTimeout(() => this.#kill(end), this.isBlocked ? 0 : limits.exitMs);
     await this.#gone;
     clearTimeout(timer);
   }
@@ -228,12 +230,15 @@ export class Child {
         this.#abandoned.delete(report.ticket);
         return job && this.#options.changed([job]);
       }
+      case "listens":
+        return this.#options.listens(report.signal);
       case "log":
         return this.#options.log[report.level](report.text);
       case "loaded": {
         const { program, error } = report;
         const load = this.#loads.get(program);
         this.#loads.delete(program);
+        this.hasFailedLoad ||= error !== undefined;
         if (error !== undefined) return load?.reject(new OvidError(error.code, error.message));
         this.programs.add(program);
         this.isBlocked = false;
@@ -283,7 +288,7 @@ export class Child {
 
   #kill(end: ChildEnd): void {
     this.#end ??= end;
-    this.signal("SIGKILL");
+    if (this.#process.pid !== undefined) this.#process.kill("SIGKILL");
   }
 
   async #awaitEnd(): Promise<void> {
@@ -294,6 +299,9 @@ export class Child {
       this.#process.on("exit", (code, signal) => resolve(`ended with ${signal ?? `code ${code}`}`));
     });
     const end = this.#end ??= { why };
+    const { pid } = this.#process;
+    // Killing an empty group throws.
+    if (pid !== undefined) unlessThrown(() => Deno.kill(-pid, "SIGKILL"));
     const timer = setTimeout(read.resolve, limits.lastReportsMs);
     await read.promise;
     clearTimeout(timer);

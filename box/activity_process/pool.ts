@@ -1,8 +1,9 @@
-// The activity processes of a box. There is normally one. Further ones exist only while an attempt makes trouble:
+// The activity processes of a box. There is one while the box leads an agent with activities, and more only in trouble:
 //
 //   - While a process is blocked, the attempts that have not begun go to another.
 //   - If a process ends and no attempt is known to be guilty, each half of its attempts runs again in a process of its
 //     own. An attempt that then ends a process alone is guilty.
+//   - A module that has failed to load is tried again in a new process.
 //   - Only a guilty attempt fails, and its retries run alone.
 
 import { messageOf, OvidError } from "../../core/error.ts";
@@ -13,8 +14,11 @@ import type { Program } from "./protocol.ts";
 /** By kind, so that guilty attempts cannot take the room of the others. */
 const processesMax = { shared: 4, suspect: 8, guilty: 2 } as const;
 
-/** How long a further shared process stays without work. */
-const idleSecondsMax = 10;
+/** How long a shared process stays without work: a further one, and any on a box that leads no agent with activities. */
+const idleSecondsMax = { further: 10, unneeded: 3 } as const;
+
+/** After how long a module that is still loading needs an operator. */
+const loadingSecondsMax = 20;
 
 /** The longest wait before a program that has failed to load is tried again. */
 const retrySecondsMax = 16;
@@ -22,9 +26,11 @@ const retrySecondsMax = 16;
 /** How many guilty activities are remembered. */
 const guiltyMax = 10_000;
 
-export type PoolOptions = Pick<ChildOptions, "command" | "args" | "log">;
+export type PoolOptions = Pick<ChildOptions, "command" | "listens" | "log">;
 
 export class Pool {
+  /** Whether the box leads an agent with activities. A box that is still starting may. */
+  isNeeded: () => boolean = () => true;
   readonly #options: PoolOptions;
   /** The oldest first. */
   #children: Child[] = [];
@@ -35,7 +41,12 @@ export class Pool {
   /** By activity id. */
   readonly #guilty = new Set<string>();
   /** The programs that have failed to load, with the last wait and what is left of it. */
-  readonly #failing = new Map<Program, { readonly seconds: number; secondsLeft: number }>();
+  readonly #failing = new Map<
+    Program,
+    { readonly why: string; readonly seconds: number; secondsLeft: number }
+  >();
+  /** By the file of its activities: the id of the program that was loaded last. */
+  readonly #latest = new Map<string, number>();
   #timer: ReturnType<typeof setInterval> | undefined;
   #isClosed = false;
 
@@ -43,10 +54,25 @@ export class Pool {
     this.#options = options;
   }
 
+  /** Why attempts cannot run, for the status of the box. */
+  get objections(): string[] {
+    const programs = new Set(this.#waiting.values().map(({ program }) => program));
+    return [...programs].flatMap((program) => {
+      const isStuck = this.#children.some((child) =>
+        child.isLoading(program) && child.loadingSeconds >= loadingSecondsMax
+      );
+      const why = isStuck
+        ? `${program.activities.file} is still loading; see what it awaits at its top level`
+        : this.#failing.get(program)?.why;
+      return why === undefined ? [] : [`cannot run activities. ${why}`];
+    });
+  }
+
   /** @throws {OvidError} if the program cannot be loaded. */
   async load(program: Program): Promise<void> {
     try {
-      await (this.#freeChild(undefined) ?? this.#spawn(undefined)).load(program);
+      await (this.#freeChild(program) ?? this.#spawn(undefined)).load(program);
+      this.#latest.set(program.activities.file, program.id);
     } catch (error) {
       throw loadError(program, error);
     }
@@ -66,26 +92,30 @@ export class Pool {
     };
   }
 
-  /** Passes on a SIGTERM of the box, for the listeners that modules have. It ends no process. */
-  forwardSigterm(): void {
-    for (const child of this.#children) if (child.programs.size > 0) child.signal("SIGTERM");
+  /** Passes a signal of the box on to the modules that listen for it. */
+  forward(signal: Deno.Signal): void {
+    for (const child of this.#children) child.send({ type: "signal", signal });
   }
 
-  async close(): Promise<void> {
+  /** @param signal The modules that listen for it get it before their processes end. */
+  async close(signal: Deno.Signal): Promise<void> {
     this.#isClosed = true;
     clearInterval(this.#timer);
-    for (const child of this.#children) this.#retire(child);
+    for (const child of this.#children) this.#retire(child, signal);
     await Promise.all(this.#closing.values());
   }
 
-  #freeChild(quarantine: Quarantine | undefined): Child | undefined {
+  #freeChild(program: Program, quarantine?: Quarantine): Child | undefined {
     return this.#children.find((child) =>
-      child.quarantine === quarantine && !child.isBlocked && !child.isEnding
+      child.quarantine === quarantine && !child.isBlocked && !child.isEnding &&
+      child.canRun(program)
     );
   }
 
-  #hasRoom(quarantine: Quarantine | undefined): boolean {
-    const alike = this.#children.filter((child) => child.quarantine?.kind === quarantine?.kind);
+  #hasRoom({ program, quarantine }: Job): boolean {
+    const alike = this.#children.filter((child) =>
+      child.quarantine?.kind === quarantine?.kind && child.canRun(program)
+    );
     // A process that is being killed may still hold a port or a lock that its successor needs.
     return alike.length < processesMax[quarantine?.kind ?? "shared"] &&
       !alike.some((child) => child.isEnding);
@@ -115,17 +145,18 @@ export class Pool {
     if (this.#isClosed) return;
     const { program, quarantine } = job;
     if (quarantine === undefined && this.#blocksTooMany(job)) return void this.#waiting.add(job);
-    let child = this.#freeChild(quarantine);
+    let child = this.#freeChild(program, quarantine);
     if (child?.programs.has(program.id)) return child.start(job);
     this.#waiting.add(job);
     if (child?.isLoading(program) || (this.#failing.get(program)?.secondsLeft ?? 0) > 0) return;
     try {
-      child ??= this.#hasRoom(quarantine) ? this.#spawn(quarantine) : undefined;
+      child ??= this.#hasRoom(job) ? this.#spawn(quarantine) : undefined;
     } catch (error) {
       return this.#onLoadFailure(program, error);
     }
     child?.load(program).then(() => {
       this.#failing.delete(program);
+      this.#latest.set(program.activities.file, program.id);
       this.#placeAll();
     }, (error) => this.#onLoadFailure(program, error));
   }
@@ -140,14 +171,14 @@ export class Pool {
   #onLoadFailure(program: Program, error: unknown): void {
     if (this.#isClosed) return;
     const seconds = Math.min(2 * (this.#failing.get(program)?.seconds ?? 1), retrySecondsMax);
-    this.#failing.set(program, { seconds, secondsLeft: seconds });
     const { message } = loadError(program, error);
+    const why = `${message}; if Ovid or a package has changed, restart the box`;
+    this.#failing.set(program, { why, seconds, secondsLeft: seconds });
     this.#options.log.error(
-      `a new activity process cannot run the code of this box, and tries again in ${seconds} s; ` +
-        `if its files or packages have changed, restart the box. ${message}`,
+      `a new activity process cannot run the code of this box, and tries again in ${seconds} s. ${why}`,
     );
     // A module that listens on a port can be in only one process.
-    if (!this.#freeChild(undefined)?.programs.has(program.id)) return;
+    if (!this.#freeChild(program)?.programs.has(program.id)) return;
     for (const job of this.#waiting) if (job.program === program) job.quarantine = undefined;
   }
 
@@ -187,19 +218,28 @@ export class Pool {
   }
 
   #tick(): void {
-    const first = this.#children.find(({ quarantine }) => quarantine === undefined);
+    const isNeeded = this.isNeeded();
+    const kept = Array.from(
+      isNeeded ? this.#latest.values() : [],
+      (id) => this.#children.find(({ quarantine, programs }) => !quarantine && programs.has(id)),
+    );
+    const sharedSeconds = isNeeded ? idleSecondsMax.further : idleSecondsMax.unneeded;
     for (const child of this.#children) {
-      child.tick();
-      const isSpare = child.idleSeconds >= (child.quarantine ? 1 : idleSecondsMax);
-      if (isSpare && child !== first) this.#retire(child);
+      child.tick(kept.includes(child));
+      const isReusable = !child.quarantine && child.programs.size > 0;
+      if (child.idleSeconds >= (isReusable ? sharedSeconds : 1)) this.#retire(child, "SIGTERM");
     }
     for (const wait of this.#failing.values()) wait.secondsLeft--;
     this.#placeAll();
+    if (this.#children.length > 0 || this.#waiting.size > 0) return;
+    this.#failing.clear();
+    clearInterval(this.#timer);
+    this.#timer = undefined;
   }
 
-  #retire(child: Child): void {
+  #retire(child: Child, signal: Deno.Signal): void {
     this.#children = this.#children.filter((each) => each !== child);
-    this.#closing.set(child, child.close());
+    this.#closing.set(child, child.close(signal));
   }
 }
 

@@ -45,6 +45,8 @@ export type StartCommand = {
 export type Command =
   | StartCommand
   | { readonly type: "load"; readonly program: Program }
+  /** Both run the listeners that modules have for the signal. */
+  | { readonly type: "signal" | "exit"; readonly signal: Deno.Signal }
   | { readonly type: "reply"; readonly ticket: number; readonly reply: ActivityReply }
   | { readonly type: "abort"; readonly ticket: number; readonly why: string };
 
@@ -55,6 +57,7 @@ export type Report =
     readonly error?: { readonly code: string; readonly message: string };
   }
   | { readonly type: "log"; readonly level: keyof BoxLog; readonly text: string }
+  | { readonly type: "listens"; readonly signal: Deno.Signal }
   | { readonly type: "call"; readonly ticket: number; readonly call: Omit<ActivityCall, "run"> }
   | { readonly type: "end"; readonly ticket: number; readonly outcome: Outcome }
   /** The code goes on, so an "end" may follow. */

@@ -1,4 +1,4 @@
-// The main thread of an activity process: it carries out the commands of its box until their pipe closes.
+// The main thread of an activity process: it carries out the commands of its box until that lets it exit, or is gone.
 
 import { writeSync } from "node:fs";
 import { Socket } from "node:net";
@@ -12,16 +12,21 @@ import {
 } from "../../box/activity_process/protocol.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { onActivityCode, outsideActivities } from "../../box/devices/strays.ts";
-import { messageOf, OvidError } from "../../core/error.ts";
+import { messageOf, OvidError, unlessThrown } from "../../core/error.ts";
+import { makeCollector } from "../box/collector.ts";
 import { surviveActivities } from "../box/uncaught.ts";
 import { exitCodes } from "../shell/command.ts";
 import { version } from "../shell/self.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { Attempts } from "./attempts.ts";
+import { ModuleSignals } from "./module_signals.ts";
 import { Programs } from "./programs.ts";
 import { Watchdog, writing } from "./watchdog.ts";
 import { redactSpans } from "../../box/spans/redact_spans.ts";
 import { hasTelemetry } from "../../box/spans/runtime.ts";
+
+/** By this time, a process has usually loaded its modules. */
+const startMs = 5000;
 
 /** @param boxVersion The executable may have been replaced since the box started. */
 export async function serveActivities(boxVersion: string | undefined): Promise<number> {
@@ -30,11 +35,16 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
       `Cannot run the activities of a box of Ovid ${boxVersion} with Ovid ${version}; restart the box`,
     );
   }
-  // A signal may reach the whole process group, and the box then still waits for its attempts.
+  // A supervisor may signal all processes of a service, and the box then still waits for its attempts.
   onStopSignals(() => {});
-  const gone = Promise.withResolvers<void>();
+  const over = Promise.withResolvers<void>();
+  const onBoxGone = () => {
+    // No box is left to kill the programs that activities have started. The listeners of modules run before this one.
+    addEventListener("unload", () => unlessThrown(() => Deno.kill(-Deno.pid, "SIGKILL")));
+    over.resolve();
+  };
   const watchdog = new Watchdog();
-  const report = reporter(watchdog, gone.resolve);
+  const report = reporter(watchdog, onBoxGone);
   const logAt = (level: keyof BoxLog) => (text: string) => report({ type: "log", level, text });
   const log = {
     debug: logAt("debug"),
@@ -45,6 +55,7 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
   onActivityCode(() => surviveActivities(log));
   if (hasTelemetry()) redactSpans();
   await watchdog.start();
+  const signals = new ModuleSignals((signal) => report({ type: "listens", signal }));
   const programs = new Programs(log);
   const attempts = new Attempts({ watchdog, log, report });
   const take = unbatching((command: Command) => {
@@ -55,15 +66,21 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
         return attempts.get(command.ticket)?.takeReply(command.reply);
       case "abort":
         return attempts.abort(command.ticket, command.why);
+      case "signal":
+        return signals.raise(command.signal);
+      case "exit":
+        return void signals.stop(command.signal).then(over.resolve);
       case "load":
         return void load(programs, command.program).then(report);
     }
   });
   new Socket({ fd: pipes.commands })
     .on("data", (bytes: Uint8Array) => outsideActivities(() => take(bytes)))
-    .on("error", () => gone.resolve())
-    .on("close", () => gone.resolve());
-  await gone.promise;
+    .on("error", onBoxGone)
+    .on("close", onBoxGone);
+  // An idle process would keep the garbage of its start for ever.
+  setTimeout(makeCollector().collectAll, startMs);
+  await over.promise;
   return exitCodes.fine;
 }
 

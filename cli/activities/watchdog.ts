@@ -1,5 +1,5 @@
 // The second thread of an activity process. While the main thread is stalled, it tells the box whose code runs, and it
-// ends the process if the box is gone. The threads share a few numbers in memory.
+// kills the process group if the box is gone. The threads share a few numbers in memory.
 
 import { pipes, type Sample, sampleMs } from "../../box/activity_process/protocol.ts";
 import { startThread } from "../shell/thread.ts";
@@ -32,8 +32,9 @@ export class Watchdog {
   start(): Promise<unknown> {
     return startThread((exit, { shared, places, pipe, sampleMs }) => {
       const box = new (process.getBuiltinModule("node:net").Socket)({ fd: pipe });
+      const kill = () => Deno.build.os === "windows" ? exit(0) : Deno.kill(-Deno.pid, "SIGKILL");
       // A main thread that is free exits first, and runs the listeners for that.
-      box.on("error", () => {}).on("close", () => setTimeout(() => exit(0), 5 * sampleMs)).resume();
+      box.on("error", () => {}).on("close", () => setTimeout(kill, 5 * sampleMs)).resume();
       const read = (place: number) => Number(Atomics.load(shared, place));
       // Samples are counted, and no clock is read, so a machine that was suspended shows no stall.
       const [missedMax, perSecond] = [2, 1000 / sampleMs];

@@ -7,6 +7,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { BoxStarter } from "../../box/devices/processes.ts";
 import type { Call } from "../shell/command.ts";
+import { childDebugger } from "../shell/debugger.ts";
 import { printRaw } from "../shell/output.ts";
 import { readLogFormat } from "../shell/log.ts";
 import { passSandbox } from "../grid/sandbox.ts";
@@ -62,6 +63,7 @@ export function startChild(
   const { command, args } = selfCommand(["box", path, box, "--supervised", ...flags]);
   const process = new Deno.Command(command, {
     args,
+    env: childDebugger("own"),
     stdin: "piped",
     stdout: screen === undefined ? "inherit" : "piped",
     stderr: "piped",

@@ -1,4 +1,4 @@
-// Collects the garbage of a process that only runs a box.
+// Collects the garbage of a process that only runs a box, or its activities.
 
 import type { Collector } from "../../box/garbage.ts";
 

@@ -14,14 +14,15 @@ import { masterPortMin } from "../../box/master_port.ts";
 import { messageOf } from "../../core/error.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
-import { hasAllPermissions, RemoteModules } from "./remote_modules.ts";
+import { mayStartProcesses, RemoteModules } from "./remote_modules.ts";
 import { readOpenReach, readReach } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { type Call, exitCodes, readSeed, unknownWord, UsageError } from "../shell/command.ts";
+import { debuggerUrl } from "../shell/debugger.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { openLog, readLogFormat } from "../shell/log.ts";
 import { version } from "../shell/self.ts";
-import { codes, hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
+import { hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
 import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
 import { provideSecret } from "./box_secret.ts";
 import { starterOf, tellParent, tellParentOfDrain } from "./child_box.ts";
@@ -89,18 +90,17 @@ export async function runOneBox(
     format: readLogFormat(call),
     name: box,
   });
+  if (debuggerUrl()) log.info(`a debugger can attach at ${debuggerUrl()}`);
   const used = Promise.withResolvers<void>();
   onActivityCode(used.resolve);
   // Also beside an activity process, since a plugin may share a module that holds a connection with its activities.
   void used.promise.then(() => surviveActivities(log));
   await using remote = new RemoteModules(log, used.resolve);
-  using _forwarding = onStopSignals((code) =>
-    code === codes.SIGTERM && remote.pool.forwardSigterm()
-  );
+  using _forwarding = onStopSignals((_, signal) => remote.stopSignal = signal);
   const options = await prepareBox(loaded, box, {
     ...flags,
     ...reach,
-    loadRemotely: hasAllPermissions() ? remote.load : undefined,
+    loadRemotely: mayStartProcesses() ? remote.load : undefined,
     gatewayHost: call.value("gateway-host"),
     metrics: readMetricsAddress(call),
     isNew: call.has("new"),
@@ -126,10 +126,13 @@ export async function runOneBox(
     : undefined;
   const activities = { ...options.activities };
   const modules = await reload?.bundleActivities(present, box) ?? [];
+  // Loading has left garbage. Once the box leads a group, the pause of a collection could cause an election.
+  if (Object.keys(activities).length > 0) makeCollector().collectAll();
   starting[Symbol.dispose]();
   const limiter = startLimiter(log);
+  const activityPool = remote.pool;
   const isTogether = call.has("together");
-  return await runBox({ ...options, activities, log, limiter, isTogether }, {
+  return await runBox({ ...options, activities, activityPool, log, limiter, isTogether }, {
     supervised,
     attached,
     usesActivities: used.promise,

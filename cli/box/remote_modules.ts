@@ -6,7 +6,9 @@ import type { RemoteLoader } from "../../box/admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { type ActivityCode, remoteCode } from "../../box/devices/attempt.ts";
 import type { PluginBundle } from "../../box/plugins/bundle.ts";
-import { selfCommand, version } from "../shell/self.ts";
+import { debuggerUrl } from "../shell/debugger.ts";
+import { pinnedCommand, version } from "../shell/self.ts";
+import { stopSignals } from "../shell/signals.ts";
 
 export class RemoteModules implements AsyncDisposable {
   readonly pool: Pool;
@@ -17,10 +19,18 @@ export class RemoteModules implements AsyncDisposable {
   readonly #plugins = new WeakMap<object, PinnedModule>();
   readonly #current = new WeakMap<ActivityCode, { program: Program }>();
   #ids = 0;
+  /** The signals that modules listen for. */
+  readonly #signals = new Set<Deno.Signal>();
+  /** Modules get the signal that has stopped the box only when their attempts have had their time. */
+  stopSignal: Deno.Signal = "SIGTERM";
 
   /** @param onUse Called before each module is loaded. */
   constructor(log: BoxLog, onUse: () => void) {
-    this.pool = new Pool({ ...selfCommand(["--activities", version]), log });
+    this.pool = new Pool({
+      command: pinnedCommand(["--activities", version]),
+      listens: (signal) => this.#forward(signal),
+      log,
+    });
     this.#onUse = onUse;
   }
 
@@ -56,7 +66,13 @@ export class RemoteModules implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.pool.close();
+    return this.pool.close(this.stopSignal);
+  }
+
+  #forward(signal: Deno.Signal): void {
+    if (this.#signals.has(signal) || stopSignals().some((each) => each === signal)) return;
+    this.#signals.add(signal);
+    Deno.addSignalListener(signal, () => this.pool.forward(signal));
   }
 
   async #load(
@@ -83,8 +99,15 @@ export class RemoteModules implements AsyncDisposable {
   }
 }
 
-/** An activity process has all permissions, so a box that Deno has given fewer must not start one. */
-export function hasAllPermissions(): boolean {
+/**
+ * An activity process has all permissions, so a box that Deno has given fewer must not start one. Nor does a box under a
+ * debugger, which then reaches handlers and activities alike.
+ */
+export function mayStartProcesses(): boolean {
+  return hasAllPermissions() && debuggerUrl() === undefined;
+}
+
+function hasAllPermissions(): boolean {
   return (["read", "write", "net", "env", "sys", "run", "ffi"] as const).every((name) => {
     const { state, partial } = Deno.permissions.querySync({ name });
     return state === "granted" && !partial;

@@ -206,7 +206,7 @@ function boxRules({ range }: Durations): AlertRule[] {
     severity: "warning",
     expression: "ovid_troubles > 0",
     minutes: 10,
-    summary: "{box} needs an operator, as for a damaged store or a wrong clock",
+    summary: "{box} needs an operator, as for its store, clock or activities",
     action: "Do what `ovid status` says",
     page: "troubleshooting.md",
   }];

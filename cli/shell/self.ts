@@ -1,6 +1,7 @@
 // Builds the commands by which the program starts itself again, for boxes in processes of their own.
 
-import { dirname, fromFileUrl, join } from "@std/path";
+import { basename, dirname, fromFileUrl, join } from "@std/path";
+import { unlessThrown } from "../../core/error.ts";
 
 // Defined by the bundler.
 declare const OVID_BUILT: true | undefined;
@@ -38,6 +39,24 @@ export function selfCommand(
       ...args,
     ],
   };
+}
+
+/**
+ * Like {@linkcode selfCommand}, for later use. Once an upgrade has replaced the executable, the command runs the files
+ * that this version has unpacked.
+ */
+export function pinnedCommand(args: readonly string[]): () => SelfCommand {
+  const self = selfCommand(args);
+  if (!isBuilt || Deno.build.standalone) return () => self;
+  const changedAt = () => unlessThrown(() => Deno.statSync(self.command).ctime?.getTime());
+  const pinnedAt = changedAt();
+  const script =
+    'self=$0 folder=$1 deno_dir=$1/deno runtime=$2/$3; shift 3; . "$folder/lib/launch.sh"';
+  // Deno's `node:child_process` rewrites the arguments after the path of the runtime, so that path goes in two parts.
+  const runtime = [dirname(Deno.execPath()), basename(Deno.execPath())];
+  const places = [self.command, dirname(programFolder()), ...runtime];
+  const unpacked = { command: "/bin/sh", args: ["-c", script, ...places, ...args] };
+  return () => changedAt() === pinnedAt ? self : unpacked;
 }
 
 /** A command for Deno's own tools, which the program contains. */

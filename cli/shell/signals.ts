@@ -22,8 +22,10 @@ export function isStopCode(code: number): boolean {
 }
 
 /** Calls `stop` with the exit code of each such signal, until it is disposed. */
-export function onStopSignals(stop: (code: number) => void): Disposable {
-  const listeners = stopSignals().map((signal) => [signal, () => stop(codes[signal])] as const);
+export function onStopSignals(stop: (code: number, signal: Deno.Signal) => void): Disposable {
+  const listeners = stopSignals().map((signal) =>
+    [signal, () => stop(codes[signal], signal)] as const
+  );
   for (const [signal, listener] of listeners) Deno.addSignalListener(signal, listener);
   return {
     [Symbol.dispose]() {
@@ -32,7 +34,7 @@ export function onStopSignals(stop: (code: number) => void): Disposable {
   };
 }
 
-function stopSignals(): readonly (keyof typeof codes)[] {
+export function stopSignals(): readonly (keyof typeof codes)[] {
   // Windows has no SIGTERM.
   if (Deno.build.os === "windows") return ["SIGINT"];
   survivesHangup ??= ignoresHangup();

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { eventually } from "../eventually.ts";
-import { freePorts, Running, Workspace } from "./support.ts";
+import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 const agent = `import { defineAgent } from "ovid"; import { z } from "zod";
 const within = (timeoutMs, attempts = 1) => ({ input: z.string(), output: z.string(), attempts, timeoutMs });
@@ -23,11 +23,13 @@ export default defineAgent({
 
 const activities =
   `import { existsSync } from "node:fs"; import { word } from "#word"; import "tool";
-if (existsSync("down")) throw new Error("the database is down");
+import { spawn } from "node:child_process";
+for (const signal of ["SIGUSR2", "SIGTERM", "SIGINT"]) process.on(signal, () => console.log("got " + signal));
 const nap = () => new Promise((done) => setTimeout(done, 10));
 const computing = Promise.withResolvers();
 const acts = {
   word() {},
+  program() { spawn("sleep", ["100"], { stdio: "inherit" }); },
   async wait() { while (!existsSync("open")) await nap(); },
   hang: (signal) => new Promise(() => signal.onabort = () => console.log("aborted")),
   async compute() { await computing.promise; while (!existsSync("open")); },
@@ -68,8 +70,12 @@ function start(place: "box" | "boxes" = "box") {
   write("grid.json", JSON.stringify({ jobs }));
   write("package.json", JSON.stringify({ type: "module", imports: { "#word": "./word.ts" } }));
   Deno.mkdirSync(folder.file("node_modules/tool"), { recursive: true });
-  write("node_modules/tool/package.json", '{ "version": "1.0.0" }');
-  write("node_modules/tool/index.js", "module.exports = {};");
+  write("node_modules/tool/package.json", '{ "version": "1.0.0", "type": "module" }');
+  write(
+    "node_modules/tool/index.js",
+    `import { existsSync } from "node:fs";
+if (existsSync("down")) throw new Error("the database is down");`,
+  );
   write("job.ts", agent);
   write("work.ts", activities);
   write("word.ts", 'export const word = "done";');
@@ -90,6 +96,7 @@ function start(place: "box" | "boxes" = "box") {
     box,
     write,
     runs,
+    status: () => ovid(["status", folder.file("grid.json")]),
     remove: (name: string) => Deno.removeSync(folder.file(name)),
     begun: (key: string) => eventually(`${key} begins`, () => runs(key)[0] ?? false, 60_000),
     logged: (text: string) =>
@@ -160,26 +167,44 @@ Deno.test("a new process runs the code that its box has loaded, or says why it c
   const first = await jobs.begun("wait");
   jobs.write("word.ts", 'export const word = "edited";');
   jobs.write("job.ts", "const = 1;");
-  jobs.write("node_modules/tool/package.json", '{ "version": "2.0.0" }');
+  jobs.write("node_modules/tool/package.json", '{ "version": "2.0.0", "type": "module" }');
   jobs.write("down");
   Deno.kill(first, "SIGKILL");
   await jobs.logged("the database is down");
   assertStringIncludes(jobs.box.stderr, "a new activity process cannot run the code of this box");
   assertStringIncludes(jobs.box.stderr, "tool/package.json has changed");
+  const { code, stdout, stderr } = await jobs.status();
+  assertEquals(code, 1);
+  assertMatch(stdout + stderr, /cannot run activities.*the database is down/s);
   jobs.remove("down");
   jobs.write("open");
   assertEquals(await said, "done");
 });
 
+Deno.test("a module gets the signals of its box, and a stop signal only after its attempts", async () => {
+  await using jobs = start();
+  await jobs.go("slow", "program");
+  const said = jobs.go("slow", "wait");
+  await jobs.begun("wait");
+  jobs.box.kill("SIGTERM");
+  await jobs.logged("for running activities: 1");
+  jobs.box.kill("SIGUSR2");
+  await jobs.logged("got SIGUSR2");
+  jobs.write("open");
+  assertEquals([await said, (await jobs.box.end()).code], ["done", 143]);
+  assertEquals(jobs.box.stdout.match(/got \w+/g), ["got SIGUSR2", "got SIGTERM"]);
+});
+
 for (const key of ["wait", "loop"]) {
-  Deno.test(`an activity process ends with a box that is killed: ${key}`, async () => {
+  Deno.test(`an activity process and its programs end with a box that is killed: ${key}`, async () => {
     await using jobs = start();
+    await jobs.go("slow", "program");
     void jobs.go("slow", key);
     await jobs.begun(key);
     jobs.box.kill("SIGKILL");
-    // The output of the box stays open as long as either process lives.
+    // The output of the box stays open as long as any of them lives.
     let isOver = false;
     void jobs.box.end().then(() => isOver = true);
-    await eventually("the end of both", () => isOver);
+    await eventually("the end of all", () => isOver);
   });
 }

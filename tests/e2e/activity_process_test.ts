@@ -140,6 +140,26 @@ Deno.test("a program that embeds a box keeps its own errors, and gets none of ac
   assertEquals([(await program.end()).code, program.stdout], [9, "0\n7\n7\n14\n"], program.stderr);
 });
 
+Deno.test("only the box that leads keeps an activity process", async () => {
+  using jobs = new Jobs(`addEventListener("unload", () => console.error("exits " + Deno.pid));
+    export default { work: () => String(Deno.pid) };`);
+  jobs.place({ boxes: jobs.boxes, electionTimeoutMs: 2000 });
+  await using grid = new Running(["box", jobs.grid, "--new"]);
+  await grid.up();
+  const kept = await jobs.go("a");
+  await eventually("two end", () => grid.stderr.split("exits").length > 2, 60_000);
+  assertEquals(await jobs.go("b"), kept);
+});
+
+Deno.test("under a debugger, each box of a grid has its own port, and runs its activities itself", async () => {
+  using jobs = new Jobs("export default { work: () => String(Deno.pid) };");
+  const env = { NODE_OPTIONS: `--inspect=127.0.0.1:${freePorts(1)[0]}` };
+  await using grid = new Running(["box", jobs.grid], { env });
+  await grid.up();
+  assertStringIncludes(grid.stderr, `process ${await jobs.go("a")},`);
+  assertStringIncludes(grid.stderr, "a debugger can attach at ws://127.0.0.1:");
+});
+
 /** Names the process of its box. */
 const gated = `import { existsSync } from "node:fs";
 export default {

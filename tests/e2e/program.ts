@@ -2,9 +2,8 @@
 // does so once: the tests of processes start the program thousands of times, and its sources load slowly.
 
 import { dirname, join, resolve } from "@std/path";
-import { bundleProgram } from "../../tools/binary/bundle.ts";
+import { bundleProgram, launchScript } from "../../tools/binary/bundle.ts";
 import { BUNDLER_EXECUTABLE } from "../../tools/binary/bundler.ts";
-import { launchScript } from "../../tools/binary/self_extractor.ts";
 import { typeFiles } from "../../tools/binary/types.ts";
 
 const [folder = ""] = Deno.args.map((path) => resolve(path));

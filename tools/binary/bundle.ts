@@ -6,6 +6,7 @@ import { basename, dirname, join, relative, resolve } from "@std/path";
 import type ts from "typescript";
 import { ifThere } from "../../box/if_there.ts";
 import { LICENSES } from "../../cli/shell/self.ts";
+import { engineFlags } from "../../master/bench/bare_command.ts";
 import { config, ENTRY_POINTS, ROOT } from "../files.ts";
 import { openForDeclarations } from "../npm/declarations.ts";
 import { Lowering, PONYFILLS } from "../npm/lower.ts";
@@ -50,11 +51,18 @@ export function bundleProgram(): Promise<Files> {
       ).filter(([name]) => !entries.has(name));
       if (workers.length === 0) {
         files.set(LICENSES, new TextEncoder().encode(await licensesText(used(folders, inputs))));
+        files.set("launch.sh", new TextEncoder().encode(await launchScript()));
         return await addFiles(files, named);
       }
       for (const [name, path] of workers) entries.set(name, path);
     }
   });
+}
+
+/** The end of a shell script that runs the program. */
+export async function launchScript(): Promise<string> {
+  const text = await Deno.readTextFile(join(ROOT, "tools/binary/launch.sh"));
+  return text.replace("@ENGINE@", engineFlags);
 }
 
 /** The folders of the packages that `inputs` come from, and that of the bundler, which travels beside the bundle. */

@@ -6,11 +6,10 @@ import { stripTypeScriptTypes } from "node:module";
 import { promisify } from "node:util";
 import { gzip, gzipSync } from "node:zlib";
 import { join } from "@std/path";
-import { engineFlags } from "../../master/bench/bare_command.ts";
 import { ARCHIVE } from "../../cli/project/own_package.ts";
 import { version } from "../../cli/shell/self.ts";
 import { ROOT } from "../files.ts";
-import type { Files } from "./bundle.ts";
+import { type Files, launchScript } from "./bundle.ts";
 import { BUNDLER_EXECUTABLE } from "./bundler.ts";
 
 export interface ExtractorOptions {
@@ -50,12 +49,6 @@ export async function selfExtractor(
       RUNTIME_AT: `${bytes + program.length + 1}`.padEnd(numberWidth),
     });
   return [head(head(0).length), program, base];
-}
-
-/** The end of a shell script that runs the program. */
-export async function launchScript(): Promise<string> {
-  const text = await Deno.readTextFile(join(ROOT, "tools/binary/launch.sh"));
-  return text.replace("@ENGINE@", engineFlags);
 }
 
 const compress = promisify(gzip);

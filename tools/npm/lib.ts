@@ -6,7 +6,6 @@ import { isLeftOver } from "../../cli/project/own_package.ts";
 import { isScript } from "../../cli/project/tar.ts";
 import { bundleClient, type Files } from "../binary/bundle.ts";
 import { BUNDLER, BUNDLER_EXECUTABLE, BUNDLER_MAIN } from "../binary/bundler.ts";
-import { launchScript } from "../binary/self_extractor.ts";
 import { typeFiles } from "../binary/types.ts";
 import { ENTRY_POINTS, manifest, projectFiles, ROOT } from "../files.ts";
 import { declarationFiles, openForDeclarations } from "./declarations.ts";
@@ -32,7 +31,6 @@ export async function libFiles(bundledProgram: Files): Promise<Files> {
   files.delete(BUNDLER_MAIN);
   files.set(BUNDLER, await Deno.readFile(join(ROOT, "tools/npm/esbuild.js")));
   files.set("commonjs/package.json", encode('{ "type": "commonjs" }\n'));
-  files.set("launch.sh", encode(await launchScript()));
   const program = await openForDeclarations([...ENTRY_POINTS, ...IN_NODE.values()]);
   for (const [name, text] of declarationFiles(program, ENTRY_POINTS)) {
     files.set(`declarations/${name}`, encode(text));
