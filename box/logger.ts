@@ -115,6 +115,10 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
     "state.likely_rename",
     'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/upgrades.md',
   ],
+  [
+    "state.transform_skipped",
+    "ctx.update has not transformed a nested value that equals the stored one. If the transform converts a unit, convert in the handler",
+  ],
   ["state.nan", "unless that is meant, apply() has misread records of an older version"],
   ["snapshot.refused", "the journal goes on, and grows until the agent keeps plain data"],
   [

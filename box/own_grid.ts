@@ -6,6 +6,7 @@ import type { AgentEntry } from "../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId, virtualId } from "../core/id.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import type { BoxOptions } from "./box_options.ts";
+import type { Compatibility } from "../core/contract/compatibility.ts";
 
 /** An agent with attrs or routes. */
 export interface OwnAgent {
@@ -13,6 +14,8 @@ export interface OwnAgent {
   readonly definition: AgentDefinition;
   /** The attributes, as a grid file would have them. Default: none, so that the schema's defaults apply. */
   readonly attrs?: { readonly [name: string]: Json };
+  /** The release whose rules it follows, as in a grid file; default "0.2". */
+  readonly compatibility?: Compatibility;
   /** The agents behind each route. */
   readonly routes?: { readonly [route: string]: readonly string[] };
 }
@@ -35,7 +38,7 @@ export function withOwnGrid({ agents: given, ...options }: OwnGridOptions): BoxO
   const definitions = new Map<string, AgentDefinition>();
   const agents = new Map<AgentId, AgentEntry>();
   for (const [name, agent] of Object.entries(given)) {
-    const { definition, attrs = {}, routes = {} } = "definition" in agent
+    const { definition, attrs = {}, routes = {}, compatibility }: OwnAgent = "definition" in agent
       ? agent
       : { definition: agent };
     const { type } = definition;
@@ -54,7 +57,14 @@ export function withOwnGrid({ agents: given, ...options }: OwnGridOptions): BoxO
       return [virtualId(route), ids.map((id) => ({ agent: agentId(id), port: 0 }))] as const;
     });
     const id = agentId(name);
-    agents.set(id, { id, type, box, attrs, routes: new Map(targets) });
+    agents.set(id, {
+      id,
+      type,
+      box,
+      attrs,
+      routes: new Map(targets),
+      ...compatibility && { compatibility },
+    });
   }
   const grid = { file: "", agents, boxes: [box], plugins: new Map() };
   return { transport: new MemoryNetwork(), ...options, box, grid, definitions };

@@ -3,7 +3,7 @@
 
 import { z } from "zod";
 import { type AgentStatus, awaitsField } from "../core/contract/agent.ts";
-import { agentsOf } from "../core/grid/grid.ts";
+import { agentsOf, type Grid, ownNameOf } from "../core/grid/grid.ts";
 import type { ClockOffset } from "../core/grid/grid_clock.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
@@ -20,6 +20,7 @@ import type { Journal } from "./journal/journal.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";
 import { makeReplicaSchema, type ReplicaStatus, replicaStatusOf } from "./replica_status.ts";
 import { describeOffset } from "./time_of_day.ts";
+import { rulesOf } from "../core/contract/compatibility.ts";
 
 /** Makes the schema of {@linkcode BoxStatus}, for programs that receive it. A box need not build it. */
 export function makeStatusSchema() {
@@ -140,6 +141,12 @@ export function describeHold({ nameOption = asInCode }: BoxOptions): string {
   return `holds all activities, alarms and durable questions until it is started without ${option}`;
 }
 
+function excusesThrows({ agents }: Grid, name: string): boolean {
+  return agents.values().some((entry) =>
+    ownNameOf(entry) === name && !rulesOf(entry).reportsThrowing
+  );
+}
+
 /** Describes a running box. */
 export function statusOf(
   { options, startedAt, now, isLinked, heard, founders, failures, clock, ...parts }: BoxParts,
@@ -214,7 +221,9 @@ export function statusOf(
     syncMs: driver.syncMs ?? null,
     syncAgeMs: driver.syncAgeMs,
     ...level !== "enough" && { room: level },
-    requests: parts.requests,
+    requests: parts.requests?.map((each) =>
+      excusesThrows(grid, each.agent) ? { ...each, throwing: [] } : each
+    ),
     replicas,
     ...troubles[0] && { disk: troubles[0].name },
     journalBytes: bytesSinceSnapshot + snapshotBytes,
@@ -226,6 +235,7 @@ export function statusOf(
     remarks: [
       ...level === "low" ? [`has a disk that ${description}`] : [],
       ...options.stageDriver?.remarks ?? [],
+      ...options.legacyRemark ? [options.legacyRemark] : [],
       ...options.holdWork ? [describeHold(options)] : [],
     ],
     ...clock && { clock: { aheadMs: clock.aheadMs, trouble: describeOffset(clock) } },

@@ -12,6 +12,7 @@ export type {
   State,
   StateOf,
 } from "../core/contract/agent.ts";
+export type { Compatibility } from "../core/contract/compatibility.ts";
 export {
   type ActivityContext,
   type ActivityDeclaration,

@@ -15,6 +15,7 @@ import { loadActivities, type RemoteLoader } from "./activities.ts";
 import { withGatewayHost } from "./gateway_host.ts";
 import { withTokens } from "./gateway_tokens.ts";
 import { type LoadedGrid, sourcesOf } from "./load.ts";
+import { withLegacyRules } from "./legacy/format4_agents.ts";
 
 /** What a program adds to each grid of its box. */
 export interface DeployOptions {
@@ -22,6 +23,8 @@ export interface DeployOptions {
   readonly activities?: ActivitiesByAgent | undefined;
   /** Without it, modules with activities run in the box. */
   readonly loadRemotely?: RemoteLoader | undefined;
+  /** The agents that have the rules of release 0.1.0 by default. A running box may still learn of them. */
+  readonly legacyAgents?: (() => readonly string[] | undefined) | undefined;
   readonly log?: BoxLog | undefined;
 }
 
@@ -31,17 +34,19 @@ export interface DeployOptions {
  * @throws {Error} if they do not fit its agents.
  */
 export async function deploy(
-  loaded: LoadedGrid,
+  written: LoadedGrid,
   box: BoxId,
-  { gatewayHost, activities: given, log, loadRemotely }: DeployOptions,
+  { gatewayHost, activities: given, log, loadRemotely, legacyAgents }: DeployOptions,
 ): Promise<Deployment> {
-  const { definitions, types } = loaded;
+  const loaded = { ...written, ...withLegacyRules(written.grid, legacyAgents?.()) };
+  const { definitions, types, legacyRemark } = loaded;
   const grid = withTokens({ grid: withGatewayHost(loaded, gatewayHost), definitions }, box);
   const activities = await loadActivities({ ...loaded, activities: given }, box, log, loadRemotely);
   const deployment = {
     grid,
     definitions,
     activities,
+    legacyRemark,
     sources: sourcesOf(types),
     ...sandboxesOf(loaded),
   };

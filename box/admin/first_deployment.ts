@@ -121,6 +121,9 @@ async function deployFirst(
   if (kept !== undefined) log.warn(describeKept(kept, progress?.change.number ?? 0, loaded.path));
   const version = runs === "kept version" && kept ? kept.version : fileVersion;
   const known = knownAtStart(startingPoint, version, start);
+  const hasLearned = known.record.legacyAgents !== start.legacyAgents?.();
+  start = { ...start, legacyAgents: () => known.record.legacyAgents };
+  if (hasLearned) own = await deploy(loaded, box, start);
   const stage = runs === "stage"
     ? progress && await stages.stage(progress, box, readEntered(disk.folder))
     : undefined;
@@ -145,6 +148,7 @@ async function deployFirst(
     gatewayHost: start.gatewayHost,
     activities: start.activities,
     loadRemotely: start.loadRemotely,
+    legacyAgents: start.legacyAgents,
     file: loaded,
     journal: journal.journal,
     release: start.join === true ? undefined : () => startFromFile(loaded, own, blank),
@@ -167,7 +171,7 @@ async function deployFirst(
 function knownAtStart(
   { witness, isLearned, stored: { progress } }: StartingPoint,
   version: GridVersion,
-  { box, folder, journal, record, asker }: Start,
+  { box, folder, journal, record, asker, legacyAgents }: Start,
 ): KnownGrid {
   const { id, foundedAt } = witness ?? drawGridId(journal.images.size > 0);
   // The witness may have missed a change, too.
@@ -185,6 +189,8 @@ function knownAtStart(
     { ...own, addresses, emptyStart },
     record,
   );
+  // At once, since the start makes the data look like those of a later release.
+  known.update({ legacyAgents: legacyAgents?.() ?? witness?.legacyAgents });
   if (record !== undefined && isLearned && witness !== undefined) known.join(witness, true);
   return known;
 }

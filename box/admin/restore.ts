@@ -39,6 +39,8 @@ import { versionOf } from "./versions.ts";
 import { writeImages } from "./write_images.ts";
 import { foldersSetAside } from "./change/set_aside.ts";
 import { describeVersion, type StoredBox, storedVersionOf } from "./change/stored_version.ts";
+import { legacyAgentsIn } from "./legacy/format4_agents.ts";
+import { drawGridId } from "./change/known_grid.ts";
 
 /** How to restore a grid. */
 export interface RestoreGridOptions {
@@ -100,7 +102,12 @@ export async function restoreGrid(
     groupsOf(loaded),
     (group) => group.some(({ id }) => all.has(id)) ? "begun" : "unborn",
   );
-  await writeBoxes(loaded, all, { begun, record: recordAfter(folder, loaded), signal, onProgress });
+  await writeBoxes(loaded, all, {
+    begun,
+    record: await recordAfter(folder, loaded),
+    signal,
+    onProgress,
+  });
   return {
     agents: [...all.keys()],
     newGroups: unborn.map(groupName),
@@ -110,11 +117,12 @@ export async function restoreGrid(
 }
 
 /** The grid keeps its id, so that a box which has no data to restore still belongs to it. */
-function recordAfter(backup: string, loaded: LoadedGrid): GridRecord | undefined {
-  const [found] = recordsIn(backup);
+async function recordAfter(backup: string, loaded: LoadedGrid): Promise<GridRecord | undefined> {
+  const legacyAgents = await legacyAgentsIn(backup, loaded);
+  const found = recordsIn(backup)[0] ?? (legacyAgents.length > 0 ? drawGridId(true) : undefined);
   if (found === undefined || loaded.written === undefined) return undefined;
   const { id, foundedAt, aliases } = found;
-  return { id, foundedAt, aliases, number: 0, version: versionOf(loaded) };
+  return { id, foundedAt, aliases, number: 0, version: versionOf(loaded), legacyAgents };
 }
 
 /** Gives each box its folder. `begun` are the groups that have data. */

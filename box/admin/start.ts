@@ -32,6 +32,7 @@ import { testimoniesIn } from "./change/starting_point.ts";
 import type { GridNews } from "./change/stage_driver.ts";
 import { openTelemetry } from "./telemetry.ts";
 import { restrictData } from "./restrict_data.ts";
+import { findLegacyAgents } from "./legacy/format4_agents.ts";
 
 /** How to start a box. Those options that {@linkcode BoxOptions} has as well go to the box as they are. */
 export interface StartBoxOptions extends
@@ -190,8 +191,10 @@ export async function prepareBox(
   const activities = { ...loaded.activities, ...options.activities };
   // Before the modules of activities run, so that the spans of their first requests are redacted too.
   const telemetry = await openTelemetry(box);
+  const legacy = await findLegacyAgents(join(folder, "journal"), loaded);
+  const deploying = { ...options, activities, legacyAgents: () => legacy };
   // Before anything is written, since a refused first start must not count as one.
-  const own = await deploy(loaded, box, { ...options, activities });
+  const own = await deploy(loaded, box, deploying);
   await using opened = new AsyncDisposableStack();
   const transport = await openTransport(grid, box, note);
   const links = await openLinks(grid, box, note);
@@ -212,8 +215,7 @@ export async function prepareBox(
   let listener: Listener | undefined;
   opened.defer(() => listener?.close());
   const first = await firstDeployment(loaded, own, {
-    ...options,
-    activities,
+    ...deploying,
     box,
     folder,
     journal,

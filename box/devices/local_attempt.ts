@@ -85,7 +85,7 @@ export class LocalAttempt implements RunningAttempt {
       if (!hasActivity(code, name)) throw new TypeError(`there is no function ${name}`);
       return outcomeOfResult(await code[name]?.(input, context), agent, name);
     } catch (error) {
-      return outcomeOfThrow(error, agent, redact);
+      return outcomeOfThrow(error, agent, this.#options.start, redact);
     }
   }
 

@@ -24,6 +24,8 @@ export interface EmptyStart {
 export interface GridRecord extends GridId {
   /** Undefined if the data come from a restore, or from release 0.2.0 or earlier. */
   readonly emptyStart?: EmptyStart | undefined;
+  /** The agents of the grid that keep the rules of release 0.1.0 by default; undefined until data or another box tell. */
+  readonly legacyAgents?: readonly string[] | undefined;
   /** The boxes of the grid when this one was last linked to all of them; undefined if it never was. */
   readonly met?: readonly string[] | undefined;
   /**

@@ -10,6 +10,9 @@ import { type JournalFiles, realFiles } from "./files.ts";
 /** The reserve is a share of the box's data, in whole units. */
 const size = { share: 1 / 16, unitBytes: 1 << 20, unitsMax: 32 } as const;
 
+/** The name of the file, beside the folder of the journal. */
+export const reserveName = "reserve";
+
 const retryMs = 100;
 
 /** The room that this user has left on the disk of a folder; Infinity if the system does not say. */
@@ -48,7 +51,7 @@ export class Reserve {
 
   constructor(folder: string) {
     this.#folder = folder;
-    this.#path = join(folder, "reserve");
+    this.#path = join(folder, reserveName);
   }
 
   /** Resolves once the disk has room for a start. */

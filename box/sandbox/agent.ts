@@ -284,8 +284,9 @@ export class SandboxAgent {
     { bundle }: SandboxedType,
     image: DurableImage | undefined,
   ): Promise<SandboxAnswer> {
-    const { entry: { id, attrs, routes }, limits, clock, surroundings } = this.#options;
-    const agent = { id, attrs, routes: [...routes] };
+    const { entry: { id, attrs, routes, compatibility }, limits, clock, surroundings } =
+      this.#options;
+    const agent = { id, attrs, routes: [...routes], compatibility };
     const about = {
       code: bundle.code,
       agent,

@@ -9,6 +9,7 @@ import { type DeviceName, deviceNames } from "../../core/contract/devices.ts";
 import type { DurableImage, Input } from "../../core/messages/envelope.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { oneLine, portMax } from "../../core/contract/text.ts";
+import type { Compatibility } from "../../core/contract/compatibility.ts";
 
 /** The longest answer of a sandbox, in bytes: everything that its agent asks for in one step. */
 export const answerBytesMax = 16 * 1024 * 1024;
@@ -42,6 +43,7 @@ export interface StartRequest {
       string,
       readonly { readonly agent: AgentId; readonly port: number }[],
     ][];
+    readonly compatibility: Compatibility | undefined;
   };
   readonly box: BoxId;
   /** All other agents of the grid. */

@@ -176,13 +176,15 @@ function issuesOf(schema: Schema<unknown>, attrs: unknown): object[] {
 }
 
 function start(definition: AgentDefinition, request: StartRequest): object {
-  const { agent: { id, attrs, routes }, box, others, takes, seed, loss, image, now } = request;
+  const { box, others, takes, seed, loss, image, now } = request;
+  const { id, attrs, routes, compatibility } = request.agent;
   const untyped = new Set(request.untyped);
   const entry: AgentEntry = {
     id,
     box,
     attrs,
     type: "own",
+    ...compatibility && { compatibility },
     routes: new Map(routes.map(([name, targets]) => [virtualId(name), targets])),
   };
   const neighbours = others.map(({ id, type, box: home }): [AgentId, AgentEntry] => [id, {

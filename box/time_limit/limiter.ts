@@ -24,6 +24,7 @@ import { roleOf, wholeType } from "../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { isOverrun, type Overrun, overrunOf, Overruns } from "./overruns.ts";
+import { rulesOf } from "../../core/contract/compatibility.ts";
 
 /** What a limiter needs of its process. */
 export interface LimiterRuntime {
@@ -106,7 +107,8 @@ export class Limiter implements TimeLimits {
     const pluginOf = (type: string) => sources?.has(type) ? definitions.get(type)?.type : undefined;
     this.#agents.clear();
     this.#types.clear();
-    for (const { id, type, box, attrs, handlerMs } of grid.agents.values()) {
+    for (const entry of grid.agents.values()) {
+      const { id, type, box, attrs, handlerMs = rulesOf(entry).handlerMs } = entry;
       const [role, plugin] = [roleOf(type), pluginOf(wholeType(type))];
       if (plugin === undefined || ![undefined, "executor", "exporter"].includes(role)) continue;
       const ms = handlerMs ?? handlerMsDefault[role === "executor" ? "boxes" : "box"];

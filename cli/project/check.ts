@@ -202,9 +202,15 @@ async function readData(
   const { FieldCheck } = await import("../../agents/field_check.ts");
   const { checkData } = await import("./check_data.ts");
   const { storedGridIn } = await import("../../box/admin/change/stored_version.ts");
-  // If the folder names no grid, `checkData` says what is wrong with it.
+  const { legacyAgentsIn, withLegacyRules } = await import(
+    "../../box/admin/legacy/format4_agents.ts"
+  );
+  // If the folder cannot be read, `checkData` says what is wrong with it.
   const stored = hasCopies(file.draft) ? await storedGridIn(folder).catch(() => {}) : undefined;
-  const { grid = written } = placedAfterVersion(file, stored?.version);
+  const { grid: placed = written } = placedAfterVersion(file, stored?.version);
+  const legacy = await legacyAgentsIn(folder, { grid: placed, written: file }).catch(() => []);
+  const { grid, legacyRemark } = withLegacyRules(placed, legacy);
+  if (legacyRemark !== undefined) printError(`the grid ${legacyRemark}`);
   const unchecked = [...grid.agents.values()].filter(({ type }) =>
     file.loaded.types.get(type)?.sandboxed
   ).map(({ id }) => id);

@@ -1,6 +1,6 @@
 // How an attempt ends, by what its code has returned or thrown. Boxes, the simulator and the rig share these rules.
 
-import { declarationOf, isNonRetryable } from "../contract/activity.ts";
+import { type ActivityStart, declarationOf, isNonRetryable } from "../contract/activity.ts";
 import { copyJson, isWithinDepth, type Json, messageDepthMax } from "../data/data.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
@@ -26,6 +26,7 @@ export type Outcome =
   | {
     readonly type: "failed";
     readonly error: string;
+    readonly verbatim?: string;
     readonly isFinal: boolean;
     readonly cause?: Cause;
   };
@@ -34,12 +35,14 @@ export type Outcome =
 export function outcomeOfThrow(
   error: unknown,
   agent?: Emitter,
+  { wantsVerbatim }: Pick<ActivityStart, "wantsVerbatim"> = {},
   redact: Redactor = withoutCredentials,
 ): Outcome {
   const cause = agent && isWorkflow(agent) ? causeOf(error, redact) : undefined;
   return {
     type: "failed",
     error: redact(messageWithCause(error)),
+    ...wantsVerbatim && { verbatim: messageWithCause(error) },
     isFinal: isNonRetryable(error),
     ...cause && { cause },
   };

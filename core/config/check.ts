@@ -1,6 +1,6 @@
 // Checks a grid against the available agent types: types, attrs, destinations, devices, addresses.
 
-import { exposedBy, isGateway, isReserved } from "../grid/gateway.ts";
+import { exposedBy, gatewayType, isGateway, isReserved } from "../grid/gateway.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { natsServers } from "../grid/nats_servers.ts";
 import { isHere, isLoopback } from "./address.ts";
@@ -68,6 +68,7 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
     checkBoxes(entry, path, checking);
     checkSandbox(entry, path, checking);
     checkTimeLimit(entry, path, checking);
+    checkCompatibility(entry, path, checking);
     checkTargets(entry, path, checking);
     if (shape === undefined) continue;
     const { attrs } = entry;
@@ -357,6 +358,17 @@ function checkGuarded(
   if (attrs?.public !== true || (attrs.token ?? draft.security) !== undefined || insecure) return;
   const wanted = `a "token" beside it, "security" in the grid, or ${nameOption("insecure")}`;
   report([...path, "attrs", "public"], { found: "is true", wanted });
+}
+
+function checkCompatibility(
+  { compatibility, type = "", owner }: DraftEntry,
+  path: Path,
+  { options, report }: Checking,
+): void {
+  if (compatibility === undefined || owner !== undefined) return;
+  if (type === gatewayType || !options.builtIn?.includes(type)) return;
+  const wanted = "it only for a gateway or the agent of a plugin";
+  report([...path, "compatibility"], { found: `cannot be used with ${type}`, wanted }, "key");
 }
 
 function checkTimeLimit(entry: DraftEntry, path: Path, { draft, options, report }: Checking): void {

@@ -6,6 +6,7 @@ import type { Sharding } from "../grid/shard.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
 import type { Consensus } from "../grid/parts.ts";
 import type { Services } from "./composite.ts";
+import type { Compatibility } from "../contract/compatibility.ts";
 
 /** An agent as far as it could be read; fields with errors are undefined. */
 export interface DraftEntry {
@@ -43,6 +44,8 @@ export interface DraftEntry {
   readonly cacheMb?: number;
   /** How long one of its handlers may run before it is interrupted; default 10,000. */
   readonly handlerMs?: number;
+  /** The release whose rules it follows. */
+  readonly compatibility?: Compatibility;
   /** The entry of the composite that it belongs to; undefined if it is in the file itself. */
   readonly owner?: AgentId;
 }

@@ -62,7 +62,7 @@ export function addComposites(
  * @throws {TypeError} for the first mistake.
  */
 function readMade(
-  { id, routes }: DraftEntry,
+  { id, routes, compatibility }: DraftEntry,
   boxes: readonly BoxId[],
   made: unknown,
 ): DraftEntry[] {
@@ -86,7 +86,11 @@ function readMade(
       const problem = { found: `lives on ${strange}`, wanted: oneOf(boxes) };
       refuse([named.key], 0, problem);
     }
-    return [{ ...entry, routes: new Map([...routes, ...entry.routes]) }];
+    return [{
+      ...compatibility && { compatibility },
+      ...entry,
+      routes: new Map([...routes, ...entry.routes]),
+    }];
   });
 }
 
@@ -113,8 +117,8 @@ function replicate(
   { first, leader }: { first?: number; leader?: number | undefined } = {},
 ): [AgentId, DraftEntry][] {
   const { id: name, type = "", attrs = {}, routes, former, consensus = "vr" } = entry;
-  const { founders: count = boxes.length, activities, cacheMb } = entry;
-  const limit = entry.handlerMs === undefined ? {} : { handlerMs: entry.handlerMs };
+  const { founders: count = boxes.length, activities, cacheMb, handlerMs, compatibility } = entry;
+  const rules = { ...handlerMs && { handlerMs }, ...compatibility && { compatibility } };
   const cache = cacheMb === undefined ? {} : { cacheMb };
   const code = activities === undefined
     ? {}
@@ -148,7 +152,7 @@ function replicate(
       ...former === undefined ? {} : { former: formerOf(name) },
     };
     return [
-      { id, type: partType(type, "executor"), box, attrs: executor, routes, ...code, ...limit },
+      { id, type: partType(type, "executor"), box, attrs: executor, routes, ...code, ...rules },
       { id: client, type: "vr_client", box, attrs: asker, routes: new Map() },
       {
         id: replica,
@@ -215,6 +219,7 @@ export function gridOf(draft: Draft, file: string): Grid | undefined {
       ...sandbox && { sandbox },
       ...cacheMb !== undefined && { cacheMb },
       ...entry.handlerMs !== undefined && { handlerMs: entry.handlerMs },
+      ...entry.compatibility && { compatibility: entry.compatibility },
     });
     boxes.add(box);
   }

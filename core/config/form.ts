@@ -23,6 +23,7 @@ export const agentKeys = [
   "sandbox",
   "cacheMb",
   "handlerMs",
+  "compatibility",
 ] as const;
 
 /** The keys that only an agent with `boxes` can have. */

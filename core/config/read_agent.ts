@@ -26,6 +26,7 @@ import {
 import type { Finding, Reading } from "./problem.ts";
 import { readShard } from "./read_shard.ts";
 import { oneOf, type Path, perhaps, quote, show } from "./wording.ts";
+import { compatibilities } from "../contract/compatibility.ts";
 
 /** Reads the agent that `member` holds; undefined if its id is not valid. */
 export function readAgent(member: JsonMember, reading: Reading): DraftEntry | undefined {
@@ -61,6 +62,9 @@ const readers: {
   activities: (path, node, reading) => readText(path, node, "the path of a module", reading),
   activitiesInBox: readSwitch,
   sandbox: readSwitch,
+  compatibility: (path, node, reading) =>
+    compatibilities.find((name) => node.kind === "scalar" && node.value === name) ??
+      refuse(path, node, compatibilities.map(quote).join(" or "), reading),
   handlerMs: (path, node, reading) => {
     const { handlerMsMin: least, handlerMsMax: most } = gridLimits;
     return isInteger(node, least, most)

@@ -19,6 +19,7 @@ import {
 import { builtInComposites } from "./composite.ts";
 import type { AgentShape } from "./shape.ts";
 import { simulationSchema } from "./simulation.ts";
+import { compatibilities } from "../contract/compatibility.ts";
 
 type JsonObject = { readonly [key: string]: Json };
 
@@ -244,6 +245,11 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
         type: "integer",
         minimum: gridLimits.handlerMsMin,
         maximum: gridLimits.handlerMsMax,
+      },
+      compatibility: {
+        description:
+          "The release whose rules a plugin or a gateway follows. Default: 0.1 if that release wrote its data last, and otherwise 0.2.",
+        enum: [...compatibilities],
       },
     }),
     anyOf: [{ required: ["box"] }, { required: ["boxes"] }],

@@ -149,6 +149,8 @@ export type ActivityStart = {
   readonly key?: string;
   /** The `traceparent` of the handler that began it; only with telemetry. */
   readonly trace?: string;
+  /** Whether the host wants the `verbatim` text of an error. */
+  readonly wantsVerbatim?: true;
 };
 
 /** The same for all commands to start one attempt. A driver carries out only the first. */
@@ -178,6 +180,8 @@ export type ActivityEnd =
     | {
       readonly type: "failed";
       readonly error: string;
+      /** The error with its secrets, for the handler alone. */
+      readonly verbatim?: string;
       readonly isFinal: boolean;
       readonly cause?: { readonly name?: string; readonly code?: string | number };
     }

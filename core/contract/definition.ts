@@ -11,6 +11,7 @@ import type { Schema } from "../schemas/schema.ts";
 import type { Difference } from "../state/differences.ts";
 import type { IndexedFields } from "./index_fields.ts";
 import type { CodeLines, TimelineEntry } from "./timeline.ts";
+import type { Rules } from "./compatibility.ts";
 
 /**
  * The parts of an agent that keep their types when those of its handlers are erased.
@@ -95,7 +96,18 @@ export interface Updates {
   /** The same as a row has it. */
   stored(state: unknown): unknown;
   /** @throws {TypeError} if the schema refuses the update. */
-  recordOf(state: unknown, update: unknown): unknown;
+  recordOf(state: unknown, update: unknown, updater?: Updater): unknown;
+}
+
+/**
+ * The agent that makes an update.
+ *
+ * @internal
+ */
+export interface Updater {
+  readonly rules: Rules;
+  /** A transform would have changed a part of this field that is stored already. */
+  noteSkippedTransform?(field: string): void;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Json } from "../data/data.ts";
 import type { Handover } from "./handover.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
 import { formerOf, groupOf, importerOf, nameOfProxy, proxyOn, roleOf, wholeType } from "./parts.ts";
+import type { Compatibility } from "../contract/compatibility.ts";
 
 /** One agent behind a virtual destination, and the port at which text reaches it. */
 export interface Target {
@@ -33,6 +34,8 @@ export interface AgentEntry {
   readonly cacheMb?: number;
   /** How long one of its handlers may run before it is interrupted; default 10,000. */
   readonly handlerMs?: number;
+  /** The release whose rules it follows; default "0.2". */
+  readonly compatibility?: Compatibility;
   /** Whether the plugin with its type runs in a sandbox; default false. */
   readonly sandbox?: boolean;
   /**

@@ -296,7 +296,7 @@ export class RecordingContext implements HostingContext, Step {
     this.#requireWritable("update");
     const updates = this.instance.definition["~updates"];
     if (updates === undefined) throw new TypeError("Cannot update: durable is not a schema");
-    this.#append(updates.recordOf(this.#durable, fields));
+    this.#append(updates.recordOf(this.#durable, fields, this.instance));
   }
 
   get #durable(): unknown {
@@ -508,7 +508,7 @@ export class RecordingContext implements HostingContext, Step {
     const { instance } = this;
     // The request that it serves is recorded next, and that cannot be taken back.
     if (result !== undefined) refusePromise(result);
-    if (this.scope?.isChanged) instance.definition["~updates"]?.requireLoadable(this.#durable);
+    if (this.scope?.isChanged) instance.requireLoadable(this.#durable);
     if (this.scope?.isChanged && instance.definition.index) {
       const fields = indexFieldsOf(instance.definition, this.scope.entity?.durable, this.key);
       if (this.scope.claims) requireUnique(this, this.scope.claims, fields);

@@ -221,7 +221,7 @@ export class Effects {
     const { checks, needsCopies } = this.#options;
     if (!instance.hasEntities) {
       this.requireLength();
-      instance.definition["~updates"]?.requireLoadable(fieldsOf(instance.state).durable);
+      instance.requireLoadable(fieldsOf(instance.state).durable);
     }
     if (checks) instance.definition.check?.(instance.state);
     if (instance.hasApplied && (checks || needsCopies)) {

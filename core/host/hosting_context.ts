@@ -15,6 +15,8 @@ export interface HostingContext {
   readonly checks: boolean;
   /** See `HostOptions.holdsWork`. */
   readonly holdsWork: boolean;
+  /** The agent itself. */
+  readonly instance: Pick<AgentInstance, "rules">;
   /** See `HostOptions.room`. */
   readonly room: Effects["room"];
   readonly monitor: Monitor | undefined;

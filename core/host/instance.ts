@@ -55,6 +55,8 @@ import type { ActivityEvent } from "../contract/activity.ts";
 import { resultType } from "../messages/inspection.ts";
 import { answerBodyFor, bodyFor } from "../fields/message.ts";
 import { faultEventOf } from "../store.ts";
+import { type Rules, rulesOf } from "../contract/compatibility.ts";
+import { isGateway } from "../grid/gateway.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -75,7 +77,11 @@ export type Binding = Pick<AgentInstance, "entry" | "definition" | "attrs">;
 
 /** @throws {TypeError} if the grid's attrs do not satisfy the definition. */
 export function attrsOf(entry: AgentEntry, definition: AgentDefinition): unknown {
-  const attrs = validate(definition.attrs, entry.attrs);
+  const defaults = isGateway(definition) && rulesOf(entry).gatewayAttrs;
+  const attrs = validate(
+    definition.attrs,
+    defaults ? { ...defaults, ...entry.attrs } : entry.attrs,
+  );
   if (attrs.ok) return deepFreeze(attrs.value);
   const why = describeIssues(attrs.issues, "attrs");
   throw new TypeError(`Cannot make agent ${entry.id} of type ${definition.type}: ${why}`);
@@ -89,6 +95,7 @@ export function attrsOf(entry: AgentEntry, definition: AgentDefinition): unknown
 export class AgentInstance {
   entry: AgentEntry;
   readonly diskName: AgentId;
+  readonly rules: Rules;
   definition: AgentDefinition;
   attrs: unknown;
   readonly random: Random;
@@ -115,6 +122,7 @@ export class AgentInstance {
   hasApplied = false;
   /** Whether the box was told of a field that no schema names; see unknown_fields.ts. */
   hasNotedUnknownField = false;
+  #hasNotedSkippedTransform = false;
   readonly storage: Storage | undefined;
   /** The store of its entities and its ledger; undefined while it has neither. */
   data: AgentData | undefined;
@@ -152,6 +160,7 @@ export class AgentInstance {
     this.storage = storage;
     this.entry = entry;
     this.diskName = diskNameOf(entry);
+    this.rules = rulesOf(entry);
     this.definition = definition;
     this.attrs = attrsOf(entry, definition);
     this.random = random;
@@ -310,7 +319,7 @@ export class AgentInstance {
       const found = isWhole
         ? yield* this.#readWhole(read)
         : { stored: yield* replay(definition, quick, read, attrs, entry.attrs), data: undefined };
-      requireType(definition, ownOf(found.stored));
+      if (this.rules.requiresType) requireType(definition, ownOf(found.stored));
       return { image, ...found };
     }
     const options = replicaOptionsOf(this, storage);
@@ -541,6 +550,16 @@ export class AgentInstance {
     // The state of a replica is large, and mostly its log.
     if (this.definition.replica !== undefined) return;
     (this.#storable ??= new StorableCheck(budget)).afterStep(durable);
+  }
+
+  /** @throws {TypeError} if `apply` has made a state that the next load would refuse. */
+  requireLoadable(durable: unknown): void {
+    if (this.rules.requiresType) this.definition["~updates"]?.requireLoadable(durable);
+  }
+
+  noteSkippedTransform(field: string): void {
+    if (!this.#hasNotedSkippedTransform) this.#note("state.transform_skipped", { field });
+    this.#hasNotedSkippedTransform = true;
   }
 
   /** The durable state as a snapshot holds it; undefined for an agent without one. */

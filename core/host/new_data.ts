@@ -98,7 +98,7 @@ function wouldAddData(step: Step, handler: Handler, message: unknown): boolean {
       return "";
     };
     const update = (fields: unknown) =>
-      append(definition["~updates"]?.recordOf(copy.durable, fields));
+      append(definition["~updates"]?.recordOf(copy.durable, fields, instance));
     const replaced = { append, update, ask, askTo: ask, run: beginWork, setAlarm: beginWork };
     handler(copy, copyJson(message), trialContext(step, { ...replaced, monitor: undefined }));
     return addsData(lengthOf(copy.durable) - lengthBefore, beginsWork);

@@ -1,7 +1,7 @@
 // What becomes of the agents of a box when its grid changes while it runs:
 //
 //   same type and attrs    goes on undisturbed, also with other routes, or other `~liveAttrs`
-//   other type or attrs    starts again with its durable state
+//   other type or attrs    starts again with its durable state, as it does under other rules
 //   new on this box        starts without data; a "former" part takes those of the agent that it stands for, and
 //                          an agent those of its importer
 //   no longer on this box  ends, as if the box had been killed
@@ -17,6 +17,8 @@ import { importerOf } from "../grid/parts.ts";
 import type { Random } from "../random.ts";
 import { AgentInstance, attrsOf, type Binding } from "./instance.ts";
 import type { HostOptions } from "./options.ts";
+import { rulesOf } from "../contract/compatibility.ts";
+import { isGateway } from "../grid/gateway.ts";
 
 export interface Succession {
   /** Also those that start again. */
@@ -64,13 +66,15 @@ export function succession(
     const importer = running.get(importerOf(id));
     const before = running.get(id) ?? (importer?.diskName === id ? importer : predecessors.get(id));
     assert(before?.tainted !== true, `the state of agent ${id} is what was written`);
+    // The rules of a gateway are only attrs, and it keeps its connections.
+    const hasOtherRules = before?.rules !== rulesOf(entry) && !isGateway(definition);
     if (before === undefined) {
       const instance = new AgentInstance(entry, definition, randomOf(id), storage);
       finish(instance.rebuild(images?.get(id)));
       begun.push(instance);
     } else if (before.entry.id !== id) {
       begun.push(before.renamed(definition, randomOf(id), entry));
-    } else if (settingsOf(before.entry, live) !== settingsOf(entry, live)) {
+    } else if (hasOtherRules || settingsOf(before.entry, live) !== settingsOf(entry, live)) {
       begun.push(before.successor(definition, randomOf(id), entry));
     } else {
       ended.delete(id);

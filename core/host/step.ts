@@ -20,6 +20,7 @@ import type {
 import type { Room } from "./room.ts";
 import type { AgentData } from "./store/overlay.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
+import type { Rules } from "../contract/compatibility.ts";
 
 export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
 
@@ -105,6 +106,7 @@ export interface Step {
   readonly instance: {
     readonly definition: AgentDefinition;
     readonly attrs: unknown;
+    readonly rules: Rules;
     readonly state: object;
     readonly ledger: Ledger | undefined;
     /** Has its entities, idempotency keys and pending work, which `ledger` lacks. */

@@ -22,11 +22,18 @@ type Verdict = Validation<unknown>;
 
 const accepted = (value: unknown): Verdict => ({ ok: true, value });
 
-export function parseChange(type: ValueType, value: unknown, stored: unknown): Verdict {
+/** @param onSkip Called if the schema would have changed one of the stored parts. */
+export function parseChange(
+  type: ValueType,
+  value: unknown,
+  stored: unknown,
+  onSkip?: () => void,
+): Verdict {
   const whole = type.parse(value);
   if (whole.ok && isSame(value, whole.value)) return whole;
   if (typeof stored !== "object") return completed(type, whole);
   const verdict = parsePart(type, value, new StoredParts([stored]));
+  if (verdict.ok && whole.ok && !isSame(verdict.value, whole.value)) onSkip?.();
   // The schema may accept what one of its parts refuses, as with `catch`.
   return completed(type, !verdict.ok && whole.ok ? whole : verdict);
 }

@@ -22,6 +22,7 @@ import {
   ownField,
   type ValueType,
 } from "../state/value_type.ts";
+import type { Updater } from "../contract/definition.ts";
 
 export function filterFields(
   fields: Fields,
@@ -105,7 +106,7 @@ export class StateSchema {
    *
    * @throws {TypeError} if the schema refuses it.
    */
-  changesOf(state: Fields, update: unknown): Fields {
+  changesOf(state: Fields, update: unknown, updater?: Updater): Fields {
     if (!isFields(update)) throw new TypeError("it takes an object with some fields of the state");
     const given = filterFields(update, (name, value) => {
       // An object may have been changed in place.
@@ -113,7 +114,7 @@ export class StateSchema {
     });
     const verdict = this.#root === undefined
       ? this.#validateWithin(state, given)
-      : parseUpdate(this.#root, state, given);
+      : parseUpdate(this.#root, state, given, updater);
     if (!verdict.ok) throw new TypeError(describeIssues(verdict.issues, "durable"));
     const read = fieldsOf(verdict.value);
     for (const [name, value] of Object.entries(given)) {
@@ -124,7 +125,7 @@ export class StateSchema {
       }
       given[name] = ownField(read, name);
     }
-    if (this.type.kind === "object") return given;
+    if (this.type.kind === "object" || updater?.rules.requiresType === false) return given;
     // A union or a transform of the whole state may give fields that do not fit beside the unchanged ones.
     const misfit = differencesOf(this.type, defined({ ...state, ...given })).find(isMisfit);
     if (misfit !== undefined) throw new TypeError(describeMisfit(misfit));
@@ -144,7 +145,12 @@ export class StateSchema {
 }
 
 /** Parses the given fields, and then runs the rules that span fields. */
-function parseUpdate(root: Root, state: Fields, given: Fields): Validation<unknown> {
+function parseUpdate(
+  root: Root,
+  state: Fields,
+  given: Fields,
+  updater?: Updater,
+): Validation<unknown> {
   const { fields, rest, rules } = root;
   const parts: [string, Validation<unknown>][] = [];
   for (const [name, value] of Object.entries(given)) {
@@ -152,9 +158,10 @@ function parseUpdate(root: Root, state: Fields, given: Fields): Validation<unkno
     const type = field?.type ?? (typeof rest === "string" ? undefined : rest.value);
     if (type === undefined) continue;
     const key = field === undefined && typeof rest !== "string" ? rest.key.parse(name) : undefined;
+    const stored = updater?.rules.skipsStoredParts === false ? undefined : ownField(state, name);
     const verdict = value === undefined
       ? completed(type, field?.parseMissing() ?? { ok: true, value })
-      : parseChange(type, value, ownField(state, name));
+      : parseChange(type, value, stored, () => updater?.noteSkippedTransform?.(name));
     parts.push([name, key?.ok === false ? key : verdict]);
   }
   const changes = joined(parts, (entries): Fields => Object.fromEntries(entries));

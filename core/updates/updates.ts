@@ -14,7 +14,7 @@ import {
   setProperty,
   toJsonValue,
 } from "../data/data.ts";
-import type { AgentDefinition, Updates } from "../contract/definition.ts";
+import type { AgentDefinition, Updater, Updates } from "../contract/definition.ts";
 import { weakField } from "../data/weak_field.ts";
 import { messageOf } from "../error.ts";
 import type { QuickChecks } from "../schemas/quick_check.ts";
@@ -176,7 +176,7 @@ class StateUpdates implements Updates {
       this.#nested.recordedIn(state as Fields) !== undefined;
   }
 
-  recordOf(durable: unknown, update: unknown): UpdateRecord {
+  recordOf(durable: unknown, update: unknown, updater?: Updater): UpdateRecord {
     const [state, { version }] = [durable as Fields, this.#own];
     const fields: Fields = {};
     for (const name of this.#implied.get(state) ?? []) fields[name] = state[name];
@@ -187,7 +187,7 @@ class StateUpdates implements Updates {
       fields[name] = state[name];
     }
     try {
-      Object.assign(fields, this.#schema.changesOf(state, update));
+      Object.assign(fields, this.#schema.changesOf(state, update, updater));
       return [{ [updateField]: toJsonValue(fields, 0), ...version > 1 && { version } }];
     } catch (error) {
       throw new TypeError(`Cannot update: ${messageOf(error)}`);

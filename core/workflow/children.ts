@@ -3,7 +3,7 @@
 import type { AnyMessage } from "../contract/agent.ts";
 import { digestOf } from "../data/digest.ts";
 import type { Cause } from "../error.ts";
-import { isFormat4, type RunContext } from "./context.ts";
+import { hasFormat4Rules, type RunContext } from "./context.ts";
 import { CancelledError, type Instruction, StepFailedError } from "./flow.ts";
 import { notices } from "./notices.ts";
 import { childTypes } from "./protocol.ts";
@@ -79,5 +79,5 @@ export function cancelChildren(steps: readonly RunStep[], ctx: RunContext): void
 
 /** The question that starts a child. A parent in format 4 would take a refusal for a failure of the child. */
 export function startOfChild(ctx: RunContext, body: AnyMessage): AnyMessage {
-  return isFormat4(ctx) ? body : { ...body, refusesOtherInput: true };
+  return hasFormat4Rules(ctx) ? body : { ...body, refusesOtherInput: true };
 }

@@ -4,6 +4,7 @@ import type { ActivityDeclarations } from "../contract/activity.ts";
 import type { AnyMessage, AskOptions, Context, Nothing, Protocol } from "../contract/agent.ts";
 import type { RunRecord } from "./run.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
+import type { Rules } from "../contract/compatibility.ts";
 
 /** `step`: a sleep or a timeout. `resume`: a run is stuck, or had too much to do for one handler. */
 export const runAlarms = ["step", "resume", "delete"] as const;
@@ -45,6 +46,7 @@ export interface RunContext extends
   > {
   /** The newest stored format that all replicas of the agent can read. */
   readonly format: number;
+  readonly instance: { readonly rules: Rules };
   readonly tracing: TraceContext;
   append(record: RunRecord): void;
   ask(route: string, question: AnyMessage, options: AskOptions): number;
@@ -56,6 +58,10 @@ export const nowOf = (ctx: RunContext): number => Math.floor(ctx.wallNow);
 
 /** Whether a box of release 0.1.0 may still take over the agent's runs, so that they must keep to its records and rules. */
 export const isFormat4 = (ctx: RunContext): boolean => ctx.format < 5;
+
+/** Whether runs restart and are cancelled as in release 0.1.0. They may have the other records of format 5 all the same. */
+export const hasFormat4Rules = (ctx: RunContext): boolean =>
+  isFormat4(ctx) || ctx.instance.rules.keepsFormat4Runs;
 
 /** What one handler does at most, so that other runs have their turn. */
 export const atOnce = { steps: 256, restarts: 8, length: 1_000_000 };

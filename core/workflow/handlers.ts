@@ -7,7 +7,7 @@ import { mapValues } from "../data/record.ts";
 import type { Cause } from "../error.ts";
 import { describeMismatch } from "../schemas/schema.ts";
 import { cancelChildren, noticesOfEnd } from "./children.ts";
-import { isFormat4, nowOf, type RunContext } from "./context.ts";
+import { hasFormat4Rules, isFormat4, nowOf, type RunContext } from "./context.ts";
 import { failureOf } from "./ending.ts";
 import { CancelledError, type Workflow } from "./flow.ts";
 import { notices, report } from "./notices.ts";
@@ -89,7 +89,7 @@ export function parentHandlers(workflow: Workflow, runner: Runner): Record<strin
 
 function cancel(runner: Runner, run: Run, ctx: RunContext, isForced: boolean): void {
   if (isForced) return runner.end(run, ctx, failureOf(new CancelledError()));
-  if (run.isCancelled && isFormat4(ctx)) return;
+  if (run.isCancelled && hasFormat4Rules(ctx)) return;
   if (run.history.filter(([kind]) => kind === "cancel").length >= runLimits.cancels) {
     throw new RangeError(
       `Cannot cancel a run more than ${runLimits.cancels} times. End it with "force": true`,

@@ -6,7 +6,7 @@ import { jsonLength } from "../data/lengths.ts";
 import { weakField } from "../data/weak_field.ts";
 import { errorLengthMax } from "../error.ts";
 import { cancelChildren } from "./children.ts";
-import { atOnce, isFormat4, nowOf, type RunContext } from "./context.ts";
+import { atOnce, hasFormat4Rules, isFormat4, nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { report, untakenSignals } from "./notices.ts";
@@ -63,7 +63,7 @@ export class Runner {
   /** Records an event, and lets an open run go on. */
   add(run: Run, ctx: RunContext, event: RunEvent): void {
     const isOld = isOpen(run) && run.beginning?.format === undefined && !run.isUpgraded;
-    if (isOld && !isFormat4(ctx)) ctx.append(["upgraded", event[1]]);
+    if (isOld && !hasFormat4Rules(ctx)) ctx.append(["upgraded", event[1]]);
     ctx.append(event);
     if (!isOpen(run)) this.#keep(run, ctx, nowOf(ctx));
     else if (run.status !== "stuck" || this.#executions.get(run) !== "stuck") {
@@ -105,7 +105,7 @@ export class Runner {
     this.#executions.set(run, undefined);
     if (run.status === "stuck") ctx.clearAlarm("resume");
     for (const step of run.steps.keys()) stopStep(run, ctx, step);
-    cancelChildren(run.steps, ctx);
+    if (!ctx.instance.rules.keepsFormat4Runs) cancelChildren(run.steps, ctx);
     report(run, ctx, untakenSignals(run));
     const keptMs = this.#retentionOf(run);
     ctx.append(["ended", nowOf(ctx), keptMs < Infinity ? { ...ending, keptMs } : ending]);
@@ -129,10 +129,11 @@ export class Runner {
     if (isFormat4(ctx)) return ctx.append(["began", nowOf(ctx), beginning, taken]);
     const parsed = parseOnce(this.#workflow, inputSource, input);
     const digests = run.beginning === undefined ? digestsOf(input, parsed) : run.beginning.digests;
+    const hasNewRules = !ctx.instance.rules.keepsFormat4Runs;
     const more = {
-      format: 5 as const,
+      ...hasNewRules && { format: 5 as const },
       ...parsed !== undefined && { parsed },
-      ...digests && { digests },
+      ...hasNewRules && digests && { digests },
     };
     ctx.append(["began", nowOf(ctx), { ...beginning, ...more }, taken]);
   }

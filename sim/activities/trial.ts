@@ -121,7 +121,7 @@ export class Trial {
     const context = { idempotencyKey, attempt: number, signal, key, ...this.#entityFor(signal) };
     const act = async () => await activities[name]?.(copyInput(input) as never, context);
     const judge = (result: unknown) => checkedOutcome(result, agent, name);
-    const fail = (error: unknown) => outcomeOfThrow(error, undefined, redact);
+    const fail = (error: unknown) => outcomeOfThrow(error, undefined, {}, redact);
     void this.#within(attempt, act).then(judge, fail).then((outcome) => {
       // An attempt that has timed out may still bring a value, but no failure.
       const isFinal = outcome.type === "done" || (outcome.isFinal && !signal.aborted);

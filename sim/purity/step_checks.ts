@@ -113,10 +113,11 @@ export class StepChecks {
     step: Step,
     owner: string,
   ): ((who: string, tape: Tape) => void) | undefined {
-    const { self, instance: { definition, attrs } } = step;
+    const { self, instance: { definition, attrs, rules } } = step;
     const skipped = this.#skipped.get(self) ?? 0;
     if (skipped > 0) return void this.#skipped.set(self, skipped - 1);
-    const [state, code] = [call.args[0] as State, { definition, attrs }];
+    const state = call.args[0] as State;
+    const code = { definition, attrs, rules };
     const before = textOf(call.args.with(0, ownState(state)).with(call.contextAt, null));
     // A volatile state or a parsed message may have instances of classes.
     const own = () => before === undefined ? { durable: state.durable } : { ...ownState(state) };

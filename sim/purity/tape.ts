@@ -6,6 +6,7 @@ import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { applyToEntity } from "../../core/host/records/entity_row.ts";
 import { readRecord } from "../../core/host/records/stored_state.ts";
 import { QuickChecks } from "../../core/schemas/quick_check.ts";
+import type { Rules } from "../../core/contract/compatibility.ts";
 
 /** One call of the context. */
 export interface Use {
@@ -26,9 +27,10 @@ export interface Tape {
 export interface Code {
   readonly definition: AgentDefinition;
   readonly attrs: unknown;
+  readonly rules: Rules;
 }
 
-const values = ["self", "from", "key", "attrs", "now", "wallNow", "format"];
+const values = ["self", "from", "key", "attrs", "now", "wallNow", "format", "instance"];
 
 /** A context that does what `context` does, and writes it down. */
 export function recording(context: object): readonly [context: object, tape: Tape] {
@@ -98,7 +100,7 @@ export function durableAfter(code: Code, durable: unknown, { method, text }: Use
   if (method !== "append" && method !== "update") return durable;
   const { definition, attrs, definition: { "~quick": quick = new QuickChecks() } } = code;
   const record = method === "update"
-    ? definition["~updates"]?.recordOf(durable, (decodeData(text) as unknown[])[0])
+    ? definition["~updates"]?.recordOf(durable, (decodeData(text) as unknown[])[0], code)
     : (readJson(text) as unknown[])[0];
   if (definition["~entity"] !== undefined) {
     return applyToEntity(

@@ -152,7 +152,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     this.id = id;
     this.#id = agentId(id);
     this.#definition = definition;
-    const { standIn, wallNow = 0 } = options;
+    const { standIn, wallNow = 0, compatibility } = options;
     const missing = standIn === undefined ? [] : unplayed(standIn, definition.activities);
     if (missing.length > 0) {
       throw new TypeError(`Cannot rig ${id}: its stand-in lacks ${missing.join(", ")}`);
@@ -167,7 +167,13 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     peers.delete(id);
     this.#peers = peers;
     const agents: { [id: string]: PlainAgent } = {
-      [id]: { type: definition.type, box: ownBox, attrs, routes },
+      [id]: {
+        type: definition.type,
+        box: ownBox,
+        attrs,
+        routes,
+        ...compatibility && { compatibility },
+      },
     };
     // Each peer has its own box, so that everything sent to it leaves the host.
     for (const peer of peers) agents[peer] = { type: peerType, box: peerBox(peer) };
@@ -272,8 +278,9 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
 
   /** Lets an attempt throw. Unless that is a `NonRetryableError`, the next one starts when its wait has passed. */
   fail(attempt: ActivityStart | string, error: Error | string): void {
-    const outcome = outcomeOfThrow(error, this.#definition);
-    this.#step([this.#attempts.ending(endOf(this.#attempts.find(attempt), outcome))]);
+    const start = this.#attempts.find(attempt);
+    const outcome = outcomeOfThrow(error, this.#definition, start);
+    this.#step([this.#attempts.ending(endOf(start, outcome))]);
   }
 
   /** Lets an attempt emit an event, which {@linkcode published} then has. It throws what `context.emit` throws. */

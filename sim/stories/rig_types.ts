@@ -6,6 +6,7 @@ import type { Json } from "../../core/data/data.ts";
 import type { IndexOf, PageOf } from "../../core/messages/list_types.ts";
 import type { PlainRoutes } from "../world/plain_grid.ts";
 import type { StandIn } from "../world/stand_in.ts";
+import type { Compatibility } from "../../core/contract/compatibility.ts";
 
 /** The surroundings of the agent in a {@linkcode Rig}. */
 export interface RigOptions<S = unknown> {
@@ -19,6 +20,8 @@ export interface RigOptions<S = unknown> {
   readonly peers?: readonly string[];
   /** The peers whose boxes accept only text, as GoOvid's do. */
   readonly textOnly?: readonly string[];
+  /** The release whose rules it follows, as in a grid file; default "0.2". */
+  readonly compatibility?: Compatibility;
   /** Default 1. */
   readonly seed?: bigint;
   /** The time of day at which it starts; default 0. */

@@ -10,6 +10,7 @@ import {
   type VirtualId,
   virtualId,
 } from "../../core/id.ts";
+import type { Compatibility } from "../../core/contract/compatibility.ts";
 
 /** The targets of virtual destinations: agents, or agents and the ports at which text reaches them. */
 export type PlainRoutes = {
@@ -26,6 +27,8 @@ export interface PlainAgent {
   readonly attrs?: { readonly [name: string]: Json };
   /** The agents behind each destination that it sends to; default: none. */
   readonly routes?: PlainRoutes;
+  /** The release whose rules it follows, as in a grid file; default "0.2". */
+  readonly compatibility?: Compatibility;
   /** Whether it stands for a client: if a handler throws for its message, it is told so, and the run goes on. */
   readonly isClient?: true;
 }
@@ -47,10 +50,15 @@ export interface PlainAgent {
  */
 export function plainGrid(agents: { readonly [id: string]: PlainAgent }): Grid {
   const entries = new Map<AgentId, AgentEntry>();
-  for (const [name, { type, box, attrs = {}, routes = {}, isClient }] of Object.entries(agents)) {
+  for (const [name, agent] of Object.entries(agents)) {
+    const { type, box, attrs = {}, routes = {}, isClient, compatibility } = agent;
     const id = agentId(name);
     const entry = { id, type, box: boxId(box), attrs, routes: routingTable(routes) };
-    entries.set(id, { ...entry, ...isClient && { isClient } });
+    entries.set(id, {
+      ...entry,
+      ...isClient && { isClient },
+      ...compatibility && { compatibility },
+    });
   }
   for (const { id, routes } of entries.values()) {
     for (const [destination, targets] of routes) {

@@ -10,7 +10,10 @@ const any = { input: z.any(), output: z.any(), concurrency: 50_000, timeoutMs: 1
 /**
  * @param replays Whether it restarts after each event, so that the same test holds a replay to the live run.
  */
-export function flowRig(code, { replays = false, ...parts }: Record<string, unknown> = {}) {
+export function flowRig(
+  code,
+  { replays = false, compatibility, ...parts }: Record<string, unknown> = {},
+) {
   const workflow = {
     type: "flow",
     input: z.any(),
@@ -21,7 +24,12 @@ export function flowRig(code, { replays = false, ...parts }: Record<string, unkn
     ...parts,
   };
   const definition = defineWorkflow(workflow);
-  const agent = rig(definition, { peers: ["ann"], routes: { other: ["other"] }, wallNow: 1e12 });
+  const agent = rig(definition, {
+    peers: ["ann"],
+    routes: { other: ["other"] },
+    wallNow: 1e12,
+    compatibility,
+  });
   let crashed = "";
   const settled = <T>(value: T): T => {
     // An activity that runs through several crashes would be held back.

@@ -14,6 +14,8 @@ export function drawGridId(hasData: boolean): GridId {
 }
 
 export class KnownGrid {
+  /** Called when another box has named the legacy agents. */
+  onLegacyAgents: () => void = () => {};
   readonly #folder: string;
   #record: GridRecord;
   /** Undefined while the box has never run a grid. */
@@ -35,7 +37,9 @@ export class KnownGrid {
 
   get claim(): Claim {
     const { id, foundedAt, aliases, met, number, version: { fingerprint } } = this.#record;
-    return { id, foundedAt, aliases, hasMet: met !== undefined, number, fingerprint };
+    const { legacyAgents = [] } = this.#record;
+    const claim = { id, foundedAt, aliases, hasMet: met !== undefined, number, fingerprint };
+    return legacyAgents.length === 0 ? claim : { ...claim, legacyAgents };
   }
 
   /** Whether both boxes have been linked to all boxes of their grids, and never had the same id. */
@@ -58,11 +62,19 @@ export class KnownGrid {
       !isSameGrid(own, other);
     const hasOwnPast = hasLostDisk || (isAhead && isLate);
     this.update({ id, foundedAt, aliases, ...hasOwnPast && { hasOwnPast } });
+    this.#learn(other?.legacyAgents);
   }
 
   /** Takes the id of the grid that a box stands by for. */
-  take({ id, foundedAt }: GridId): void {
+  take({ id, foundedAt, legacyAgents }: Claim): void {
     if (id !== this.#record.id) this.update({ id, foundedAt, aliases: [], met: undefined });
+    this.#learn(legacyAgents);
+  }
+
+  #learn(legacyAgents: Claim["legacyAgents"]): void {
+    if (legacyAgents === undefined || this.#record.legacyAgents !== undefined) return;
+    this.update({ legacyAgents });
+    this.onLegacyAgents();
   }
 
   /** The box runs this version now. */

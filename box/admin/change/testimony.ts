@@ -14,6 +14,8 @@ export type Claim = GridId & {
   readonly hasMet: boolean;
   readonly number: number;
   readonly fingerprint: string;
+  /** The list in its grid record, unless that is empty. */
+  readonly legacyAgents?: readonly string[];
 };
 
 /** What it adds for a box that asks. */
@@ -50,10 +52,16 @@ export function namesIn(agents: Iterable<string>): string[] {
 
 /** Reads the field `grid` of a hello. */
 export function readClaim(json: unknown): Claim | undefined {
-  const { hasMet, number, fingerprint } = fieldsOf(json);
+  const { hasMet, number, fingerprint, legacyAgents } = fieldsOf(json);
   const id = readGridId(json);
   if (id === undefined || typeof number !== "number") return undefined;
-  return { ...id, hasMet: hasMet === true, number, fingerprint: String(fingerprint) };
+  return {
+    ...id,
+    hasMet: hasMet === true,
+    number,
+    fingerprint: String(fingerprint),
+    ...legacyAgents !== undefined && { legacyAgents: textsIn(legacyAgents) },
+  };
 }
 
 const textsIn = (json: unknown): string[] => Array.isArray(json) ? json.map(String) : [];

@@ -18,11 +18,11 @@ interface Findings {
 
 /** Why the code cannot use the state of an entity; undefined if it can, or the entity does not exist. */
 export function problemOf(step: Step, key: string): string | undefined {
-  const { definition } = step.instance;
+  const { definition, rules } = step.instance;
   try {
     const durable = dataOf(step).entities.peek(key);
     if (durable === undefined) return undefined;
-    const misfit = definition["~updates"]?.findMisfit(durable);
+    const misfit = rules.requiresType ? definition["~updates"]?.findMisfit(durable) : undefined;
     if (misfit === undefined && definition.index) indexFieldsOf(definition, durable, key);
     return misfit?.slice(0, most.problemLength);
   } catch (error) {

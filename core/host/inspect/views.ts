@@ -110,7 +110,9 @@ function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
       ? { ...shown, state: json }
       : { ...shown, problem, excerpt: text.slice(0, room) };
     const misfit = definition["~updates"]?.findMisfit(durable);
-    if (misfit !== undefined) return { exists: true, ...shown, problem: misfit };
+    if (misfit !== undefined && step.instance.rules.requiresType) {
+      return { exists: true, ...shown, problem: misfit };
+    }
     return {
       exists: true,
       ...shown,

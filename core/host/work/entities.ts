@@ -23,13 +23,13 @@ function keyedOf(step: Step): Map<string, Set<string>> {
 
 /** Lets the handler act for an entity. One that has no record yet gets an initial state, which is not kept. */
 export function enterEntity(step: Step, key: string): object {
-  const { definition, attrs } = step.instance;
+  const { definition, attrs, rules } = step.instance;
   const parts = definition["~entity"];
   assert(parts !== undefined, "only an agent with keyedBy has entities");
   const scope = step.scope ??= {};
   scope.key = key;
   const stored = dataOf(step).enter(key);
-  if (stored !== undefined) requireType(definition, stored, key);
+  if (stored !== undefined && rules.requiresType) requireType(definition, stored, key);
   const durable = stored ?? parts.durable(attrs);
   if (parts.init === undefined) return scope.entity = { durable };
   const states = volatileStatesOf(step);

@@ -65,6 +65,14 @@ for (const name of names) {
   });
 }
 
+slow.test("the open runs of 0.1.0 also end under the rules of 0.2", async () => {
+  const name = "b633f0ce_workflows_one_journal";
+  using site = unpackMended(name);
+  const text = Deno.readTextFileSync(site.gridFile(-1));
+  Deno.writeTextFileSync(site.gridFile(-1), text.replaceAll('"box":', '"compatibility":"0.2",$&'));
+  await run(site, name, checkEntities, checkRunsEnd);
+});
+
 /** Release 0.1.0 has stored no time of start, and has dropped the history of ended runs. */
 async function checkNewestFirst(service: Service): Promise<void> {
   const client = service.clientOf("runs");
