@@ -34,11 +34,14 @@ export function ifPermitted<T>(read: () => T): T | undefined {
   }
 }
 
-/** Writes a file that only its owner can read. The `mode` of `Deno.writeFile` would also change a device. */
+/**
+ * Writes a file that only its owner can read. An append keeps the mode of an existing file, which a log shipper may need.
+ * The `mode` of `Deno.writeFile` would also change a device.
+ */
 export function writeOwnerOnly(path: string, text: string, { append = false } = {}): void {
   const how = append ? { append } : { write: true, truncate: true };
   using file = Deno.openSync(path, { ...how, create: true, mode: ownerOnly.file });
-  restrictToOwner(path);
+  if (!append) restrictToOwner(path);
   for (let rest = new TextEncoder().encode(text); rest.length > 0;) {
     rest = rest.subarray(file.writeSync(rest));
   }
