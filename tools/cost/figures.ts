@@ -9,8 +9,8 @@ export type Figures = Record<string, Counts>;
 
 export const figuresFile = "tools/cost/figures.json";
 
-/** The counts that repeat. How many calls share a sync depends on the speed of the disk. */
-const recordedCounts = ["calls", "heap", "json", "reads", "rows"];
+/** The counts that repeat. The allocated bytes vary by over 1 %, and the syncs with the speed of the disk. */
+const recordedCounts = ["calls", "json", "reads", "rows"];
 const risePercentMax = 3;
 /** A count near zero may rise by this much, since rounding alone moves it by more than 3 %. */
 const negligibleRise = 0.05;

@@ -3,9 +3,9 @@ import { figuresOf, findRegressions, readFigures } from "./figures.ts";
 import { operations } from "./operations.ts";
 
 Deno.test("findRegressions() allows a fall or a rise of 3 %, and names each count above that", () => {
-  const recorded = { calls: 400, heap: 1000, rows: 0 };
-  assertEquals(findRegressions({ calls: 412, heap: 500, rows: 0.01 }, recorded), []);
-  assertEquals(findRegressions({ calls: 413, heap: 500, rows: 1 }, recorded), [
+  const recorded = { calls: 400, json: 1000, rows: 0 };
+  assertEquals(findRegressions({ calls: 412, json: 500, rows: 0.01 }, recorded), []);
+  assertEquals(findRegressions({ calls: 413, json: 500, rows: 1 }, recorded), [
     "calls rose from 400 to 413, by more than 3 %",
     "rows rose from 0 to 1, by more than 3 %",
   ]);
@@ -21,7 +21,7 @@ Deno.test("findRegressions() fails a count that is not recorded, or no longer me
 Deno.test("figuresOf() rounds the counts that repeat, and drops the syncs", () => {
   assertEquals(
     figuresOf({ calls: 428.7, heap: 9000.2, json: 700, reads: 1.004, syncs: 0.03 }),
-    { calls: 429, heap: 9000, json: 700, reads: 1, rows: 0 },
+    { calls: 429, json: 700, reads: 1, rows: 0 },
   );
 });
 
