@@ -29,7 +29,7 @@ import { randomInteger, seededRandom } from "../../core/random.ts";
 import { pause } from "../../transport/pause.ts";
 import { Workspace } from "../e2e/support.ts";
 import { forEach } from "../e2e/tabs.ts";
-import { ThreeBoxes } from "../e2e/three_boxes.ts";
+import { RealBoxes } from "../e2e/real_boxes.ts";
 
 const agentSource = `
 import { defineAgent } from "ovid";
@@ -93,7 +93,7 @@ const writes = new Uint32Array(entities).fill(1);
 const abort = Promise.withResolvers<never>();
 
 using workspace = new Workspace();
-await using boxes = new ThreeBoxes(workspace.file("grid.json"), addresses);
+await using boxes = new RealBoxes({ grid: workspace.file("grid.json"), boxes: addresses });
 if (flags.program !== undefined) {
   boxes.build = (args) => ({ command: resolve(flags.program), args });
 }
@@ -211,7 +211,7 @@ async function underLoad(act: () => Promise<unknown>): Promise<void> {
 }
 
 async function start(...more: string[]): Promise<void> {
-  for (const box of boxes.addresses) boxes.start(box, ...more);
+  for (const box of boxes.addresses) boxes.startBox(box, ...more);
   await boxes.whole(limitMs);
 }
 
@@ -228,13 +228,13 @@ async function refill(): Promise<void> {
   const [box] = boxes.addresses;
   await boxes.stop(box, "SIGKILL");
   await Deno.remove(boxes.folderOf(box), { recursive: true });
-  boxes.start(box);
+  boxes.startBox(box);
   await boxes.whole(limitMs);
 }
 
 async function reshard(): Promise<void> {
   const next = writeGrid(workspace.file("next.json"), 3);
-  console.error((await boxes.ovid("apply", boxes.grid, next, "--yes")).trimEnd());
+  console.error((await boxes.fine("apply", boxes.grid, next, "--yes")).trimEnd());
   Deno.copyFileSync(next, boxes.grid);
   await boxes.whole(limitMs);
 }

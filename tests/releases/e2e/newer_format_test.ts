@@ -3,7 +3,7 @@
 import { assertStringIncludes } from "@std/assert";
 import { olderBuild } from "../../e2e/older.ts";
 import { freePorts, ovidCommand, Workspace } from "../../e2e/support.ts";
-import { ThreeBoxes } from "../../e2e/three_boxes.ts";
+import { RealBoxes } from "../../e2e/real_boxes.ts";
 import { eventually } from "../../eventually.ts";
 
 const unpack = olderBuild("b633f0ce");
@@ -31,9 +31,9 @@ for (const place of ["box", "boxes"]) {
       const echo = { type: "./echo.ts", [place]: place === "box" ? box : [box] };
       Deno.writeTextFileSync(project.file("echo.ts"), workflow);
       Deno.writeTextFileSync(grid, JSON.stringify({ agents: { echo } }));
-      await using boxes = new ThreeBoxes(grid, [box]);
-      const send = (message: object) => boxes.ovid("send", grid, "echo", JSON.stringify(message));
-      boxes.start(box, "--new");
+      await using boxes = new RealBoxes({ grid, boxes: [box] });
+      const send = (message: object) => boxes.fine("send", grid, "echo", JSON.stringify(message));
+      boxes.startBox(box, "--new");
       await boxes.whole();
       await send({ type: "start", key: "a", input: "kept" });
       await boxes.stop(box, "SIGTERM");
@@ -45,7 +45,7 @@ for (const place of ["box", "boxes"]) {
       await old[Symbol.asyncDispose]();
 
       boxes.build = ovidCommand;
-      boxes.start(box);
+      boxes.startBox(box);
       await boxes.whole();
       assertStringIncludes(await send({ type: "result", key: "a" }), "kept");
     },

@@ -3,7 +3,7 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { olderBuild } from "../../e2e/older.ts";
 import { ovidCommand, Workspace } from "../../e2e/support.ts";
-import { ThreeBoxes } from "../../e2e/three_boxes.ts";
+import { RealBoxes } from "../../e2e/real_boxes.ts";
 import { eventually } from "../../eventually.ts";
 
 const diary = `import { defineAgent } from "ovid";
@@ -46,7 +46,7 @@ for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] a
     using sources = new Workspace();
     using project = new Workspace();
     await unpack?.(sources.path);
-    await using boxes = new ThreeBoxes(project.file("grid.json"));
+    await using boxes = new RealBoxes({ grid: project.file("grid.json"), boxes: 3 });
     const { grid, addresses, addresses: [first, second] } = boxes;
     const agents = {
       diary: { type: "./diary.ts", boxes: addresses, consensus },
@@ -57,7 +57,7 @@ for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] a
     Deno.writeTextFileSync(project.file("relay.ts"), relay);
     Deno.writeTextFileSync(grid, JSON.stringify({ agents }));
     const write = (agent: string, length: number) =>
-      boxes.ovid(
+      boxes.fine(
         "send",
         grid,
         agent,
@@ -66,13 +66,13 @@ for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] a
         "60000",
       );
     boxes.build = (args) => ovidCommand(args, sources.path);
-    for (const box of addresses) boxes.start(box, "--new");
+    for (const box of addresses) boxes.startBox(box, "--new");
     boxes.build = ovidCommand;
     await boxes.whole();
     assertEquals(await write("diary", 1), 'has {"length":1}\n');
 
     await boxes.stop(first, "SIGTERM");
-    const upgraded = boxes.start(first);
+    const upgraded = boxes.startBox(first);
     const refusal = `refuses to share a group with ${second}`;
     await eventually("the box logs its refusal", () => upgraded.stderr.includes(refusal));
     const status = boxes.run("status", grid);
@@ -82,10 +82,10 @@ for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] a
     assertEquals(await write("relay", 7), 'has {"length":7}\n');
     const next = project.file("next.json");
     Deno.writeTextFileSync(next, JSON.stringify({ agents: { ...agents, more: agents.single } }));
-    await assertRejects(() => boxes.ovid("apply", grid, next), Error, "from before 0.1.0");
+    await assertRejects(() => boxes.fine("apply", grid, next), Error, "from before 0.1.0");
 
     await boxes.stopAll("SIGKILL");
-    for (const box of addresses) boxes.start(box);
+    for (const box of addresses) boxes.startBox(box);
     await boxes.whole();
     assertEquals(await write("diary", 3_000_000), 'has {"length":3000001}\n');
   });
