@@ -47,8 +47,7 @@ export async function findLegacyAgents(
   if (hasLaterFiles(journal, writers)) {
     return plugins.some(({ id }) => id in writers) ? [] : undefined;
   }
-  using open = new DisposableStack();
-  const images = await readData(realFiles, journal, open);
+  const images = await readData(realFiles, journal);
   if (images.entries().some(([id, image]) => replicaPartOf(id) && hasFormat5(image))) return [];
   if (!plugins.some(({ id }) => images.has(id))) return undefined;
   const legacy = [
