@@ -106,6 +106,7 @@ class FilterCheck {
     // The field may have a type that no entity has at present, as in `isOpen ? dueAt : "never"`.
     const literals = String(this.#instance.definition.index).split(/["'`]/);
     if (operator === "in" && value !== "" && literals.some((each) => each === value)) return true;
+    if (operator === "in" && isPlaceholder(meanings, found, asText)) return true;
     const isAllowed = this.#schemaAllows(field, meanings) ?? !isTypicalMistake(operand, found);
     return isAllowed || problemWith(operand, `expected ${typeNames[found]}`);
   }
@@ -178,6 +179,12 @@ class FilterCheck {
   #hasRow(prefix: string): boolean {
     return this.#index.rowsWith(prefix)("", 1).length > 0;
   }
+}
+
+/** Whether `index` may give a value in place of the usual ones, as in `isOpen && dueAt`, or `isOpen ? dueAt : NEVER`. */
+function isPlaceholder(meanings: readonly IndexValue[], type: string, asText: boolean): boolean {
+  if (meanings.includes(false)) return true;
+  return !asText && type === "number" && /^\D+$/.test(String(meanings[0]));
 }
 
 /** Whether a value is more likely a misspelling of the type that a field has than of a second type, as in `false | string`. */

@@ -135,3 +135,12 @@ Deno.test("a list warns of any other unknown option", () => {
     'list() ignores the option "sort", expected one of where, orderBy, limit, after, offset, ask',
   ]);
 });
+
+Deno.test("a filter may ask for a placeholder that no entity has yet", () => {
+  const never = "never";
+  const index = ({ price, stock = 1 }) => ({ price: stock > 0 && price, stock: stock || never });
+  const agent = rig({ ...item, index, sortable: [] }, { peers: ["web"] });
+  agent.request("web", puts[0]);
+  assertEquals(agent.list({ where: { price: false } }).entities, []);
+  assertEquals(agent.list({ where: { stock: never } }).entities, []);
+});
