@@ -4,11 +4,11 @@ import type { IndexValue } from "../../contract/index_fields.ts";
 import { rowKeyOf } from "../../store.ts";
 import type { Step } from "../step.ts";
 import { unindexedPrefixOf } from "../store/index_rows.ts";
-import { anyWord, wordsIn, wordsOf } from "../store/unindexed.ts";
+import { anyWord, furtherWords, wordsIn, wordsOf } from "../store/unindexed.ts";
 import { IndexReader } from "./index_reader.ts";
 import { findItems, type Scan } from "./pages.ts";
 import { planScan } from "./plan.ts";
-import { seekIn } from "./seeks.ts";
+import { seekIn, unionOf } from "./seeks.ts";
 
 /**
  * Whether another entity than the step's has this value, also by a step that is not committed. A `possible` holder is an
@@ -40,10 +40,9 @@ export function findHolder(
  */
 function scanByWords(index: IndexReader, value: IndexValue, durable: unknown): Scan<string> {
   const words = wordsIn(durable).intersection(new Set(wordsOf(value)));
+  const seek = (word: string) => seekIn(index.rowsWith(unindexedPrefixOf("word", word)), 2);
   return {
-    seeks: [...words, anyWord].map((word) =>
-      seekIn(index.rowsWith(unindexedPrefixOf("word", word)), 2)
-    ),
+    seeks: [...words, anyWord].map((word) => unionOf([seek(word), seek(furtherWords)])),
     itemAt: (rowKey) => index.isUnindexed(rowKey) ? rowKey : undefined,
   };
 }

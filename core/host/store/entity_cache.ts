@@ -315,7 +315,8 @@ export class EntityCache {
     const { rowKey, records, state, isImported } = this.#existing(key);
     return formatUnindexed(this.#code.definition, {
       key,
-      former: isChanged || isImported || records.length > 0 ? undefined : index.textOf(rowKey),
+      former: index.textOf(rowKey),
+      isChanged: isChanged || isImported || records.length > 0,
       stale: index.stale,
       readValues: () => state ?? storedValues(this.#rowOf(rowKey), records),
     });

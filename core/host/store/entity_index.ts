@@ -19,6 +19,7 @@ import {
   endOf,
   fieldsPrefix,
   noFields,
+  parseFields,
   skippedPrefix,
   unindexedPrefix,
 } from "./index_rows.ts";
@@ -194,6 +195,13 @@ export class EntityIndex {
   remove(key: string): void {
     const rowKey = rowKeyOf(key);
     this.replace(rowKey, this.textOf(rowKey), noFields, false);
+  }
+
+  /** Stops counting an entity as unindexed that is not. Release 0.2.0 changes `fields` rows, and leaves that mark. */
+  dropStaleMark(rowKey: string): void {
+    if (!parseFields(this.textOf(rowKey)).unindexed) {
+      this.#set(unindexedPrefix + rowKey, null, false);
+    }
   }
 
   /** Leaves an entity to newer code, which indexes it before any other. */

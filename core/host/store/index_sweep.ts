@@ -50,7 +50,11 @@ export function* recheckEntities(data: KeyedData): Generator<void, void> {
   const unindexed = index.unindexedKeys();
   for (let rowKey; (rowKey = unlessDamaged(data, () => unindexed.next().value)) !== undefined;) {
     const key = textOfRowKey(rowKey);
-    yield void unlessDamaged(data, () => entities.rowOf(key) && entities.reindex(key));
+    unlessDamaged(data, () => {
+      if (entities.rowOf(key) !== undefined) entities.reindex(key);
+      index.dropStaleMark(rowKeyOf(key));
+    });
+    yield;
   }
   for (const key of entities.unwrittenKeys) {
     const fields = unlessDamaged(

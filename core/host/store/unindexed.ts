@@ -10,15 +10,23 @@ import { readJson } from "../../data/json.ts";
 import { anyField } from "../../definitions/index_code.ts";
 import { parseRow } from "../records/entity_row.ts";
 import { isLedgerRecord } from "../records/ledger.ts";
-import { formatFields, noFields, parseFields } from "./index_rows.ts";
+import { formatFields, parseFields } from "./index_rows.ts";
 
 /** Stands for any word. Each entity with words has this one too. */
 export const anyWord = "";
 
+/** Marks an entity with more words than the index keeps. It may have any unique value. */
+export const furtherWords = "*";
+
+/** How many words the index keeps of one entity. */
+const wordsMax = 10_000;
+
 interface UnindexedEntity {
   readonly key: string;
-  /** The entity's `fields` row; undefined if its state has changed since that was made. */
-  readonly former: string | undefined;
+  /** The entity's `fields` row so far. */
+  readonly former: string;
+  /** Whether its state has changed since that row was made. */
+  readonly isChanged: boolean;
   /** The fields that the present code may compute differently than the code that made `former`. */
   readonly stale: readonly string[];
   /** The entity's state, or else its {@linkcode storedValues}. */
@@ -28,18 +36,23 @@ interface UnindexedEntity {
 /** The `fields` row of an unindexed entity. */
 export function formatUnindexed(
   { sortable, unique = [] }: AgentDefinition,
-  { key, former = noFields, stale, readValues }: UnindexedEntity,
+  { key, former, isChanged, stale, readValues }: UnindexedEntity,
 ): string {
-  const { fields, unindexed } = parseFields(former);
+  const { fields: lastFields, unindexed } = parseFields(former);
+  const fields = isChanged ? {} : lastFields;
   const unknown = Object.keys(fields).length === 0
     ? [anyField]
     : [...new Set([...unindexed?.unknown ?? [], ...stale])];
   const needsWords = unique.some((field) =>
     !Object.hasOwn(fields, field) && (unknown.includes(anyField) || unknown.includes(field))
   );
-  const most = Math.min(indexLimits.elements, indexLimits.keysLength / key.length);
-  const words = needsWords ? [...wordsIn(readValues(), most)] : [];
-  if (words.length > 0) words.push(anyWord);
+  if (!needsWords) return formatFields(fields, sortable, { unknown, words: [] });
+  const most = Math.min(wordsMax, indexLimits.keysLength / key.length);
+  // The last known values count too, since `index` may have spelled them differently than the data.
+  const found = wordsIn([unique.map((field) => lastFields[field]), readValues()], most);
+  if (found.size >= most) found.add(furtherWords);
+  if (found.size > 0) found.add(anyWord);
+  const words = [...new Set(unindexed?.words).union(found)];
   return formatFields(fields, sortable, { unknown, words });
 }
 

@@ -90,3 +90,25 @@ Deno.test("an unknown value stays taken, however index derives it", () => {
     assertEquals(claim(agent, "e", wanted), "taken", held);
   }
 });
+
+Deno.test("a former value stays taken after a change, though the data spell it differently", () => {
+  const phoneOf = (notes) => notes[0].replace(/^0/, "49");
+  const agent = new Accounts(codeOf(({ notes }) => ({ name: phoneOf(notes) })));
+  agent.act("a", "note:0170");
+  agent.checkpoint();
+  agent.act("a", "note:bad");
+  for (const other of ["49171", "49172"]) {
+    agent.restart(codeOf(({ notes }) => ({ name: unlessBad(notes, phoneOf(notes)) })));
+    assertEquals([claim(agent, "e", "49170"), claim(agent, other, other)], ["taken", "ok"]);
+    agent.checkpoint();
+  }
+});
+
+Deno.test("a value stays taken that comes after more words than the index keeps", () => {
+  const agent = new Accounts(codeOf(({ notes }) => ({ name: notes.at(-2) })));
+  const filler = Array.from({ length: 300 }, (_, at) => `note:w${at}`);
+  // A long key leaves room for only 200 words.
+  agent.act("a".repeat(5000), ...filler, "note:ann", "note:bad");
+  agent.restart(codeOf(({ notes }) => ({ name: unlessBad(notes, notes.at(-2)) })));
+  assertEquals(claim(agent, "e", "ann"), "taken");
+});
