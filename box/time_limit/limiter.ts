@@ -73,8 +73,8 @@ interface Limited extends TimeLimit {
   readonly ms: number;
   /** The boxes that can run the agent, if it has `boxes`. */
   readonly boxes: Set<BoxId>;
-  /** The watchdog's numbers for the agent's calls, by kind, name and factor. */
-  readonly subjects: Map<string, Map<string, number[]>>;
+  /** The watchdog's numbers for the agent's calls, by kind, name and limit. */
+  readonly subjects: Map<string, Map<string, Map<number, number>>>;
   /** For each of its instances, the boxes that have been silent since before its first call, and since when. */
   readonly silences: WeakMap<object, (readonly [BoxId, number])[]>;
 }
@@ -173,28 +173,28 @@ export class Limiter implements TimeLimits {
     if (this.#isRunning) return act();
     const { watchdog } = this.#runtime;
     const { agent } = limited;
-    const { factor = 1 } = call;
-    const ms = limited.ms * factor;
+    const ms = limited.ms * (call.factor ?? 1);
     const isWaiting = limited.boxes.size > 0 && this.#awaitsReport(limited, call);
     this.#isRunning = true;
     try {
-      if (isWaiting || (this.#hasOverruns && this.#mayOverrun(agent, ms, call))) {
-        return this.#runInterruptibly({ agent, ms, call, isWaiting, maySkip }, act);
-      }
-      const subject = limited.subjects.get(call.kind)?.get(call.name);
-      watchdog.begin(subject?.[factor] ?? this.#register(limited, call), call.key);
-      return act();
+      const isInterruptible = isWaiting || (this.#hasOverruns && this.#mayOverrun(agent, ms, call));
+      // The watchdog never restarts the box for an interruptible call. It still warns, and lets a signal end the box.
+      const watchedMs = isInterruptible ? Infinity : ms;
+      const subject = limited.subjects.get(call.kind)?.get(call.name)?.get(watchedMs);
+      watchdog.begin(subject ?? this.#register(limited, call, watchedMs), call.key);
+      if (!isInterruptible) return act();
+      return this.#runInterruptibly({ agent, ms, call, isWaiting, maySkip }, act);
     } finally {
       this.#isRunning = false;
       watchdog.end();
     }
   }
 
-  #register({ agent, ms, subjects }: Limited, { kind, name, factor = 1 }: LimitedCall): number {
+  #register({ agent, subjects }: Limited, { kind, name }: LimitedCall, ms: number): number {
     const text = describeCall(agent, { kind, name });
-    const subject = { text, ms: ms * factor, report: { agent, kind, name } };
-    const byFactor = subjects.getOrInsert(kind, new Map()).getOrInsert(name, []);
-    return byFactor[factor] = this.#runtime.watchdog.register(subject);
+    const subject = this.#runtime.watchdog.register({ text, ms, report: { agent, kind, name } });
+    subjects.getOrInsert(kind, new Map()).getOrInsert(name, new Map()).set(ms, subject);
+    return subject;
   }
 
   /** Just after an overrun on this box, any call counts. Otherwise two loops could take turns at restarting it for ever. */

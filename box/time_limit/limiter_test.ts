@@ -11,7 +11,7 @@ const beat = { from: agentId("x"), to: agentId("y"), message: { type: "beat" } }
 
 /** A limiter in virtual time, for an agent on two boxes with a limit of 1000 ms. */
 function newBox() {
-  const time = { now: 0, processor: 0, share: 1, needed: 0, watched: 0 };
+  const time = { now: 0, processor: 0, share: 1, needed: 0, watched: 0, unlimited: 0 };
   const subjects = [];
   const limiter = new Limiter({
     now: () => time.now,
@@ -27,6 +27,7 @@ function newBox() {
       register: (subject) => subjects.push(subject),
       begin(number, key) {
         const { ms, report } = subjects[number - 1];
+        if (ms === Infinity) return void time.unlimited++;
         time.watched++;
         time.now += Math.min(ms, time.needed);
         if (time.needed <= ms) return;
@@ -128,6 +129,7 @@ Deno.test("Limiter leaves calls to the watchdog, however rare they are, unless t
     ["done", 0],
     7,
   ]);
+  assertEquals(time.unlimited, 2, "a signal can end the box in an interruptible call too");
   time.now += 1_000_000;
   assertEquals([ask(0), time.watched], [["done", 0], 8]);
 });
