@@ -226,7 +226,8 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         if (mayLead(step) || isMember(step, step.ctx.from)) consensus.lead(step);
       }),
       mayLead: open((step: Step<S, C, R>) => {
-        if (mayLead(step)) step.ctx.sendTo(step.ctx.from, { type: "mayLead" });
+        const isCaughtUp = consensus.takesPart(step) && !consensus.isBehind(step);
+        if (isCaughtUp && mayLead(step)) step.ctx.sendTo(step.ctx.from, { type: "mayLead" });
       }),
       stepDown: open(onStepDown),
       follow: open((step: Step<S, C, R>, { leaderOrder }: GroupMessage<"follow">) => {
