@@ -37,7 +37,8 @@ export async function findLegacyAgents(
 ): Promise<readonly string[] | undefined> {
   const record = readGridRecord(journal);
   if (record?.legacyAgents ?? record?.emptyStart) return record.legacyAgents;
-  if (!exists(journal)) return undefined;
+  const files = ifThere(() => [...Deno.readDirSync(journal)]) ?? [];
+  if (!files.some(({ name }) => /^journal-\d+$/.test(name))) return undefined;
   const services = written?.draft.services;
   const last = record && parseGrid(record.version.text, grid.file, { ...services && { services } });
   const entries = [...(last?.grid ?? grid).agents.values()];
