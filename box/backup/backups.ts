@@ -20,6 +20,7 @@ import {
   describeGrid,
   describeReplicas,
   describeStores,
+  findStateless,
 } from "./description.ts";
 import { Hold } from "./hold.ts";
 import { type CallName, type CallSchemas, makeCallSchemas } from "./protocol.ts";
@@ -125,6 +126,7 @@ function sourceOf({ options, host, driver, clock, lastPoint }: BackupsParts): So
       ...describeGrid(options()),
       origin: readRestored(folder) ?? "",
       emptyStart: describeEmptyStart(options()),
+      stateless: findStateless(host),
       replicas: replicas(),
       stores: describeStores(host, stores, named()),
     }),

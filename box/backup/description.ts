@@ -62,6 +62,15 @@ export function describeEmptyStart(
   };
 }
 
+/** The agents of a box that have no durable state, and have never had pending work or an answer to remember. */
+export function findStateless(host: Host): AgentId[] {
+  return host.agents.filter((id) => {
+    const instance = host.instanceOf(id);
+    return instance?.status === "running" && roleOf(instance.entry.type) === undefined &&
+      !keepsData(instance.definition) && instance.ledger === undefined;
+  });
+}
+
 export function describeReplicas(host: Host, now: number): Description["replicas"] {
   return host.statuses(now).flatMap(({ agent: id, says: { members, epoch = 0, leader } }) => {
     const instance = host.instanceOf(id);

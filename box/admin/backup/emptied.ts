@@ -14,11 +14,11 @@ type EmptyStart = NonNullable<Description["emptyStart"]>;
 /** What a new point records of each box. A box that is down keeps the empty start that the last point knows. */
 export function disksOf({ layout, boxes }: Survey, last: Point | undefined): Disk[] {
   return layout.map(({ box, agents }) => {
-    const start = boxes.get(box as BoxId)?.emptyStart;
+    const { emptyStart: start, stateless = [] } = boxes.get(box as BoxId) ?? {};
     const known = last?.disks?.find((disk) => disk.box === box)?.emptyStart;
     return {
       box,
-      agents,
+      agents: agents.filter((agent) => !stateless.includes(agent)),
       emptyStart: start?.id ?? (known === undefined && start === null ? null : known),
     };
   });

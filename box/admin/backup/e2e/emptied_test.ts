@@ -2,12 +2,21 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
+import { defineAgent } from "ovid";
 import { AgentClient } from "ovid/client";
 import { applyGrid, backupGrid, loadGrid, restoreGrid, type RunningBox, startBox } from "ovid/grid";
 import members from "../../../../examples/embedded/members.ts";
 import { freePorts } from "../../../../tests/ports.ts";
 import { temporary } from "../../../../tests/rigs/embedded.ts";
 import { dataFolder, gridFolder } from "../../folders.ts";
+
+const ticker = defineAgent({
+  type: "ticker",
+  protocol: {},
+  timers: ["tick"],
+  on: {},
+  onTimer: { tick() {} },
+});
 
 /** The first box never loses its disk, so the grid keeps its id. The agent `club` is on the others. */
 async function clubOn(count: number, more = {}) {
@@ -18,7 +27,10 @@ async function clubOn(count: number, more = {}) {
       other: { type: "members", box: boxes[0] },
       club: { type: "members", ...place, ...more },
     };
-    return loadGrid(folder.file("grid.json"), { definitions: [members], content: { agents } });
+    return loadGrid(folder.file("grid.json"), {
+      definitions: [members, ticker],
+      content: { agents },
+    });
   };
   let loaded = await load(count === 1 ? { box: boxes[1] } : { boxes: boxes.slice(1) });
   const running: RunningBox[] = [];
@@ -107,4 +119,11 @@ Deno.test("a backup does without one replica's disk, but not without its group's
   await grid.empty([1, 2, 3], { isNew: true });
   assertEquals(await grid.join("meanwhile"), ["meanwhile"]);
   assertStringIncludes(await grid.backUp(), "club (shard 1 of 2), club (shard 2 of 2):");
+});
+
+Deno.test("a backup goes on after the loss of a disk on which no agent has stored anything", async () => {
+  await using club = await clubOn(1, { type: "ticker" });
+  assertEquals(await club.backUp(), "saved");
+  await club.empty([1]);
+  assertEquals(await club.backUp(), "saved");
 });
