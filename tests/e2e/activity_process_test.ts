@@ -141,9 +141,9 @@ Deno.test("a program that embeds a box keeps its own errors, and gets none of ac
 });
 
 Deno.test("only the box that leads keeps an activity process", async () => {
-  using jobs = new Jobs(`addEventListener("unload", () => console.error("exits " + Deno.pid));
+  await using jobs = new Jobs(`addEventListener("unload", () => console.error("exits " + Deno.pid));
     export default { work: () => String(Deno.pid) };`);
-  jobs.place({ boxes: jobs.boxes, electionTimeoutMs: 2000 });
+  jobs.place({ boxes: jobs.addresses, electionTimeoutMs: 2000 });
   await using grid = new Running(["box", jobs.grid, "--new"]);
   await grid.up();
   const kept = await jobs.go("a");
@@ -152,7 +152,7 @@ Deno.test("only the box that leads keeps an activity process", async () => {
 });
 
 Deno.test("under a debugger, each box of a grid has its own port, and runs its activities itself", async () => {
-  using jobs = new Jobs("export default { work: () => String(Deno.pid) };");
+  await using jobs = new Jobs("export default { work: () => String(Deno.pid) };");
   const env = { NODE_OPTIONS: `--inspect=127.0.0.1:${freePorts(1)[0]}` };
   await using grid = new Running(["box", jobs.grid], { env });
   await grid.up();
