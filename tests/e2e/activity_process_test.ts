@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { eventually } from "../eventually.ts";
-import { ovid, Running } from "./support.ts";
+import { freePorts, ovid, Running } from "./support.ts";
 import { RealBoxes } from "./real_boxes.ts";
 
 const job = `import { defineAgent } from "ovid"; import { z } from "zod";

@@ -54,7 +54,7 @@ Deno.test("data and logs are private, and errors have no secrets", {
 }, async () => {
   const job = { type: "./agent.ts", activities: "./activities.ts", box };
   const home = `.ovid/grid/127.0.0.1_${port}`;
-  const old = [`${home}/journal/a`, `${home}/set-aside/a/b`, ".ovid/grid/gone/files/a", "log"];
+  const old = [`${home}/journal/a`, `${home}/set-aside/a/b`, ".ovid/grid/gone/files/a"];
   using project = new Project().write({
     "grid.json": { agents: { apart: job, inside: { ...job, activitiesInBox: true } } },
     "agent.ts": agent,
