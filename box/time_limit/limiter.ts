@@ -125,7 +125,8 @@ export class Limiter implements TimeLimits {
       if (role === "executor") limited.boxes.add(box);
       if (ms > (this.#types.get(plugin)?.ms ?? 0)) this.#types.set(plugin, limited);
     }
-    if (this.#agents.size > 0) this.#runtime.watchdog.start();
+    // A leader must not fall silent while the watchdog starts.
+    if (this.#agents.values().some(({ boxes }) => boxes.size > 0)) this.#runtime.watchdog.start();
   }
 
   ofAgent(agent: string): TimeLimit | undefined {

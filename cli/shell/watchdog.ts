@@ -41,7 +41,10 @@ export class Watchdog {
     this.#options = options;
   }
 
-  /** Starts the thread, unless it runs. It also sees a call that begins before it is ready. */
+  /**
+   * Starts the thread, unless it runs. It also sees a call that begins before it is ready. The first call does this, since
+   * loading Node's library would slow the start of a box.
+   */
   start(): Worker {
     if (this.#thread !== undefined) return this.#thread;
     const shared = this.#shared;

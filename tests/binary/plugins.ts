@@ -127,7 +127,7 @@ Deno.test("a box of the executable builds its agents without Node's library, whi
   return Deno.memoryUsage().heapUsed - before > 500_000;
 };
 `;
-  // A handler runs under its time limit, which needs node:vm.
+  // A handler runs under its time limit, whose watchdog needs node:inspector.
   const source = agent(`${imports}${look}`, 'line + " " + _state[line]').replace(
     "init: () => ({})",
     "init: () => ({ a: looks(), b: looks() })",
