@@ -1,6 +1,7 @@
 // The smallest host for a workflow whose children are runs of the same workflow. In a `rig`, a crash changes ids, seeds
 // and the times of retries. Here it changes only what is in memory, so a test can compare runs with and without crashes.
 
+import { rulesOf } from "../../core/contract/compatibility.ts";
 import { TraceContext } from "../../core/messages/trace_context.ts";
 
 const copy = (value) => JSON.parse(JSON.stringify(value));
@@ -45,6 +46,7 @@ export class FlowHost {
       ...fields,
       key,
       format: this.format,
+      instance: { rules: rulesOf({}) },
       wallNow: 1000,
       tracing: new TraceContext(undefined),
       random: () => ++this.#ids / 2 ** 48,
