@@ -77,7 +77,7 @@ export class BoxLinks {
     return this.#all;
   }
 
-  /** Those that have not ended, and are not dormant. */
+  /** The links that have not ended, and are not dormant. */
   get open(): Readonly<BoxLink>[] {
     return this.#all.filter(({ link, isDormant }) => link !== undefined && !isDormant);
   }
@@ -199,7 +199,7 @@ export class BoxLinks {
     own.isDormant = false;
     if (order > 0) this.#latest = moves;
     own.problem = moves?.isHere === false ? `${own.address} does not have ${wanted}` : undefined;
-    // Also by an earlier stage, since a box of release 0.2.0 does not tell of its restore.
+    // The places of an earlier stage count too, since a box of release 0.2.0 does not tell of its restore.
     for (const place of moves?.places ?? []) this.#reach(place);
     if (moves !== undefined && order > 0) moved?.(moves);
     if (own.problem === undefined) up(own, welcome);

@@ -250,7 +250,7 @@ interface Collected {
   readonly manifest: Manifest;
   /** The replicas whose stores the backup has left out. */
   readonly omitted: ReadonlySet<AgentId>;
-  /** Those of agents that the grid lacks, and that their boxes have run without. */
+  /** The copies of agents that the grid lacks, and that their boxes have run without. */
   readonly removed: readonly Copy[];
 }
 

@@ -50,7 +50,7 @@ export interface Choice {
   readonly copies: readonly Copy[];
   /** The groups that must be founded anew, by their names, each with the replicas that it had during the change. */
   readonly unsettled: ReadonlyMap<string, readonly AgentEntry[]>;
-  /** They name the data that are left out, unless the chosen ones include them. */
+  /** Warnings about the data that are left out, unless the chosen copies include them. */
   readonly warnings: readonly string[];
 }
 
@@ -166,7 +166,7 @@ function sideOf({ id, box }: Copy, versions: Versions): "old" | "next" | "both" 
 
 const outdated = "they are from an earlier version of the grid";
 
-/** Those copies of one entry of the grid file that count. */
+/** Chooses the copies from which one entry of the grid file is restored. */
 function choosePlace(
   name: AgentId,
   copies: readonly Copy[],

@@ -37,7 +37,7 @@ function makeDescriptionSchema() {
       agents: z.array(name),
       founders: z.array(name),
     }).nullish(),
-    /** Its agents that have nothing to lose with the disk. A box of release 0.2.0 leaves it out. */
+    /** The box's agents that have nothing to lose with the disk. Release 0.2.0 omits this field. */
     stateless: z.array(name).optional(),
     /** The number of the version of the grid that it runs. */
     version: count,

@@ -17,7 +17,7 @@ export function watchedSimulation(
   return { ...watchedParts(parts, watch), grid, ...watchedCode(file.loaded, watch, "agent type") };
 }
 
-/** The same for one of the two grids of a change. */
+/** The old or the new grid of a rehearsal, with all of the user's code under a watch. */
 export function watchedRehearsed(
   { grid, draft, parts }: Omit<Rehearsed, "definitions">,
   loaded: Loaded,

@@ -7,9 +7,9 @@ import { startThread } from "./thread.ts";
 
 /** A function that is watched. */
 interface Subject {
-  /** Names it in a message. */
+  /** Names the function in a message. */
   readonly text: string;
-  /** Its time limit. */
+  /** The time limit of one call. */
   readonly ms: number;
   /** The fields that a restarted process gets, beside `ms` and `key`. */
   readonly report?: object;

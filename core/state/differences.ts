@@ -62,7 +62,7 @@ function isOutputOf(type: ValueType, value: unknown): boolean {
 
 export const isMisfit = ({ kind }: Difference): boolean => kind === "misfit";
 
-/** Such as `durable.lines[].units is a string, expected a number`. */
+/** A misfit in words, such as `durable.lines[].units is a string, expected a number`. */
 export const describeMisfit = ({ path, detail }: Difference): string => `durable.${path} ${detail}`;
 
 /** The option of a union that a value is closest to; undefined if it is like none. */

@@ -33,7 +33,7 @@ const lines = [1, 2, 3, 4].map((units) => ({
 const orderOf = (serial: number): string => `order-${10_000 + serial % orderCount}`;
 const customerOf = (serial: number): string => `c${serial % 32}`;
 
-/** Its bursts create all orders that the other operations use. */
+/** The operation whose bursts create all orders that the other operations use. */
 export const creation: Operation = {
   name: "create",
   bursts: orderCount / burstLength,

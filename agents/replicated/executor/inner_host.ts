@@ -27,7 +27,7 @@ function innerGridOf({ ctx, grid }: ExecutorStep): Grid {
     agents.set(id, { ...entry, id, type: wholeType(entry.type), box: elsewhere });
   }
   const routes = grid.agents.get(ctx.self)?.routes ?? new Map();
-  // That grid is as it was written, and a box may have taken the rules from its data.
+  // The executor's grid is as it was written, but a box may have taken the rules from its data.
   const { compatibility } = internalsOf(ctx).instance.rules;
   const attrs = ctx.attrs.agent as { [name: string]: Json };
   agents.set(name, {

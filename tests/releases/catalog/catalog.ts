@@ -8,7 +8,7 @@ import { eventually } from "../../eventually.ts";
 import type { SiteArchive } from "../service/archive.ts";
 import { entitiesAfter, queuedAfter, type Round, writes } from "./rounds.ts";
 
-/** Its files have both the data after round 2, and a continuous backup in `points/`. */
+/** An archive with both the data after round 2, and a continuous backup in `points/`. */
 export interface CatalogArchive extends SiteArchive {
   /** The times of the points after rounds 1 and 2. */
   readonly points: readonly [number, number];

@@ -5,7 +5,7 @@ import { AgentClient } from "../../../client/mod.ts";
 import { olderBuild } from "../../e2e/older.ts";
 import { freePorts, ovid, ovidCommand, Running, Workspace } from "../../e2e/support.ts";
 
-/** Its answer shows whether `ctx.update` transforms a value that equals the stored one. */
+/** An agent whose answer shows whether `ctx.update` transforms a value that equals the stored one. */
 const probe = `
 import { defineAgent } from "ovid";
 import { z } from "zod";

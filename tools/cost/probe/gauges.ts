@@ -74,7 +74,7 @@ function countNativeWork(count: (name: string, amount: number) => void): void {
   for (const name of ["syncData", "syncDataSync"]) {
     spy(Deno.FsFile.prototype, name, () => count("syncs", 1));
   }
-  // These are the messages of box/store/writer.ts.
+  // Rows are counted in the messages that box/store/writer.ts posts to its thread.
   spy(Worker.prototype, "postMessage", (message?: { changes?: unknown[]; part?: unknown[] }) => {
     count("rows", (message?.changes ?? message?.part)?.length ?? 0);
   });
