@@ -1,4 +1,7 @@
 // Takes all boxes of a running grid through the phases of a compaction. A box that fails is reported, and the others go on.
+//
+// A box closes the link of a client that it has not heard for two seconds, which happens under load. The compaction then
+// begins again with its first phase, since the box may also have restarted, and lost the work of the earlier ones.
 
 import { ClientLink } from "../../client/link.ts";
 import { compactionPhases } from "../../core/contract/compaction.ts";
@@ -13,6 +16,9 @@ import type { OnProgress } from "./progress.ts";
 
 /** How long a box may be silent. */
 const silenceMs = 30_000;
+
+/** How often one compaction begins. */
+const attemptsMax = 3;
 
 export interface CompactOptions {
   readonly transport: Transport;
@@ -37,6 +43,19 @@ export async function compactBoxes(
   boxes: readonly BoxId[],
   options: CompactOptions,
 ): Promise<Compaction> {
+  for (let count = 1;; count++) {
+    const compaction = await attempt(boxes, options, count === attemptsMax);
+    if (compaction !== undefined) return compaction;
+    options.onProgress?.("lost the link to a box; starting again");
+  }
+}
+
+/** Resolves to undefined once a link has broken, unless this attempt is the last. */
+async function attempt(
+  boxes: readonly BoxId[],
+  options: CompactOptions,
+  isLast: boolean,
+): Promise<Compaction | undefined> {
   await using stack = new AsyncDisposableStack();
   const known = new Map<BoxId, BoxLink>();
   const linkTo = async (wanted: readonly BoxId[]) => {
@@ -50,7 +69,9 @@ export async function compactBoxes(
   const links = await linkTo(running.size > 0 ? [...running] : boxes);
   const positions = new Map<string, number>();
   const kept = new Map<string, number | undefined>();
+  const isAbandoned = () => !isLast && links.some(({ isBroken }) => isBroken);
   const run = async (link: BoxLink, phase: CompactionRequest["phase"]) => {
+    if (isAbandoned()) return;
     const report = await link.ask({
       type: "compact",
       phase,
@@ -65,7 +86,7 @@ export async function compactBoxes(
   for (const phase of compactionPhases) await Promise.all(links.map((link) => run(link, phase)));
   // One at a time, so that a majority of each group has its disks to itself.
   for (const link of links) await run(link, "rewrite");
-  return { boxes: links, kept };
+  return isAbandoned() ? undefined : { boxes: links, kept };
 }
 
 class BoxLink implements CompactedBox, AsyncDisposable {
@@ -76,6 +97,8 @@ class BoxLink implements CompactedBox, AsyncDisposable {
   readonly linked: Promise<unknown>;
   /** The boxes of the grid that it runs. */
   running: readonly BoxId[] = [];
+  /** Whether the link was up, and has ended before the box was done. */
+  isBroken = false;
   readonly #client: AgentId = agentId(`compact-${crypto.randomUUID()}`);
   readonly #link: ClientLink;
   #answer = Promise.withResolvers<PhaseReport | undefined>();
@@ -109,7 +132,10 @@ class BoxLink implements CompactedBox, AsyncDisposable {
         this.running = compacts as BoxId[];
         this.#resolve(undefined);
       },
-      down: (reason) => this.#fail(reason),
+      down: (reason) => {
+        this.isBroken ||= !this.#isOver && this.running.length > 0;
+        this.#fail(reason);
+      },
     });
   }
 

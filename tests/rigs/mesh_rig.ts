@@ -33,6 +33,7 @@ export interface Member {
 /** How a member differs from an ordinary one. */
 export interface MemberOptions {
   readonly limits?: Partial<MeshLimits>;
+  readonly hello?: MeshOptions["hello"];
   readonly entrance?: MeshOptions["entrance"];
   /** The boxes that its grid file has, by default all. */
   readonly boxes?: readonly string[];
@@ -107,7 +108,7 @@ export class Rig {
       addressOf: (box) => this.address(box),
       transport: this.#transport,
       random: seededRandom(this.#seed++),
-      hello: { ovid: 1 },
+      hello: { ovid: 1, ...options.hello },
       clock: this.clock,
       limits: { redialMsMax, ...options.limits },
       ...options.entrance === undefined ? {} : { entrance: options.entrance },
@@ -128,8 +129,10 @@ export class Rig {
           tell(`client ${client}`);
           return on?.clientCame?.(client, caller);
         },
-        clientMail: (client, { to, message }) =>
-          tell(`from client ${client} to ${to} ${message.type}`),
+        clientMail: (client, envelope) => {
+          tell(`from client ${client} to ${envelope.to} ${envelope.message.type}`);
+          on?.clientMail?.(client, envelope);
+        },
         clientLeft: (client) => tell(`client ${client} left`),
         note: (event, detail) => void notes.push({ event, detail }),
       },
