@@ -310,12 +310,12 @@ export class EntityCache {
   }
 
   /** The `fields` row for an existing entity that the code cannot index. See {@linkcode reindex} for `isChanged`. */
-  unindexedRowOf(key: string, isChanged = false): string {
+  unindexedRowOf(key: string, isChanged = false, former?: string): string {
     const { index } = this.#options;
     const { rowKey, records, state, isImported } = this.#existing(key);
     return formatUnindexed(this.#code.definition, {
       key,
-      former: index.textOf(rowKey),
+      former: former ?? index.textOf(rowKey),
       isChanged: isChanged || isImported || records.length > 0,
       stale: index.stale,
       readValues: () => state ?? storedValues(this.#rowOf(rowKey), records),
@@ -537,7 +537,7 @@ export class EntityCache {
       presentFields({ peek: () => this.#loaded(entry) }, definition, entry.key);
     if (fields instanceof Error) {
       this.#observer.unindexed?.(entry.key, fields.message);
-      entry.indexed = this.unindexedRowOf(entry.key, isChanged);
+      entry.indexed = this.unindexedRowOf(entry.key, isChanged, before);
     } else entry.indexed = fields ? formatFields(fields, definition.sortable) : noFields;
     index.replace(entry.rowKey, before, entry.indexed, isFlushing);
   }
