@@ -72,9 +72,11 @@ function chunkAfter(
   bookmark: string | undefined,
 ): Chunk | "gone" | undefined {
   const after = bookmark === undefined
-    ? { ...firstBookmark(data.position), attrs: formatAttrsRecord(attrs) }
+    ? { ...firstBookmark(data.position), attrs: formatAttrsRecord(attrs), drops: data.drops }
     : parseBookmark(bookmark);
   if (data.isStopped) return undefined;
+  // No record tells of dropped rows, and the target may have them already.
+  if (after.drops !== data.drops) return "gone";
   try {
     const reader = `shard ${division.shard}`;
     const chunk = readChunk(data, after, { reader, length: chunkLength, isMine: keysOf(division) });

@@ -68,6 +68,8 @@ export class KeyedData {
   readonly options: KeyedDataOptions;
   /** Set for the data of a replica. */
   readonly group: GroupVersion | undefined;
+  /** See {@linkcode Meta.drops}. */
+  readonly drops: number | undefined;
   #log: RecordLog | undefined;
   #position: number;
   #attrs: string | undefined;
@@ -132,6 +134,7 @@ export class KeyedData {
     this.#attrs = meta?.attrs;
     this.#isArriving = meta?.isArriving ?? false;
     this.#sources = { ...meta?.sources };
+    this.drops = meta?.drops;
     this.#bookmark = meta?.bookmark;
     this.#damage = this.#loss = meta?.damage;
     this.snapshot = new SnapshotStatus(meta !== undefined && !options.isNew);
@@ -511,6 +514,7 @@ export class KeyedData {
       attrs,
       isArriving,
       ...isArriving && { sources },
+      ...this.drops !== undefined && { drops: this.drops },
       ...index && { index },
       ...group && { group: group.summary },
       ...this.#loss !== undefined && { damage: this.#loss },

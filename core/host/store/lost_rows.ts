@@ -111,6 +111,8 @@ export function* dropLost(
   }
   const queues = yield* rebuildQueues(store, changes, owners);
   const entities = meta.entities - owners.size;
+  // A handover from this store, or into it, has to begin again.
+  if (meta.group === undefined) meta = { ...meta, drops: (meta.drops ?? 0) + 1, sources: {} };
   return [...changes, ["meta", metaKey, encodeData({ ...meta, entities, queues })]];
 }
 

@@ -23,6 +23,8 @@ export interface Meta extends LedgerSummary {
   readonly attrs: string | undefined;
   readonly isArriving: boolean;
   readonly sources?: Readonly<Record<number, string>>;
+  /** How often a single box has dropped lost rows. */
+  readonly drops?: number;
   readonly index?: IndexSummary;
   /** Only in the store of a replica. */
   readonly group?: GroupSummary;

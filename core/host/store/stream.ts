@@ -24,6 +24,8 @@ export interface Bookmark {
   from: string;
   /** The record of the attrs that count at this position. */
   attrs?: string | undefined;
+  /** The source's `Meta.drops` when the copy began. */
+  drops?: number | undefined;
 }
 
 export const parseBookmark = (text: string): Bookmark => readJson(text) as Bookmark;
