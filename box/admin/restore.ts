@@ -273,7 +273,7 @@ async function collect(
       }
       if (images.has(id)) throw refuse(`two of its boxes have data of agent "${id}"`);
       images.set(id, copy.image);
-      if (isStoreOmitted(journal, id, copy.image)) omitted.add(id);
+      if (!copy.isRebuilt && isStoreOmitted(journal, id, copy.image)) omitted.add(id);
       if (writer !== undefined) writers.push([id, writer]);
     }
   }

@@ -3,14 +3,22 @@
 //
 //   new members   The old and the new replicas share one log, so all of them count, and their group is founded anew.
 //   a handover    The new place has all that the old one ever had as soon as it opens. Until then, the old place counts.
-//                 If that is lost, the new place opens with what has arrived.
+//                 If that is lost, the new place opens with what has arrived. If only some new shards have opened, the
+//                 others are rebuilt from the old place.
 //
 // The data decide, and the grid file must have room for them. Otherwise a file could choose an outdated copy.
 
+import type { OfflineOptions } from "../../agents/group/offline.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { cutShort, openingOf } from "../../agents/replicated/restore/cut_short.ts";
+import {
+  dataInGroup,
+  dataOnBox,
+  rebuiltShard,
+} from "../../agents/replicated/restore/rebuilt_shard.ts";
 import { journalIn } from "../../agents/replicated/restore/refounded.ts";
 import { latestOf } from "../../agents/stored_replica.ts";
+import { assert, messageOf } from "../../core/error.ts";
 import {
   type GridVersion,
   isConfigAgent,
@@ -27,23 +35,29 @@ import {
   groupOf,
   isPartOf,
   roleOf,
+  shardIn,
   wholeType,
   withoutNumber,
   withWholeType,
 } from "../../core/grid/parts.ts";
+import { sourcesOf } from "../../core/host/transfer/division.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
+import { drawStoreName } from "../store/folder.ts";
 import { gridOfVersion } from "./change/kept_version.ts";
 import { Stages } from "./change/stages.ts";
 import { type BoxInChange, isFolderOf, isPlacedBy } from "./change/stored_version.ts";
 import type { LoadedGrid } from "./load.ts";
 import { describeCutShort } from "./restore_losses.ts";
+import { drawSeed } from "./seed.ts";
 
 /** What one box has stored for an agent, or for a part of one. */
 export interface Copy {
   readonly id: AgentId;
   readonly image: DurableImage;
   readonly box: BoxInChange;
+  /** Set if the restore has made it, so that the box has no file of it. */
+  readonly isRebuilt?: boolean;
 }
 
 export interface Choice {
@@ -228,10 +242,21 @@ function chooseSide(move: Move, versions: Versions, warnings: string[]): readonl
   const { from, to, boxes } = versions;
   const isSingle = to.grid.agents.has(name);
   const { open, begun } = isSingle ? arrivalOnBox(move, versions) : arrivalInGroups(move, versions);
-  if (open.length > 0 && hasAllGroups(to, name, open)) return open;
+  const missing = missingGroups(to, name, open).map(describeGroup);
+  if (open.length > 0 && missing.length === 0) return open;
   // An agent on a single box has no copy before its first write.
   const hasSource = old.length > 0 ||
     (!hasEnded && boxes.some((box) => isPlacedBy(from.grid, name, box)));
+  if (hasSource && open.length > 0) {
+    const what = `${missing.join(", ")} from the old place`;
+    try {
+      const rebuilt = rebuildShards(move, open, versions);
+      warnings.push(`rebuilt ${what}: later writes that only missing boxes had are lost`);
+      return [...open, ...rebuilt];
+    } catch (error) {
+      warnings.push(`cannot rebuild ${what}: ${messageOf(error)}`);
+    }
+  }
   if (!hasSource || (hasEnded && open.length > 0)) {
     if (isSingle && begun.length > 0) warnings.push(describeCutShort(name));
     if (open.length + begun.length === 0) {
@@ -243,7 +268,7 @@ function chooseSide(move: Move, versions: Versions, warnings: string[]): readonl
   warnings.push(
     ...leftOut(open, `not all new shards had opened, so ${name} loses the writes to these`),
   );
-  if (!hasAllGroups(from, name, old)) {
+  if (missingGroups(from, name, old).length > 0) {
     warnings.push(...leftOut(begun, "they are an unfinished copy"));
   }
   if (hasEnded) {
@@ -252,10 +277,13 @@ function chooseSide(move: Move, versions: Versions, warnings: string[]): readonl
   return old;
 }
 
-/** Whether there is a copy for each group that an agent has in a version. */
-function hasAllGroups({ groups }: Version, name: AgentId, copies: readonly Copy[]): boolean {
-  return groups.keys().filter((group) => agentOfGroup(group) === name)
-    .every((group) => copies.some(({ id }) => groupOf(id) === group));
+function groupsIn({ groups }: Version, name: AgentId): string[] {
+  return [...groups.keys()].filter((group) => agentOfGroup(group) === name);
+}
+
+/** The groups that an agent has in a version, and of which there is no copy. */
+function missingGroups(version: Version, name: AgentId, copies: readonly Copy[]): string[] {
+  return groupsIn(version, name).filter((group) => !copies.some(({ id }) => groupOf(id) === group));
 }
 
 /** The copies of the targets that have got all their data, and of those that could open with a part. */
@@ -278,19 +306,73 @@ function arrivalOnBox({ name, next, hasEnded }: Move, { file }: Versions): Arriv
   return { open: [], begun };
 }
 
+/** A group of one version, with the code of the file's `type`. */
+function offlineGroupOf(
+  group: string,
+  { grid, groups }: Version,
+  { file, type, copies }: { file: LoadedGrid; type: string; copies: readonly Copy[] },
+): OfflineOptions {
+  const retyped = (part: AgentEntry) => ({ ...part, type: withWholeType(part.type, type) });
+  const parts = grid.agents.values().filter(({ id }) => isPartOf(id, agentOfGroup(group)));
+  const agents = new Map(parts.map((part) => [part.id, retyped(part)]));
+  return {
+    replicas: groups.get(group)?.map(retyped) ?? [],
+    definitions: withParts(file.definitions, { ...grid, agents }),
+    images: new Map(copies.map(({ id, image }) => [id, image])),
+    wallNow: Date.now(),
+    seed: drawSeed(),
+  };
+}
+
+/**
+ * Copies for the new shards that are not `open`, from the data of the old place.
+ *
+ * @throws {Error} if those data are missing or damaged.
+ */
+function rebuildShards({ name, old }: Move, open: readonly Copy[], versions: Versions): Copy[] {
+  const { file, from, to } = versions;
+  const type = typeIn(file, name) ?? "";
+  const definition = file.definitions.get(type);
+  const [first] = open;
+  if (first === undefined || definition === undefined) throw new Error("the grid lacks its code");
+  const found = { file, type, copies: [...old, ...open] };
+  const { replicas, definitions, images } = offlineGroupOf(groupOf(first.id), to, found);
+  const sibling = latestOf(replicas, definitions, images);
+  assert(sibling !== undefined, "a shard that has opened has data");
+  const oldGroups = groupsIn(from, name);
+  const oldCount = shardIn(oldGroups[0] ?? name, name)?.into;
+  const entry = oldGroups.length === 0 ? from.grid.agents.get(name) : undefined;
+  return missingGroups(to, name, open).flatMap((group) => {
+    using stack = new DisposableStack();
+    const { into, shard = 0 } = shardIn(group, name) ?? {};
+    const division = { from: oldCount, into, shard };
+    const sources = sourcesOf(division).map((number) => {
+      const source = oldGroups.find((each) => shardIn(each, name)?.shard === number) ?? name;
+      const data = entry === undefined
+        ? dataInGroup(offlineGroupOf(source, from, found), stack)
+        : dataOnBox(entry, definition, images.get(name), stack);
+      if (data === undefined) throw new Error(`${describeGroup(source)} has no intact store`);
+      return data;
+    });
+    const options = { ...offlineGroupOf(group, to, found), nameStore: drawStoreName };
+    const rebuilt = rebuiltShard(sources, division, journalIn(sibling), options);
+    return Array.from(rebuilt, ([id, image]) => ({ id, image, box: first.box, isRebuilt: true }));
+  });
+}
+
 /** A group serves before it reports that it has opened, so only its log can tell. */
 function arrivalInGroups({ name, next }: Move, { file, to }: Versions): Arrived {
   const type = typeIn(file, name);
   if (type === undefined) return { open: next, begun: [] };
-  const retyped = (part: AgentEntry) => ({ ...part, type: withWholeType(part.type, type) });
-  const parts = to.grid.agents.values().filter(({ id }) => isPartOf(id, name));
-  const agents = new Map(parts.map((part) => [part.id, retyped(part)]));
-  const definitions = withParts(file.definitions, { ...to.grid, agents });
-  const images = new Map(next.map(({ id, image }) => [id, image]));
   const open: Copy[] = [];
   const begun: Copy[] = [];
   for (const [group, own] of Map.groupBy(next, ({ id }) => groupOf(id))) {
-    const latest = latestOf(to.groups.get(group)?.map(retyped) ?? [], definitions, images);
+    const { replicas, definitions, images } = offlineGroupOf(group, to, {
+      file,
+      type,
+      copies: own,
+    });
+    const latest = latestOf(replicas, definitions, images);
     if (latest === undefined) continue;
     const journal = journalIn(latest);
     if (journal.adopted) open.push(...own);

@@ -87,14 +87,20 @@ Deno.test("a restore prefers new replicas to those of a box that has missed the 
   }
 });
 
-Deno.test("a restore names the new shards that had opened while another could not", async () => {
+Deno.test("a restore keeps the writes to new shards that had opened while another could not", async () => {
   const next = { bank: shards(2, [b, c], { copies: 1 }) };
-  using change = await StoppedChange.of({ bank: on(a) }, next, 1n);
-  change.reach(closing, a);
-  change.world.crash(c);
-  change.world.runFor(2000);
-  const { warnings } = await change.restore("old", [c]);
-  assertMatch(warnings.join(), /left out the data of bank \(shard . of 2\) in 127.0.0.1_2/);
+  for (const old of [on(a), group([a, d, e], paxos), shards(3, [a, d], { copies: 1 })]) {
+    using change = await StoppedChange.of({ bank: old }, next, 1n);
+    change.reach(closing, a);
+    change.world.crash(c);
+    change.world.runFor(2000);
+    const { losers, warnings } = await change.restore("old", [c]);
+    assertMatch(warnings.join(), /rebuilt bank \(shard . of 2\) from the old place/);
+    assertEquals(losers, []);
+    if (!("shard" in old)) continue;
+    const withoutSource = await change.restore("old", [c, d]);
+    assertMatch(withoutSource.warnings.join(), /cannot rebuild .*left out the data of bank/);
+  }
 });
 
 Deno.test("an outdated copy is restored only with a warning, and is never dumped", async () => {

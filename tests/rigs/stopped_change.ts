@@ -40,7 +40,8 @@ export type Entries = {
   readonly [name: string]: { readonly type: string; readonly [key: string]: unknown };
 };
 
-const keys = ["ann", "bob", "cy", "dee", "eve"];
+/** Each of two shards has some of these. */
+const keys = ["ann", "bob", "cy", "gus", "hal"];
 const note = z.object({ name: z.string(), key: z.string(), number: z.int() });
 const protocol = { note, noted: note.extend({ numbers: z.array(z.int()) }) };
 

@@ -129,15 +129,40 @@ export class RowIntake {
     if (ledger !== undefined) records.pop();
     if (Object.keys(this.bookmarks).length === 0) records.unshift(formatArriving(new Map()));
     records.push(formatRowRecord("bookmark", source, this.bookmarks[source] = bookmark));
-    if (isLast && this.#ledgers.set(source, ledger).size === sources) records.push(...this.#end());
+    if (isLast && this.#ledgers.set(source, ledger).size === sources) {
+      records.push(...lastRecords(this.#ledgers.values(), this.#division));
+    }
     return records;
   }
+}
 
-  #end(): string[] {
-    const shares = Array.from(this.#ledgers.values(), (ledger) => storedOf(new Map(), ledger));
-    const ledger = ledgerOf(joinShares({ keyedBy: "key" }, shares, this.#division));
-    return ledger === undefined
-      ? [arrivedRecord]
-      : [formatRowRecord("ledger", ledger), arrivedRecord];
+/**
+ * The records of a whole handover from sources that no longer change, chunk by chunk.
+ *
+ * @throws {Error} if a source is damaged.
+ */
+export function* allRowsOf(
+  sources: readonly KeyedData[],
+  division: Division,
+  attrs: Json,
+): Generator<string[], void> {
+  for (const data of sources) {
+    let bookmark: string | undefined;
+    do {
+      const chunk = chunkAfter({ data, attrs, division, isClosed: true }, bookmark);
+      if (typeof chunk !== "object") throw new Error(data.damage);
+      yield chunk.records;
+      bookmark = chunk.hasMore ? JSON.stringify(chunk.bookmark) : undefined;
+    } while (bookmark !== undefined);
   }
+  yield lastRecords(sources.map(({ ledger }) => ledger.ledger), division);
+}
+
+/** Joins the ledgers of all sources, and ends the arrival. */
+function lastRecords(ledgers: Iterable<Ledger | undefined>, division: Division): string[] {
+  const shares = Array.from(ledgers, (ledger) => storedOf(new Map(), ledger));
+  const ledger = ledgerOf(joinShares({ keyedBy: "key" }, shares, division));
+  return ledger === undefined
+    ? [arrivedRecord]
+    : [formatRowRecord("ledger", ledger), arrivedRecord];
 }

@@ -201,8 +201,8 @@ export function refounded(donor: Donor, options: FoundingOptions): Map<AgentId, 
   return group.images();
 }
 
-function foundedWith(
-  { journal, stores }: Donor,
+export function foundedWith(
+  { journal, stores }: Pick<Donor, "journal" | "stores">,
   { replicas, nameStore, ...options }: FoundingOptions,
 ): Map<AgentId, DurableImage> {
   const { definitions } = options;
