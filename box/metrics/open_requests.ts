@@ -1,7 +1,7 @@
 // The requests that an agent or an executor has got and not answered, to pair each with its answer.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { answerField, optionsOf, requestTagOf, shardField } from "../../core/contract/tags.ts";
+import { answerField, requestField, shardField } from "../../core/contract/tags.ts";
 import { callerLimits } from "../../core/host/caller_queues.ts";
 import { needsControl } from "../../core/messages/inspection.ts";
 import { type AgentCounts, outcomeOf, type TypeCounts } from "./agent_counts.ts";
@@ -26,6 +26,13 @@ interface OpenRequest {
 const callerKey = (caller: unknown, shard: unknown): unknown =>
   typeof shard === "number" && typeof caller === "string" ? `${caller} ${shard}` : caller;
 
+/** The parts of a request's tag that pair it with its answer. The host checks the others. */
+type PairingTag = { readonly 0: number; readonly 3?: { readonly shard?: unknown } | null };
+
+function tagOf({ [requestField]: tag }: AnyMessage): PairingTag | undefined {
+  return Array.isArray(tag) && Number.isSafeInteger(tag[0]) ? tag as [number] : undefined;
+}
+
 export class OpenRequests {
   readonly #counts: AgentCounts;
   readonly #clock: Pick<BurstClock, "now">;
@@ -45,13 +52,13 @@ export class OpenRequests {
     // No schema has checked the mail of a proxy yet, and any client can send mail of that form.
     if (typeof caller !== "string" || caller.length > callerLengthMax) return;
     if (typeof message.type !== "string") return;
-    const tag = requestTagOf(message);
+    const tag = tagOf(message);
     // A box sees an agent's questions to itself only in some placements. Health checks and operators are no users.
     if (tag === undefined || caller === this.#counts.agent) return;
     const known = this.#counts.types.get(message.type);
     if (known === undefined && needsControl(message.type)) return;
     if (this.#size >= openMax) this.forget(Infinity);
-    const key = callerKey(caller, optionsOf(tag)?.shard);
+    const key = callerKey(caller, tag[3]?.shard);
     const open = this.#of(key) ?? this.#open.getOrInsert(key, new Map());
     if (open.has(tag[0])) return;
     const counts = known ?? this.#counts.ofType(message.type);
@@ -61,8 +68,8 @@ export class OpenRequests {
 
   /** It is the turn of a request. */
   begun(caller: unknown, message: AnyMessage): void {
-    const tag = requestTagOf(message);
-    const request = tag && this.#of(callerKey(caller, optionsOf(tag)?.shard))?.get(tag[0]);
+    const tag = tagOf(message);
+    const request = tag && this.#of(callerKey(caller, tag[3]?.shard))?.get(tag[0]);
     if (request === undefined || request.hasBegun) return;
     request.hasBegun = true;
     this.#counts.wait.add(this.#clock.now("begun") - request.arrivedAt);

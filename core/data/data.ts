@@ -83,6 +83,14 @@ export function isPlainObject(value: object): value is Record<string, unknown> {
   return Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === "Object";
 }
 
+/** Sums the rough length of JSON. Its text has at most six bytes for each unit, as an escaped character has. */
+export interface Tally {
+  length: number;
+}
+
+/** What each field or element adds to a {@linkcode Tally}, beside its strings. It covers the longest number. */
+const partLength = 5;
+
 /**
  * Makes a deep copy of JSON data, and checks that it is JSON. Whatever leaves a handler is copied at once, so that
  * later changes to the sender's state cannot reach the receiver.
@@ -94,9 +102,16 @@ export function copyJson<T>(value: T): T {
   return copyJsonAt(value, 0) as T;
 }
 
-function copyJsonAt(value: unknown, depth: number): unknown {
+/**
+ * Like {@linkcode copyJson}, for a value that will be nested in `depth` further levels.
+ *
+ * @param tally Gets the length of an object or an array, which spares a second walk.
+ */
+export function copyJsonAt(value: unknown, depth: number, tally: Tally = { length: 0 }): unknown {
   switch (typeof value) {
     case "string":
+      tally.length += value.length;
+      return value;
     case "boolean":
       return value;
     case "number":
@@ -115,50 +130,44 @@ function copyJsonAt(value: unknown, depth: number): unknown {
   if (Array.isArray(value)) {
     // A spread has no holes. With `new Array`, V8 would meet too many kinds of arrays here to keep the loop fast.
     const copy = [...value];
+    tally.length += partLength * copy.length;
     for (let i = 0; i < copy.length; i++) {
-      const copied = copyJsonAt(copy[i], depth + 1);
+      const copied = copyJsonAt(copy[i], depth + 1, tally);
       if (!Object.is(copied, copy[i])) copy[i] = copied;
     }
     return copy;
   }
   if (!isPlainObject(value)) return refuse(value, "JSON");
-  return copyProperties(value, depth);
+  return copyProperties(value, depth, tally);
 }
 
 /**
  * Copies with a spread, which is many times faster than key by key, then fixes the properties that need a deep copy.
  */
-function copyProperties(value: Record<string, unknown>, depth: number): Record<string, unknown> {
+function copyProperties(value: Record<string, unknown>, depth: number, tally: Tally): object {
   const copy = { ...value };
+  let hasUndefined = false;
   for (const key in copy) {
     const property = copy[key];
-    switch (typeof property) {
-      case "string":
-      case "boolean":
-        break;
-      case "undefined":
-        return copyDefined(value, depth);
-      case "number":
-        if (!isPlainNumber(property)) copy[key] = copyJsonAt(property, depth + 1);
-        break;
-      default: {
-        const copied = copyJsonAt(property, depth + 1);
-        if (!Object.is(copied, property)) copy[key] = copied;
-      }
+    if (property === undefined) {
+      hasUndefined = true;
+      continue;
     }
     if (key === "__proto__") refuse(value, "JSON without a key __proto__");
+    tally.length += partLength + key.length;
+    if (typeof property === "string") tally.length += property.length;
+    else if (
+      typeof property === "number" ? !isPlainNumber(property) : typeof property !== "boolean"
+    ) {
+      copy[key] = copyJsonAt(property, depth + 1, tally);
+    }
   }
-  return copy;
+  return hasUndefined ? withoutUndefined(copy) : copy;
 }
 
-/** A copy without undefined properties. */
-function copyDefined(value: Record<string, unknown>, depth: number): Record<string, unknown> {
+function withoutUndefined(value: Record<string, unknown>): object {
   const copy: Record<string, unknown> = {};
-  for (const key of Object.keys(value)) {
-    if (value[key] === undefined) continue;
-    if (key === "__proto__") refuse(value, "JSON without a key __proto__");
-    copy[key] = copyJsonAt(value[key], depth + 1);
-  }
+  for (const key in value) if (value[key] !== undefined) copy[key] = value[key];
   return copy;
 }
 
@@ -166,10 +175,17 @@ function copyDefined(value: Record<string, unknown>, depth: number): Record<stri
 export function isWithinDepth(value: unknown, depthMax: number): boolean {
   if (typeof value !== "object" || value === null) return true;
   if (depthMax <= 0) return false;
-  if (Array.isArray(value)) return value.every((part) => isWithinDepth(part, depthMax - 1));
+  if (Array.isArray(value)) {
+    for (const part of value) {
+      if (typeof part === "object" && !isWithinDepth(part, depthMax - 1)) return false;
+    }
+    return true;
+  }
   // Each message of a client comes here, and `Object.values` would copy all of its objects.
-  const properties = value as Record<string, unknown>;
-  for (const key in properties) if (!isWithinDepth(properties[key], depthMax - 1)) return false;
+  for (const key in value) {
+    const part = (value as Record<string, unknown>)[key];
+    if (typeof part === "object" && !isWithinDepth(part, depthMax - 1)) return false;
+  }
   return true;
 }
 

@@ -6,7 +6,15 @@ import {
   assertThrows,
 } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
-import { copyData, copyJson, dataDepthMax, decodeData, encodeData, parseJson } from "./data.ts";
+import {
+  copyData,
+  copyJson,
+  copyJsonAt,
+  dataDepthMax,
+  decodeData,
+  encodeData,
+  parseJson,
+} from "./data.ts";
 
 class Point {
   x = 1;
@@ -212,4 +220,13 @@ Deno.test("copyData() copies Maps, Sets, bigints and bytes, and shares nothing",
   value.map.get("a")?.add(2n);
   value.bytes[0] = 9;
   assertEquals(copy, { map: new Map([["a", new Set([1n])]]), bytes: Uint8Array.of(1, 2) });
+});
+
+Deno.test("copyJsonAt() tallies a length that bounds the bytes of the text", () => {
+  const longest = fc.constantFrom(-1.2345678901234567e-6, { ["\0".repeat(99)]: "\0".repeat(99) });
+  fc.assert(fc.property(fc.array(fc.oneof(json, longest)), (value) => {
+    const tally = { length: 0 };
+    const text = JSON.stringify(copyJsonAt(value, 0, tally));
+    assert(new TextEncoder().encode(text).length <= 6 * (tally.length + 1));
+  }));
 });

@@ -74,6 +74,9 @@ export function validateSize(
 /** The longest message, in bytes of JSON. The rest of a line has its addresses, also those that a proxy adds. */
 export const messageBytesMax = lineBytesMax - 2048;
 
+/** No message of at most this rough length is too long. */
+export const roughLengthSafe: number = Math.floor(messageBytesMax / 6) - 1;
+
 /** Why no link can carry a message, as in "the answer is ..."; undefined if it fits. */
 export function validateMessageBytes(message: unknown): string | undefined {
   if (roomAfter(message, messageBytesMax, messageDepthMax) >= 0) return undefined;

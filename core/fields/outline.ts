@@ -12,7 +12,8 @@ export type Outline =
   | { readonly kind: "any" }
   | { readonly kind: "scalar"; readonly values?: readonly unknown[] }
   | ObjectOutline
-  | { readonly kind: "array"; readonly elementAt: (at: number, length: number) => unknown }
+  | { readonly kind: "array"; readonly element: unknown }
+  | { readonly kind: "tuple"; readonly elementAt: (at: number, length: number) => unknown }
   | UnionOutline
   | { readonly kind: "intersection"; readonly parts: readonly unknown[] }
   | { readonly kind: "lazy"; readonly schemaFor: (value: unknown) => unknown }
@@ -74,9 +75,10 @@ function readOutline(schema: Fields): Outline {
       return objectOf(node);
     case "array": {
       const { items, element, lastItems = [] } = node;
+      if (items.length + lastItems.length === 0) return { kind: "array", element };
       const elementAt = (at: number, length: number): unknown =>
         items[at]?.schema ?? (length - at > lastItems.length ? element : lastItems.at(at - length));
-      return { kind: "array", elementAt };
+      return { kind: "tuple", elementAt };
     }
     case "union":
       return unionOf(node);

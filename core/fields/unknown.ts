@@ -52,8 +52,10 @@ export function dropUnknown(schema: unknown, value: unknown): unknown {
     case "any":
       return value;
     case "object":
-      return Array.isArray(value) ? value : dropFromObject(outline, value);
+      return dropFromObject(outline, value);
     case "array":
+      return Array.isArray(value) ? dropFromElements(outline.element, value) : value;
+    case "tuple":
       if (!Array.isArray(value)) return value;
       return mapElements(
         value,
@@ -75,13 +77,14 @@ export function dropUnknown(schema: unknown, value: unknown): unknown {
 /** @param spared The fields that stay although the schema does not name them. */
 export function dropFromObject(
   { fields, restFor }: Pick<ObjectOutline, "fields" | "restFor">,
-  value: Fields,
+  value: unknown,
   spared?: readonly string[],
-): Fields {
+): unknown {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   let copy: Record<string, unknown> | undefined;
   for (const name in value) {
     const schema = fields.get(name);
-    const part = value[name];
+    const part = (value as Fields)[name];
     if (schema === undefined ? spared?.includes(name) : typeof part !== "object") continue;
     const reader = schema ?? restFor(name);
     const known = reader === undefined ? undefined : dropUnknown(reader, part);
@@ -91,6 +94,15 @@ export function dropFromObject(
     else copy[name] = known;
   }
   return copy ?? value;
+}
+
+function dropFromElements(schema: unknown, elements: readonly unknown[]): readonly unknown[] {
+  const outline = outlineOf(schema);
+  if (outline.kind === "scalar") return elements;
+  if (outline.kind === "object") {
+    return mapElements(elements, (each) => dropFromObject(outline, each));
+  }
+  return mapElements(elements, (each) => dropUnknown(schema, each));
 }
 
 /** Like `map`, but returns the array itself if no element changes. */
@@ -116,6 +128,7 @@ function optionsFor({ parts, choose }: UnionOutline, value: Fields): readonly un
 function mayDescribe(schema: unknown, value: Fields): boolean {
   const outline = outlineOf(schema);
   if (outline.kind === "union") return outline.parts.some((part) => mayDescribe(part, value));
+  if (outline.kind === "tuple") return Array.isArray(value);
   return outline.kind !== "scalar" && outline.kind !== (Array.isArray(value) ? "object" : "array");
 }
 

@@ -75,9 +75,9 @@ export class Budget {
     this.#behindSince = hasWork ? Math.min(this.#behindSince, now) : Infinity;
   }
 
-  /** Whether another handler of an agent may begin in this step. */
+  /** Whether another handler of an agent may begin in this step. The disk gets its records only afterwards, so it is asked once. */
   hasTime(): boolean {
-    if (this.leftMs <= 0) return false;
+    if ((this.#begunAt === undefined ? this.leftMs : this.#leftMs) <= 0) return false;
     if (this.#begunAt !== undefined) {
       const now = this.#clock.now();
       if (now >= this.#endsAt) this.#refund(now, this.#begunAt);

@@ -84,6 +84,8 @@ export class RecordingContext implements HostingContext, Step {
   published: Published[] | undefined;
   readonly monitor: Monitor | undefined;
   readonly tracing: Effects["tracing"];
+  readonly checks: boolean;
+  readonly hasWallClock: boolean;
   readonly #effects: Effects;
   /** The host's queue, which has the handler's mail for agents of this box. */
   readonly #queue: Queue<unknown>;
@@ -96,6 +98,8 @@ export class RecordingContext implements HostingContext, Step {
     this.#effects = effects;
     this.monitor = effects.monitor;
     this.tracing = effects.tracing;
+    this.checks = effects.checks;
+    this.hasWallClock = effects.hasWallClock;
   }
 
   rebind(binding: Binding): void {
@@ -342,10 +346,6 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   /** See {@linkcode HostingContext}. */
-  get checks(): boolean {
-    return this.#effects.checks;
-  }
-
   get acting(): Effects["acting"] {
     return this.#effects.acting;
   }
@@ -440,16 +440,12 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.attempts.getOrInsertComputed(this.self, () => new Map());
   }
 
-  validateLength(agent: AgentId, message: AnyMessage): string | undefined {
-    return this.#effects.validateLength(this.self, agent, message);
+  validateLength(agent: AgentId, message: AnyMessage, length?: number): string | undefined {
+    return this.#effects.validateLength(this.self, agent, message, length);
   }
 
   get format(): number {
     return this.#effects.format;
-  }
-
-  get hasWallClock(): boolean {
-    return this.#effects.hasWallClock;
   }
 
   sendPublished(observer: ((published: Published) => void) | undefined): void {
@@ -472,8 +468,8 @@ export class RecordingContext implements HostingContext, Step {
     this.sendUnchecked(agent, message);
   }
 
-  sendUnchecked(agent: AgentId, message: AnyMessage): void {
-    this.#effects.mail(this.self, agent, message, undefined);
+  sendUnchecked(agent: AgentId, message: AnyMessage, isCopy = false): void {
+    this.#effects.mail(this.self, agent, message, undefined, undefined, isCopy);
   }
 
   armTimer(timer: string, ms: number | readonly [number, number], key?: string): void {

@@ -5,7 +5,7 @@ import type { AnyMessage } from "../contract/agent.ts";
 import type { SubscriberTable } from "./subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
 import { copyJson, type Json } from "../data/data.ts";
-import { roughLength, validateMessageBytes } from "../data/lengths.ts";
+import { roughLength, roughLengthSafe, validateMessageBytes } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
@@ -157,6 +157,9 @@ export class Effects {
   /** Set during {@linkcode mailAtOnce}. */
   isIndependent = false;
   readonly timers: Timers;
+  readonly checks: boolean;
+  readonly hasWallClock: boolean;
+  readonly isGuest: EffectsOptions["isGuest"];
   readonly #options: EffectsOptions;
   readonly #random: Random;
   #appends: Append[] = [];
@@ -173,6 +176,9 @@ export class Effects {
   constructor(options: EffectsOptions) {
     this.#options = options;
     this.timers = options.timers;
+    this.checks = options.checks;
+    this.hasWallClock = options.wallNow !== undefined;
+    this.isGuest = options.isGuest;
     this.tracing = new TraceContext(options.spans);
     this.#reused = options.reuseBatch ? this.#batch(undefined, false) : undefined;
     this.#random = seededRandom(deriveSeed(options.seed, "loss"));
@@ -259,10 +265,6 @@ export class Effects {
     last.outputs = this.#outputs.length;
   }
 
-  get checks(): boolean {
-    return this.#options.checks;
-  }
-
   get acting(): HostOptions["acting"] {
     return this.#options.acting;
   }
@@ -291,8 +293,14 @@ export class Effects {
    * See `Step.validateLength`. Mail within a process needs no link, except that an agent's mail to itself may leave its shard.
    * The length also counts against the budget.
    */
-  validateLength(from: AgentId, to: AgentId, message: AnyMessage): string | undefined {
-    this.budget?.chargeMail(roughLength(message));
+  validateLength(
+    from: AgentId,
+    to: AgentId,
+    message: AnyMessage,
+    length: number = roughLength(message),
+  ): string | undefined {
+    this.budget?.chargeMail(length);
+    if (length <= roughLengthSafe) return undefined;
     const isLocal = from === to
       ? !this.checks && this.shard === undefined
       : this.instanceOf(to) !== undefined || this.#options.isInProcess?.(to);
@@ -305,14 +313,6 @@ export class Effects {
 
   get format(): number {
     return this.#options.format?.() ?? newestFormat;
-  }
-
-  get hasWallClock(): boolean {
-    return this.#options.wallNow !== undefined;
-  }
-
-  isGuest(agent: AgentId): boolean {
-    return this.#options.isGuest(agent);
   }
 
   leavesBox(message: AnyMessage): boolean {

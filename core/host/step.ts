@@ -155,12 +155,12 @@ export interface Step {
   recoverEntity(key: string, error: unknown, isReported: boolean): void;
   /** Appends a record to the ledger. The answer in it must be a copy that nothing else has. */
   appendToLedger(record: LedgerRecord): void;
-  /** Why a message is too large to reach an agent; undefined if it is not. */
-  validateLength(agent: AgentId, message: AnyMessage): string | undefined;
+  /** Why a message is too large to reach an agent; undefined if it is not. `length` is its rough length, if known. */
+  validateLength(agent: AgentId, message: AnyMessage, length?: number): string | undefined;
   /** Sends a message of the agent's protocol, which waits for all records so far even if its type is `early`. */
   sendChecked(agent: AgentId, message: AnyMessage): void;
-  /** The same for a message that is in no protocol. */
-  sendUnchecked(agent: AgentId, message: AnyMessage): void;
+  /** The same for a message that is in no protocol. `isCopy` gives away a result of `copyJson`. */
+  sendUnchecked(agent: AgentId, message: AnyMessage, isCopy?: boolean): void;
   /** Sets a timer of the host's own, or one that belongs to no entity. */
   armTimer(timer: string, ms: number | readonly [number, number], key?: string): void;
   disarmTimer(timer: string, key?: string): void;

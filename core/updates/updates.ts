@@ -15,6 +15,7 @@ import {
   toJsonValue,
 } from "../data/data.ts";
 import type { AgentDefinition, Updater, Updates } from "../contract/definition.ts";
+import { isObject } from "../data/record.ts";
 import { weakField } from "../data/weak_field.ts";
 import { messageOf } from "../error.ts";
 import type { QuickChecks } from "../schemas/quick_check.ts";
@@ -112,10 +113,18 @@ class StateUpdates implements Updates {
   }
 
   complete(state: unknown): unknown {
-    if (!isFields(state) || this.#verdicts.get(state) !== undefined) return state;
-    this.#completeFields(state);
-    this.#verdicts.set(state, this.#nested.complete(state) ?? null);
+    this.#verdictOn(state);
     return state;
+  }
+
+  /** Completes a state if a record has changed it, and returns its first misfit. */
+  #verdictOn(state: unknown): Difference | null | undefined {
+    const known = isObject(state) ? this.#verdicts.get(state) : null;
+    if (known !== undefined || !isFields(state)) return known;
+    this.#completeFields(state);
+    const misfit = this.#nested.complete(state) ?? null;
+    this.#verdicts.set(state, misfit);
+    return misfit;
   }
 
   markComplete(state: unknown): void {
@@ -124,7 +133,7 @@ class StateUpdates implements Updates {
   }
 
   findMisfit(state: unknown): string | undefined {
-    const misfit = isFields(state) && this.#verdicts.get(this.complete(state) as Fields);
+    const misfit = this.#verdictOn(state);
     return misfit ? describeMisfit(misfit) : undefined;
   }
 

@@ -9,7 +9,7 @@
 //   3. A late copy of the request arrives. Without a record it would now take one, though its caller has heard no.
 
 import type { AnyMessage } from "../../contract/agent.ts";
-import { copyJson } from "../../data/data.ts";
+import { copyJson, copyJsonAt } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
 import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
@@ -281,8 +281,9 @@ export function refuseLargeAnswer(
   step: Step,
   caller: Omit<Caller, "answer">,
   answer: AnyMessage,
+  length?: number,
 ): boolean {
-  const problem = step.validateLength(caller.agent, answer);
+  const problem = step.validateLength(caller.agent, answer, length);
   if (problem === undefined) return false;
   const why = `the answer is ${problem}. Answer in pages`;
   step.note("answer.too_large", { type: answer.type, why });
@@ -297,14 +298,16 @@ function sendAnswer(step: Step, caller: Caller, answer: AnyMessage, isOld = fals
     const detail = { ...answer, code: String(answer.code) };
     return step.sendUnchecked(agent, failureTo(caller, answer.why, detail));
   }
-  if (refuseLargeAnswer(step, caller, answer)) return;
   // With a tag, an `id` belongs to the protocol, and is filled in only where the answer lacks it.
   const wantsId = id !== undefined &&
     (number === undefined || (answer.id === undefined && step.instance.isNumbered(answer)));
   const own = wantsId ? { ...answer, id } : answer;
   const tagged = number === undefined ? own : withAnswerTag(own, number, shard);
-  if (isOld) step.sendUnchecked(agent, tagged);
-  else step.sendChecked(agent, tagged);
+  const tally = { length: 0 };
+  const copy = copyJsonAt(tagged, 0, tally) as AnyMessage;
+  if (refuseLargeAnswer(step, caller, answer, tally.length)) return;
+  if (step.checks && !isOld) step.instance.requireOwn(tagged);
+  step.sendUnchecked(agent, copy, true);
 }
 
 function sendReceipt(step: Step, caller: Caller): void {

@@ -302,12 +302,11 @@ export class KeyedData {
     return this.#log = new RecordLog(position, keptLength);
   }
 
-  /** A handler begins. Returns how often the store has been read so far. */
-  begin(): number {
+  /** A handler begins. */
+  begin(): void {
     this.#undo = this.#undoes;
     this.#before.position = this.#position;
     this.#before.attrs = this.#attrs;
-    return this.rows.reads;
   }
 
   /** The handler gets the state of an entity; undefined if that has none. */

@@ -79,11 +79,10 @@ export class Overlay {
   }
 
   /** See {@linkcode KeyedData.begin}. */
-  begin(): number {
+  begin(): void {
     while (this.#undoes.length > 0) this.#undoes.pop();
     this.#before.position = this.#position;
     this.#before.records = this.#ledgerRecords.size;
-    return this.reads;
   }
 
   enter(key: string): unknown {
