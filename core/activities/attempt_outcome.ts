@@ -14,6 +14,7 @@ import {
   type Schema,
   validate,
 } from "../schemas/schema.ts";
+import { sharedChecks } from "../schemas/quick_check.ts";
 import { trimResult } from "../schemas/trim_result.ts";
 import { isWorkflow } from "../contract/is_workflow.ts";
 import { nullAsAbsent } from "../schemas/absent.ts";
@@ -75,6 +76,7 @@ export function refusalOf(
 ): string | undefined {
   const schema = agent && declarationOf(agent, name)?.output;
   if (schema === undefined || outcome.type !== "done" || outcome.unstorable) return undefined;
+  if (sharedChecks.of(declaredSchemaOf(schema))(outcome.value)) return undefined;
   // A schema may change what it is given.
   const { value } = copyJson(outcome);
   const mismatch = describeMismatch(schema, nullAsAbsent(schema, value), "output");

@@ -5,7 +5,7 @@
 import type { AnyMessage, Done } from "../contract/agent.ts";
 import { fieldsOf, mapValues } from "../data/record.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
-import type { QuickChecks } from "../schemas/quick_check.ts";
+import { type QuickChecks, withQuickCheck } from "../schemas/quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schemas/schema.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
@@ -112,7 +112,7 @@ function wrapped<H extends Handler>(
 }
 
 function entityRecordSchema(own: Schema<unknown>, quick: QuickChecks): Schema<unknown> {
-  return plainSchema<unknown>((value) => {
+  const schema = plainSchema<unknown>((value) => {
     if (!Array.isArray(value) || typeof value[0] !== "string") {
       return { issues: [{ message: "it names no key, as if it was written without keyedBy" }] };
     }
@@ -120,6 +120,10 @@ function entityRecordSchema(own: Schema<unknown>, quick: QuickChecks): Schema<un
     const verdict = validate(own, value[1]);
     return verdict.ok ? { value: [value[0], verdict.value] } : { issues: verdict.issues };
   }, { type: "array" });
+  return withQuickCheck(schema, () => {
+    const fits = quick.of(own);
+    return (value) => Array.isArray(value) && typeof value[0] === "string" && fits(value[1]);
+  });
 }
 
 /** Whether a value is a number to which other whole numbers are rounded, so that they would share an entity. */

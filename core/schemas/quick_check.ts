@@ -6,7 +6,7 @@
 // of a project's own version. It is also slower: see docs/decisions/speed.md.
 
 import { fieldsOf } from "../data/record.ts";
-import type { Schema } from "./schema.ts";
+import { describeMismatch, type Schema } from "./schema.ts";
 
 /** True if a value, which is plain data, certainly fits, and zod would change none of its fields; false if zod must decide. */
 export type QuickCheck = (value: unknown) => boolean;
@@ -46,11 +46,30 @@ export class QuickChecks {
   }
 }
 
+/** For code that has no definition at hand. Schemas never change, so this cache cannot influence a result. */
+export const sharedChecks: QuickChecks = new QuickChecks();
+
+/** Like `describeMismatch`, for a value that is known to be JSON, and so can pass the quick check. */
+export function describeJsonMismatch(
+  schema: Schema<unknown>,
+  value: unknown,
+  root: string,
+): string | undefined {
+  return sharedChecks.of(schema)(value) ? undefined : describeMismatch(schema, value, root);
+}
+
+/** Gives a schema of Ovid's own a quick check, which is made on first use. */
+export function withQuickCheck<T>(schema: Schema<T>, make: () => QuickCheck): Schema<T> {
+  return Object.assign(schema, { "~quickCheck": make });
+}
+
 /** Whether the schema of a check is known to have no pattern and no code of its author, and so always returns. */
 export const isBounded = (check: QuickCheck): boolean => Reflect.get(check, "isBounded") === true;
 
-/** The quick check of a schema. It accepts nothing if the schema is not zod's, or has unsupported parts. */
+/** The quick check of a schema. It accepts nothing if the schema is neither Ovid's nor zod's, or has unsupported parts. */
 export function quickCheck(schema: Schema<unknown>): QuickCheck {
+  const make = fieldsOf(schema)["~quickCheck"];
+  if (typeof make === "function") return make();
   try {
     const zod = readZod(schema);
     // Other versions of zod are untested, and may mean something else by the same structure.

@@ -18,7 +18,7 @@ import type { AgentDefinition, Updater, Updates } from "../contract/definition.t
 import { isObject } from "../data/record.ts";
 import { weakField } from "../data/weak_field.ts";
 import { messageOf } from "../error.ts";
-import type { QuickChecks } from "../schemas/quick_check.ts";
+import { type QuickChecks, withQuickCheck } from "../schemas/quick_check.ts";
 import { isLarge, plainSchema, type Schema, validate } from "../schemas/schema.ts";
 import { describeMisfit, type Difference } from "../state/differences.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
@@ -46,25 +46,26 @@ export function updateParts(
 ): Partial<AgentDefinition> {
   const schema = new StateSchema(durable);
   const updates = new StateUpdates(schema, { version, apply, upgrade });
+  const anyRecord = plainSchema<unknown>((value) => {
+    if (isUpdateRecord(value) || (record && quick.of(record)(value))) return { value };
+    if (record !== undefined) {
+      const verdict = validate(record, value);
+      return verdict.ok ? { value: verdict.value } : { issues: verdict.issues };
+    }
+    // Earlier code has written it, whose `apply` was Object.assign.
+    const unknown = isFields(value) ? schema.findUnknown(value) : undefined;
+    if (isFields(value) && unknown === undefined) return { value };
+    const problem = unknown === undefined
+      ? "it is no update"
+      : `durable has no field ${JSON.stringify(unknown)}`;
+    return { issues: [{ message: `${problem}, so keep record and apply beside that schema` }] };
+  }, {});
   return {
     "~updates": updates,
     durable: () => updates.complete({}),
     apply: (state, each) => updates.apply(state as Fields, each),
     upgrade: (state, from) => updates.upgrade(state, from),
-    record: plainSchema<unknown>((value) => {
-      if (isUpdateRecord(value) || (record && quick.of(record)(value))) return { value };
-      if (record !== undefined) {
-        const verdict = validate(record, value);
-        return verdict.ok ? { value: verdict.value } : { issues: verdict.issues };
-      }
-      // Earlier code has written it, whose `apply` was Object.assign.
-      const unknown = isFields(value) ? schema.findUnknown(value) : undefined;
-      if (isFields(value) && unknown === undefined) return { value };
-      const problem = unknown === undefined
-        ? "it is no update"
-        : `durable has no field ${JSON.stringify(unknown)}`;
-      return { issues: [{ message: `${problem}, so keep record and apply beside that schema` }] };
-    }, {}),
+    record: withQuickCheck(anyRecord, () => isUpdateRecord),
   };
 }
 

@@ -4,7 +4,7 @@ import { copyJson, type Json } from "../data/data.ts";
 import { validateMessageBytes } from "../data/lengths.ts";
 import { causeOf, errorLengthMax, messageOf } from "../error.ts";
 import { dropUnknown } from "../fields/unknown.ts";
-import { describeMismatch } from "../schemas/schema.ts";
+import { describeJsonMismatch } from "../schemas/quick_check.ts";
 import { trimResult } from "../schemas/trim_result.ts";
 import { CancelledError, StepFailedError, type Workflow } from "./flow.ts";
 import { childTypes } from "./protocol.ts";
@@ -14,7 +14,7 @@ import type { Ending } from "./run.ts";
 export function endingWith({ output: schema, unknownFields }: Workflow, returned: unknown): Ending {
   const store = (output: unknown) => {
     const ending = copyJson({ status: "done" as const, output: output as Json });
-    const problem = describeMismatch(schema, ending.output, "output") ??
+    const problem = describeJsonMismatch(schema, ending.output, "output") ??
       validateMessageBytes({ type: childTypes.answer, ...ending });
     if (problem !== undefined) throw new TypeError(`Cannot return this: ${problem}`);
     const known = unknownFields === "drop" ? dropUnknown(schema, ending.output) : ending.output;

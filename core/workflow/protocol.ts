@@ -14,6 +14,7 @@ import {
   validate,
   wrapping,
 } from "../schemas/schema.ts";
+import { isBounded, sharedChecks, withQuickCheck } from "../schemas/quick_check.ts";
 import type { WrappingSchema } from "../fields/outline.ts";
 import { withoutTags } from "../contract/tags.ts";
 import type { Returned, Workflow } from "./flow.ts";
@@ -116,6 +117,7 @@ function keeping(schemas: Protocol): Drop {
 }
 
 function issuesBy(schema: Schema<unknown>, value: unknown): Issues {
+  if (sharedChecks.of(schema)(value)) return undefined;
   const verdict = validate(schema, value);
   return verdict.ok ? undefined : verdict.issues;
 }
@@ -189,7 +191,7 @@ const keyed = (drop?: Drop): Schema<unknown> =>
 
 function startSchema(input: Schema<unknown>): Schema<unknown> {
   const wait = { type: "boolean", description: "Whether to answer only when the run has ended" };
-  return schemaOf(
+  const schema = schemaOf(
     (message) =>
       flagIssues(message, "wait") ??
         issuesBy(input, nullAsAbsent(input, fieldsOf(message).input))?.map((issue) => ({
@@ -206,6 +208,12 @@ function startSchema(input: Schema<unknown>): Schema<unknown> {
       ),
     keeping({ input, wait: anything }),
   );
+  return withQuickCheck(schema, () => {
+    const fits = sharedChecks.of(input);
+    const check = (message: unknown) =>
+      flagIssues(message, "wait") === undefined && fits(fieldsOf(message).input);
+    return Object.assign(check, { isBounded: isBounded(fits) });
+  });
 }
 
 function signalSchema(schema: Schema<unknown>): Schema<unknown> {

@@ -4,6 +4,7 @@
 import { copyJson, type DeepReadonly, type Json } from "../data/data.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { assert, type Cause } from "../error.ts";
+import { withQuickCheck } from "../schemas/quick_check.ts";
 import { plainSchema, type Schema } from "../schemas/schema.ts";
 import type { Divergence } from "./stuck.ts";
 
@@ -163,12 +164,18 @@ const recordKinds: readonly RunRecord[0][] = [
   "kept",
 ];
 
-export const runRecord: Schema<RunRecord> = plainSchema<RunRecord>(
-  (value) =>
-    Array.isArray(value) && recordKinds.includes(value[0])
-      ? { value: value as unknown as RunRecord }
-      : { issues: [{ message: "it was not written by a workflow" }] },
-  { type: "array" },
+const isRunRecord = (value: unknown): value is RunRecord =>
+  Array.isArray(value) && recordKinds.includes(value[0]);
+
+export const runRecord: Schema<RunRecord> = withQuickCheck(
+  plainSchema<RunRecord>(
+    (value) =>
+      isRunRecord(value)
+        ? { value }
+        : { issues: [{ message: "it was not written by a workflow" }] },
+    { type: "array" },
+  ),
+  () => isRunRecord,
 );
 
 export const newRun = (): Run => ({

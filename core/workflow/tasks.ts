@@ -9,6 +9,7 @@ import { lengths, validateSize } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import { type Random, seededRandom } from "../random.ts";
+import { describeJsonMismatch } from "../schemas/quick_check.ts";
 import { describeMismatch } from "../schemas/schema.ts";
 import { runChild } from "./children.ts";
 import type { Instruction, Task, Workflow } from "./flow.ts";
@@ -215,7 +216,7 @@ function activityOf({ activities }: Workflow, name: string, given: unknown): Com
   const body = copyJson(given ?? null) as Json;
   return commandOf("run", name, body, {
     body,
-    validate: () => describeMismatch(input, activityInputFor(input, body), "input"),
+    validate: () => describeJsonMismatch(input, activityInputFor(input, body), "input"),
   });
 }
 
@@ -249,7 +250,7 @@ function childOf({ children }: Workflow, route: string, given: unknown, key: str
   const { input } = declared("children", children, route);
   if (typeof key !== "string") refuse(`key is ${key}, expected a string`);
   const body = copyJson({ type: childTypes.start, key, input: given as Json });
-  const validate = () => describeMismatch(input, body.input, "input");
+  const validate = () => describeJsonMismatch(input, body.input, "input");
   return commandOf("child", route, body, { body, route, detail: key, validate });
 }
 
