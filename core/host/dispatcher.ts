@@ -62,6 +62,8 @@ export class Dispatcher {
   /** The agent whose handler runs, or ran last. */
   actingAgent: AgentInstance | undefined;
   readonly #agents = new Map<AgentId, Hosted>();
+  /** The agents whose agendas wait for {@linkcode settle}. */
+  readonly #unsettled = new Set<RecordingContext>();
   /** The last agent looked up: many hosts have only one agent. */
   #last: AgentId | undefined;
   #lastFound: Hosted | undefined;
@@ -195,6 +197,8 @@ export class Dispatcher {
       return definition.start?.(state, context, startReason);
     };
     this.#run(context, instance.entry.id, limitedHook(context, start, "start"), context, undefined);
+    // Otherwise queued mail that throws after each start would keep all pending work from running.
+    this.settle();
     for (const event of instance.endedAttempts.splice(0)) {
       this.take({ kind: "device", agent: context.self, event: { device: "activity", event } });
     }
@@ -257,6 +261,17 @@ export class Dispatcher {
     }
   }
 
+  /** Takes up the pending work that handlers have changed since the last call. Returns whether they have changed any. */
+  settle(): boolean {
+    if (this.#unsettled.size === 0) return false;
+    for (const context of this.#unsettled) {
+      if (this.#running(context.self) !== context) continue;
+      this.#run(context, context.self, settleWork as Handler, context, undefined);
+    }
+    this.#unsettled.clear();
+    return true;
+  }
+
   // Runs one handler. If it throws, its requests are taken back and the agent waits to be rebuilt. Most handlers are
   // for mail. They are passed as they are, with their arguments, so that only a time limit needs a closure.
   #run(
@@ -298,8 +313,8 @@ export class Dispatcher {
     }
     this.reads += instance.reads - reads;
     if (refuse !== undefined) return this.#run(context, context.from, refuse, context, undefined);
-    if (instance.agenda?.hasNews && instance.status === "running" && handler !== settleWork) {
-      this.#run(context, context.self, settleWork as Handler, context, undefined);
+    if (instance.status === "running" && instance.agenda?.follow(context)) {
+      this.#unsettled.add(context);
     }
     this.#effects.tracing.current = undefined;
   }

@@ -147,6 +147,17 @@ export class Host {
   }
 
   /**
+   * With `outerBudget`, steps with inputs leave their pending work to this step, so that it is taken up once for each
+   * commit. Undefined if they have left none.
+   *
+   * @internal
+   */
+  settle(now: number): Batch | undefined {
+    this.#begin(now);
+    return this.#scheduler.settle();
+  }
+
+  /**
    * Limits the time of agents from now on. Work that waits for a spent budget does not make a batch `busy`: the driver
    * takes a step when it has renewed the budget.
    *

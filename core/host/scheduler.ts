@@ -76,8 +76,17 @@ export class Scheduler {
       (dueAt !== undefined && dueAt <= effects.now)
     ) return this.step([mail]);
     this.#dispatcher.deliver(mail.envelope);
+    this.#dispatcher.settle();
     // No timer was due before, and timers armed since are for a later step.
     return queue.size === 0 ? effects.finish(false) : this.#work(this.#itemsMax - 1);
+  }
+
+  /** See `Host.settle`. */
+  settle(): Batch | undefined {
+    const { queue, waiting, effects } = this.#parts;
+    return this.#dispatcher.settle()
+      ? effects.finish(queue.size > 0 || waiting.isReady)
+      : undefined;
   }
 
   /** Puts the backlog of an agent that is about to be replaced at the front of the queue, for its successor. */
@@ -117,6 +126,7 @@ export class Scheduler {
       }
       left--;
     }
+    dispatcher.settle();
     budget?.endStep();
     const hasWork = (this.#backlogs.size > 0 && this.#reviewBacklogs()) || waiting.isReady;
     budget?.noteBacklog(hasWork, now);
@@ -144,6 +154,7 @@ export class Scheduler {
         if (item !== undefined) this.#dispatcher.take(item);
       }
     }
+    if (inputs.length === 0) this.#dispatcher.settle();
     const isBusy = queue.size > 0 || waiting.isReady;
     this.#owesMail = isBusy && (inputs.length === 0 ? firesTimers : this.#owesMail);
     return effects.finish(isBusy);

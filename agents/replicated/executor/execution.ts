@@ -262,6 +262,12 @@ export function commitHeld(step: ExecutorStep): void {
   if (state.gathers) ctx.clearTimer("commit");
   state.gathers = false;
   if (state.committing !== undefined) return;
+  if (state.phase.status === "acting") {
+    if (!hasData(step)) return;
+    state.wallNow = ctx.wallNow;
+    const batch = state.phase.host.settle(ctx.now);
+    if (batch !== undefined) return hasData(step) ? holdUntilCommitted(step, batch) : undefined;
+  }
   // A commit serves many requests, so it belongs to none of their traces.
   internalsOf(ctx).tracing.enter(undefined);
   if (state.held.length === 0 && state.phase.status === "closing") {

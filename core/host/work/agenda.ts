@@ -1,7 +1,7 @@
 // Takes up the pending work of an agent. There may be more of it than fits in memory, so it
 // reads each queue (../store/queues.ts) only as far as that is due, and has room.
 //
-// It acts after a handler, by what the ledger has then. So a handler that throws leaves nothing here to take back.
+// It acts between handlers, by what the ledger has then. So a handler that throws leaves nothing here to take back.
 
 import { timerMsMax } from "../../contract/agent.ts";
 import { keyAfter, keysIn, sortable } from "../../store.ts";
@@ -108,13 +108,16 @@ export class Agenda implements WorkAgenda {
     }
   }
 
-  /** Whether {@linkcode settle} has anything to do. */
-  get hasNews(): boolean {
-    return this.#hasNews || this.#touched.size > 0 ||
-      (!this.#isSweepSet && this.#sweep?.hasMore === true);
+  /** Follows what a handler has changed in the ledger. Returns whether {@linkcode settle} has anything to do. */
+  follow(step: Step): boolean {
+    if (this.#touched.size > 0) {
+      this.#followChanges(step);
+      this.#hasNews = true;
+    }
+    return this.#hasNews || (!this.#isSweepSet && this.#sweep?.hasMore === true);
   }
 
-  /** Follows the changes of the ledger, starts the attempts that have room, and sets the timers. */
+  /** Starts the attempts that have room, and sets the timers. One call serves all handlers of a step. */
   settle(step: Step): void {
     const queues = this.#queues ?? this.#openQueues(step);
     this.#hasNews = false;
@@ -169,7 +172,7 @@ export class Agenda implements WorkAgenda {
   }
 
   #followChanges(step: Step): void {
-    for (const [id, change] of this.#touched) this.#follow(step, id, change);
+    for (const [id, change] of this.#touched) this.#followChange(step, id, change);
     this.#touched.clear();
   }
 
@@ -256,7 +259,7 @@ export class Agenda implements WorkAgenda {
     this.#hasNews = true;
   }
 
-  #follow(step: Step, id: string, [work, key]: WorkChange): void {
+  #followChange(step: Step, id: string, [work, key]: WorkChange): void {
     if (work.kind === "activity") this.#queues?.get(work.name)?.follow(work);
     if (key === undefined || work.kind !== "question") step.disarmTimer(workTimer, id);
     if (key === undefined) return work.kind === "question" ? this.#forget(work) : undefined;
