@@ -1,5 +1,6 @@
 // The index of an agent with `keyedBy`: a few fields of each entity, by which a list finds it.
 
+import { isWorkflow } from "./is_workflow.ts";
 import { pureCall, withinLimit } from "./time_limit.ts";
 import { isPlainObject } from "../data/data.ts";
 
@@ -30,6 +31,7 @@ export const indexLimits = {
 /** What `index` needs of a definition. */
 interface IndexedAgent {
   readonly type?: string;
+  readonly protocol?: object | undefined;
   readonly sortable?: readonly string[] | undefined;
   index?(durable: unknown): IndexedFields;
 }
@@ -93,6 +95,8 @@ function validateArrays(arrays: readonly [string, unknown[]][], key: string): st
 
 /** @throws {Error} if `index` throws for this state, or returns what no index can hold. */
 export function indexFieldsOf(agent: IndexedAgent, durable: unknown, key?: string): IndexedFields {
+  // The index of a workflow is Ovid's own code.
+  if (agent.index && isWorkflow(agent)) return agent.index(durable);
   const fields = withinLimit(
     agent,
     pureCall("index", key),

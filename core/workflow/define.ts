@@ -1,5 +1,5 @@
-// Turns a workflow into an agent with one entity for each run. It uses only the public contract, so hosts know nothing
-// of workflows.
+// Turns a workflow into an agent with one entity for each run. It uses only the public contract, so hosts run it
+// as they run any other.
 
 import type { CompactionPass } from "../contract/compaction.ts";
 import type { ActivityDeclarations } from "../contract/activity.ts";

@@ -158,10 +158,11 @@ export function parseLedgerRecord(text: string): LedgerRecord {
 /** A live ledger must share no objects that a replayed one does not. The usual records need no parsing for that. */
 export function asReplayed(record: LedgerRecord, text: string): LedgerRecord {
   if (record[0] === "served" || record[0] === "ended") return record;
+  if (record[0] !== "begun") return parseLedgerRecord(text);
+  // The input of an activity is a copy already.
+  if (record[2].kind !== "question" && record[2].origin.caller === undefined) return record;
   // A long input may be nested too deep for a copy.
-  return record[0] === "begun" && text.length < 2 * dataDepthMax
-    ? copyJson(record)
-    : parseLedgerRecord(text);
+  return text.length < 2 * dataDepthMax ? copyJson(record) : parseLedgerRecord(text);
 }
 
 /** Whether the text of a record is one of a ledger. */

@@ -88,8 +88,8 @@ function orderOf(work: Work): number {
   return Math.min(Math.max(0, Math.floor(at)), Number.MAX_SAFE_INTEGER);
 }
 
-export function queueKeyOf(id: string, work: Work): string {
-  return `${prefixOf(queueOf(work))}${sortable(orderOf(work))} ${rowKeyOf(id)}`;
+export function queueKeyOf(id: string, work: Work, queue: string = queueOf(work)): string {
+  return `${prefixOf(queue)}${sortable(orderOf(work))} ${rowKeyOf(id)}`;
 }
 
 export interface Queued {

@@ -59,7 +59,8 @@ interface Keyed {
 }
 
 function keyed(id: string, work: Work): Keyed {
-  return { work, queue: queueOf(work), queueKey: queueKeyOf(id, work) };
+  const queue = queueOf(work);
+  return { work, queue, queueKey: queueKeyOf(id, work, queue) };
 }
 
 /** How many activities are kept decoded, and how many characters each may have. */
