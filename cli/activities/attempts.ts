@@ -110,7 +110,8 @@ export class Attempts {
       return report({ type: "refused", ticket });
     }
     account.begunAt = performance.now();
-    this.#expireAfter(start.timeoutMs, entry);
+    // Most attempts end before the next beat, which starts the timers of the others.
+    if (start.timeoutMs < lateBeatMs) this.#expireAfter(start.timeoutMs, entry);
     this.#switchTo(account);
     const ended = attempt.run(code);
     this.#switchTo(undefined);
@@ -144,7 +145,9 @@ export class Attempts {
     const [before, now] = [this.#beatAt, performance.now()];
     this.#beatAt = now;
     this.#options.watchdog.beat();
-    for (const { account } of this.#entries.values()) {
+    for (const entry of this.#entries.values()) {
+      const { account, timer } = entry;
+      if (timer === undefined) this.#expireAfter(0, entry);
       if (now - before > lateBeatMs) {
         const stalledMs = now - Math.max(before, account.begunAt) - account.usedMs;
         account.lostMs += Math.max(0, stalledMs - chargedMs);
