@@ -48,7 +48,7 @@ export class Garbage {
     };
   }
 
-  /** The same for one listener. */
+  /** Wraps `listener` to count the connections that it accepts. */
   counted(listener: Listener): Listener {
     return {
       address: listener.address,

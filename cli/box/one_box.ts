@@ -18,7 +18,7 @@ import { mayStartProcesses, RemoteModules } from "./remote_modules.ts";
 import { readOpenReach, readReach } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { type Call, exitCodes, readSeed, unknownWord, UsageError } from "../shell/command.ts";
-import { debuggerUrl } from "../shell/debugger.ts";
+import { debuggerUrl, wantsDebugger } from "../shell/debugger.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { openLog, readLogFormat } from "../shell/log.ts";
 import { version } from "../shell/self.ts";
@@ -30,7 +30,7 @@ import { makeCollector } from "./collector.ts";
 import { readMetricsAddress } from "./metrics_flag.ts";
 import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
-import { startLimiter } from "./time_limit.ts";
+import { reapFormerChildren, startLimiter } from "./time_limit.ts";
 import { logStrayFailures, surviveActivities } from "./uncaught.ts";
 
 /** The numeric flags that `ovid box` and `ovid chatroom` share. */
@@ -69,6 +69,7 @@ export async function runOneBox(
   const { path, grid } = loaded;
   // As the first process of a container, a program without listeners ignores SIGTERM, and this can take a while.
   const starting = onStopSignals(Deno.exit);
+  reapFormerChildren();
   nameService(box);
   const flags = readBoxFlags(call);
   const isOpen = mayKnowOthers(path, box, {
@@ -90,7 +91,7 @@ export async function runOneBox(
     format: readLogFormat(call),
     name: box,
   });
-  if (debuggerUrl()) log.info(`a debugger can attach at ${debuggerUrl()}`);
+  if (wantsDebugger() && debuggerUrl()) log.info(`a debugger can attach at ${debuggerUrl()}`);
   const used = Promise.withResolvers<void>();
   onActivityCode(used.resolve);
   // Also beside an activity process, since a plugin may share a module that holds a connection with its activities.

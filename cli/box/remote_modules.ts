@@ -6,7 +6,7 @@ import type { RemoteLoader } from "../../box/admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { type ActivityCode, remoteCode } from "../../box/devices/attempt.ts";
 import type { PluginBundle } from "../../box/plugins/bundle.ts";
-import { debuggerUrl } from "../shell/debugger.ts";
+import { wantsDebugger } from "../shell/debugger.ts";
 import { pinnedCommand, version } from "../shell/self.ts";
 import { stopSignals } from "../shell/signals.ts";
 
@@ -104,7 +104,7 @@ export class RemoteModules implements AsyncDisposable {
  * debugger, which then reaches handlers and activities alike.
  */
 export function mayStartProcesses(): boolean {
-  return hasAllPermissions() && debuggerUrl() === undefined;
+  return hasAllPermissions() && !wantsDebugger();
 }
 
 function hasAllPermissions(): boolean {

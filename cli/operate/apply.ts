@@ -90,12 +90,13 @@ Without certificates, run this on the machine of the boxes. With them, the clien
         confirm: () => call.has("yes") || ask(),
         onProgress,
       };
-      const watch = new HandlerWatch({ takesSignals: true });
+      let watch: HandlerWatch | undefined;
       const applied = await applyLoaded(
         from,
         to,
         options,
-        (rehearsed, loaded) => watchedRehearsed(rehearsed, loaded, watch),
+        (rehearsed, loaded) =>
+          watchedRehearsed(rehearsed, loaded, watch ??= new HandlerWatch({ takesSignals: true })),
       );
       if (isJson) print(JSON.stringify(applied));
       else if (applied.outcome !== "planned") print(describeOutcome(applied, newPath));

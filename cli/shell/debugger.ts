@@ -1,4 +1,4 @@
-// The debugger that NODE_OPTIONS asks for. A child process that inherited its port could not start.
+// The debugger of this process. A child process that inherited its port through NODE_OPTIONS could not start.
 
 const inspectFlag = /(?<=^|\s)--inspect(?:-brk|-wait)?(?:=\S*)?(?=\s|$)/g;
 
@@ -7,15 +7,16 @@ function nodeOptions(): string {
   return state === "granted" ? Deno.env.get("NODE_OPTIONS") ?? "" : "";
 }
 
-const isDebugged = (): boolean => nodeOptions().search(inspectFlag) >= 0;
+/** Whether NODE_OPTIONS asks for a debugger. */
+export const wantsDebugger = (): boolean => nodeOptions().search(inspectFlag) >= 0;
 
-/** Where a debugger can attach to this process; undefined if none was asked for. */
+/** Where a debugger can attach now, however it was turned on. This loads Node's library, which would slow a box's start. */
 export function debuggerUrl(): string | undefined {
-  return isDebugged() ? process.getBuiltinModule("node:inspector").url() : undefined;
+  return process.getBuiltinModule("node:inspector").url();
 }
 
 /** The variables that give a child process a debugger on a free port, or none, if this process has one. */
 export function childDebugger(kind: "own" | "none"): Record<string, string> {
   const flag = kind === "own" ? "--inspect=127.0.0.1:0" : "";
-  return isDebugged() ? { NODE_OPTIONS: nodeOptions().replace(inspectFlag, flag) } : {};
+  return wantsDebugger() ? { NODE_OPTIONS: nodeOptions().replace(inspectFlag, flag) } : {};
 }

@@ -2,6 +2,7 @@
 // memory, and a second thread looks at them. That thread cannot interrupt the call, so it ends or replaces the process.
 
 import { keyLengthMax } from "../../core/contract/time_limit.ts";
+import { debuggerUrl } from "./debugger.ts";
 import { codes } from "./signals.ts";
 import { startThread } from "./thread.ts";
 
@@ -48,16 +49,10 @@ export class Watchdog {
   start(): Worker {
     if (this.#thread !== undefined) return this.#thread;
     const shared = this.#shared;
-    const inspector = process.getBuiltinModule("node:inspector");
-    const noteDebugger = () => shared[at.hasDebugger] = Number(inspector.url() !== undefined);
+    const noteDebugger = () => shared[at.hasDebugger] = Number(debuggerUrl() !== undefined);
     noteDebugger();
     Deno.unrefTimer(Number(setInterval(noteDebugger, 1000)));
     return this.#thread = startThread(watch, { ...this.#options, shared, at, codes }).worker;
-  }
-
-  /** Whether a debugger may pause this process. No call has a limit then. */
-  get hasDebugger(): boolean {
-    return this.#shared[at.hasDebugger] === 1;
   }
 
   /** Returns the number by which {@linkcode begin} names a subject. */
