@@ -4,6 +4,7 @@
 import { internalsOf } from "../../core/host/context.ts";
 import { refusesData, type Room } from "../../core/host/room.ts";
 import type { AgentId } from "../../core/id.ts";
+import { drainExecutor } from "./drain.ts";
 import { couldTakeOver } from "./take_over.ts";
 import type { Report } from "./protocol.ts";
 import { othersOf, quorumOf, type Step } from "./step.ts";
@@ -60,6 +61,7 @@ export function settleRoom(step: Step): void {
   for (const agent of othersOf(step)) {
     const { roomierSince = Infinity, heardAt = 0 } = memberRooms?.get(agent) ?? {};
     if (heardAt < roomierSince + roomierMs) continue;
+    if (!drainExecutor(step, agent, { isUrgent: shortageOf(step) >= shortages.full })) return;
     memberRooms?.clear();
     ctx.note("replica.leaves_full_disk", { to: agent });
     return consensus.handOver(step, agent);

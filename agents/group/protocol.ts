@@ -257,12 +257,18 @@ export const groupProtocol = {
   mayLead: z.object({}),
   /** An agent on its box has no more use for this replica's lead, so another one is to lead. */
   stepDown: z.object({}),
+  /** A leader asks a follower that `hasActivities` to let their attempts end, since `successor` is about to lead. */
+  drain: z.object({ successor: agentSchema }),
+  drained: z.object({}),
 
   /**
    * An agent asks to be told whether this replica leads, now and whenever that changes. The latest to ask is told. It may
    * name the replicas in the order in which they should lead.
    */
-  follow: z.object({ leaderOrder: z.array(agentSchema).optional() }),
+  follow: z.object({
+    leaderOrder: z.array(agentSchema).optional(),
+    hasActivities: z.boolean().optional(),
+  }),
   /**
    * With `waits`, an upgrade waits for other boxes, and should go on without them only if it must. With `stores`, the
    * entities or the ledger can move to stores. `format` is a stored format from 5 on that the journal can step to.
@@ -320,7 +326,7 @@ export type GroupProtocol = typeof groupProtocol;
 
 const { request, reply, locate, group, lead, mayLead, stepDown, follow, leading, look, looked } =
   groupProtocol;
-const { review, standing, catchUp, getRows, rows, unsettled } = groupProtocol;
+const { review, standing, catchUp, getRows, rows, unsettled, drain, drained } = groupProtocol;
 
 /** Those that replicas take and send. */
 export const replicaProtocol = {
@@ -331,6 +337,8 @@ export const replicaProtocol = {
   lead,
   mayLead,
   stepDown,
+  drain,
+  drained,
   follow,
   leading,
   look,

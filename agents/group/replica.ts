@@ -21,6 +21,7 @@ import { advanceAudit, auditStatus } from "./audit.ts";
 import { onCompact } from "./compaction.ts";
 import { settleRoom, shortageOf } from "./full_disk.ts";
 import { isSlow, noteEntries } from "./delay.ts";
+import { onDrained } from "./drain.ts";
 import { copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
 import { followElectionTimeout, patienceOf } from "./leader.ts";
@@ -230,15 +231,16 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
         if (isCaughtUp && mayLead(step)) step.ctx.sendTo(step.ctx.from, { type: "mayLead" });
       }),
       stepDown: open(onStepDown),
-      follow: open((step: Step<S, C, R>, { leaderOrder }: GroupMessage<"follow">) => {
+      drained: open(onDrained),
+      follow: open((step: Step<S, C, R>, message: GroupMessage<"follow">) => {
         const { state, ctx } = step;
         if (step.store === undefined && storedPosition(step) !== undefined) {
           ctx.fail(
             "its group keeps its data in stores, and the journal of this box has no stores",
           );
         }
-        state.follower = { agent: ctx.from, told: undefined };
-        state.leaderOrder = leaderOrder;
+        state.follower = { agent: ctx.from, told: undefined, hasActivities: message.hasActivities };
+        state.leaderOrder = message.leaderOrder;
         state.versions.hasNoExecutor = false;
       }),
     },
@@ -281,7 +283,7 @@ function tellFollower(step: Step): void {
   const leading = leadingOf(step);
   const now = leading.waits ? "waits" : leading.stores || leading.format ? "format" : leading.leads;
   if (now === told) return;
-  state.follower = { agent, told: now };
+  state.follower = { ...state.follower, told: now };
   ctx.sendTo(agent, { type: "leading", ...leading });
 }
 

@@ -4,6 +4,7 @@ import type { DeepReadonly } from "../../core/data/data.ts";
 import { type AgentId, agentId, isToken } from "../../core/id.ts";
 import { type Lengths, validateSize } from "../../core/data/lengths.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
+import { drainExecutor } from "./drain.ts";
 import { applyTo, reply } from "./execute.ts";
 import { endRest, noteRead } from "./idle.ts";
 import { mayRead } from "./lease.ts";
@@ -65,6 +66,9 @@ function takeRequest(step: Step, from: AgentId, message: GroupMessage<"request">
   const answer = findAnswer(step, message);
   if (answer === "stale") return;
   if (answer !== undefined) return reply(step, from, message, answer);
+  // The first of the new members will lead. The client repeats its request until the executor has drained.
+  const successor = command.kind === "reconfigure" ? command.replicas[0]?.agent : undefined;
+  if (successor !== undefined && !drainExecutor(step, successor)) return;
   const pending = state.pending.get(client);
   // A client awaits one answer at a time, and will send its next request again.
   if (pending !== undefined && (pending.session !== session || pending.request !== request)) return;

@@ -2,6 +2,7 @@
 // election would only add syncs. A leader whose journal hangs cannot say so: it falls silent, and is replaced for that.
 
 import { internalsOf } from "../../core/host/context.ts";
+import { drainExecutor } from "./drain.ts";
 import { shortageOf } from "./full_disk.ts";
 import { couldTakeOver } from "./take_over.ts";
 import type { Report } from "./protocol.ts";
@@ -38,9 +39,11 @@ export function leaveSlowDisk(step: Step): void {
   const members = state.quickerMembers;
   if (members === undefined) return;
   if (!hasSlowDisk(step) || !consensus.leads(step)) return void (state.quickerMembers = undefined);
-  if (isBackingOff(step) && !internalsOf(ctx).disk.troubles.some(({ isGrave }) => isGrave)) return;
+  const isStalled = internalsOf(ctx).disk.troubles.some(({ isGrave }) => isGrave);
+  if (isBackingOff(step) && !isStalled) return;
   for (const [agent, { since, heardAt }] of members) {
     if (heardAt < since + betterMs || !isMember(step, agent)) continue;
+    if (!drainExecutor(step, agent, { isUrgent: isStalled })) return;
     state.quickerMembers = undefined;
     beginBackOff(step);
     ctx.note("replica.leaves_slow_disk", { to: agent });

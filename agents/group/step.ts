@@ -143,8 +143,14 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
 
   /** The agent that is told whether this replica leads, and what it was told last. */
   follower:
-    | { readonly agent: AgentId; readonly told: boolean | "waits" | "format" | undefined }
+    | {
+      readonly agent: AgentId;
+      readonly told: boolean | "waits" | "format" | undefined;
+      readonly hasActivities?: boolean | undefined;
+    }
     | undefined;
+  /** When the follower was last asked to let its attempts end, and whether it has answered: see drain.ts. */
+  drain?: { readonly since: number; isDone: boolean };
   /** The replicas in the order in which they should lead, if the group has one. */
   leaderOrder?: readonly AgentId[] | undefined;
   /** Set once this replica has handed a new group to its preferred leader: until when it waits for that one to lead. */

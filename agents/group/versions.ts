@@ -14,6 +14,7 @@ import type { AgentId } from "../../core/id.ts";
 import { convertedEvent } from "../../core/host/records/upgrade_end.ts";
 import { wayBack } from "../../core/updates/upgrade_errors.ts";
 import type { AnyMachine } from "../machine/machine.ts";
+import { drainExecutor } from "./drain.ts";
 import { checkpointIfDue } from "./execute.ts";
 import { awaitsPreferred } from "./leader_order.ts";
 import type { Entry, GroupMessage, Report } from "./protocol.ts";
@@ -249,6 +250,7 @@ function giveWay(step: Step): void {
   const { state: { versions }, ctx, consensus } = step;
   const successor = successorOf(step);
   if (successor === undefined || ctx.now < versions.handsOverAt) return;
+  if (!isUnable(step) && !drainExecutor(step, successor, { isUrgent: isImpaired(step) })) return;
   versions.handsOverAt = ctx.now + ctx.attrs.resendMs;
   ctx.note("replica.gives_way", { to: successor });
   consensus.handOver(step, successor);

@@ -2,6 +2,7 @@
 // the next executor would run them again. Real and simulated boxes share this.
 
 import type { Host } from "./host.ts";
+import type { Attempts } from "./step.ts";
 
 /** What this file reads of the state of an executor. */
 interface Executor {
@@ -21,6 +22,20 @@ const commitMsMax = 2000;
 export const drainMsMax = attemptsMsMax + commitMsMax;
 
 const lookMs = 10;
+
+/** How long after the last call of {@linkcode drainAttempts} attempts start again, if their agent has not moved. */
+const pauseMs = 2000;
+
+/** Pauses the new attempts of an agent that is about to move. Returns whether the running ones have ended, or had their time. */
+export function drainAttempts(
+  attempts: Attempts,
+  since: number,
+  { now }: { readonly now: number },
+): boolean {
+  // A move that is stuck must not stop the activities.
+  if (now < since + drainMsMax) attempts.pausedUntil = now + pauseMs;
+  return attempts.size === 0 || now >= since + attemptsMsMax;
+}
 
 export interface DrainOptions {
   readonly now: () => number;

@@ -12,6 +12,14 @@ import { resultLengthMax } from "../../core/activities/attempt_outcome.ts";
 import { messageDepthMax } from "../../core/data/data.ts";
 import { rig } from "../../sim/stories/rig.ts";
 import { defineStandIn } from "../../sim/world/stand_in.ts";
+import type { Report } from "../../agents/config_agent/protocol.ts";
+import { builtIns } from "../../agents/registry.ts";
+import { agentId } from "../../core/id.ts";
+import { Applier } from "../../sim/change/applier.ts";
+import { Plans, RunCourse } from "../../sim/change/course.ts";
+import { plainGrid } from "../../sim/world/plain_grid.ts";
+import { applierName } from "../../sim/world/staging.ts";
+import { a, b, c, d, written } from "../rigs/change.ts";
 
 /** Runs three activities, one after another. */
 const chain = defineAgent({
@@ -122,23 +130,36 @@ Deno.test("a simulated box that stops commits the result of its attempt, and sta
   }
 });
 
+/** Keeps two attempts running. */
+const endless = defineAgent({
+  type: "endless",
+  protocol: {},
+  activities: { link: { input: z.int(), output: z.any(), concurrency: 2, timeoutMs: 600_000 } },
+  record: z.null(),
+  durable: () => ({ hasBegun: false }),
+  apply: (durable) => void (durable.hasBegun = true),
+  start({ durable }, ctx) {
+    if (durable.hasBegun) return;
+    ctx.append(null);
+    for (const input of [1, 2, 3]) ctx.run("link", input);
+  },
+  on: {},
+  onResult: { link: (_, __, ctx, input) => void ctx.run("link", input + 3) },
+});
+
+/** Lets each attempt of agent `c` take `attemptMs`. Returns the growing list of their starts. */
+function holdAttempts(world: World, attemptMs: number) {
+  const starts: { box: string; input: unknown }[] = [];
+  world.activities.troubleOf = ({ agent, box, start: { input } }) => {
+    if (!agent.startsWith("c")) return undefined;
+    starts.push({ box, input });
+    return { acts: false, hold: (goOn) => world.at(world.now + attemptMs, goOn) };
+  };
+  return starts;
+}
+
 /** Keeps two attempts of `attemptMs` running, while the box that the agent belongs to restarts. */
 function restartPreferredBox(attemptMs: number) {
-  const endless = defineAgent({
-    type: "endless",
-    protocol: {},
-    activities: { link: { input: z.int(), output: z.any(), concurrency: 2, timeoutMs: 600_000 } },
-    record: z.null(),
-    durable: () => ({ hasBegun: false }),
-    apply: (durable) => void (durable.hasBegun = true),
-    start({ durable }, ctx) {
-      if (durable.hasBegun) return;
-      ctx.append(null);
-      for (const input of [1, 2, 3]) ctx.run("link", input);
-    },
-    on: {},
-    onResult: { link: (_, __, ctx, input) => void ctx.run("link", input + 3) },
-  });
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
   // An agent belongs to a box only if it shares its boxes with another.
   const agents = { c: { type: "endless", boxes }, d: { type: "chain", boxes } };
@@ -155,12 +176,7 @@ function restartPreferredBox(attemptMs: number) {
     seed: 1n,
     standIns,
   });
-  const starts: { box: string; input: unknown }[] = [];
-  world.activities.troubleOf = ({ agent, box, start: { input } }) => {
-    if (!agent.startsWith("c/")) return undefined;
-    starts.push({ box, input });
-    return { acts: false, hold: (goOn) => world.at(world.now + attemptMs, goOn) };
-  };
+  const starts = holdAttempts(world, attemptMs);
   world.start();
   world.runFor(2000);
   const home = starts.at(-1)?.box ?? "";
@@ -199,6 +215,70 @@ Deno.test("a long attempt that a returning box cuts short does not count as a cr
   world.crash(home);
   world.runFor(3000);
   assertEquals([starts.length, events.has("activity.set_aside")], [6, false]);
+});
+
+/** Runs `endless` in the first place, with attempts of 4 s. `apply` moves it to the second. */
+function runEndless(places: readonly object[]) {
+  const plans = new Plans({
+    versions: places.map((place) => written({ c: { type: "endless", ...place } })),
+    definitions: new Map([...builtIns, ["endless", endless]]),
+  });
+  const course = new RunCourse(plans, plainGrid({}), new Map());
+  const world = new World({
+    grid: course.first,
+    laterGrid: course.first,
+    course,
+    definitions: new Map(plans.grids.flatMap((grid) => [...plans.definitionsFor(grid)])),
+    seed: 1n,
+    standIns: { c: standInOf(() => null) },
+  });
+  const starts = holdAttempts(world, 4000);
+  world.start();
+  world.runFor(1000);
+  function apply() {
+    const { staging } = world;
+    const [planned] = plans.changes;
+    assert(staging !== undefined && planned !== undefined);
+    const applier = new Applier({
+      world,
+      staging,
+      planned,
+      random: () => 0,
+      name: agentId(`${applierName}1`),
+      boxes: plans.boxes,
+      messagesMax: Infinity,
+      killed() {},
+    });
+    staging.onReport = (box, { message }) => applier.hear(box, message.report as Report);
+  }
+  function assertMovesWithoutRepeats() {
+    world.runUntil(() => starts.at(-1)?.box !== a, { withinMs: 30_000, what: "a move" });
+    world.runFor(1000);
+    const inputs = starts.map(({ input }) => input);
+    assertEquals([starts[0]?.box, inputs], [a, [...new Set(inputs)]]);
+  }
+  return { world, apply, assertMovesWithoutRepeats };
+}
+
+const moves = {
+  "from a single box": [{ box: a }, { box: b }],
+  "to a single box": [{ boxes: [a, b, c] }, { box: b }],
+  "to other replicas": [{ boxes: [a, b, c] }, { boxes: [d, b, c] }],
+  "to other replicas with Paxos": [a, d].map((box) => ({ boxes: [box, b, c], consensus: "paxos" })),
+};
+
+for (const [name, places] of Object.entries(moves)) {
+  Deno.test(`a move ${name} lets the running attempts end`, () => {
+    const run = runEndless(places);
+    run.apply();
+    run.assertMovesWithoutRepeats();
+  });
+}
+
+Deno.test("a leader that leaves a slow disk lets the running attempts end", () => {
+  const run = runEndless([{ boxes: [a, b, c], electionTimeoutMs: 1000 }, { box: b }]);
+  run.world.dataOn(a).delay.set(300);
+  run.assertMovesWithoutRepeats();
 });
 
 Deno.test("a stand-in gets an input that its schema has converted", () => {

@@ -2,22 +2,15 @@
 // abort the attempts of its activities, so the preferred executor first lets them end:
 //
 //   1. It asks its replica whether that would lead. Otherwise activities would pause again and again for nothing.
-//   2. It tells the acting executor, which starts no further attempt, and answers once the results are committed.
+//   2. It tells the acting executor, which answers once it has drained (drain.ts).
 //   3. It asks its replica to lead, when it has that answer or has waited long enough.
 
-import { attemptsMsMax, drainMsMax } from "../../../core/host/drain.ts";
-import { onAttemptEvent } from "./execution.ts";
+import { drainMsMax } from "../../../core/host/drain.ts";
 import { type ExecutorStep, isPreferred, tellReplicas } from "./executor_state.ts";
 import { rivalsIn } from "./term_start.ts";
 
 /** How often the preferred executor claims the agent. */
 const claimMs = 10_000;
-
-/** How often the acting executor checks whether its attempts have ended. */
-const checkMs = 20;
-
-/** How long after its last check it starts attempts again, if no other executor has taken over. */
-const pauseMs = 2000;
 
 /** With another executor on either side, a move of the agent would copy the data again. */
 function mayClaim(step: ExecutorStep): boolean {
@@ -49,29 +42,4 @@ export function completeClaim(step: ExecutorStep): void {
   state.ledAt = ctx.now;
   ctx.clearTimer("claim");
   if (mayClaim(step)) tellReplicas(ctx, "lead");
-}
-
-/** Another executor claims the agent. An attempt that this cuts short does not count as a crash. */
-export function onClaim(step: ExecutorStep): void {
-  const { state, ctx } = step;
-  if (state.phase.status !== "acting" || state.drain !== undefined) return;
-  state.drain = { claimant: ctx.from, until: ctx.now + attemptsMsMax };
-  continueDrain(step);
-  for (const [id, run] of [...state.attempts.running.get(ctx.attrs.name) ?? []]) {
-    onAttemptEvent(step, { type: "stopping", id, run });
-  }
-}
-
-export function continueDrain({ state, ctx }: ExecutorStep): void {
-  const { drain, phase, committing, held } = state;
-  if (drain === undefined || phase.status !== "acting") return state.drain = undefined;
-  const attempts = state.attempts.running.getOrInsert(ctx.attrs.name, new Map());
-  attempts.pausedUntil = ctx.now + pauseMs;
-  if (attempts.size > 0 && ctx.now < drain.until) return ctx.setTimer("drain", checkMs);
-  const uncommitted = [...committing?.steps ?? [], ...held];
-  // Only the steps so far count: under load there are always further ones.
-  drain.lastStep ??= uncommitted.at(-1);
-  if (drain.lastStep && uncommitted.includes(drain.lastStep)) return ctx.setTimer("drain", checkMs);
-  state.drain = undefined;
-  ctx.sendTo(drain.claimant, { type: "ovid.acting", term: state.term });
 }

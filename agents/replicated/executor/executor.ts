@@ -10,7 +10,8 @@ import { leaderOrdersOf } from "../../../core/grid/leader_order.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { isPartOf, partType, proxyOn } from "../../../core/grid/parts.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
-import { announceClaim, completeClaim, continueDrain, onClaim } from "./claim.ts";
+import { announceClaim, completeClaim } from "./claim.ts";
+import { beginDrain, continueDrain, onDrain } from "./drain.ts";
 import {
   confirmByClient,
   hasData,
@@ -93,9 +94,10 @@ export function executorOf(
         hearRival(stepOf(state, ctx), term, 0);
         completeClaim(stepOf(state, ctx));
       },
+      drain: (state, { successor }, ctx) => onDrain(stepOf(state, ctx), successor),
       mayLead: (state, _, ctx) => announceClaim(stepOf(state, ctx)),
       "ovid.who": (state, { door: proxy, term, claims }, ctx) =>
-        claims ? onClaim(stepOf(state, ctx)) : onWho(stepOf(state, ctx), proxy, term),
+        claims ? beginDrain(stepOf(state, ctx), ctx.from) : onWho(stepOf(state, ctx), proxy, term),
       "ovid.lead": (state, { door: proxy }, ctx) => onLead(stepOf(state, ctx), proxy),
       "ovid.mail"(state, mail, ctx) {
         const { name } = ctx.attrs;

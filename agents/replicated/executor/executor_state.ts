@@ -164,7 +164,7 @@ export interface Executor {
   isClaiming?: boolean;
   /** Set while the acting executor waits for its attempts, and then for the commit of `lastStep`. */
   drain?:
-    | { readonly claimant: AgentId; readonly until: number; lastStep?: Held | undefined }
+    | { readonly asker: AgentId; readonly since: number; lastStep?: Held | undefined }
     | undefined;
   /** Whether entities are in stores, or the replica has said that entities or a ledger can move there. */
   stores?: "used" | "possible" | undefined;
@@ -295,10 +295,14 @@ export function tellReplicas(ctx: ExecutorContext, type: "lead" | "mayLead" | "s
 }
 
 /** Asks each replica on the executor's box to say when it leads, and tells it the group's leader order. */
-export function askWhoLeads({ ctx, leaderOrders }: ExecutorStep): void {
+export function askWhoLeads({ ctx, inner, leaderOrders }: ExecutorStep): void {
   const leaderOrder = leaderOrders.get(groupOf(ctx.self));
   for (const replica of replicasOf(ctx)) {
-    ctx.sendTo(replica, { type: "follow", ...leaderOrder && { leaderOrder } });
+    ctx.sendTo(replica, {
+      type: "follow",
+      ...leaderOrder && { leaderOrder },
+      ...inner.activities && { hasActivities: true },
+    });
   }
 }
 

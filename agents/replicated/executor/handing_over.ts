@@ -16,6 +16,7 @@ import { readJson } from "../../../core/data/json.ts";
 import { isLedgerRecord } from "../../../core/host/records/ledger.ts";
 import { readRecord } from "../../../core/host/records/stored_state.ts";
 import { QuickChecks } from "../../../core/schemas/quick_check.ts";
+import { excuseAttempts } from "./drain.ts";
 import { behindMs, commitHeld, hasData, resign, returnWaiting } from "./execution.ts";
 import {
   type Arrived,
@@ -55,8 +56,10 @@ function handoverAs(
 /** Does what the present stage asks of this executor. It is called again and again, since mail may be lost. */
 export function followHandover(step: ExecutorStep): void {
   const { state, ctx, grid } = step;
+  const closes = handoverAs("sources", step)?.isClosing && !state.isClosed;
+  // Excusing runs a step of the agent, which may end the phase.
+  if (closes && state.phase.status === "acting") excuseAttempts(step);
   if (state.phase.status === "acting") {
-    const closes = handoverAs("sources", step)?.isClosing && !state.isClosed;
     if (!closes) return reportTask(ctx, grid);
     state.phase = { ...state.phase, status: "closing" };
     returnWaiting(step);

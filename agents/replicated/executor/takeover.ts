@@ -14,6 +14,7 @@ import { assert } from "../../../core/error.ts";
 import { storedAfter } from "../../../core/host/transfer/arrival.ts";
 import type { Infer } from "../../../core/schemas/schema.ts";
 import { beginClaim } from "./claim.ts";
+import { beginDrain } from "./drain.ts";
 import { hasData, lookMs, resign, returnUncommitted } from "./execution.ts";
 import {
   askWhoLeads,
@@ -65,9 +66,9 @@ export function onLeading(
     submitToGroup(step, { kind: "format", format }, 0);
   }
   if (state.phase.status === "acting" && leads) {
-    return stores && state.phase.overlay === undefined && !isMoving
-      ? resign(step)
-      : checkTerm(step);
+    if (!stores || state.phase.overlay !== undefined || isMoving) return checkTerm(step);
+    // The data move to stores at the start of a term.
+    return step.inner.activities === undefined ? resign(step) : beginDrain(step, ctx.self);
   }
   if (state.phase.status !== "idle") return;
   state.stores = stores ? "possible" : undefined;

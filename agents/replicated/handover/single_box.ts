@@ -33,9 +33,8 @@ import {
   takePart,
 } from "./intake.ts";
 import { handoverProtocol, type Part, pieceSchema, reportTask } from "./protocol.ts";
-import type { RowSupplies } from "./rows.ts";
 import { type HandoverRules, handoverRules } from "./rules.ts";
-import { answerPull, prepareMore, type Supply } from "./supply.ts";
+import { answerPull, prepareMore, type SourceState } from "./supply.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
 
 /** How often an importer repeats that its task is done. */
@@ -55,7 +54,7 @@ export function exporterFor(inner: AgentDefinition, grid: Grid): AgentDefinition
     protocol: handoverProtocol,
     fromClients: [],
     timers: ["prepare"],
-    init: (): { supply?: Supply | undefined; rows?: RowSupplies | undefined } => ({}),
+    init: (): SourceState => ({}),
     on: {
       "ovid.pull"(state, message, ctx) {
         const handover = handoverIn(grid, ctx);

@@ -13,8 +13,10 @@ import {
   shareOf,
   sourcesOf,
 } from "../../../core/host/transfer/division.ts";
+import { drainAttempts } from "../../../core/host/drain.ts";
 import type { AgentInstance } from "../../../core/host/instance.ts";
 import type { Tap } from "../../../core/host/transfer/tap.ts";
+import { attemptsIn } from "../../../core/host/work/activities.ts";
 import { baseOf } from "../../../core/host/store/overlay.ts";
 import { type HandoverContext, type Part, partLength, type Pull } from "./protocol.ts";
 import { type RowSupplies, supplyRows } from "./rows.ts";
@@ -51,29 +53,55 @@ export interface Source {
   readonly format?: number;
 }
 
-/** Answers a target. */
+/** What a source keeps in memory. */
+export interface SourceState {
+  supply?: Supply | undefined;
+  rows?: RowSupplies | undefined;
+  /** When a target first had all data so far. */
+  caughtUpAt?: number;
+}
+
+/**
+ * Answers a target. While attempts of activities drain, it says that more follows. So the wait falls into the stage of
+ * copying, in which the agent still serves.
+ */
 export function answerPull(
-  state: { supply?: Supply | undefined; rows?: RowSupplies | undefined },
+  state: SourceState,
   source: Source,
   pull: Pull,
   ctx: SupplyContext,
 ): void {
+  const part = nextPart(state, source, pull, ctx);
+  if (part === undefined) return;
+  const attempts = attemptsIn(source.instance.state);
+  const isDraining = part.then === "later" && attempts !== undefined && !pull.isClosing &&
+    !drainAttempts(attempts, state.caughtUpAt ??= ctx.now, ctx);
+  ctx.sendTo(ctx.from, { type: "ovid.part", ...part, ...isDraining && { then: "more" } });
+}
+
+function nextPart(
+  state: SourceState,
+  source: Source,
+  pull: Pull,
+  ctx: SupplyContext,
+): Part | undefined {
   const { instance, definition, handover } = source;
   // A target opens only in a stage in which proxies lead to it.
   const isClosed = source.isClosed && pull.isClosing;
   const target = placeOf(handover.targets, ctx.from);
   if (target === undefined || instance.tainted) return;
   const format = Math.min(source.format ?? newestFormat, formatNeededBy(definition) ?? 0);
-  if ((pull.format ?? 4) < format) return ctx.note("handover.old_format", { to: ctx.from, format });
+  if ((pull.format ?? 4) < format) {
+    return void ctx.note("handover.old_format", { to: ctx.from, format });
+  }
   // Positions in a store in memory begin anew with each start, so no copy of rows could resume.
   if (pull.rows !== undefined && instance.data && instance.hasEntities && !instance.memoryData) {
     const division = { from: handover.from, into: handover.into, shard: target };
     const rows = { data: baseOf(instance.data), attrs: instance.entry.attrs, division, isClosed };
-    const part = supplyRows(state.rows ??= new Map(), rows, pull, {
+    return supplyRows(state.rows ??= new Map(), rows, pull, {
       from: ctx.from,
       name: drawName(ctx),
     });
-    return part && ctx.sendTo(ctx.from, { type: "ovid.part", ...part });
   }
   if (state.supply === undefined || state.supply.tap !== instance.tap || instance.tap.room < 0) {
     state.supply = newSupply(source, ctx);
@@ -90,8 +118,8 @@ export function answerPull(
   }
   const hasMore = index + 1 < parts.length || outbox.rest !== "" || preparing !== undefined;
   const then: Part["then"] = hasMore ? "more" : isClosed ? "end" : "later";
-  const part = { supply: name, index, version: definition.version, text: parts[index] ?? "", then };
-  ctx.sendTo(ctx.from, { type: "ovid.part", id: pull.id, ...part });
+  const text = parts[index] ?? "";
+  return { id: pull.id, supply: name, index, version: definition.version, text, then };
 }
 
 /** Writes a little more of the state. The box does other work in between. */
