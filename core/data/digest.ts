@@ -16,6 +16,8 @@ export interface Digest {
   readonly open: Open[];
   /** Set for data that is nested too deep, as cyclic data is. All such data counts as equal. */
   isTooDeep?: true;
+  /** Whether the digest never pauses. Lists and objects are then read by recursion, which is faster than `open`. */
+  readonly isAtOnce: boolean;
 }
 
 type Open =
@@ -37,8 +39,8 @@ const pieceLength = 4096;
 const tags = { list: 1, object: 2, map: 3, set: 4, bytes: 5, text: 6, number: 7, other: 8 };
 
 /** Begins a digest. */
-export function beginDigest(data: unknown, depth = 0): Digest {
-  const digest: Digest = { sum: 0, cost: 0, open: [] };
+export function beginDigest(data: unknown, depth = 0, isAtOnce = false): Digest {
+  const digest: Digest = { sum: 0, cost: 0, open: [], isAtOnce };
   add(digest, data, 0, depth);
   return digest;
 }
@@ -57,9 +59,9 @@ export function continueDigest(digest: Digest, cost: number): boolean {
 
 /** The digest of some data, at once. */
 export function digestOf(data: unknown, depth = 0): number {
-  const digest = beginDigest(data, depth);
+  const digest = beginDigest(data, depth, true);
   continueDigest(digest, Infinity);
-  return digest.sum;
+  return digest.isTooDeep ? 0 : digest.sum;
 }
 
 /** The digest of a key. Going on after one that is too deep would take for ever in a cycle of Sets. */
@@ -113,24 +115,41 @@ function addNext(digest: Digest, top: Open): boolean {
 /** Adds a simple value, or the kind of one whose items follow. */
 function add(digest: Digest, value: unknown, at: number, depth: number): void {
   digest.cost += valueCost;
-  const path = mix(at, tagOf(value));
-  let hash = path;
-  if (typeof value === "object" && value !== null) digest.open.push(opened(value, path, depth));
-  else if (typeof value === "number" && (value | 0) === value) hash = mix(path, value);
-  else if (typeof value !== "string") hash = hashText(path, `${typeof value} ${String(value)}`);
-  else if (value.length > pieceLength) {
-    digest.open.push({ kind: "text", text: value, path, depth, next: 0 });
-  } else {
-    hash = hashText(path, value);
-    digest.cost += value.length;
-  }
+  let hash: number;
+  if (typeof value === "string") {
+    hash = mix(at, tags.text);
+    if (value.length > pieceLength) {
+      digest.open.push({ kind: "text", text: value, path: hash, depth, next: 0 });
+    } else {
+      hash = hashText(hash, value);
+      digest.cost += value.length;
+    }
+  } else if (typeof value === "number") {
+    const path = mix(at, tags.number);
+    hash = (value | 0) === value ? mix(path, value) : hashText(path, `number ${value}`);
+  } else if (typeof value === "object" && value !== null) hash = addItems(digest, value, at, depth);
+  else hash = hashText(mix(at, tags.other), `${typeof value} ${String(value)}`);
   digest.sum = (digest.sum + hash) >>> 0;
 }
 
-function tagOf(value: unknown): number {
-  if (typeof value === "string") return tags.text;
-  if (typeof value === "number") return tags.number;
-  if (typeof value !== "object" || value === null) return tags.other;
+/** Adds the items of a value, or leaves them to {@linkcode continueDigest}. Returns its path. */
+function addItems(digest: Digest, value: object, at: number, depth: number): number {
+  if (depth >= dataDepthMax && digest.isAtOnce) digest.isTooDeep = true;
+  if (digest.isTooDeep) return 0;
+  const tag = tagOf(value);
+  const path = mix(at, tag);
+  if (digest.isAtOnce && Array.isArray(value)) {
+    for (let i = 0; i < value.length; i++) add(digest, value[i], mix(path, i), depth + 1);
+  } else if (digest.isAtOnce && tag === tags.object && !(value instanceof Date)) {
+    for (const name of Object.keys(value)) {
+      const field = (value as Fields)[name];
+      if (field !== undefined) add(digest, field, hashText(path, name), depth + 1);
+    }
+  } else digest.open.push(opened(value, path, depth));
+  return path;
+}
+
+function tagOf(value: object): number {
   if (Array.isArray(value)) return tags.list;
   if (value instanceof Map) return tags.map;
   if (value instanceof Set) return tags.set;

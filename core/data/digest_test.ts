@@ -87,3 +87,14 @@ Deno.test("digestOf() ends on cyclic data", () => {
   list.push(list, list);
   assertEquals(digestOf(list), 0);
 });
+
+Deno.test("digestOf() gives what release 0.1.0 has stored in its rows", () => {
+  const data = [
+    { a: [1, -0.5, 2 ** 40, NaN, null, undefined], b: true },
+    new Map([["k", { c: "x".repeat(5000) }]]),
+    new Set([[1n]]),
+    new Date(7),
+    Uint8Array.of(1),
+  ];
+  assertEquals(digestOf(data), 642636163);
+});
