@@ -30,6 +30,9 @@ const mail = {
   term: count.optional(),
 };
 
+/** A message from the agent, for an agent or a client on the proxy's box. */
+const handed = z.object({ to: agentSchema, message });
+
 /**
  * The messages between proxies and executors. Their names must differ from those of all agents. The field `door` names a
  * proxy; older boxes know it by that name.
@@ -53,8 +56,8 @@ export const proxyProtocol = {
   "ovid.mail": z.object({ door: agentSchema, ...mail }),
   /** A message of which nothing was committed: another executor should have it. */
   "ovid.back": z.object(mail),
-  /** A message from the agent, for an agent or a client on the proxy's box. */
-  "ovid.hand": z.object({ term: count, to: agentSchema, message }),
+  /** What the agent sends. Only the proxy on the executor's box gets `more`, which older boxes would drop. */
+  "ovid.hand": handed.extend({ term: count, more: z.array(handed).optional() }),
 };
 
 /** The messages by which an executor fetches the data of an agent that has lived on one box. */

@@ -99,6 +99,8 @@ const ofHosts = { [failureType]: z.object({}), [receiptType]: z.object({}), ...e
 
 type Returned = Omit<Mail, "number"> & { readonly number?: number; readonly term?: number };
 
+type Hand = z.infer<typeof proxyProtocol["ovid.hand"]>;
+
 type ProxyContext = ContextOf<typeof parts>;
 
 type ProxyState = readonly ShardProxy[];
@@ -291,20 +293,19 @@ function onReturned(
   if (proxy !== undefined && !isOvertaken(proxy, mail, term)) holdMail(proxy, mail, ctx);
 }
 
-function onHanded(
-  state: ProxyState,
-  { term, to, message }: { term: number; to: AgentId; message: AnyMessage },
-  ctx: ProxyContext,
-): void {
+function onHanded(state: ProxyState, hand: Hand, ctx: ProxyContext): void {
+  const { term, more = [] } = hand;
   const proxy = proxyTo(state, ctx);
-  const relayed = message.type === resultType ? message[relayField] : undefined;
-  if (proxy !== undefined) {
-    learnExecutor(proxy, term, ctx);
-    if (relayed !== undefined) relayInspection(state, to, relayed as AnyMessage, ctx);
-    else if (isInOrder(proxy, to, term)) passTo(ctx, to, message);
-  } else if (relayed === undefined && ctx.attrs.leaving?.includes(ctx.from)) {
-    // The old place comes before the first term of the new one.
-    if (state.every((each) => isInOrder(each, to, 0))) passTo(ctx, to, message);
+  if (proxy !== undefined) learnExecutor(proxy, term, ctx);
+  else if (!ctx.attrs.leaving?.includes(ctx.from)) return;
+  for (const { to, message } of [hand, ...more]) {
+    const relayed = message.type === resultType ? message[relayField] : undefined;
+    if (relayed === undefined) {
+      // The old place comes before the first term of the new one.
+      if (proxy ? isInOrder(proxy, to, term) : state.every((each) => isInOrder(each, to, 0))) {
+        passTo(ctx, to, message);
+      }
+    } else if (proxy !== undefined) relayInspection(state, to, relayed as AnyMessage, ctx);
   }
 }
 

@@ -66,6 +66,15 @@ function hand(agent: Rig, executor: string, term: number, to: string): string[] 
   return told(agent);
 }
 
+Deno.test("a proxy keeps the order of terms for each receiver of a shared message", () => {
+  const agent = proxy();
+  hand(agent, "2", 5, "bob");
+  const [first, ...more] = ["ann", "bob", "eve"]
+    .map((to) => ({ to, message: { type: "total", total: 4 } }));
+  agent.deliver("1", { type: "ovid.hand", term: 4, ...first, more });
+  assertEquals(told(agent), ["ann total", "eve total"]);
+});
+
 Deno.test("a proxy passes mail on to the latest executor, though others say that they run the agent", () => {
   const agent = proxy();
   acting(agent, "2", 5);

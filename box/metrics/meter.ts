@@ -84,8 +84,12 @@ export class Meter implements MailMeter {
   }
 
   released({ from, to, message }: Envelope): void {
-    if (message.type === "ovid.hand") this.#open.get(from)?.answered(message.to, innerOf(message));
-    else if (message[answerField] !== undefined) this.#open.get(from)?.answered(to, message);
+    if (message.type === "ovid.hand") {
+      const open = this.#open.get(from);
+      open?.answered(message.to, innerOf(message));
+      if (!Array.isArray(message.more)) return;
+      for (const each of message.more) if (each) open?.answered(each.to, innerOf(each));
+    } else if (message[answerField] !== undefined) this.#open.get(from)?.answered(to, message);
   }
 
   fault({ agent }: Fault): void {

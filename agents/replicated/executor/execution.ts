@@ -11,7 +11,7 @@
 import { assert } from "../../../core/error.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import { internalsOf, passTo } from "../../../core/host/context.ts";
-import type { Batch, Fault } from "../../../core/messages/envelope.ts";
+import type { Batch, Fault, Outgoing } from "../../../core/messages/envelope.ts";
 import { isOn } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs } from "../../../core/host/host.ts";
 import { waitingMailMax } from "../../../core/host/waiting_mail.ts";
@@ -109,14 +109,17 @@ function rememberProxy(step: ExecutorStep, from: AgentId, proxy: AgentId): void 
 export function stepAgent(step: ExecutorStep, mail?: Mail): void {
   const { state, ctx } = step;
   if (state.phase.status !== "acting" || !hasData(step, mail)) return;
-  const { host } = state.phase;
+  const { host, overlay } = state.phase;
   const to = ctx.attrs.name;
   const envelope = mail && { from: mail.from, to, message: mail.message, trace: mail.trace };
   state.wallNow = ctx.wallNow;
   const batch = envelope === undefined
     ? host.step(ctx.now, [])
     : host.deliver(ctx.now, { kind: "mail", envelope });
-  if (hasData(step, mail)) holdUntilCommitted(step, batch, mail);
+  // Of all that `hasData` asks, a step can change only whether damage is known.
+  if (overlay?.base.damage === undefined || hasData(step, mail)) {
+    holdUntilCommitted(step, batch, mail);
+  }
 }
 
 /**
@@ -129,14 +132,10 @@ export function hasData(step: ExecutorStep, mail?: Mail): boolean {
   const { base } = overlay;
   const isUsable = base.damage === undefined || (step.state.acceptsDamage && !base.isStopped);
   if (!overlay.isOver && isUsable && storeOf(step)?.data === base) return true;
-  giveUp(step, mail);
-  return false;
-}
-
-/** Resigns, and returns `mail` to its proxy after all earlier mail. */
-function giveUp(step: ExecutorStep, mail: Mail | undefined): void {
+  // The mail goes back to its proxy after all earlier mail.
   step.state.held.push({ records: [], sends: [], length: 0, mail });
   resign(step);
+  return false;
 }
 
 /** A replica needs some entities after an upgrade: see core/host/store/group_version.ts. */
@@ -206,7 +205,7 @@ export function holdUntilCommitted(
     const early = rules.mayLeave(false, appends.length);
     const held = { records, sends, outputs, length, load, mail: isWhole ? mail : undefined };
     state.uncommitted[load.cause] += load.length;
-    if (early) releaseStep(step, state.term, held);
+    if (early) releaseSteps(step, state.term, [held]);
     state.held.push(early ? { ...held, sends: [], outputs: [] } : held);
   }
   if (fault !== undefined) return takeFault(step, fault);
@@ -325,32 +324,49 @@ export function onCommitResult(step: ExecutorStep, latest: number | undefined): 
   const { term, steps } = state.committing;
   state.committing = undefined;
   const isCommitted = rules.isLatest(term, latest);
-  if (isCommitted) steps.forEach((held) => releaseStep(step, term, held));
+  if (isCommitted) releaseSteps(step, term, steps);
   else if (rules.mayReturn(latest !== undefined)) state.held.unshift(...steps);
   if (!hasOpenTerm(state)) returnUncommitted(step);
   else if (isCommitted) commitHeld(step);
   else resign(step);
 }
 
-/** Sends what followed from committed records, through the proxies of its receivers' boxes, and starts its activities. */
-function releaseStep(step: ExecutorStep, term: number, { sends, outputs }: Held): void {
-  const { state, ctx } = step;
-  if (outputs !== undefined) {
-    const isOpen = hasOpenTerm(state) && state.term === term;
-    for (const { output: { device, output } } of outputs) {
+/** Starts the activities that followed from committed records, and sends their mail. */
+function releaseSteps(step: ExecutorStep, term: number, steps: readonly Held[]): void {
+  const isOpen = hasOpenTerm(step.state) && step.state.term === term;
+  const sends: Outgoing[] = [];
+  for (const held of steps) {
+    for (const { output: { device, output } } of held.outputs ?? []) {
       // A reply goes with its events, or the next host would send them again.
       if (device === "activity" && (isOpen || output.type === "reply")) {
         commandAttempt(step, output);
       }
     }
+    for (const send of held.sends) sends.push(send);
   }
+  if (sends.length > 0) handOut(step, term, sends);
+}
+
+/** Sends mail through the proxies of its receivers' boxes. Without traces, all for this box shares one message. */
+function handOut(step: ExecutorStep, term: number, sends: readonly Outgoing[]): void {
+  const { state, state: { lastClient }, ctx, grid } = step;
   const { tracing } = internalsOf(ctx);
+  const ownBox = grid.agents.get(ctx.self)?.box;
+  const own = ownBox && proxyOn(ownBox, ctx.attrs.name);
+  const local: Pick<Outgoing, "to" | "message">[] = [];
   for (const { to, message, trace } of sends) {
-    const previous = tracing.enter(trace);
-    const proxy = state.lastClient?.agent === to ? state.lastClient.proxy : proxyTowards(step, to);
-    if (proxy !== undefined) passTo(ctx, proxy, { type: "ovid.hand", term, to, message });
-    tracing.enter(previous);
+    const box = lastClient?.agent === to ? undefined : boxTowards(step, to);
+    const proxy = box === undefined ? state.proxies.get(to) ?? own : proxyOn(box, ctx.attrs.name);
+    if (proxy === own && tracing.spans === undefined) local.push({ to, message });
+    else if (proxy !== undefined) {
+      const previous = tracing.enter(trace);
+      passTo(ctx, proxy, { type: "ovid.hand", term, to, message });
+      tracing.enter(previous);
+    }
   }
+  const [first, ...more] = local;
+  if (first === undefined || own === undefined) return;
+  passTo(ctx, own, { type: "ovid.hand", term, ...first, ...more.length > 0 && { more } });
 }
 
 /**
@@ -360,14 +376,6 @@ function releaseStep(step: ExecutorStep, term: number, { sends, outputs }: Held)
 function boxTowards({ ctx, grid }: ExecutorStep, id: AgentId): BoxId | undefined {
   const own = grid.agents.get(ctx.self)?.box;
   return own !== undefined && isOn(own, id, grid) ? own : grid.agents.get(id)?.box;
-}
-
-function proxyTowards(step: ExecutorStep, to: AgentId): AgentId | undefined {
-  const { state, ctx, grid } = step;
-  const box = boxTowards(step, to);
-  if (box !== undefined) return proxyOn(box, ctx.attrs.name);
-  const own = grid.agents.get(ctx.self)?.box;
-  return state.proxies.get(to) ?? (own && proxyOn(own, ctx.attrs.name));
 }
 
 /** Ends this executor's term. Another executor resumes from what is committed, or this one does later. */

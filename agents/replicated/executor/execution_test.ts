@@ -83,6 +83,18 @@ Deno.test("a shard handles a message to its own name only if the key is its own"
   assertEquals([appended(0), appended(1)], [1, 0]);
 });
 
+Deno.test("the answers of a commit share a message only to the proxy on the executor's box", () => {
+  const handedThrough = (door: string) => {
+    const executor = acting();
+    const echoes = [..."abc"].map((key) => ({ ...fromProxy({ type: "echo", key }), door }));
+    const [{ id }] = executor(...echoes);
+    return executor.fromReplica({ type: "leaseResult", id, result: { term: 1 } })
+      .map((hand) => [hand, ...hand.more ?? []].map(({ message }) => message.key).join(""));
+  };
+  assertEquals(handedThrough(proxy), ["abc"]);
+  assertEquals(handedThrough(`diary/at/${boxes[1]}`), ["a", "b", "c"]);
+});
+
 Deno.test("a read goes through the client only if the replica has no lease, or is silent", () => {
   const sentAfter = (answer?: object) => {
     const executor = acting();
