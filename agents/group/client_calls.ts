@@ -1,6 +1,7 @@
 // The calls of a vr_client on their way through the group. One request is under way at a time, and the operations that
 // wait meanwhile share the next one. Its reply says how many of them were carried out; the others are sent again.
 
+import { passTo } from "../../core/host/context.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import {
   bulkDelayMs,
@@ -88,7 +89,7 @@ function sendRequest(state: Client, request: Request, ctx: ClientContext): void 
     ctx.sendTo(primaryOfView(group), { type: "locate" });
   }
   if (state.calls[0]?.urgent === true) sendToAll(state, state.request, ctx);
-  else ctx.sendTo(through ?? primaryOfView(group), state.request);
+  else passTo(ctx, through ?? primaryOfView(group), state.request);
   ctx.setTimer("retry", [state.retryMs, 1.5 * state.retryMs]);
 }
 

@@ -1,6 +1,7 @@
 // The attrs and the state of a vr_client.
 
 import { z } from "zod";
+import { passTo } from "../../core/host/context.ts";
 import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -122,12 +123,10 @@ export function answerCall(
   version?: number,
 ): void {
   if (from === ctx.self) return;
-  ctx.sendTo(
-    from,
-    version === undefined
-      ? { type: "result", id, outcome }
-      : { type: "result", id, outcome, version },
-  );
+  const result = { type: "result", id, outcome, ...version !== undefined && { version } } as const;
+  // What was applied has come as mail, and for this call alone.
+  if (outcome.kind === "applied") passTo(ctx, from, result);
+  else ctx.sendTo(from, result);
 }
 
 /** The outcome of a call whose time is over. */

@@ -2,6 +2,7 @@
 // in earlier ones. Its commanders (section 2.3) have a quorum accept a value in each slot. Many slots are in progress
 // at once, and each can hold many commands.
 
+import { passTo } from "../../core/host/context.ts";
 import { bulkDelayMs, roughLength } from "../../core/data/lengths.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";
@@ -251,7 +252,7 @@ function askToAccept(
     if (accept(step, { ballot, slot, value })) takeP2b(step, slot, ctx.self);
     return;
   }
-  ctx.sendTo(acceptor, p2aOf(step, leader, slot, value));
+  passTo(ctx, acceptor, p2aOf(step, leader, slot, value));
 }
 
 function p2aOf(step: Step, leader: Leader, slot: number, value: Value): Paxos<"p2a"> {

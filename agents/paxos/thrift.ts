@@ -1,6 +1,7 @@
 // How a thrifty leader (../group/thrift.ts) sends its p2a messages. The slower acceptors get many in one step, and so
 // accept them with one sync.
 
+import { passTo } from "../../core/host/context.ts";
 import { gapMs, isDeferredFull } from "../group/thrift.ts";
 import type { Step } from "./leadership.ts";
 import type { Paxos } from "./protocol.ts";
@@ -16,7 +17,7 @@ export function deferP2a(step: Step, { thrift }: Leader, message: Paxos<"p2a">):
 export function sendDeferred({ state: { leader }, ctx }: Step): void {
   if (leader?.thrift.deferred === undefined) return;
   for (const acceptor of leader.thrift.slower) {
-    for (const message of leader.thrift.deferred) ctx.sendTo(acceptor, message);
+    for (const message of leader.thrift.deferred) passTo(ctx, acceptor, message);
   }
   leader.thrift.deferred = undefined;
   ctx.clearTimer("deferred");

@@ -61,7 +61,7 @@ export const internalsOf = (ctx: { readonly self: AgentId }): HostingContext =>
 
 /**
  * Like `ctx.sendTo`, without the copy. The message must be JSON as `copyJson` returns it, such as mail that has arrived,
- * and the sender must keep no part of it.
+ * and neither side may change a part that the other keeps.
  */
 export function passTo(ctx: { readonly self: AgentId }, agent: AgentId, message: object): void {
   internalsOf(ctx).passTo(agent, message as AnyMessage);

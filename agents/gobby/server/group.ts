@@ -1,6 +1,7 @@
 // Sends the master's operations to the group, one at a time: while a batch is under way, new requests gather for the
 // next.
 
+import { passTo } from "../../../core/host/context.ts";
 import { assert } from "../../../core/error.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { outcomesFor } from "../legacy/older_clients.ts";
@@ -137,7 +138,7 @@ function askGroup(
   const command = { kind: "apply" as const, operation };
   // The group's leader may have failed together with the last master.
   const urgent = asked.kind === "beginTerm";
-  ctx.sendTo(ctx.attrs.group, { type: "invoke", id, command, urgent });
+  passTo(ctx, ctx.attrs.group, { type: "invoke", id, command, urgent });
   ctx.setTimer("group", ctx.attrs.groupMs);
 }
 

@@ -213,7 +213,8 @@ export class ReplicaStore {
     ) this.endTerm();
     if (first >= records.length) return;
     const fresh = first === 0 ? records : records.slice(first);
-    for (const record of fresh) this.#log.add(record);
+    const log = this.#log;
+    for (const record of fresh) log.add(record);
     this.#change(data, fresh, this.#overlay);
     if (data.isStopped) this.endTerm();
   }
