@@ -278,6 +278,7 @@ export class CommitPath {
     let shown = 0;
     const rest = { writes: this.#written, sends: sends.length, outputs: outputs.length };
     for (const release of [...releases, rest]) {
+      if (release.sends <= sent && release.outputs === shown && endings.length === 0) continue;
       const leaving = {
         writes: release.writes,
         sends: sends.slice(sent, release.sends),

@@ -143,6 +143,8 @@ export function settingsOf(
 /** Shared by all empty parts of batches, since most batches have few kinds of entries. */
 const none: readonly never[] = [];
 
+type MutableBatch = { -readonly [K in keyof Batch]: Batch[K] };
+
 /** Records what handlers ask for. */
 export class Effects {
   /** How many steps before this one had appends. */
@@ -170,7 +172,7 @@ export class Effects {
   #endings: AgentId[] = [];
   #releases: { -readonly [K in keyof Release]: Release[K] }[] = [];
   /** The batch that is reused if the host reuses batches; its arrays are those above. */
-  readonly #reused: { -readonly [K in keyof Batch]: Batch[K] } | undefined;
+  readonly #reused: MutableBatch | undefined;
   readonly #marked = { appends: 0, sends: 0, outputs: 0, notes: 0 };
 
   constructor(options: EffectsOptions) {
@@ -362,25 +364,22 @@ export class Effects {
 
   /** Makes a new batch. It takes the arrays that have entries; the empty ones are kept for the next batch. */
   #handOver(wakeAt: number | undefined, busy: boolean): Batch {
-    const { appends, sends, outputs, releases, notes, faults, endings } = this.#batch(wakeAt, busy);
-    if (appends.length > 0) this.#appends = [];
-    if (sends.length > 0) this.#sends = [];
-    if (outputs.length > 0) this.#outputs = [];
-    if (notes.length > 0) this.#notes = [];
-    if (faults.length > 0) this.#faults = [];
-    if (endings.length > 0) this.#endings = [];
-    if (releases.length > 0) this.#releases = [];
-    return {
-      appends: appends.length === 0 ? none : appends,
-      sends: sends.length === 0 ? none : sends,
-      outputs: outputs.length === 0 ? none : outputs,
-      notes: notes.length === 0 ? none : notes,
-      faults: faults.length === 0 ? none : faults,
-      endings: endings.length === 0 ? none : endings,
-      releases: releases.length === 0 ? none : releases,
-      wakeAt,
-      busy,
-    };
+    const batch: MutableBatch = this.#batch(wakeAt, busy);
+    if (this.#appends.length > 0) this.#appends = [];
+    else batch.appends = none;
+    if (this.#sends.length > 0) this.#sends = [];
+    else batch.sends = none;
+    if (this.#outputs.length > 0) this.#outputs = [];
+    else batch.outputs = none;
+    if (this.#notes.length > 0) this.#notes = [];
+    else batch.notes = none;
+    if (this.#faults.length > 0) this.#faults = [];
+    else batch.faults = none;
+    if (this.#endings.length > 0) this.#endings = [];
+    else batch.endings = none;
+    if (this.#releases.length > 0) this.#releases = [];
+    else batch.releases = none;
+    return batch;
   }
 
   fault(fault: Fault): void {

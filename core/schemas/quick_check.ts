@@ -117,7 +117,7 @@ class Code {
     // Objects, as all messages are, are checked inline, which saves a call for each.
     const body = def.type === "object" && (def.checks ?? []).length === 0
       ? this.#objectBody(def)
-      : `return ${this.#test(def, "v")};`;
+      : `return ${this.#testRoot(def)};`;
     // The predicate of a refinement may throw; zod decides what that means.
     const check = `(v) => { try { ${body} } catch { return false; } }`;
     const make = new Function("c", `"use strict";${this.#functions} return ${check};`);
@@ -125,6 +125,12 @@ class Code {
       each instanceof RegExp || typeof each === "function"
     );
     return Object.assign(make(this.#constants) as QuickCheck, { isBounded });
+  }
+
+  /** A default is supported only here. Within a union, it may complete what a later option would take as it is. */
+  #testRoot(def: Definition): string {
+    if (def.type !== "default" || def.checks?.length) return this.#test(def, "v");
+    return `v !== undefined && ${this.#test(inner(def, "innerType"), "v")}`;
   }
 
   /** An expression that tests whether the variable `v` fits. */

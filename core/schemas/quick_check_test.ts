@@ -146,6 +146,7 @@ Deno.test("quickCheck() leaves to zod what only zod knows", () => {
     [z.string().transform(Number), "1"],
     [z.string().trim(), "a"],
     [z.string().default("a"), undefined],
+    [z.string().optional().default("a"), undefined],
     [z.string().superRefine(() => {}), "a"],
     [z.string().refine(() => Promise.resolve(true)), "a"],
     [loud, "a"],

@@ -9,6 +9,7 @@ import {
   type SchemaNode,
 } from "../schemas/node.ts";
 import { nodeOf, resolved } from "../schemas/node_of.ts";
+import { type QuickCheck, quickCheck } from "../schemas/quick_check.ts";
 import {
   anyType,
   type Field,
@@ -33,7 +34,7 @@ export function typeOf(root: Schema<unknown>): ValueType {
   const read: ReadType = (schema) => {
     const found = known.get(schema);
     if (found !== undefined) return found;
-    const [node, parse] = [nodeOf(schema, undeclared), parserOf(schema)];
+    const [node, parse] = [nodeOf(schema, undeclared), quickParserOf(schema)];
     const later: ValueType = { kind: "lazy", resolve: () => read(schema), parse, rules: [] };
     const isFar = depth > eagerMax.depth || (depth > 0 && known.size > eagerMax.schemas);
     if (node === undeclared && depth === 0) return { ...anyType, parse };
@@ -47,6 +48,17 @@ export function typeOf(root: Schema<unknown>): ValueType {
     return type;
   };
   return read(root);
+}
+
+/** A scalar that passes the quick check is its own output. An object may still lose unknown fields. */
+function quickParserOf(schema: unknown): Parser {
+  const parse = parserOf(schema);
+  let fits: QuickCheck | undefined;
+  return (value) => {
+    if (typeof value === "object" || value === undefined) return parse(value);
+    fits ??= quickCheck(schema as Schema<unknown>);
+    return fits(value) ? { ok: true, value } : parse(value);
+  };
 }
 
 function typeOfNode(node: SchemaNode, parse: Parser, read: ReadType): ValueType {

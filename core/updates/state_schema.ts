@@ -2,7 +2,7 @@
 // again, so neither a transform nor a tighter rule changes them.
 
 import { copyData, encodeData, setProperty } from "../data/data.ts";
-import { fieldsOf } from "../data/record.ts";
+import { fieldsOf, isObject } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import type { Parser } from "../schemas/node.ts";
 import {
@@ -75,6 +75,8 @@ function rootOf(type: ValueType): Root | undefined {
 
 type Root = ObjectShape & { readonly rules: readonly Parser[] };
 
+type Change = readonly [name: string, value: unknown, stored: unknown];
+
 export class StateSchema {
   readonly defaults: Readonly<Fields>;
   readonly type: ValueType;
@@ -108,17 +110,24 @@ export class StateSchema {
    */
   changesOf(state: Fields, update: unknown, updater?: Updater): Fields {
     if (!isFields(update)) throw new TypeError("it takes an object with some fields of the state");
-    const given = filterFields(update, (name, value) => {
+    const changes: Change[] = [];
+    for (const name of Object.keys(update)) {
+      const value = update[name];
+      const stored = ownField(state, name);
       // An object may have been changed in place.
-      return value !== ownField(state, name) || (typeof value === "object" && value !== null);
-    });
+      if (value !== stored || isObject(value)) changes.push([name, value, stored]);
+    }
     const verdict = this.#root === undefined
-      ? this.#validateWithin(state, given)
-      : parseUpdate(this.#root, state, given, updater);
+      ? this.#validateWithin(state, Object.fromEntries(changes))
+      : parseUpdate(this.#root, state, changes, updater);
     if (!verdict.ok) throw new TypeError(describeIssues(verdict.issues, "durable"));
     const read = fieldsOf(verdict.value);
-    for (const [name, value] of Object.entries(given)) {
-      if (value === ownField(state, name)) continue;
+    const given: Fields = {};
+    for (const [name, value, stored] of changes) {
+      if (value === stored) {
+        setProperty(given, name, value);
+        continue;
+      }
       const isKnown = this.#names?.includes(name) ?? Object.hasOwn(read, name);
       if (reservedNames.includes(name) || (value !== undefined && !isKnown)) {
         throw new TypeError(`durable has no field ${JSON.stringify(name)}`);
@@ -148,23 +157,23 @@ export class StateSchema {
 function parseUpdate(
   root: Root,
   state: Fields,
-  given: Fields,
+  given: readonly Change[],
   updater?: Updater,
 ): Validation<unknown> {
   const { fields, rest, rules } = root;
   const parts: [string, Validation<unknown>][] = [];
-  for (const [name, value] of Object.entries(given)) {
+  for (const [name, value, before] of given) {
     const field = fields.get(name);
     const type = field?.type ?? (typeof rest === "string" ? undefined : rest.value);
     if (type === undefined) continue;
     const key = field === undefined && typeof rest !== "string" ? rest.key.parse(name) : undefined;
-    const stored = updater?.rules.skipsStoredParts === false ? undefined : ownField(state, name);
+    const stored = updater?.rules.skipsStoredParts === false ? undefined : before;
     const verdict = value === undefined
       ? completed(type, field?.parseMissing() ?? { ok: true, value })
       : parseChange(type, value, stored, () => updater?.noteSkippedTransform?.(name));
     parts.push([name, key?.ok === false ? key : verdict]);
   }
-  const changes = joined(parts, (entries): Fields => Object.fromEntries(entries));
+  const changes = joined(parts, Object.fromEntries<unknown>);
   if (!changes.ok || rules.length === 0) return changes;
   return applyRules(rules, { ok: true, value: defined({ ...state, ...changes.value }) });
 }

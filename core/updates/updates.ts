@@ -170,7 +170,7 @@ class StateUpdates implements Updates {
   }
 
   recorded(state: unknown): unknown {
-    if (!isFields(state) || !this.hasImplied(state)) return state;
+    if (!this.hasImplied(state) || !isFields(state)) return state;
     const fields = { ...state, ...this.#nested.recordedIn(state) };
     return filterFields(fields, (name) => !this.#implied.get(state)?.has(name));
   }

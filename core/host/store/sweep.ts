@@ -109,8 +109,10 @@ export class Sweep {
 
   /** The store must outlast a restart from the beginning of an upgrade, since only it says that one is under way. */
   get #needsNaming(): boolean {
-    const { snapshot: { naming }, isBlank, versions: { oldest, newest } } = this.#data;
-    return naming === "none" && !isBlank && (oldest < newest || this.isUpgrading);
+    const data = this.#data;
+    const { oldest, newest } = data.versions;
+    return (oldest < newest || this.isUpgrading) && data.snapshot.naming === "none" &&
+      !data.isBlank;
   }
 
   get #isComparing(): boolean {
