@@ -198,11 +198,15 @@ export function isWithinDepth(value: unknown, depthMax: number): boolean {
  * @throws {RangeError} if it is nested deeper than {@linkcode dataDepthMax}.
  */
 export function parseJson(text: string): Json {
-  const value = readJson(text);
+  return checkedJson(readJson(text));
+}
+
+/** Like {@linkcode copyJson}, for a result of `JSON.parse` or {@linkcode toJsonValue} that nothing else has. */
+export function checkedJson(value: unknown): Json {
   return (isPlainJson(value, 0) ? value : copyJson(value)) as Json;
 }
 
-/** Whether {@linkcode copyJson} would return an equal value for this result of JSON.parse. */
+/** Whether {@linkcode copyJson} would return an equal value for such a result. */
 function isPlainJson(value: unknown, depth: number): boolean {
   if (typeof value === "number") return isPlainNumber(value);
   if (typeof value !== "object" || value === null) return true;

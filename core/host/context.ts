@@ -300,19 +300,20 @@ export class RecordingContext implements HostingContext, Step {
     this.#requireWritable("update");
     const updates = this.instance.definition["~updates"];
     if (updates === undefined) throw new TypeError("Cannot update: durable is not a schema");
-    this.#append(updates.recordOf(this.#durable, fields, this.instance));
+    this.#append(updates.recordOf(this.#durable, fields, this.instance), true);
   }
 
   get #durable(): unknown {
     return fieldsOf(this.scope?.entity ?? this.instance.state).durable;
   }
 
-  #append(record: unknown): void {
+  #append(record: unknown, isUpdate = false): void {
     const key = this.scope?.key;
     this.#effects.append(
       this.instance,
       key === undefined ? record : entityRecordOf(this, key, record),
       this.scope?.entity?.durable,
+      isUpdate,
     );
     this.instance.definition["~updates"]?.markComplete(this.#durable);
   }

@@ -4,7 +4,7 @@
 import type { AnyMessage } from "../contract/agent.ts";
 import type { SubscriberTable } from "./subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
-import { copyJson, type Json } from "../data/data.ts";
+import { checkedJson, copyJson, type Json } from "../data/data.ts";
 import { roughLength, roughLengthSafe, validateMessageBytes } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
@@ -503,14 +503,17 @@ export class Effects {
     this.note(from, "mail.unrouted", { route });
   }
 
-  /** @param initial The state that the handler has got for its entity. */
-  append(instance: AgentInstance, record: unknown, initial?: unknown): void {
+  /**
+   * @param initial The state that the handler has got for its entity.
+   * @param isUpdate Whether `ctx.update` has made the record, which is then a copy, and fits its schema.
+   */
+  append(instance: AgentInstance, record: unknown, initial?: unknown, isUpdate = false): void {
     if (instance.definition.record === undefined) {
       throw new TypeError(
         `Cannot append: agent type ${instance.definition.type} declares no record`,
       );
     }
-    const copy = copyJson(record);
+    const copy = isUpdate ? checkedJson(record) : copyJson(record);
     // Serialized before the schema and `apply` get the copy, since they may keep parts of it and change them later.
     const text = JSON.stringify(copy);
     if (isLedgerRecord(text)) {
@@ -518,7 +521,7 @@ export class Effects {
     }
     let read: unknown;
     try {
-      read = instance.readRecord(copy);
+      read = isUpdate && !this.checks ? copy : instance.readRecord(copy);
     } catch (error) {
       throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
     }

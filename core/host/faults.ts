@@ -1,5 +1,6 @@
 // What becomes of an agent whose handler has thrown, and who is told.
 
+import { warnsOfUnknownFields } from "./unknown_fields.ts";
 import { Interruption } from "../contract/time_limit.ts";
 import type { Fault } from "../messages/envelope.ts";
 import { roleOf } from "../grid/parts.ts";
@@ -70,7 +71,7 @@ export function takeFault(
   const { instance, from, asked, scope } = context;
   const { durable, definition } = instance;
   // The note of an unknown field may be among those of the handler, which are taken back.
-  instance.hasNotedUnknownField = false;
+  instance.seeksUnknownField = warnsOfUnknownFields(instance.definition);
   const isOwnWork = scope?.work !== undefined || from === instance.entry.id;
   if (isOwnWork && instance.ownData?.store.awaitsSalvage && isStoreError(error)) {
     // No sender would repeat this step, so the agent waits for the salvage.

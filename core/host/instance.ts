@@ -50,6 +50,7 @@ import { memoryDataOf } from "./state/memory_data.ts";
 import { MapStores } from "./store/map_store.ts";
 import { Tap } from "./transfer/tap.ts";
 import { type SearchBudget, StorableCheck } from "../data/storable.ts";
+import { warnsOfUnknownFields } from "./unknown_fields.ts";
 import { Intakes } from "./intake.ts";
 import type { ActivityEvent } from "../contract/activity.ts";
 import { resultType } from "../messages/inspection.ts";
@@ -120,8 +121,8 @@ export class AgentInstance {
   state: object = {};
   /** Whether a record was applied since {@linkcode requireStorable}. */
   hasApplied = false;
-  /** Whether the box was told of a field that no schema names; see unknown_fields.ts. */
-  hasNotedUnknownField = false;
+  /** Whether the box has yet to be told of a field that no schema names; see unknown_fields.ts. */
+  seeksUnknownField: boolean;
   #hasNotedSkippedTransform = false;
   readonly storage: Storage | undefined;
   /** The store of its entities and its ledger; undefined while it has neither. */
@@ -164,6 +165,7 @@ export class AgentInstance {
     this.definition = definition;
     this.attrs = attrsOf(entry, definition);
     this.random = random;
+    this.seeksUnknownField = warnsOfUnknownFields(definition);
     this.#quick = definition["~quick"] ?? new QuickChecks();
     this.intakes = new Intakes(definition, this.#quick, this);
   }

@@ -118,7 +118,7 @@ export interface Step {
     requireOwn(message: AnyMessage): void;
     /** A record as its schema gives it to `apply`. */
     readRecord(record: unknown): unknown;
-    hasNotedUnknownField: boolean;
+    seeksUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;
   };

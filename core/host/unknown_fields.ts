@@ -51,12 +51,12 @@ export function noteUnknownField(
   spared: readonly string[] = ownFields,
 ): void {
   const { instance } = step;
-  if (instance.hasNotedUnknownField || !warnsOfUnknownFields(instance.definition)) return;
+  if (!instance.seeksUnknownField) return;
   if (!step.isClient(peer) && step.declaredBy(peer)?.type !== gatewayType) return;
   const { type } = message;
   const known = dropFromMessage(instance.definition.protocol[type], message, spared);
   if (known === message) return;
-  instance.hasNotedUnknownField = true;
+  instance.seeksUnknownField = false;
   const field = issuePath({ message: "", path: firstDropped(message, known) });
   step.note(unknownFieldEvent, { type, field: field.slice(0, pathLengthMax) });
 }

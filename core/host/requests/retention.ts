@@ -106,18 +106,28 @@ function latestAt({ sessions: { latest } }: AnswerTable, confirmed: number | und
   ];
 }
 
-/** Corrects the dates of a table if the time of day has jumped, so that they hold after a restart and on other boxes. */
-function redate(step: Step, table: AnswerTable, kind: Rotated, confirmed: number): void {
+/**
+ * Corrects the dates of a table if the time of day has jumped, so that they hold after a restart and on other boxes.
+ * Returns the age of its recent generation, if it has one.
+ */
+function redate(
+  step: Step,
+  table: AnswerTable,
+  kind: Rotated,
+  confirmed: number | undefined,
+): number | undefined {
   const before = table[kind].since;
-  if (before === null) return;
+  if (before === null) return undefined;
   const ageMs = ageOf(step, kind, before, confirmed);
+  if (confirmed === undefined) return ageMs;
   const since = Math.ceil(confirmed - ageMs);
   const latest = kind === "keys" ? table.sessions.latest : latestAt(table, confirmed);
-  if (Math.abs(since - before) < jumpMsMin && latest === table.sessions.latest) return;
+  if (Math.abs(since - before) < jumpMsMin && latest === table.sessions.latest) return ageMs;
   step.appendToLedger(
     kind === "keys" ? ["redated", kind, since] : ["redated", kind, since, latest],
   );
   setAge(step, kind, since, ageMs);
+  return ageMs;
 }
 
 /** Begins a new generation if the recent one is old or full. */
@@ -126,15 +136,15 @@ function rotateIfDue(step: Step, kind: Rotated, tag: RequestTag | undefined): vo
   const wallNow = Math.floor(step.wallNow);
   const at = tag?.[1] ?? wallNow;
   const confirmed = confirmedBy(at, wallNow);
-  if (table !== undefined && confirmed !== undefined) {
-    for (const each of rotated) redate(step, table, each, confirmed);
-  }
-  const before = table?.[kind].since ?? null;
-  const isDue = before === null || ageOf(step, kind, before, confirmed) >= requestLimits.keepMs ||
+  const ageMs = table && {
+    keys: redate(step, table, "keys", confirmed),
+    sessions: redate(step, table, "sessions", confirmed),
+  }[kind];
+  const isDue = ageMs === undefined || ageMs >= requestLimits.keepMs ||
     (kind === "sessions" && (table?.sessions.weight ?? 0) >= requestLimits.weight);
   if (!isDue) return;
   // In doubt the later time, so that the generation does not end early. But the end of the first one forgets nothing.
-  const since = confirmed ?? (before === null ? Math.min(at, wallNow) : Math.max(at, wallNow));
+  const since = confirmed ?? (ageMs === undefined ? Math.min(at, wallNow) : Math.max(at, wallNow));
   step.appendToLedger(["rotate", kind, since]);
   setAge(step, kind, since, 0);
 }
@@ -150,9 +160,7 @@ export function expireAnswers(step: Step, at: number): void {
   const confirmed = confirmedBy(at, Math.floor(step.wallNow));
   if (table === undefined || confirmed === undefined) return;
   for (const kind of rotated) {
-    redate(step, table, kind, confirmed);
-    const before = table[kind].since;
-    const ageMs = before === null ? 0 : ageOf(step, kind, before, confirmed);
+    const ageMs = redate(step, table, kind, confirmed) ?? 0;
     if (ageMs < keepMs) continue;
     // A generation takes entries for `keepMs`, and the next one counts from then. After twice that, it has expired too.
     const areBothOver = ageMs >= 2 * keepMs;

@@ -497,7 +497,7 @@ export class EntityCache {
     this.#size += Number(exists) - Number(entry.exists);
     entry.exists = exists;
     this.#observer.changed?.(entry.key);
-    this.#observer.recentIndex?.note(entry.key);
+    this.#observer.recentIndex?.note(entry.key, true);
   }
 
   #resize(entry: Entry, length: number): void {

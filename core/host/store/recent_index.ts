@@ -40,8 +40,8 @@ export class RecentIndex {
   }
 
   /** An entity has changed, or its row has been written. */
-  note(key: string): void {
-    if (this.#entities.isUnwritten(key)) return void this.#changed.add(key);
+  note(key: string, isUnwritten: boolean = this.#entities.isUnwritten(key)): void {
+    if (isUnwritten) return void this.#changed.add(key);
     this.#changed.delete(key);
     this.#replace(rowKeyOf(key), undefined);
   }
