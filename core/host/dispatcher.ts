@@ -62,7 +62,7 @@ export class Dispatcher {
   /** The agent whose handler runs, or ran last. */
   actingAgent: AgentInstance | undefined;
   readonly #agents = new Map<AgentId, Hosted>();
-  /** The agents whose agendas wait for {@linkcode settle}. */
+  /** The agents whose agendas may have news for {@linkcode settle}. */
   readonly #unsettled = new Set<RecordingContext>();
   /** The last agent looked up: many hosts have only one agent. */
   #last: AgentId | undefined;
@@ -264,12 +264,14 @@ export class Dispatcher {
   /** Takes up the pending work that handlers have changed since the last call. Returns whether they have changed any. */
   settle(): boolean {
     if (this.#unsettled.size === 0) return false;
+    let hasNews = false;
     for (const context of this.#unsettled) {
-      if (this.#running(context.self) !== context) continue;
+      if (this.#running(context.self) !== context || !context.instance.agenda?.hasNews) continue;
+      hasNews = true;
       this.#run(context, context.self, settleWork as Handler, context, undefined);
     }
     this.#unsettled.clear();
-    return true;
+    return hasNews;
   }
 
   // Runs one handler. If it throws, its requests are taken back and the agent waits to be rebuilt. Most handlers are
@@ -313,7 +315,8 @@ export class Dispatcher {
     }
     this.reads += instance.reads - reads;
     if (refuse !== undefined) return this.#run(context, context.from, refuse, context, undefined);
-    if (instance.status === "running" && instance.agenda?.follow(context)) {
+    if (instance.status === "running" && instance.agenda !== undefined) {
+      instance.agenda.follow(context);
       this.#unsettled.add(context);
     }
     this.#effects.tracing.current = undefined;

@@ -440,11 +440,7 @@ export class AgentInstance {
     return isNumbered;
   }
 
-  /**
-   * A record as its schema reads it.
-   *
-   * @throws {TypeError} if the schema refuses it.
-   */
+  /** @throws {TypeError} if the schema of records refuses it. */
   readRecord(record: unknown): unknown {
     return readRecord(this.definition, this.#quick, record);
   }

@@ -108,12 +108,15 @@ export class Agenda implements WorkAgenda {
     }
   }
 
-  /** Follows what a handler has changed in the ledger. Returns whether {@linkcode settle} has anything to do. */
-  follow(step: Step): boolean {
-    if (this.#touched.size > 0) {
-      this.#followChanges(step);
-      this.#hasNews = true;
-    }
+  /** Follows what a handler has changed in the ledger. */
+  follow(step: Step): void {
+    if (this.#touched.size === 0) return;
+    this.#followChanges(step);
+    this.#hasNews = true;
+  }
+
+  /** Whether {@linkcode settle} has anything to do. */
+  get hasNews(): boolean {
     return this.#hasNews || (!this.#isSweepSet && this.#sweep?.hasMore === true);
   }
 
