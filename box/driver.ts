@@ -141,7 +141,7 @@ export class Driver {
     const failed = (error: unknown) => this.#fail(error);
     this.#monitor = new DiskMonitor({ journal, condition: host.disk, note: options.note, failed });
     host.unsynced.release(0);
-    const budgetClock = clock === systemClock ? { ...clock, runDelayMs: measureRunDelay() } : clock;
+    const budgetClock = clock === systemClock ? { ...clock, ...measureRunDelay() } : clock;
     host.limitBy(
       this.#budget = new Budget(budgetClock, {
         isDiskBehind: (writers) => this.isDiskBehind(writers),

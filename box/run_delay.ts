@@ -1,6 +1,8 @@
 // Measures how long this thread was ready to run but had no processor. Processor time would not do in its place: a handler
 // that blocks uses none, and yet holds up its box.
 
+import type { BudgetClock } from "../core/host/budget.ts";
+
 /** Over a longer time, even a quiet machine adds up delays that say nothing about the present. */
 const intervalMsMax = 1000;
 
@@ -16,12 +18,26 @@ function totalMs(): number {
   }
 }
 
-/** Returns a function that gives the run delay since its last call, in milliseconds, or 0 if that is unknown. */
-export function measureRunDelay(): (now: number) => number {
+/** Returns a function that gives the run delay since its last call, which is 0 if unknown, and the time since then. */
+function sampler(): (now: number) => { delayMs: number; elapsedMs: number } {
   let last = { at: -Infinity, ms: NaN };
   return (now) => {
     const before = last;
     last = { at: now, ms: totalMs() };
-    return now - before.at <= intervalMsMax && last.ms > before.ms ? last.ms - before.ms : 0;
+    const elapsedMs = now - before.at;
+    const isKnown = elapsedMs <= intervalMsMax && last.ms > before.ms;
+    return { delayMs: isKnown ? last.ms - before.ms : 0, elapsedMs };
+  };
+}
+
+export function measureRunDelay(): Pick<BudgetClock, "runDelayMs" | "runDelayShare"> {
+  const forRefunds = sampler();
+  const forShares = sampler();
+  return {
+    runDelayMs: (now) => forRefunds(now).delayMs,
+    runDelayShare(now): number {
+      const { delayMs, elapsedMs } = forShares(now);
+      return delayMs / elapsedMs;
+    },
   };
 }

@@ -18,6 +18,9 @@ export const refundMsMax = 64;
 /** A backlog that lasts this long is no mere burst. */
 const saturatedMs = 60;
 
+/** A box that runs agents is starved if it has waited for a processor during this share of a sample. */
+const starvation = { share: 2 / 3, sampleMs: 50 };
+
 /** About how many characters of mail a box encodes and writes in a millisecond. */
 const charactersPerMs = 100_000;
 
@@ -26,6 +29,8 @@ export interface BudgetClock {
   now(): number;
   /** How long the thread has waited for a processor since the last call. It is asked only when time has run out. */
   runDelayMs?(now: number): number;
+  /** The share of the time since the last call in which the thread has waited for a processor. */
+  runDelayShare?(now: number): number;
 }
 
 /** The budget of a box, which its host shares with the hosts of its executors. @internal */
@@ -36,6 +41,7 @@ export class Budget {
   #refundedMs = 0;
   /** When the box last had to wait long for a processor. */
   #starvedAt = -Infinity;
+  #sampledAt = -Infinity;
   /** When the current step first asked for time. A step of the protocols alone never reads the clock. */
   #begunAt: number | undefined;
   #endsAt = 0;
@@ -98,7 +104,6 @@ export class Budget {
     this.#leftMs += ms;
     this.#endsAt += ms;
     this.#isStepOver = now >= this.#endsAt;
-    if (this.#refundedMs >= refundMsMax / 2) this.#starvedAt = now;
   }
 
   /** Counts the time that mail of this length will take after the step. Short mail is not worth counting. */
@@ -121,6 +126,9 @@ export class Budget {
     this.#leftMs -= now - this.#begunAt;
     if (this.#leftMs - this.#refundedMs < -budgetMs) this.#overrunAt = now;
     this.#begunAt = undefined;
+    if (now < this.#sampledAt + starvation.sampleMs) return;
+    this.#sampledAt = now;
+    if ((this.#clock.runDelayShare?.(now) ?? 0) >= starvation.share) this.#starvedAt = now;
   }
 
   /** The box has served its sockets and its disk. */

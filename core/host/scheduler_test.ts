@@ -86,3 +86,15 @@ Deno.test("waiting for a processor shrinks no batch, until the box must serve it
   assertEquals(batchesWith(3), [budgetMs, budgetMs]);
   assertEquals(batchesWith((budgetMs + refundMsMax) / 2), [2, 2]);
 });
+
+Deno.test("a box that mostly waits for a processor is saturated, though its handlers are quick", () => {
+  function isSaturatedAt(share) {
+    const { host } = start();
+    const budget = new Budget({ now: () => 0, runDelayShare: () => share });
+    host.limitBy(budget);
+    host.step(0, [go("a")]);
+    return [budget.isSaturated(0), budget.isSaturated(1000)];
+  }
+  assertEquals(isSaturatedAt(0.5), [false, false]);
+  assertEquals(isSaturatedAt(0.8), [true, false]);
+});
