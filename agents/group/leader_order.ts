@@ -2,7 +2,11 @@
 // order only decides who tries first. Any member can still be elected, so safety does not depend on anything here.
 
 import type { AgentId } from "../../core/id.ts";
+import { drainExecutor } from "./drain.ts";
 import { applicationOf, isMember, type Step } from "./step.ts";
+
+/** Boxes that are started together come up within this time. A later one claims its agents itself. */
+const startupMs = 2000;
 
 /** Whether this replica should be the one to replace the current leader; undefined if the group has no order. */
 export function isNextLeader(step: Step): boolean | undefined {
@@ -30,15 +34,18 @@ export function successorsOf(step: Step): AgentId[] {
 
 /**
  * Runs after each handler. A new group's first leader is its first founder, which hands over to the preferred leader
- * before the agent has run. It tries that once, and only if it has heard that replica.
+ * as soon as it hears that replica, mostly before the agent has run. It tries that once, and only during the startup.
  */
 export function handOverNewGroup(step: Step): void {
   const { state, ctx, machine, consensus } = step;
   const preferred = state.leaderOrder?.[0];
   if (preferred === undefined || preferred === ctx.self || !consensus.leads(step)) return;
-  if (state.awaitsPreferredUntil !== undefined || state.follower?.told) return;
-  if (machine.journal?.agreed(applicationOf(step).state) !== undefined) return;
+  if (state.awaitsPreferredUntil !== undefined) return;
+  const hasRun = machine.journal?.agreed(applicationOf(step).state) !== undefined;
+  if (!hasRun) state.startupEndsAt = ctx.now + startupMs;
+  if (ctx.now >= (state.startupEndsAt ?? 0)) return;
   if (state.versions.codes.get(preferred)?.isUnfit !== false || !isMember(step, preferred)) return;
+  if (hasRun && !drainExecutor(step, preferred)) return;
   state.awaitsPreferredUntil = ctx.now + ctx.attrs.viewChangeMs;
   consensus.handOver(step, preferred);
 }

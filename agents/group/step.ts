@@ -153,6 +153,8 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   drain?: { readonly since: number; isDone: boolean };
   /** The replicas in the order in which they should lead, if the group has one. */
   leaderOrder?: readonly AgentId[] | undefined;
+  /** Only at the first leader of a group: until when it hands over to a preferred leader that comes up. */
+  startupEndsAt?: number;
   /** Set once this replica has handed a new group to its preferred leader: until when it waits for that one to lead. */
   awaitsPreferredUntil?: number;
 

@@ -41,15 +41,17 @@ for (const consensus of ["vr", "paxos"]) {
     }
   }
 
-  Deno.test(`${consensus}: agents do not wait for a preferred box that starts late`, () => {
-    const world = worldOf(grids.agents);
-    world.start(a, b);
-    world.runFor(600);
-    assertEquals(loadsIn(world), [4, 2, 0]);
-    world.start(c);
-    world.runFor(12_500);
-    assertEquals(loadsIn(world), [2, 2, 2]);
-  });
+  for (const [lateMs, claimMs] of [[600, 1000], [3000, 12_500]]) {
+    Deno.test(`${consensus}: agents do not wait for a preferred box that starts ${lateMs} ms late`, () => {
+      const world = worldOf(grids.agents);
+      world.start(a, b);
+      world.runFor(lateMs);
+      assertEquals(loadsIn(world), [4, 2, 0]);
+      world.start(c);
+      world.runFor(claimMs);
+      assertEquals(loadsIn(world), [2, 2, 2]);
+    });
+  }
 
   Deno.test(`${consensus}: with copies, several boxes take the shards of a lost one`, () => {
     const shard = { by: "key", into: 20, copies: 3 };
