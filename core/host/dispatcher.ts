@@ -87,6 +87,10 @@ export class Dispatcher {
     return this.#agents;
   }
 
+  get isSettled(): boolean {
+    return !this.#unsettled.values().some(({ instance }) => instance.agenda?.hasNews);
+  }
+
   add(instance: AgentInstance): RecordingContext {
     const context = new RecordingContext(instance, this.#effects, this.#queue);
     const priority = priorityOf(context.self, instance.definition);
@@ -261,17 +265,14 @@ export class Dispatcher {
     }
   }
 
-  /** Takes up the pending work that handlers have changed since the last call. Returns whether they have changed any. */
-  settle(): boolean {
-    if (this.#unsettled.size === 0) return false;
-    let hasNews = false;
+  /** Takes up the pending work that handlers have changed since the last call. */
+  settle(): void {
+    if (this.#unsettled.size === 0) return;
     for (const context of this.#unsettled) {
       if (this.#running(context.self) !== context || !context.instance.agenda?.hasNews) continue;
-      hasNews = true;
       this.#run(context, context.self, settleWork as Handler, context, undefined);
     }
     this.#unsettled.clear();
-    return hasNews;
   }
 
   // Runs one handler. If it throws, its requests are taken back and the agent waits to be rebuilt. Most handlers are

@@ -146,13 +146,13 @@ export class Host {
     return this.#scheduler.deliver(mail);
   }
 
-  /**
-   * With `outerBudget`, steps with inputs leave their pending work to this step, so that it is taken up once for each
-   * commit. Undefined if they have left none.
-   *
-   * @internal
-   */
-  settle(now: number): Batch | undefined {
+  /** False if steps have left pending work to {@linkcode settle}: see `HostOptions.defersWork`. @internal */
+  get isSettled(): boolean {
+    return this.#dispatcher.isSettled;
+  }
+
+  /** A step that only takes up pending work. @internal */
+  settle(now: number): Batch {
     this.#begin(now);
     return this.#scheduler.settle();
   }

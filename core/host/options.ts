@@ -116,6 +116,8 @@ export interface HostOptions {
    * @internal
    */
   readonly outerBudget?: Budget | undefined;
+  /** Whether steps with inputs leave pending work to `Host.settle`, which an executor calls once for each commit. @internal */
+  readonly defersWork?: boolean;
   /** How many messages may wait inside the host; default 100,000. Further ones are dropped and counted. */
   readonly queueMax?: number;
   /**

@@ -22,6 +22,7 @@ export class Scheduler {
   readonly #itemsMax: number;
   readonly #queueMax: number;
   readonly #outerBudget: Budget | undefined;
+  readonly #defersWork: boolean;
   /** The agents that are behind, in the order of their turns. */
   readonly #backlogs = new Map<Hosted, Backlog>();
   /** The backlog that has its turn in this step. */
@@ -32,10 +33,12 @@ export class Scheduler {
   constructor(parts: HostParts, dispatcher: Dispatcher) {
     this.#parts = parts;
     this.#dispatcher = dispatcher;
-    const { stepMailMax = 1024, queueMax = 100_000, outerBudget } = parts.options();
+    const { stepMailMax = 1024, queueMax = 100_000, outerBudget, defersWork = false } = parts
+      .options();
     this.#itemsMax = stepMailMax;
     this.#queueMax = queueMax;
     this.#outerBudget = outerBudget;
+    this.#defersWork = defersWork;
   }
 
   /** How much work waits for a step. */
@@ -63,7 +66,7 @@ export class Scheduler {
   step(inputs: readonly Input[]): Batch {
     if (this.#outerBudget !== undefined) return this.#stepWithin(this.#outerBudget, inputs);
     for (const input of inputs) this.enqueue(input);
-    return this.#work(this.#itemsMax);
+    return this.#work(this.#itemsMax, inputs.length > 0);
   }
 
   /** Like a step with only this message, which skips the queue if nothing is ahead of it. */
@@ -76,17 +79,17 @@ export class Scheduler {
       (dueAt !== undefined && dueAt <= effects.now)
     ) return this.step([mail]);
     this.#dispatcher.deliver(mail.envelope);
-    this.#dispatcher.settle();
     // No timer was due before, and timers armed since are for a later step.
-    return queue.size === 0 ? effects.finish(false) : this.#work(this.#itemsMax - 1);
+    if (queue.size > 0) return this.#work(this.#itemsMax - 1, true);
+    this.#settleAfter(true);
+    return effects.finish(false);
   }
 
   /** See `Host.settle`. */
-  settle(): Batch | undefined {
+  settle(): Batch {
     const { queue, waiting, effects } = this.#parts;
-    return this.#dispatcher.settle()
-      ? effects.finish(queue.size > 0 || waiting.isReady)
-      : undefined;
+    this.#dispatcher.settle();
+    return effects.finish(queue.size > 0 || waiting.isReady);
   }
 
   /** Puts the backlog of an agent that is about to be replaced at the front of the queue, for its successor. */
@@ -101,7 +104,7 @@ export class Scheduler {
     for (const item of items) queue.push(item);
   }
 
-  #work(itemsMax: number): Batch {
+  #work(itemsMax: number, hasInputs: boolean): Batch {
     const { queue, waiting, effects, effects: { timers, budget, now } } = this.#parts;
     const dispatcher = this.#dispatcher;
     const { sequence } = timers;
@@ -126,7 +129,7 @@ export class Scheduler {
       }
       left--;
     }
-    dispatcher.settle();
+    this.#settleAfter(hasInputs);
     budget?.endStep();
     const hasWork = (this.#backlogs.size > 0 && this.#reviewBacklogs()) || waiting.isReady;
     budget?.noteBacklog(hasWork, now);
@@ -154,10 +157,15 @@ export class Scheduler {
         if (item !== undefined) this.#dispatcher.take(item);
       }
     }
-    if (inputs.length === 0) this.#dispatcher.settle();
+    this.#settleAfter(inputs.length > 0);
     const isBusy = queue.size > 0 || waiting.isReady;
     this.#owesMail = isBusy && (inputs.length === 0 ? firesTimers : this.#owesMail);
     return effects.finish(isBusy);
+  }
+
+  /** Timers never wait for a commit, or only one round of due alarms would fire for each. */
+  #settleAfter(hasInputs: boolean): void {
+    if (!hasInputs || !this.#defersWork) this.#dispatcher.settle();
   }
 
   #fire(timer: Timer): void {

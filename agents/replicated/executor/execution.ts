@@ -13,7 +13,7 @@ import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import { internalsOf, passTo } from "../../../core/host/context.ts";
 import type { Batch, Fault, Outgoing } from "../../../core/messages/envelope.ts";
 import { isOn } from "../../../core/grid/grid.ts";
-import { faultsMax, faultWindowMs } from "../../../core/host/host.ts";
+import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
 import { waitingMailMax } from "../../../core/host/waiting_mail.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
@@ -261,11 +261,8 @@ export function commitHeld(step: ExecutorStep): void {
   if (state.gathers) ctx.clearTimer("commit");
   state.gathers = false;
   if (state.committing !== undefined) return;
-  if (state.phase.status === "acting") {
-    if (!hasData(step)) return;
-    state.wallNow = ctx.wallNow;
-    const batch = state.phase.host.settle(ctx.now);
-    if (batch !== undefined) return hasData(step) ? holdUntilCommitted(step, batch) : undefined;
+  if (state.phase.status === "acting" && !state.phase.host.isSettled) {
+    return settleWork(step, state.phase.host);
   }
   // A commit serves many requests, so it belongs to none of their traces.
   internalsOf(ctx).tracing.enter(undefined);
@@ -285,6 +282,14 @@ export function commitHeld(step: ExecutorStep): void {
   if (records.length === 0) confirmByLease(step);
   else submitToGroup(step, append);
   state.committing = { request: state.request, term, steps };
+}
+
+/** Takes up the pending work of all held steps, so that their attempts start with their commit. */
+function settleWork(step: ExecutorStep, host: Host): void {
+  if (!hasData(step)) return;
+  step.state.wallNow = step.ctx.wallNow;
+  const batch = host.settle(step.ctx.now);
+  if (hasData(step)) holdUntilCommitted(step, batch);
 }
 
 /** Asks the replica on this box for the term. It most likely leads, and has a lease. */

@@ -67,6 +67,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     holdsWork: internalsOf(ctx).holdsWork,
     acting: internalsOf(ctx).acting?.inner?.(),
     outerBudget: internalsOf(ctx).budget,
+    defersWork: true,
     subscriberTables: state.subscriberTables,
     spans,
     needsCopies: true,
