@@ -42,14 +42,11 @@ export class LocalAttempt implements RunningAttempt {
   }
 
   /** Resolves when the code has ended and its events have left. It never rejects. */
-  async run(code: ActivityCode = {}): Promise<Outcome> {
+  run(code: ActivityCode = {}): Promise<Outcome> {
     const { catcher, start } = this.#options;
     const run = () => catchingStrays(catcher, () => this.#outcomeOf(code));
     if (start.trace !== undefined) this.#span = new AttemptSpan(start);
-    const outcome = await (this.#span?.run(run) ?? run());
-    if (this.#channel !== undefined) await this.#channel.finish();
-    this.#isOver = true;
-    return outcome;
+    return this.#span?.run(run) ?? run();
   }
 
   takeReply(reply: ActivityReply): void {
@@ -86,6 +83,9 @@ export class LocalAttempt implements RunningAttempt {
       return outcomeOfResult(await code[name]?.(input, context), agent, name);
     } catch (error) {
       return outcomeOfThrow(error, agent, this.#options.start, redact);
+    } finally {
+      if (this.#channel !== undefined) await this.#channel.finish();
+      this.#isOver = true;
     }
   }
 

@@ -136,7 +136,7 @@ export type ActivityStart = {
   readonly type: "start";
   /** Names the activity; it is also its idempotency key. */
   readonly id: string;
-  /** Tells this start from all others of the activity. */
+  /** Tells this start from all others of the activity. A driver carries out a repeated one only once. */
   readonly run: number;
   readonly name: string;
   /** The output of its schema, which is JSON unless that converts it. */
@@ -152,10 +152,6 @@ export type ActivityStart = {
   /** Whether the host wants the `verbatim` text of an error. */
   readonly wantsVerbatim?: true;
 };
-
-/** The same for all commands to start one attempt. A driver carries out only the first. */
-export const nameOfStart = ({ id, attempt, run }: ActivityStart): string =>
-  `${id} ${attempt} ${run}`;
 
 /** What a host asks of the driver that runs activities. A cancelled attempt need not report anything. */
 export type ActivityOutput =

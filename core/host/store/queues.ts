@@ -43,10 +43,9 @@ export const nameInRuleCounter = (counter: string): string | undefined =>
 
 export function countersOf(work: Work): string[] {
   const { error, isHeld, isGivenUp, queue } = work;
-  const counters = [
-    ...error === undefined || isGivenUp ? [] : [failingCounter],
-    ...isHeld ? [heldCounter] : [],
-  ];
+  const counters: string[] = [];
+  if (error !== undefined && !isGivenUp) counters.push(failingCounter);
+  if (isHeld) counters.push(heldCounter);
   if (queue !== undefined && work.kind === "activity") {
     counters.push(ruleCounter(work.name, queue.rule, queueOf(work)));
   }
