@@ -502,18 +502,19 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   leaveEntity(result: unknown): void {
-    const { instance } = this;
+    const { instance, scope } = this;
+    const durable = scope?.entity?.durable;
     // The request that it serves is recorded next, and that cannot be taken back.
     if (result !== undefined) refusePromise(result);
-    if (this.scope?.isChanged) instance.requireLoadable(this.#durable);
-    if (this.scope?.isChanged && instance.definition.index) {
-      const fields = indexFieldsOf(instance.definition, this.scope.entity?.durable, this.key);
-      if (this.scope.claims) requireUnique(this, this.scope.claims, fields);
+    if (scope?.isChanged) instance.requireLoadable(durable);
+    if (scope?.isChanged && instance.definition.index) {
+      const fields = indexFieldsOf(instance.definition, durable, scope.key);
+      if (scope.claims) requireUnique(this, scope.claims, fields);
     }
-    if (this.scope?.orphans !== undefined) failOrphans(this);
+    if (scope?.orphans !== undefined) failOrphans(this);
     this.#effects.requireLength();
     if (!instance.hasApplied || !this.checks) return;
-    instance.requireStorable(checkingBudget, new Map([[this.key, this.scope?.entity?.durable]]));
+    instance.requireStorable(checkingBudget, new Map([[this.key, durable]]));
   }
 
   verify(result: unknown): void {

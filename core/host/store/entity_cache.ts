@@ -525,7 +525,7 @@ export class EntityCache {
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);
-    this.#observer.recentIndex?.note(entry.key);
+    this.#observer.recentIndex?.note(entry.key, this.#changed.get(rowKey) !== undefined);
   }
 
   #index(entry: Entry, isFlushing: boolean, isChanged = false): void {
