@@ -4,7 +4,7 @@
 // The digest is a sum over all values, each mixed with the path that leads to it. So it ignores the order of the keys
 // of an object, a Map or a Set: `upgrade` and `durable` may well list the same fields in another order.
 
-import { dataDepthMax } from "./data.ts";
+import { dataDepthMax, isPlainObject } from "./data.ts";
 
 /** The progress of a digest. The data must not change until it is complete. */
 export interface Digest {
@@ -16,8 +16,6 @@ export interface Digest {
   readonly open: Open[];
   /** Set for data that is nested too deep, as cyclic data is. All such data counts as equal. */
   isTooDeep?: true;
-  /** Whether the digest never pauses. Lists and objects are then read by recursion, which is faster than `open`. */
-  readonly isAtOnce: boolean;
 }
 
 type Open =
@@ -39,8 +37,8 @@ const pieceLength = 4096;
 const tags = { list: 1, object: 2, map: 3, set: 4, bytes: 5, text: 6, number: 7, other: 8 };
 
 /** Begins a digest. */
-export function beginDigest(data: unknown, depth = 0, isAtOnce = false): Digest {
-  const digest: Digest = { sum: 0, cost: 0, open: [], isAtOnce };
+export function beginDigest(data: unknown, depth = 0): Digest {
+  const digest: Digest = { sum: 0, cost: 0, open: [] };
   add(digest, data, 0, depth);
   return digest;
 }
@@ -59,9 +57,49 @@ export function continueDigest(digest: Digest, cost: number): boolean {
 
 /** The digest of some data, at once. */
 export function digestOf(data: unknown, depth = 0): number {
-  const digest = beginDigest(data, depth, true);
+  const sum = sumOfJson(data, 0, depth);
+  if (!Number.isNaN(sum)) return sum >>> 0;
+  const digest = beginDigest(data, depth);
   continueDigest(digest, Infinity);
-  return digest.isTooDeep ? 0 : digest.sum;
+  return digest.sum;
+}
+
+/** The digest of a Map with this one entry. Undefined unless `JSON.stringify` certainly writes the value as `encodeData` does. */
+export function digestOfJsonEntry(key: string, value: unknown): number | undefined {
+  const path = mix(0, tags.map);
+  const sum = path + sumOfJson(value, mix(hashText(path, key), 0), 1, new Set());
+  return Number.isNaN(sum) || value === key ? undefined : sum >>> 0;
+}
+
+/**
+ * What {@linkcode add} sums for a value and all of its items, by recursion, which is much faster. NaN for anything but
+ * JSON without long texts and `$` keys; with `seen`, also for an object that occurs twice.
+ */
+function sumOfJson(value: unknown, at: number, depth: number, seen?: Set<object>): number {
+  if (typeof value === "string") {
+    return value.length > pieceLength ? NaN : hashText(mix(at, tags.text), value);
+  }
+  if (Number.isFinite(value)) return hashScalar(mix(at, tags.number), value);
+  if (typeof value === "boolean" || value === null) return hashScalar(mix(at, tags.other), value);
+  if (typeof value !== "object" || depth >= dataDepthMax || seen?.has(value)) return NaN;
+  seen?.add(value);
+  const path = mix(at, Array.isArray(value) ? tags.list : tags.object);
+  let sum = path;
+  if (Array.isArray(value)) {
+    for (let index = 0; index < value.length; index++) {
+      const item = sumOfJson(value[index], mix(path, index), depth + 1, seen);
+      if (Number.isNaN(item)) return NaN;
+      sum = sum + item | 0;
+    }
+    return sum;
+  }
+  if (!isPlainObject(value)) return NaN;
+  for (const name of Object.keys(value)) {
+    const field = sumOfJson(value[name], hashText(path, name), depth + 1, seen);
+    if (Number.isNaN(field) || name.startsWith("$")) return NaN;
+    sum = sum + field | 0;
+  }
+  return sum;
 }
 
 /** The digest of a key. Going on after one that is too deep would take for ever in a cycle of Sets. */
@@ -115,41 +153,28 @@ function addNext(digest: Digest, top: Open): boolean {
 /** Adds a simple value, or the kind of one whose items follow. */
 function add(digest: Digest, value: unknown, at: number, depth: number): void {
   digest.cost += valueCost;
-  let hash: number;
-  if (typeof value === "string") {
-    hash = mix(at, tags.text);
-    if (value.length > pieceLength) {
-      digest.open.push({ kind: "text", text: value, path: hash, depth, next: 0 });
-    } else {
-      hash = hashText(hash, value);
-      digest.cost += value.length;
-    }
-  } else if (typeof value === "number") {
-    const path = mix(at, tags.number);
-    hash = (value | 0) === value ? mix(path, value) : hashText(path, `number ${value}`);
-  } else if (typeof value === "object" && value !== null) hash = addItems(digest, value, at, depth);
-  else hash = hashText(mix(at, tags.other), `${typeof value} ${String(value)}`);
+  const path = mix(at, tagOf(value));
+  let hash = path;
+  if (typeof value === "object" && value !== null) digest.open.push(opened(value, path, depth));
+  else if (typeof value !== "string") hash = hashScalar(path, value);
+  else if (value.length > pieceLength) {
+    digest.open.push({ kind: "text", text: value, path, depth, next: 0 });
+  } else {
+    hash = hashText(path, value);
+    digest.cost += value.length;
+  }
   digest.sum = (digest.sum + hash) >>> 0;
 }
 
-/** Adds the items of a value, or leaves them to {@linkcode continueDigest}. Returns its path. */
-function addItems(digest: Digest, value: object, at: number, depth: number): number {
-  if (depth >= dataDepthMax && digest.isAtOnce) digest.isTooDeep = true;
-  if (digest.isTooDeep) return 0;
-  const tag = tagOf(value);
-  const path = mix(at, tag);
-  if (digest.isAtOnce && Array.isArray(value)) {
-    for (let i = 0; i < value.length; i++) add(digest, value[i], mix(path, i), depth + 1);
-  } else if (digest.isAtOnce && tag === tags.object && !(value instanceof Date)) {
-    for (const name of Object.keys(value)) {
-      const field = (value as Fields)[name];
-      if (field !== undefined) add(digest, field, hashText(path, name), depth + 1);
-    }
-  } else digest.open.push(opened(value, path, depth));
-  return path;
+function hashScalar(path: number, value: unknown): number {
+  const isSmall = typeof value === "number" && (value | 0) === value;
+  return isSmall ? mix(path, value) : hashText(path, `${typeof value} ${String(value)}`);
 }
 
-function tagOf(value: object): number {
+function tagOf(value: unknown): number {
+  if (typeof value === "string") return tags.text;
+  if (typeof value === "number") return tags.number;
+  if (typeof value !== "object" || value === null) return tags.other;
   if (Array.isArray(value)) return tags.list;
   if (value instanceof Map) return tags.map;
   if (value instanceof Set) return tags.set;

@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { Capture } from "./capture.ts";
-import { copyData } from "./data.ts";
-import { beginDigest, continueDigest, digestOf } from "./digest.ts";
+import { copyData, encodeData } from "./data.ts";
+import { beginDigest, continueDigest, digestOf, digestOfJsonEntry } from "./digest.ts";
 
 Deno.test("digestOf() tells values apart, also by where they stand", () => {
   const long = "x".repeat(10_000);
@@ -57,6 +57,28 @@ Deno.test("a digest in slices equals that of a stored copy, and changes with the
     }),
     { seed: 1 },
   );
+});
+
+Deno.test("a digest by recursion equals one in slices, and takes only JSON for JSON", () => {
+  const inSlices = (data: unknown) => {
+    const digest = beginDigest(data);
+    continueDigest(digest, Infinity);
+    return digest.sum;
+  };
+  const key = fc.constantFrom("a", "b", "$map");
+  const data = fc.anything({ key, withMap: true, withDate: true, withBigInt: true });
+  const agrees = (value: unknown) => {
+    assertEquals(digestOf(value), inSlices(value));
+    const digest = digestOfJsonEntry("key", value);
+    if (digest === undefined) return;
+    assertEquals(digest, inSlices(new Map([["key", value]])));
+    assertEquals(JSON.stringify(value), encodeData(value));
+  };
+  fc.assert(fc.property(data, agrees), { seed: 1, numRuns: 1000 });
+  ["key", -0, "x".repeat(4096), "x".repeat(4097)].forEach(agrees);
+  const shared = { a: [1.5, null] };
+  assertNotEquals(digestOfJsonEntry("key", [shared]), undefined);
+  assertEquals(digestOfJsonEntry("key", [shared, shared]), undefined);
 });
 
 Deno.test("no slice of a digest grows with the data", () => {

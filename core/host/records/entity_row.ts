@@ -6,6 +6,7 @@
 import { pureCall, withinLimit } from "../../contract/time_limit.ts";
 import { finish } from "../../data/capture.ts";
 import { type Data, dataDepthMax, decodeData, encodePart, isPlainObject } from "../../data/data.ts";
+import { digestOf, digestOfJsonEntry } from "../../data/digest.ts";
 import { readJson } from "../../data/json.ts";
 import { Sharing } from "../../data/sharing.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
@@ -48,6 +49,13 @@ export const isLostEntity = (text: string | null | undefined): boolean =>
 export function formatRow(row: EntityRow): string {
   // Most states are JSON, and need no copy.
   return isJsonTree(row, new Set(), 0) ? JSON.stringify(row) : encodePart(row, 0, new Sharing());
+}
+
+/** The row of an entity on a replica, with its digest. Most states are walked only once. */
+export function formatReplicaRow(key: string, version: number, state: unknown): string {
+  const digest = digestOfJsonEntry(key, state);
+  if (digest !== undefined) return JSON.stringify({ version, digest, state });
+  return formatRow({ version, digest: digestOf(new Map([[key, state]])), state });
 }
 
 /** Whether `JSON.stringify` writes the same as `encodeData`. */

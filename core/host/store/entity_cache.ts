@@ -4,7 +4,6 @@
 // Lookup order: cached, changed, flushing, pinned, and last the rows. Eviction is CLOCK (second chance), between handlers.
 // An evicted entry stays in `#changed` or `#flushing` until its row is written, so eviction never writes.
 
-import { digestOf } from "../../data/digest.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
 import { isStoreError, keysIn, rowKeyOf, storeError, textOfRowKey } from "../../store.ts";
@@ -13,6 +12,7 @@ import {
   completed,
   digestOfRow,
   type EntityCode,
+  formatReplicaRow,
   formatRow,
   loadEntity,
   missedRow,
@@ -557,7 +557,7 @@ export class EntityCache {
       const loaded = this.#loaded(entry);
       const state = this.#code.definition["~updates"]?.stored(loaded) ?? loaded;
       if (this.#digests === undefined) return formatRow({ version, state });
-      return formatRow({ version, digest: digestOf(new Map([[key, state]])), state });
+      return formatReplicaRow(key, version, state);
     } catch (error) {
       if (isStoreError(error) || entry.isImported) throw error;
       this.#observer.unwritable?.(key, messageOf(error));
