@@ -469,8 +469,9 @@ export class RecordingContext implements HostingContext, Step {
     this.sendUnchecked(agent, message);
   }
 
-  sendUnchecked(agent: AgentId, message: AnyMessage, isCopy = false): void {
-    this.#effects.mail(this.self, agent, message, undefined, undefined, isCopy);
+  sendUnchecked(agent: AgentId, message: AnyMessage, copiedLength?: number): void {
+    this.#effects.sent.length += copiedLength ?? 0;
+    this.#effects.mail(this.self, agent, message, undefined, undefined, copiedLength !== undefined);
   }
 
   armTimer(timer: string, ms: number | readonly [number, number], key?: string): void {

@@ -4,7 +4,7 @@
 import type { AnyMessage } from "../contract/agent.ts";
 import type { SubscriberTable } from "./subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
-import { checkedJson, copyJson, type Json } from "../data/data.ts";
+import { checkedJson, copyJson, copyJsonAt, type Json, type Tally } from "../data/data.ts";
 import { roughLength, roughLengthSafe, validateMessageBytes } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { checkingBudget, servingBudget } from "../data/storable.ts";
@@ -158,6 +158,8 @@ export class Effects {
   readonly unsynced: UnsyncedMail = new UnsyncedMail();
   /** Set during {@linkcode mailAtOnce}. */
   isIndependent = false;
+  /** See `Host.takeSentLength`. */
+  readonly sent: Tally = { length: 0 };
   readonly timers: Timers;
   readonly checks: boolean;
   readonly hasWallClock: boolean;
@@ -453,10 +455,10 @@ export class Effects {
     if (box === undefined) return this.#drop("unknown", from, to, message.type);
     // Copied at once, so that later changes to the sender's state cannot reach the receiver.
     const copy = message.type === "text"
-      ? trimmed(message, port)
+      ? trimmed(message, this.sent, port)
       : isCopy
       ? message
-      : copyJson(message);
+      : copyJsonAt(message, 0, this.sent) as AnyMessage;
     counters.sent++;
     if (loss > 0 && this.#random() < loss) return this.#drop("lost", from, to, message.type);
     const sender = box === here ? router.nameOf(from) : from;
@@ -573,9 +575,10 @@ function empty(array: unknown[]): void {
   while (array.length > 0) array.pop();
 }
 
-function trimmed(message: AnyMessage, port = message.port): AnyMessage {
+function trimmed(message: AnyMessage, tally: Tally, port = message.port): AnyMessage {
   const { text } = message;
   if (typeof text !== "string") throw new TypeError("Cannot send text without a string in text");
+  tally.length += text.length;
   return { type: "text", port, text: oneLine(text) };
 }
 

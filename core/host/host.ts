@@ -378,6 +378,13 @@ export class Host {
     this.#effects.writes++;
   }
 
+  /** The rough length of what agents have sent since the last call, except by `passTo`. @internal */
+  takeSentLength(): number {
+    const { length } = this.#effects.sent;
+    this.#effects.sent.length = 0;
+    return length;
+  }
+
   /** The grid by which it sends mail. */
   get grid(): Grid {
     return this.#options.grid;

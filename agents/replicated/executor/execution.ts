@@ -17,7 +17,7 @@ import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts"
 import { waitingMailMax } from "../../../core/host/waiting_mail.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
-import { jsonLength, lengths, listedLength, roughLength } from "../../../core/data/lengths.ts";
+import { jsonLength, lengths, listedLength } from "../../../core/data/lengths.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
 import {
   type Executor,
@@ -183,8 +183,7 @@ export function holdUntilCommitted(
   if (settling !== undefined) holdBundle(state, settling);
   const records = appends.map(({ record }) => record);
   let length = listedLength(records);
-  let sendsLength = 0;
-  for (const { message } of sends) sendsLength += roughLength(message);
+  const sendsLength = host.takeSentLength();
   internalsOf(ctx).budget?.chargeMail(sendsLength);
   const load = {
     cause: mail === undefined ? "timers" : "mail",

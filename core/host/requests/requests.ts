@@ -307,7 +307,7 @@ function sendAnswer(step: Step, caller: Caller, answer: AnyMessage, isOld = fals
   const copy = copyJsonAt(tagged, 0, tally) as AnyMessage;
   if (refuseLargeAnswer(step, caller, answer, tally.length)) return;
   if (step.checks && !isOld) step.instance.requireOwn(tagged);
-  step.sendUnchecked(agent, copy, true);
+  step.sendUnchecked(agent, copy, tally.length);
 }
 
 function sendReceipt(step: Step, caller: Caller): void {
