@@ -62,6 +62,8 @@ export interface Scope {
   /** The key of the entity that a list is about to ask, and then that entity's answer: see inspect/ask.ts. */
   listed?: string;
   listedAnswer?: AnyMessage;
+  /** Set if an earlier answer of the same page was searched for unknown fields. */
+  isLaterInPage?: true;
   /** The pending work that it completes. */
   work?: readonly [id: string, work: Work];
   /** If that is an activity, its result before any schema has read it. */

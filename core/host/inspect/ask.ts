@@ -1,5 +1,5 @@
 // The `ask` of a list: runs one of the agent's own queries for each entity of a page, within the list's step. The query
-// passes the same intake as a direct one. Its answer is kept instead of sent, and an answer in a later step is dropped.
+// passes the same schema as a direct one. Its answer is kept instead of sent, and an answer in a later step is dropped.
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
@@ -19,45 +19,49 @@ import { exposedBy, findExposed } from "../../grid/gateway.ts";
 import { failureOf } from "../../messages/failure.ts";
 import type { Asked } from "../../messages/inspection.ts";
 import { anything, describeIssues, issuePath } from "../../schemas/schema.ts";
-import type { Handler, Intake, Step } from "../step.ts";
+import type { Handler, Intake, Scope, Step } from "../step.ts";
 import { Refusal } from "./refusal.ts";
+
+/** An answer comes with the state of its entity. */
+type Outcome = Asked & { readonly durable?: unknown };
 
 /**
  * The function that asks the entity with a key.
  *
  * @throws {Refusal} if the query is wrong for any entity.
  */
-export function askerOf(step: Step, ask: AnyMessage): (key: string) => Asked {
+export function askerOf(step: Step, ask: AnyMessage): (key: string) => Outcome {
   const { instance, instance: { definition }, scope } = step;
-  const { keyedBy = "" } = definition;
+  const { keyedBy = "", on: { [ask.type]: unguarded } } = definition;
   requireQuery(definition, ask);
   const intake = instance.intakes.of(ask.type);
   assert(intake !== undefined, "a query has a handler");
   const body = withoutTags(ask);
   const isValid = ["1", 1].some((key) => intake.quick({ ...body, [keyedBy]: key }));
-  const query = isValid ? body : checkedQuery(definition, body);
+  const query = { ...isValid ? body : checkedQuery(definition, body), [keyedBy]: "" };
   // A handler may change its message.
   const isFlat = Object.values(query).every((value) => typeof value !== "object");
   const limit = timeLimits()?.ofAgent(step.self);
+  /** The caller that the guards have made for the first answer. It serves the whole page, unless it has an `id`. */
+  let admitted: Scope["caller"];
   let hasFailed = false;
   return (key) => {
     const rollBack = step.savepoint();
     try {
       const [handler, message] = addressed(intake, isFlat ? query : copyJson(query), keyedBy, key);
       if (typeof handler === "string") return failed("invalid", handler);
-      step.scope = { listed: key };
-      const act = () => handler(instance.state, message, step);
-      if (limit === undefined) act();
-      else {runLimited(limit, {
-          kind: "message",
-          name: ask.type,
-          key,
-          message,
-          instance,
-          requestId,
-        }, act);}
-      const answer = step.scope.listedAnswer as Json | undefined;
-      if (answer !== undefined) return { answer };
+      const direct = handler === intake.handler && message.id === undefined ? unguarded : undefined;
+      step.scope = admitted && direct
+        ? { caller: { ...admitted, listed: key }, isQuery: true, isLaterInPage: true }
+        : { listed: key };
+      const chosen = (admitted && direct) ?? handler;
+      const call = { kind: "message", name: ask.type, key, message, instance, requestId };
+      runLimited(limit, call, () => chosen(instance.state, message, step));
+      const { listedAnswer, caller, entity } = step.scope;
+      if (listedAnswer !== undefined) {
+        admitted ??= caller;
+        return { answer: listedAnswer as Json, durable: entity?.durable };
+      }
       return failed("unanswered", `${ask.type} did not answer at once, and a list cannot wait`);
     } catch (error) {
       if (!(error instanceof Interruption)) {
@@ -132,7 +136,9 @@ function addressed(
   keyedBy: string,
   key: string,
 ): readonly [Handler | string, AnyMessage] {
-  const byText = { ...query, [keyedBy]: key };
+  // A plain spread is faster than one with a computed name.
+  const byText: { type: string; [field: string]: Json | undefined } = { ...query };
+  byText[keyedBy] = key;
   if (intake.quick(byText)) return [intake.handler, byText];
   if (String(Number(key)) !== key) return [intake.read(byText), byText];
   const byNumber = { ...query, [keyedBy]: Number(key) };
@@ -145,7 +151,8 @@ function addressed(
 const requestId = () => "ovid.list";
 
 /** An interruption ends the whole step. If the list's next copy will skip this entity, its caller is not told of a failure. */
-function runLimited(limit: TimeLimit, call: LimitedCall, act: () => unknown): void {
+function runLimited(limit: TimeLimit | undefined, call: LimitedCall, act: () => unknown): void {
+  if (limit === undefined) return void act();
   try {
     limit.run(call, act, true);
   } catch (error) {

@@ -79,3 +79,15 @@ Deno.test("a late answer to a list's query is dropped", () => {
   assertEquals(outcomes(agent.inspect("list", { ask })), ["unanswered", "unanswered", "c"]);
   assertEquals(agent.act("a", request).filter(({ to }) => to === "olga"), []);
 });
+
+Deno.test("each entity of a page has its key checked, and its unknown fields dropped", () => {
+  const { items } = shelf(echo, { key: z.string().max(1) }, ["a", "bb", "c"]).inspect("list", {
+    ask,
+  });
+  assertEquals(items[1].error.code, "invalid");
+  assertEquals(items[2], {
+    key: "c",
+    index: { n: 1 },
+    answer: { type: "got", value: { ...ask, key: "c" } },
+  });
+});

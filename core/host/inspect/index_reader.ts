@@ -62,18 +62,18 @@ export class IndexReader {
   /**
    * A copy of the fields of an entity; undefined if it was deleted recently.
    *
-   * @param isLoaded Whether the entity is in the cache, so that calling `index` is faster than reading a row.
+   * @param durable Its state, if the caller has that. Calling `index` is then faster than reading a row.
    */
-  fieldsOf(rowKey: string, isLoaded = false): IndexedFields | undefined {
-    const { index, entities } = this.#base;
+  fieldsOf(rowKey: string, durable?: unknown): IndexedFields | undefined {
+    const { index } = this.#base;
     const text = this.#recent.textOf(rowKey);
     if (text !== undefined) return text === null ? undefined : parseFields(text).fields;
     const isCompared = index.from === undefined || rowKey < index.from;
-    if (!isLoaded && (isCompared || !index.isBuilding)) {
+    if (durable === undefined && (isCompared || !index.isBuilding)) {
       return parseFields(index.textOf(rowKey)).fields;
     }
     const fields = isCompared
-      ? presentFields(entities, entities.code.definition, textOfRowKey(rowKey))
+      ? presentFields({ peek: () => durable }, this.#step.instance.definition, textOfRowKey(rowKey))
       : compareEntity(this.#base, rowKey);
     if (fields instanceof Error) return parseFields(index.textOf(rowKey)).fields;
     return fields && copyJson(fields);

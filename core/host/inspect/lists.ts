@@ -43,17 +43,18 @@ export function listEntities(
   const summaryOf = (rowKey: string): EntitySummary => {
     const key = textOfRowKey(rowKey);
     if (question.onlyKeys) return { key };
-    const [work] = workOf?.(key, 1) ?? [];
+    const work = workOf?.(key, 1)[0];
     const problem = failing ? problemOf(step, key) : undefined;
     const asked = ask?.(key);
-    const isLoaded = asked?.answer !== undefined;
-    return {
-      key,
-      ...hasIndex && { index: index.fieldsOf(rowKey, isLoaded) ?? {} },
-      ...asked,
-      ...work && { failing: work },
-      ...problem !== undefined && { problem },
-    };
+    const summary: { -readonly [K in keyof EntitySummary]: EntitySummary[K] } = { key };
+    // A failing entity need not exist, and has then answered from its initial state.
+    const durable = failing ? undefined : asked?.durable;
+    if (hasIndex) summary.index = index.fieldsOf(rowKey, durable) ?? {};
+    if (asked?.answer !== undefined) summary.answer = asked.answer;
+    if (asked?.error !== undefined) summary.error = asked.error;
+    if (work !== undefined) summary.failing = work;
+    if (problem !== undefined) summary.problem = problem;
+    return summary;
   };
   const { found, texts } = mergeFound(
     earlier,

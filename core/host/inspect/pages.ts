@@ -112,17 +112,17 @@ export function mergeFound<Own, Item>(
 ): Merged<Item> {
   const [rest] = [own.rest, earlier?.rest].sort();
   const problems = sharedProblems(own, earlier);
-  const all = own.items.map(([place, item]): [string, () => Item] => [place, () => complete(item)]);
-  for (const [place, item] of earlier?.items ?? []) all.push([place, () => item]);
-  if (earlier !== undefined) all.sort(byPlace);
+  const completed = new Set<unknown>(earlier?.items);
+  const all = earlier === undefined ? own.items : [...own.items, ...earlier.items].sort(byPlace);
   const items: [string, Item][] = [];
   const texts: string[] = [];
   const cut = () => ({ found: { ...cutAfter(items), problems }, texts });
   let length = 0;
-  for (const [place, make] of all) {
+  for (const entry of all) {
+    const [place, found] = entry;
     if (rest !== undefined && place >= rest) break;
     if (items.length === limit) return cut();
-    let item = make();
+    let item = completed.has(entry) ? found as Item : complete(found as Own);
     let text = JSON.stringify(item);
     if (text.length > lengths.answer && shorten) text = JSON.stringify(item = shorten(item));
     // An escape makes two characters of one in a place.

@@ -202,7 +202,7 @@ export function answerCaller(step: Step, caller: Caller, message: AnyMessage): v
   if (message.type !== caller.answer) {
     throw new TypeError(`Cannot answer by ${message.type}, expected ${caller.answer}`);
   }
-  noteUnknownField(step, caller.agent, message);
+  if (!step.scope?.isLaterInPage) noteUnknownField(step, caller.agent, message);
   endRequest(step, caller, outgoing(step.instance.definition, message));
 }
 
@@ -269,7 +269,8 @@ function keepForList(
   const wantsId = id !== undefined && message.id === undefined && instance.isNumbered(message);
   const answer = wantsId ? { ...message, id } : message;
   if (checks) instance.requireOwn(answer);
-  scope.listedAnswer ??= copyJson(answer);
+  // A client must be able to parse the answer within its item, the items and the result.
+  scope.listedAnswer ??= copyJsonAt(answer, 3) as AnyMessage;
 }
 
 export function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
