@@ -23,7 +23,7 @@ import { newPeer, type Peer, statusOf } from "./peer.ts";
 import { ReadPacer } from "./read_pacer.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
 import { NoteThrottle } from "./throttle.ts";
-import { formatFrame, type Frame, validateForeignMail } from "./wire.ts";
+import { formatClientMail, formatFrame, type Frame, validateForeignMail } from "./wire.ts";
 
 const noteEveryMs = 1000;
 const leftRedialMsMax = 1000;
@@ -191,9 +191,7 @@ export class Mesh {
   sendToClient(client: AgentId, envelope: Envelope): "sent" | "down" | "refused" {
     const session = this.#clients.get(client);
     if (session === undefined) return "down";
-    const problem = session.link.send(
-      formatFrame({ kind: "mail", envelope }, this.#options.dialect),
-    );
+    const problem = session.link.send(formatClientMail(envelope, this.#options.dialect));
     if (problem === undefined) return "sent";
     this.#note("mail.refused", undefined, { to: client, reason: problem });
     return "refused";

@@ -5,6 +5,7 @@
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { type Json, parseJson } from "../core/data/data.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
+import { resultType } from "../core/messages/inspection.ts";
 import { type AgentId, isToken } from "../core/id.ts";
 import { portMax } from "../core/contract/text.ts";
 
@@ -147,6 +148,17 @@ function textHead(from: AgentId, to: AgentId, port: number): string {
 /** A line of mail is this, followed by its message as JSON. */
 export function mailHead(from: AgentId, to: AgentId): string {
   return `mail ${from} ${to} `;
+}
+
+/** The line of mail to a client. The packed items of a page go into it as they are, so the client parses them once. */
+export function formatClientMail(envelope: Envelope, dialect: Dialect): string {
+  const { from, to, message, message: { type, packed } } = envelope;
+  // A sandboxed agent makes its own pages, and must not be able to begin another line.
+  if (type !== resultType || typeof packed !== "string" || packed.includes("\n")) {
+    return formatFrame({ kind: "mail", envelope }, dialect);
+  }
+  const rest = JSON.stringify({ ...message, items: undefined, packed: undefined });
+  return `${mailHead(from, to)}{"items":${packed},${rest.slice(1)}`;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { AnyMessage } from "../core/contract/agent.ts";
 import { agentId, isToken } from "../core/id.ts";
 import {
   type Dialect,
+  formatClientMail,
   formatFrame,
   type Frame,
   FrameReader,
@@ -246,5 +247,16 @@ Deno.test("FrameReader.read() reads every line as parseFrame() does, whatever ca
         assertEquals(frames.read(line), parseFrame(line, dialect));
       }
     }
+  }
+});
+
+Deno.test("formatClientMail() unpacks only a page, and never makes two lines", () => {
+  const sent = (message: AnyMessage) =>
+    parseFrame(formatClientMail({ from: agentId("a"), to: agentId("b"), message }, "grid"), "grid");
+  const page = { type: "ovid.result", items: [{ key: '"\n' }], next: "c_" };
+  const packed = { ...page, items: [], packed: JSON.stringify(page.items) };
+  assertEquals(sent(packed), mail("a", "b", page));
+  for (const other of [{ ...packed, type: "parcel" }, { ...packed, packed: "[\n]" }]) {
+    assertEquals(sent(other), mail("a", "b", other));
   }
 });
