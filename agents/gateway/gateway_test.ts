@@ -273,6 +273,7 @@ Deno.test("gateway refuses a wrong request, certainly, and names the field", () 
     [["/counter/add", good, { "idempotency-key": "" }], 400],
     [["/counter/add", good, { "idempotency-key": "k".repeat(257) }], 400],
     [["/counter/add", { ...good, x: "x".repeat(lengths.part) }], 413],
+    [["/counter/add", `{"x":[${Array(Math.ceil(lengths.part / 22)).fill("1e20")}]}`], 413],
     [["/counter/add", good, { "content-type": "text/plain" }], 415],
     [["/counter/add", good, {}, { method: "PUT" }], 405],
     [["/counter/get", "", {}, { method: "GET" }], 405],

@@ -110,7 +110,7 @@ export function questionOf(request: HttpRequest, target: Target): Question | Gat
   const key = exposed.kind === "request" ? idempotencyKeyOf(request.headers) : undefined;
   const keyProblem = key === undefined ? undefined : validateIdempotencyKey(key);
   if (keyProblem !== undefined) return errorAnswer(400, keyProblem, true, { code: "invalid" });
-  const malformed = refuseForm(fields, type);
+  const malformed = refuseForm(fields, type, request.body);
   if (malformed !== undefined) return malformed;
   const { keyedBy } = definition;
   const inexact = keyedBy && validateWrittenKey(request.body, fields, keyedBy);
@@ -122,17 +122,20 @@ export function questionOf(request: HttpRequest, target: Target): Question | Gat
 }
 
 /** Refuses what no client may send, whatever the schema says. */
-function refuseForm(fields: AnyMessage, type: string): GatewayAnswer | undefined {
+function refuseForm(fields: AnyMessage, type: string, body: string): GatewayAnswer | undefined {
   if (fields.type !== type) return invalid("type: the path names the type; leave it out", "type");
   for (const field in fields) {
     // With such a field, a caller could choose the session of its request, or its shard.
     if (!field.startsWith("ovid.")) continue;
     return invalid(`${field}: names that begin with "ovid." are reserved`, field);
   }
-  const problem = validateSize(fields, lengths.part);
+  // Encoded again, a text grows at most sixfold, as 1e20 nearly does. So only a long body needs its exact length.
+  const written = body.length + `{"type":"${type}"}`.length;
+  const length = 6 * written <= lengths.part ? written : jsonLength(fields);
+  const problem = validateSize(fields, lengths.part, length);
   if (problem !== undefined) {
     const error = `The body is too large: ${problem}`;
-    if (jsonLength(fields) > lengths.part) return errorAnswer(413, error, true);
+    if (length > lengths.part) return errorAnswer(413, error, true);
     return errorAnswer(400, error, true, { code: "invalid" });
   }
   try {

@@ -28,7 +28,8 @@ export function readBody({ headers, body }: HttpRequest, invalid?: object): Body
     const found = value === null ? "null" : Array.isArray(value) ? "an array" : `a ${typeof value}`;
     return refuse(400, `The body is ${found}, expected a JSON object`, invalid);
   }
-  if (!isWithinDepth(value, messageDepthMax)) {
+  // Each level has two brackets.
+  if (body.length > 2 * messageDepthMax && !isWithinDepth(value, messageDepthMax)) {
     return refuse(400, `The body is nested deeper than ${messageDepthMax} levels`, invalid);
   }
   return { fields: value as Record<string, unknown> };
