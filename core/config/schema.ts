@@ -234,7 +234,7 @@ function agentSchema(definitions: readonly AgentShape[]): JsonObject {
       },
       cacheMb: {
         description:
-          "For an agent with keyedBy: how many megabytes of its entities, as text, each of its boxes keeps in memory. Default: 32.",
+          "For an agent with keyedBy: how many megabytes of its entities, as text, each of its boxes keeps in memory. Default: a share of 80, at least 32.",
         type: "integer",
         minimum: 0,
         maximum: gridLimits.cacheMbMax,

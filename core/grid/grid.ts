@@ -30,7 +30,7 @@ export interface AgentEntry {
   readonly activities?: string;
   /** Whether `ovid box` runs its activities in the box, and not in a process of their own. */
   readonly activitiesInBox?: boolean;
-  /** For an agent with `keyedBy`: how many megabytes of its entities, as text, are kept in memory; default 32. */
+  /** For an agent with `keyedBy`: how many megabytes of its entities, as text, are kept in memory; default: a share of 80, at least 32. */
   readonly cacheMb?: number;
   /** How long one of its handlers may run before it is interrupted; default 10,000. */
   readonly handlerMs?: number;

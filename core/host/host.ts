@@ -26,7 +26,7 @@ import type { SnapshotContent } from "./journal/journal_format.ts";
 import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import type { Acting, HostOptions } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
-import { cacheMbOf } from "./store/storage.ts";
+import { sizeCaches } from "./store/storage.ts";
 import { type Timer, Timers } from "./timers.ts";
 import type { DiskCondition } from "./disk_condition.ts";
 import type { MailMeter } from "./mail_meter.ts";
@@ -296,10 +296,6 @@ export class Host {
     }
     this.#stored = undefined;
     const contexts = begun.map((instance) => this.#add(instance));
-    for (const [data, id] of this.stored) {
-      const entry = grid.agents.get(id);
-      if (entry !== undefined) data.cacheMb = cacheMbOf(entry);
-    }
     for (const [agent, binding] of rebound) {
       before.get(agent)?.rebind(binding);
       this.#dispatcher.runHook(before.get(agent), "~regrid");
@@ -366,11 +362,15 @@ export class Host {
    * @internal
    */
   get stored(): ReadonlyMap<KeyedData, AgentId> {
-    return this.#stored ??= new Map(
+    if (this.#stored !== undefined) return this.#stored;
+    this.#stored = new Map(
       this.#instances.flatMap(({ stores, entry }) =>
         stores.map((data) => [data, entry.id] as const)
       ),
     );
+    // The stores or the grid have changed, and so has the share of each cache.
+    sizeCaches(this.#stored, this.grid);
+    return this.#stored;
   }
 
   /** Counts the appends of an agent that another host runs: see `Release.writes`. */

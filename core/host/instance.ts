@@ -27,7 +27,6 @@ import { recordsOfRows, withoutStore } from "./store/export.ts";
 import { KeyedData } from "./store/keyed_data.ts";
 import { newLedgerData, openLedger } from "./store/open_ledger.ts";
 import { openData, type OpenOptions, replayInto, requireFit } from "./store/open.ts";
-import { cacheMbDefault } from "./store/rules.ts";
 import {
   codeOf,
   hasRows,
@@ -380,7 +379,6 @@ export class AgentInstance {
       if (code.definition !== definition || code.attrs !== this.attrs) {
         ownData.recode(codeOf(this, this.#quick));
       }
-      ownData.cacheMb = entry.cacheMb ?? cacheMbDefault;
     }
     const rename = this.#rename === undefined ? sampleRename(baseOf(data)) : undefined;
     if (rename !== undefined) note(renameEvent, rename);

@@ -2,8 +2,8 @@
 
 import type { Change } from "../../store.ts";
 
-/** The size of an agent's cache if its grid sets none, in millions of characters of its entities' text. */
-export const cacheMbDefault = 32;
+/** The cache of agents without `cacheMb`, in millions of characters: what those of a box share, and the least for each. */
+export const cacheMbDefault = { box: 80, agentMin: 32 } as const;
 
 /** How many rows, and how many characters, a sweep looks at between two pauses. */
 export const sweptAtOnce = { rows: 64, length: 100_000 } as const;

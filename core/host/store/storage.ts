@@ -4,7 +4,7 @@ import type { Data } from "../../data/data.ts";
 import { readPieces } from "../../data/reader.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
-import type { AgentEntry } from "../../grid/grid.ts";
+import type { AgentEntry, Grid } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
 import { agentOfGroup, groupOf, roleOf, shardIn } from "../../grid/parts.ts";
 import { QuickChecks } from "../../schemas/quick_check.ts";
@@ -20,6 +20,7 @@ import {
   replicaIn,
 } from "../records/image.ts";
 import { isArriving } from "../records/row_records.ts";
+import type { KeyedData } from "./keyed_data.ts";
 import { ledgerCode } from "./ledger_code.ts";
 import type { OpenOptions } from "./open.ts";
 import {
@@ -60,8 +61,22 @@ function shardsOf({ id, type }: AgentEntry): number {
   return shardIn(group, agentOfGroup(group))?.into ?? 1;
 }
 
-export const cacheMbOf = (entry: AgentEntry): number =>
-  (entry.cacheMb ?? cacheMbDefault) / shardsOf(entry);
+const cacheMbOf = (entry: AgentEntry, defaultMb: number = cacheMbDefault.agentMin): number =>
+  (entry.cacheMb ?? defaultMb) / shardsOf(entry);
+
+/** Sizes the caches of a box's agents. Old shards and new ones, or a store and the copy that replaces it, share too. */
+export function sizeCaches(stored: ReadonlyMap<KeyedData, AgentId>, { agents }: Grid): void {
+  const caches = [...stored].flatMap(([data, agent]) => {
+    const entry = agents.get(agent);
+    return entry === undefined ? [] : { entry, data };
+  });
+  const shares = caches.filter(({ entry, data }) => entry.cacheMb === undefined && data.hasEntities)
+    .reduce((sum, { entry }) => sum + 1 / shardsOf(entry), 0);
+  const sharedMb = Math.max(cacheMbDefault.box / shares, cacheMbDefault.agentMin);
+  for (const { entry, data } of caches) {
+    data.cacheMb = cacheMbOf(entry, data.hasEntities ? sharedMb : undefined);
+  }
+}
 
 /** With smaller shares, transactions would be too short to be worth their syncs. */
 const sharesMax = 8;
