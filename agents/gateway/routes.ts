@@ -3,7 +3,7 @@
 import { isBounded } from "../../core/schemas/quick_check.ts";
 import { Interruption, withinLimit } from "../../core/contract/time_limit.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { copyJson } from "../../core/data/data.ts";
+import { checkedJson } from "../../core/data/data.ts";
 import { jsonLength, lengths, validateSize } from "../../core/data/lengths.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
@@ -139,7 +139,7 @@ function refuseForm(fields: AnyMessage, type: string, body: string): GatewayAnsw
     return errorAnswer(400, error, true, { code: "invalid" });
   }
   try {
-    copyJson(fields);
+    checkedJson(fields);
   } catch (error) {
     // JSON.parse reads 1e999 as Infinity, and takes __proto__ for a name.
     return invalid(messageOf(error), undefined);
