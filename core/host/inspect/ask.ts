@@ -42,7 +42,7 @@ export function askerOf(step: Step, ask: AnyMessage): (key: string) => Outcome {
   // A handler may change its message.
   const isFlat = Object.values(query).every((value) => typeof value !== "object");
   const limit = timeLimits()?.ofAgent(step.self);
-  /** The caller that the guards have made for the first answer. It serves the whole page, unless it has an `id`. */
+  /** The caller that the guards have made for the first answer. It serves the rest of the page. */
   let admitted: Scope["caller"];
   let hasFailed = false;
   return (key) => {
@@ -50,16 +50,18 @@ export function askerOf(step: Step, ask: AnyMessage): (key: string) => Outcome {
     try {
       const [handler, message] = addressed(intake, isFlat ? query : copyJson(query), keyedBy, key);
       if (typeof handler === "string") return failed("invalid", handler);
-      const direct = handler === intake.handler && message.id === undefined ? unguarded : undefined;
-      step.scope = admitted && direct
-        ? { caller: { ...admitted, listed: key }, isQuery: true, isLaterInPage: true }
+      // The guards also pass on what a schema has transformed, and put a number `id` into the caller.
+      const isPlain = handler === intake.handler && typeof message.id !== "number";
+      const shared = isPlain ? admitted : undefined;
+      const chosen = (shared && unguarded) ?? handler;
+      step.scope = shared
+        ? { caller: { ...shared, listed: key }, isQuery: true, isLaterInPage: true }
         : { listed: key };
-      const chosen = (admitted && direct) ?? handler;
       const call = { kind: "message", name: ask.type, key, message, instance, requestId };
       runLimited(limit, call, () => chosen(instance.state, message, step));
       const { listedAnswer, caller, entity } = step.scope;
       if (listedAnswer !== undefined) {
-        admitted ??= caller;
+        if (isPlain) admitted ??= caller;
         return { answer: listedAnswer as Json, durable: entity?.durable };
       }
       return failed("unanswered", `${ask.type} did not answer at once, and a list cannot wait`);
