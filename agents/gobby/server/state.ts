@@ -1,6 +1,7 @@
 // A server's state, all of it in memory: state that must outlive the server is in the group.
 
 import { z } from "zod";
+import { passTo } from "../../../core/host/context.ts";
 import type { Context } from "../../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";
@@ -322,7 +323,10 @@ export function speak(step: ServerStep, to: AgentId, message: MasterMessage): vo
   const { state, ctx } = step;
   if (!isMaster(step)) return;
   state.answers++;
-  ctx.sendTo(to, { ...message, term: state.term });
+  const stamped = { ...message, term: state.term };
+  // The outcome in a reply has come from the group, for this client alone.
+  if (message.type === "reply") passTo(ctx, to, stamped);
+  else ctx.sendTo(to, stamped);
 }
 
 /** Whether a server may answer as the master now. */
