@@ -72,11 +72,10 @@ export class Scheduler {
   /** Like a step with only this message, which skips the queue if nothing is ahead of it. */
   deliver(mail: MailInput): Batch {
     const { queue, waiting, effects } = this.#parts;
-    const dueAt = effects.timers.nextAt();
     if (
       (effects.budget ?? this.#outerBudget) !== undefined || queue.size > 0 || waiting.isReady ||
       effects.unsynced.ready.size > 0 ||
-      (dueAt !== undefined && dueAt <= effects.now)
+      (effects.timers.nextAt() ?? Infinity) <= effects.now
     ) return this.step([mail]);
     this.#dispatcher.deliver(mail.envelope);
     // No timer was due before, and timers armed since are for a later step.
