@@ -59,8 +59,8 @@ export const proxyAttrs = z.strictObject({
 /** What a proxy knows of one shard. */
 interface ShardProxy extends KnownExecutor {
   term: number;
-  /** When that executor was last heard. */
-  heardAt: number;
+  /** Until when mail goes to that executor without asking. */
+  sureUntil: number;
   held: Mail[];
   /** The length of the messages that count towards `extraLengthMax`. */
   extraLength: number;
@@ -167,7 +167,7 @@ function newProxy(): ShardProxy {
   return {
     term: 0,
     executor: undefined,
-    heardAt: 0,
+    sureUntil: 0,
     held: [],
     extraLength: 0,
     moveAt: 0,
@@ -329,8 +329,8 @@ function admitMail(
   from = ctx.from,
 ): void {
   const mail = { from, message, number: ++proxy.count };
-  const { executor, heardAt, held } = proxy;
-  const isSure = executor !== undefined && ctx.now - heardAt < askMs(ctx) && held.length === 0;
+  const { executor, sureUntil, held } = proxy;
+  const isSure = executor !== undefined && ctx.now < sureUntil && held.length === 0;
   if (isSure) passToExecutor(proxy, executor, mail, ctx);
   else holdMail(proxy, withTrace(mail, ctx), ctx);
 }
@@ -348,7 +348,7 @@ function learnExecutor(proxy: ShardProxy, term: number, ctx: ProxyContext): void
   if (term < proxy.term) return;
   proxy.term = term;
   proxy.executor = ctx.from;
-  proxy.heardAt = ctx.now;
+  proxy.sureUntil = ctx.now + askMs(ctx);
   proxy.moves = 0;
   if (proxy.held.length === 0) return;
   for (const mail of proxy.held.splice(0)) {

@@ -209,7 +209,7 @@ export function holdUntilCommitted(
   }
   if (fault !== undefined) return takeFault(step, fault);
   if (busy) ctx.setTimer("wake", 0);
-  else if (overlay !== undefined && host.queued) ctx.setTimer("wake", behindMs);
+  else if (overlay?.isBehind && host.queued) ctx.setTimer("wake", behindMs);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
   if (!mayGather || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
   // Mail and results that have arrived together share a commit. The timer is needed only if the next input is neither.
