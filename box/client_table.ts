@@ -2,6 +2,8 @@
 // their own. They run inside this program or connect over a link.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
+import { isRepair } from "../core/contract/is_workflow.ts";
+import { fieldsOf } from "../core/data/record.ts";
 import { isConfigAgent } from "../core/grid/change.ts";
 import { copyJson, isWithinDepth, messageDepthMax } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
@@ -27,7 +29,10 @@ export type Receive = (from: AgentId, message: AnyMessage) => void;
 export interface ClientTableOptions {
   readonly box: BoxId;
   readonly grid: Grid;
-  readonly definitions: ReadonlyMap<string, Pick<AgentDefinition, "fromClients">>;
+  readonly definitions: ReadonlyMap<
+    string,
+    Partial<Pick<AgentDefinition, "fromClients" | "protocol">>
+  >;
   /** Says which mail was dropped, and why. */
   readonly dropped: (text: string) => void;
   /** Whether the grid is changing. A client may then hear of an agent a moment before this box has it, and asks again. */
@@ -42,6 +47,9 @@ interface Receiver {
   readonly isPart: boolean;
 }
 
+/** What a client has proved, and what it has said in its hello. */
+type Caller = Proof & { readonly hello?: unknown };
+
 /** How many departed clients are remembered. */
 const leftMax = 10_000;
 
@@ -51,7 +59,7 @@ const claimLengthMax = 100;
 export class ClientTable {
   #options: ClientTableOptions;
   readonly #receivers = new Map<AgentId, Receive>();
-  readonly #proofs = new Map<AgentId, Proof>();
+  readonly #proofs = new Map<AgentId, Caller>();
   /** Those that run inside this program. */
   readonly inProcess = new Set<AgentId>();
   /** Clients that left most recently, oldest first. */
@@ -81,7 +89,7 @@ export class ClientTable {
    *
    * @param proof Decides its rights. Default: it has all.
    */
-  enter(id: AgentId, receive: Receive, proof: Proof = {}): string | undefined {
+  enter(id: AgentId, receive: Receive, proof: Caller = {}): string | undefined {
     if (this.#isAgents(id) || this.#receivers.has(id)) {
       return `its name ${JSON.stringify(id)} is taken`;
     }
@@ -164,7 +172,7 @@ export class ClientTable {
     return isOpen ? validateRight(proof, "write") : "the agent takes nothing from clients";
   }
 
-  #proofOf(client: AgentId): Proof {
+  #proofOf(client: AgentId): Caller {
     return this.#proofs.get(client) ?? { trusted: false };
   }
 
@@ -179,9 +187,16 @@ export class ClientTable {
     if (receiver.isPart && validateOperator(this.#proofOf(from)) !== undefined) {
       return "needs the right to control, or the secret of the grid";
     }
-    const fromClients = this.#options.definitions.get(receiver.type)?.fromClients;
+    const definition = this.#options.definitions.get(receiver.type);
+    const fromClients = definition?.fromClients;
     if (fromClients === undefined || fromClients.includes(type)) return undefined;
     if (type === subscribeType && takesSubscribers({ fromClients })) return undefined;
+    const caller = this.#proofOf(from);
+    // Without a secret every client has an operator's rights, so an operator's command also says that it is one.
+    if (isRepair(definition, type) && fieldsOf(caller.hello).repairs === true) {
+      const problem = validateOperator(caller);
+      return problem && `takes ${type} only from agents and operators, but ${problem}`;
+    }
     return `takes ${type} only from agents`;
   }
 

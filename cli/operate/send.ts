@@ -3,6 +3,7 @@
 import { ClientLink } from "../../client/link.ts";
 import { kindOf } from "../../client/question.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
+import { isRepair } from "../../core/contract/is_workflow.ts";
 import { show } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
@@ -85,10 +86,12 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     const problem = key === undefined ? undefined : validateIdempotencyKey(key);
     if (problem !== undefined) throw new UsageError(problem);
     const plain = await openClientTransport(grid, call);
-    // Only a part needs the secret, which another user of the machine cannot read.
-    const transport = new WholeAgents(agents).isPart(name)
-      ? provingSecret(plain, grid, call)
-      : plain;
+    const isClosed = definition?.fromClients?.includes(message.type) === false;
+    // The secret is used only where it is needed, since another user of the machine cannot read it.
+    const transport =
+      (isClosed && isRepair(definition, message.type)) || new WholeAgents(agents).isPart(name)
+        ? provingSecret(plain, grid, call)
+        : plain;
     const question = { id: agentId(name), client, transport, message, timeoutMs, key };
     const places = new Map([first, ...others].map(({ box }) => [box, addresses.get(box) ?? box]));
     const learn = (box: BoxId, address: string) =>

@@ -107,7 +107,7 @@ export async function askRepeatedly(question: RepeatedQuestion): Promise<AnyMess
     addresses,
     transport,
     client,
-    hello: { follows: id },
+    hello: { follows: id, repairs: true },
     wanted: id,
     describe: (address, reason) => `Cannot reach ${address}: ${reason}`,
     receive: ({ from, message }) => receive(from, message),

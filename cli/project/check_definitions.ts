@@ -6,11 +6,12 @@ import { withOwners } from "../../core/config/check.ts";
 import { collectProblems, type Finding, type Problem } from "../../core/config/problem.ts";
 import type { AgentShape } from "../../core/config/shape.ts";
 import { perhaps, quote } from "../../core/config/wording.ts";
+import { rewindType } from "../../core/workflow/protocol.ts";
 import { exposedBy, isGateway } from "../../core/grid/gateway.ts";
 import { unsendableIn } from "../../core/config/unsendable.ts";
 import { printable } from "../../core/text/escape.ts";
 
-/** Warns of misspelt options, of schemas whose values cannot be sent, and of agents that a gateway exposes without `unknownFields`. */
+/** Warns of misspelt options, of schemas whose values cannot be sent, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {
   const source = withOwners(written, draft);
   const problems = collectProblems(source.file);
@@ -34,6 +35,13 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
         found: `is ${quote(type)}, which a gateway exposes, and which does not set unknownFields`,
         wanted: 'unknownFields: "drop" or "keep" in its definition',
         hint: "fields that its schemas do not name pass to and from HTTP callers",
+      });
+    }
+    if (exposed.has(id) && shape.fromClients?.includes(rewindType)) {
+      findings.push({
+        found: `is ${quote(type)}, a workflow that a gateway exposes with ${rewindType}`,
+        wanted: "fromClients in its definition, with only the messages that clients need",
+        hint: "by default, any HTTP caller can start, cancel and rewind its runs",
       });
     }
     for (const finding of findings) {

@@ -4,3 +4,7 @@
 export const isWorkflow = (
   { protocol = {} }: { readonly protocol?: object | undefined } = {},
 ): boolean => Object.hasOwn(protocol, "workflow.start");
+
+/** Whether a message ends or rewinds a run. An operator may send those whatever `fromClients` says, since a run may be stuck. */
+export const isRepair = (definition: Parameters<typeof isWorkflow>[0], type: string): boolean =>
+  isWorkflow(definition) && (type === "cancel" || type === "workflow.rewind");

@@ -111,7 +111,7 @@ export function agentOf(workflow: Workflow): object {
     protocol: { ...own, ...otherProtocolOf(workflow, own) },
     requests: { ...requests, ...toChildren },
     queries: { status },
-    fromClients: Object.keys(on),
+    fromClients: workflow.fromClients ?? Object.keys(on),
     timers: runAlarms,
     requiredAlarms,
     ...Object.keys(asks).length > 0 && { asks },

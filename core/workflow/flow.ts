@@ -162,6 +162,9 @@ type MethodOfPart = {
 /** @internal */
 type ProtocolIn<S> = S extends { readonly protocol: infer P extends Protocol } ? P : Nothing;
 
+/** @internal */
+export type OwnRequest = "start" | "result" | "status" | "cancel" | "workflow.rewind";
+
 /** The definition of a type of workflow. Give it to `defineWorkflow`, which infers every parameter. */
 export interface Workflow<
   I extends Schema<unknown> = Schema<unknown>,
@@ -187,6 +190,8 @@ export interface Workflow<
   readonly activities?: Act | TypedQueues<Act>;
   /** For each signal the schema of its fields, without `key`. */
   readonly signals?: Sig;
+  /** The messages and signals that clients and gateways may send; default: all. An operator can always cancel and rewind. */
+  readonly fromClients?: readonly (OwnRequest | NoInfer<keyof Sig & string>)[];
   /** The schemas of its questions, their answers, and its events. */
   readonly protocol?: P;
   /** The questions that `flow.ask` can ask, each with the type of its answer. */

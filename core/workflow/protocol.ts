@@ -17,7 +17,7 @@ import {
 import { isBounded, sharedChecks, withQuickCheck } from "../schemas/quick_check.ts";
 import type { WrappingSchema } from "../fields/outline.ts";
 import { withoutTags } from "../contract/tags.ts";
-import type { Returned, Workflow } from "./flow.ts";
+import type { OwnRequest, Returned, Workflow } from "./flow.ts";
 import type { Run, RunStatus, Waiter } from "./run.ts";
 import { isAbsentSignal, nullAsAbsent } from "../schemas/absent.ts";
 import { answerBodyFor, dropFromMessage } from "../fields/message.ts";
@@ -61,8 +61,8 @@ export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol> = A
   { readonly [K in OwnRequest | keyof Sig]: "run" }
 >;
 
-/** @internal */
-type OwnRequest = "start" | "result" | "status" | "cancel" | "workflow.rewind";
+/** What clients can send to any workflow, beside its signals. */
+export const ownRequests: readonly string[] = ["start", "result", "status", "cancel", rewindType];
 
 const statuses: readonly RunStatus[] = [
   "unknown",

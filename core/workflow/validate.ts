@@ -4,7 +4,7 @@ import { fieldsOf } from "../data/record.ts";
 import { isSchema } from "../definitions/define.ts";
 import { toJsonSchema } from "../schemas/schema.ts";
 import type { Workflow } from "./flow.ts";
-import { ownProtocolOf } from "./protocol.ts";
+import { ownProtocolOf, ownRequests } from "./protocol.ts";
 
 const parts: readonly (keyof Workflow)[] = [
   "type",
@@ -15,6 +15,7 @@ const parts: readonly (keyof Workflow)[] = [
   "output",
   "activities",
   "signals",
+  "fromClients",
   "protocol",
   "asks",
   "routes",
@@ -42,7 +43,14 @@ export function validateWorkflow(workflow: Workflow): string | undefined {
   }
   const lacking = Object.entries(asks).flat().find((type = "") => !isSchema(protocol[type]));
   if (lacking !== undefined) return `asks names ${lacking}, which protocol does not have`;
-  return validateSignals(workflow);
+  return validateSignals(workflow) ?? validateFromClients(workflow);
+}
+
+function validateFromClients({ fromClients = [], signals = {} }: Workflow): string | undefined {
+  if (!Array.isArray(fromClients)) return "fromClients is not an array";
+  const known = [...ownRequests, ...Object.keys(signals)];
+  const stray = fromClients.find((type) => !known.includes(type));
+  return stray && `fromClients names ${stray}, expected one of ${known.join(", ")}`;
 }
 
 const hasSchemas = (value: unknown): boolean =>

@@ -34,6 +34,7 @@ export function nextTime(now: number, hour: number, timeZone: string): number {
 export default defineWorkflow({
   type: "schedule",
   unknownFields: "drop",
+  fromClients: ["start", "status", "cancel"],
   input: z.object({
     hour: z.int().min(0).max(23),
     timeZone: z.string().refine(isZone, "expected a zone such as Europe/Berlin").meta({

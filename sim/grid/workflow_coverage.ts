@@ -2,20 +2,20 @@
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { nameOfStep } from "../../core/workflow/execution.ts";
-import { childTypes } from "../../core/workflow/protocol.ts";
+import { childTypes, ownRequests } from "../../core/workflow/protocol.ts";
 import type { Run, RunRecord } from "../../core/workflow/run.ts";
-import { isSignal } from "../world/workflow_runs.ts";
 
 /** The steps that its definition declares, and its return. */
 export function declaredSteps(
-  { activities = {}, fromClients = [], asks = {}, routes = [] }: AgentDefinition,
+  { activities = {}, requests = {}, asks = {}, routes = [] }: AgentDefinition,
 ): string[] {
   const questions = Object.keys(asks).filter((type) => asks[type] !== childTypes.answer);
   // Beside questions, the routes do not say which of them lead to children.
   const children = questions.length === 0 && childTypes.start in asks ? routes : [];
+  const isSignal = (type: string) => requests[type] === "run" && !ownRequests.includes(type);
   return [
     ...Object.keys(activities).map((name) => `run ${name}`),
-    ...fromClients.filter(isSignal).map((name) => `signal ${name}`),
+    ...Object.keys(requests).filter(isSignal).map((name) => `signal ${name}`),
     ...questions.map((name) => `ask ${name}`),
     ...children.map((name) => `child ${name}`),
     "return",

@@ -8,7 +8,6 @@ import { ownNameOf } from "../../core/grid/grid.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { roleOf } from "../../core/grid/parts.ts";
-import { rewindType } from "../../core/workflow/protocol.ts";
 import { isOpen, type Run } from "../../core/workflow/run.ts";
 import { inHandlers, muted, takeRefusal } from "./ambient.ts";
 import type { World } from "./world.ts";
@@ -18,10 +17,6 @@ interface Running {
   readonly definition: AgentDefinition | undefined;
   readonly state: object;
 }
-
-/** Whether a message that a workflow takes from clients is one of its signals. */
-export const isSignal = (type: string): boolean =>
-  !["start", "result", "status", "cancel", rewindType].includes(type);
 
 /** No time is skipped for the alarm that deletes an ended run: invariants would then find none. */
 export const isRetention = ({ definition }: Running, work: Work): boolean =>

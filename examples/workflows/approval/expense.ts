@@ -6,6 +6,7 @@ import { z } from "zod";
 export default defineWorkflow({
   type: "expense",
   unknownFields: "drop",
+  fromClients: ["start", "decide", "status", "result"],
   input: z.object({ cents: z.int() }),
   output: z.string(),
   activities: {

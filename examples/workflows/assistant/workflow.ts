@@ -8,6 +8,7 @@ const call = z.object({ tool: z.string(), argument: z.string() });
 export default defineWorkflow({
   type: "assistant",
   unknownFields: "drop",
+  fromClients: ["start", "status", "result"],
   input: z.object({ question: z.string() }),
   output: z.string(),
   protocol: { token: z.object({ text: z.string() }) },

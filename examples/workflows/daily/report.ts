@@ -9,6 +9,7 @@ const dayMs = 24 * hourMs;
 export default defineWorkflow({
   type: "report",
   unknownFields: "drop",
+  fromClients: ["start", "status", "cancel"],
   input: z.object({ hour: z.int().min(0).max(23) }),
   output: z.never(),
   activities: { send: { input: z.object({ day: z.string() }), output: z.null() } },

@@ -8,6 +8,7 @@ const part = z.enum(["flight", "hotel", "car"]);
 export default defineWorkflow({
   type: "trip",
   unknownFields: "drop",
+  fromClients: ["start", "status", "result", "cancel"],
   input: z.object({ nights: z.int().min(1).max(30) }),
   output: z.array(z.string()),
   retentionMs: Infinity, // The agency never forgets the key of a trip, so none may run again.
