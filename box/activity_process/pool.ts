@@ -7,6 +7,7 @@
 //   - Only a guilty attempt fails, and its retries run alone.
 
 import { messageOf, OvidError } from "../../core/error.ts";
+import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
 import { type AttemptRequest, type RunningAttempt, timeoutOf } from "../devices/attempt.ts";
 import { Child, type ChildEnd, type ChildOptions, type Job, type Quarantine } from "./child.ts";
 import type { Program } from "./protocol.ts";
@@ -47,7 +48,7 @@ export class Pool {
   >();
   /** By the file of its activities: the id of the program that was loaded last. */
   readonly #latest = new Map<string, number>();
-  #timer: ReturnType<typeof setInterval> | undefined;
+  #timer: Timer | undefined;
   #isClosed = false;
 
   constructor(options: PoolOptions) {
@@ -100,7 +101,7 @@ export class Pool {
   /** @param signal The modules that listen for it get it before their processes end. */
   async close(signal: Deno.Signal): Promise<void> {
     this.#isClosed = true;
-    clearInterval(this.#timer);
+    stopTimer(this.#timer);
     for (const child of this.#children) this.#retire(child, signal);
     await Promise.all(this.#closing.values());
   }
@@ -130,7 +131,7 @@ export class Pool {
   }
 
   #spawn(quarantine: Quarantine | undefined): Child {
-    this.#timer ??= setInterval(() => this.#tick(), 1000);
+    this.#timer ??= startTimer(1000, () => this.#tick());
     const child: Child = new Child({
       ...this.#options,
       quarantine,
@@ -218,6 +219,7 @@ export class Pool {
   }
 
   #tick(): void {
+    this.#timer = startTimer(1000, () => this.#tick());
     const isNeeded = this.isNeeded();
     const kept = Array.from(
       isNeeded ? this.#latest.values() : [],
@@ -233,7 +235,7 @@ export class Pool {
     this.#placeAll();
     if (this.#children.length > 0 || this.#waiting.size > 0) return;
     this.#failing.clear();
-    clearInterval(this.#timer);
+    stopTimer(this.#timer);
     this.#timer = undefined;
   }
 
