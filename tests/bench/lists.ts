@@ -135,8 +135,8 @@ async function startShop(stack: AsyncDisposableStack, size: number, index: keyof
         const { entities } = await client.list({ where: { customer: `c${draw(size / 100)}` } });
         if (entities.length !== 100) throw new Error(`A page has ${entities.length} entities`);
       }),
-    changes: () => rateOf(30_000, 64, () => set(draw(size))),
-    additions: () => rateOf(30_000, 64, () => set(added++)),
+    changes: () => rateOf(50_000, 64, () => set(draw(size))),
+    additions: () => rateOf(50_000, 64, () => set(added++)),
   };
 }
 

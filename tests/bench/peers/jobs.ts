@@ -4,31 +4,60 @@
 import type { CallRow, Figure } from "./calls.ts";
 import { dbosOn, ordersOn, postgresOn, restate, workflowsOn } from "./products.ts";
 import type { Measured } from "./program/callers.ts";
-import { orderCount, type OrderWork } from "./program/orders.ts";
+import { orderCount, type OrderWork, rememberedAtOnce } from "./program/orders.ts";
 import type { Turn } from "./turn.ts";
 
 const calls = 64;
 
-/** What each turn has measured of orders, since several rows can show one measurement. */
-const measurements = new WeakMap<Turn, Map<OrderWork, Measured>>();
+/** Ovid flushes about every 16,000 updates, so fewer than this may miss much of that work. */
+const updatesMin = 50_000;
 
-const settle = (turn: Turn): Promise<Measured> => turn.run({ work: "settle", calls: 1, ms: 0 });
+/** The idempotency keys of a day with twelve updates a second, and how many are stored between two progress lines. */
+const dayKeys = { count: 1_000_000, step: 100_000 };
 
-/** The first of these figures in a turn creates the orders. */
-const ofOrders = (work: OrderWork, part: keyof Measured): Figure => async (turn, { ms }) => {
-  const known = measurements.getOrInsert(turn, new Map());
-  if (known.size === 0) {
-    known.set("create", await turn.run({ work: "create", calls, keys: orderCount, ms: 0 }));
-    await settle(turn);
-  }
-  // Updates take twice as long, so that they include several flushes of a store.
-  const load = { work, calls, ms: work === "update" ? 2 * ms : ms };
-  return (known.get(work) ?? known.getOrInsert(work, await turn.measure(load, load.ms / 2)))[part];
+/** Measures once in a turn, since several rows can show one measurement. Then it lets the servers settle. */
+function once(measure: (turn: Turn, ms: number) => Promise<Measured>): typeof measure {
+  const known = new WeakMap<Turn, Promise<Measured>>();
+  return (turn, ms) =>
+    known.getOrInsertComputed(turn, async () => {
+      const measured = await measure(turn, ms);
+      await turn.settle();
+      return measured;
+    });
+}
+
+const create = once((turn) => turn.run({ work: "create", calls, keys: orderCount, ms: 0 }));
+
+const afterCreate = (work: OrderWork, callsMin = calls) =>
+  once(async (turn, ms) => {
+    await create(turn, ms);
+    return await turn.measure({ work, calls, keys: callsMin, ms }, ms / 2);
+  });
+
+const measurements = {
+  create,
+  read: afterCreate("read"),
+  page: afterCreate("page"),
+  update: afterCreate("update", updatesMin),
+  mixed: afterCreate("mixed", Math.ceil(updatesMin / 0.3)),
 };
+
+const dayOldUpdate = once(async (turn, ms) => {
+  await measurements.update(turn, ms);
+  for (let count = 0; count < dayKeys.count; count += dayKeys.step) {
+    console.error(`  ${count} of ${dayKeys.count} idempotency keys are stored`);
+    await turn.run({ work: "remember", calls: 4, keys: dayKeys.step / rememberedAtOnce, ms: 0 });
+  }
+  await turn.settle();
+  return await turn.run({ work: "update", calls, keys: updatesMin, ms });
+});
+
+const figureOf = (measure: typeof create, part: keyof Measured): Figure => async (turn, { ms }) =>
+  (await measure(turn, ms))[part];
 
 const workflowRate: Figure = async (turn, { ms }) => {
   await turn.run({ work: "workflow", calls, ms });
-  await settle(turn);
+  await turn.settle();
   return (await turn.run({ work: "workflow", calls, ms })).rate;
 };
 
@@ -42,10 +71,10 @@ function rowsOn(copies: number, wanted: { [work in OrderWork | "workflow"]?: num
     more: true,
     isExtra: true,
   });
-  const orderRow = (work: OrderWork, title: string): CallRow => ({
+  const orderRow = (work: keyof typeof measurements, title: string): CallRow => ({
     ...rateRow(work, `orders: ${title}`),
     job: "orders",
-    figure: ofOrders(work, "rate"),
+    figure: figureOf(measurements[work], "rate"),
     ovid: orders,
     peers: [[postgres, wanted[work]]],
   });
@@ -59,10 +88,16 @@ function rowsOn(copies: number, wanted: { [work in OrderWork | "workflow"]?: num
       name: `update-p99-${copies}`,
       unit: "ms",
       more: false,
-      figure: ofOrders("update", "p99"),
+      figure: figureOf(measurements.update, "p99"),
       peers: [[postgres, 2]],
     },
     orderRow("mixed", "six reads to three updates to one page"),
+    {
+      ...rateRow("day-old", `orders: update, with ${dayKeys.count} idempotency keys stored`),
+      figure: figureOf(dayOldUpdate, "rate"),
+      ovid: orders,
+      peers: [[postgres]],
+    },
     {
       ...rateRow("workflows", "workflows of three steps"),
       figure: workflowRate,
@@ -73,6 +108,6 @@ function rowsOn(copies: number, wanted: { [work in OrderWork | "workflow"]?: num
 }
 
 export const jobRows: readonly CallRow[] = [
-  ...rowsOn(1, { update: 1.5, mixed: 1.2, workflow: 6 }),
-  ...rowsOn(3, { update: 1, mixed: 1, workflow: 2.5 }),
+  ...rowsOn(1, { read: 2.5, page: 0.65, update: 1.6, mixed: 1.1, workflow: 6 }),
+  ...rowsOn(3, { read: 1.8, page: 0.6, update: 0.85, mixed: 0.85, workflow: 2.3 }),
 ];

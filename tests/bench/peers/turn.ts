@@ -5,6 +5,7 @@ import * as esbuild from "esbuild";
 import { rest } from "../../../master/bench/contest.ts";
 import { Process } from "../../../master/bench/process.ts";
 import { bundleClient } from "../../../tools/binary/bundle.ts";
+import { flushed } from "./flushed.ts";
 import type { Product, Site } from "./products.ts";
 import type { Load, Measured, Work } from "./program/callers.ts";
 import { countProcessorTime, memoryOf } from "./usage.ts";
@@ -26,23 +27,28 @@ export async function writePrograms(folder: string): Promise<void> {
 const warmUpCalls = 64;
 export const mostCalls = 1024;
 
+const loneWarmUpFactor = 5;
+
 export class Turn implements AsyncDisposable {
   /** From the start of the servers to the answer to the first write, in milliseconds. */
   readonly firstWriteMs: number;
   readonly #stack: AsyncDisposableStack;
   readonly #program: Process;
   readonly #pids: readonly number[];
+  readonly #folder: string;
   readonly #warm = new Set<Work>();
 
   private constructor(
     stack: AsyncDisposableStack,
     program: Process,
     pids: number[],
+    folder: string,
     firstWriteMs: number,
   ) {
     this.#stack = stack;
     this.#program = program;
     this.#pids = pids;
+    this.#folder = folder;
     this.firstWriteMs = firstWriteMs;
   }
 
@@ -72,6 +78,7 @@ export class Turn implements AsyncDisposable {
       stack.move(),
       program,
       servers.map(({ pid }) => pid),
+      folder,
       performance.now() - began,
     );
   }
@@ -89,7 +96,14 @@ export class Turn implements AsyncDisposable {
     return memoryOf(this.#pids);
   }
 
-  /** Measures a load. The first one of its work follows a warm-up, and puts are read back afterwards. */
+  /** Lets the servers finish the work that earlier writes have left. */
+  async settle(): Promise<void> {
+    const lastKey = crypto.randomUUID();
+    await this.run({ work: "settle", calls: 1, ms: 0, lastKey });
+    await flushed(this.#folder, lastKey);
+  }
+
+  /** Measures a load. The first one of its work and lone calls follow a warm-up, and puts are read back afterwards. */
   async measure(load: Load, warmUpMs: number): Promise<Measured> {
     const { work, calls, keys = calls } = load;
     if (work === "get" && !this.#warm.has("get")) {
@@ -97,6 +111,8 @@ export class Turn implements AsyncDisposable {
     }
     if (!this.#warm.has(work)) await this.run({ work, calls: warmUpCalls, ms: warmUpMs });
     this.#warm.add(work);
+    // Code that runs once for each batch is still cold after many concurrent calls.
+    if (calls === 1) await this.run({ work, calls, ms: loneWarmUpFactor * warmUpMs });
     const measured = await this.run(load);
     if (work === "put") {
       await this.run({ work: "get", calls: Math.min(calls, warmUpCalls), keys, ms: 0 });

@@ -14,6 +14,8 @@ export interface Load {
   /** Default: one for each caller. */
   readonly keys?: number;
   readonly valueLength?: number;
+  /** For {@linkcode Client.settle}. */
+  readonly lastKey?: string;
 }
 
 /** Calls a second, and how long calls took, in milliseconds. */
@@ -39,13 +41,14 @@ export class Callers {
   }
 
   /** @throws {Error} if a call fails, or its answer is wrong. */
-  async measure({ work, calls, ms, keys = calls, valueLength = 100 }: Load): Promise<Measured> {
+  async measure(load: Load): Promise<Measured> {
+    const { work, calls, ms, keys = calls } = load;
     const times: number[] = [];
     const began = performance.now();
     await Promise.all(Array.from({ length: calls }, async (_, caller) => {
       let [key, at, hasUsedAll] = [caller, performance.now(), false];
       while (!hasUsedAll || at < began + ms) {
-        await this.#call(work, key, valueLength);
+        await this.#call(load, key);
         const now = performance.now();
         times.push(now - at);
         at = now;
@@ -62,7 +65,7 @@ export class Callers {
     return { rate, p50: below(0.5), p99: below(0.99), longest: below(1) };
   }
 
-  async #call(work: Work, key: number, valueLength: number): Promise<void> {
+  async #call({ work, valueLength = 100, lastKey = "" }: Load, key: number): Promise<void> {
     switch (work) {
       case "put":
         this.#values[key] = String(++this.#puts).padStart(valueLength, "v");
@@ -81,7 +84,7 @@ export class Callers {
         return expect(`run${run}`, await this.#client.workflow(`run${run}`, run), 8 * run);
       }
       case "settle":
-        return void await this.#client.settle?.();
+        return void await this.#client.settle?.(lastKey);
       default:
         return await this.#orders[work](key);
     }

@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { setTimeout as rest } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { HttpLoad } from "./http_load.ts";
-import { type Order, pageSize, type Shop } from "./orders.ts";
+import { contentsOf, type Order, pageSize, type Shop } from "./orders.ts";
 import { openShop, type Pool, poolSize, requireStandbys, urlOf } from "./postgres.ts";
 
 /** What a client can do; each product has a part of it. */
@@ -20,8 +20,8 @@ export interface Client extends Partial<Shop> {
   total?(key: string): Promise<number>;
   /** Runs a workflow that doubles its input three times, and returns the output. */
   workflow?(run: string, input: number): Promise<number>;
-  /** Does now what the product would do by itself within a minute of its first load. */
-  settle?(): Promise<unknown>;
+  /** Does now what the product would do by itself within a minute of its first load. Ovid creates the entity `lastKey`. */
+  settle?(lastKey: string): Promise<unknown>;
 }
 
 /** Where the libraries are. */
@@ -129,6 +129,13 @@ export const loaders = {
           (await client.ask({ type: "create", order, ...contents })).revision,
         update: async (order, progress, idempotencyKey) =>
           (await client.ask({ type: "update", order, ...progress }, { idempotencyKey })).revision,
+        remember: (orders, keys) =>
+          Promise.all(
+            orders.map((order, at) =>
+              client.ask({ type: "touch", order }, { idempotencyKey: keys[at] })
+            ),
+          ),
+        settle: (order) => client.ask({ type: "create", order, ...contentsOf(-1) }),
         read: (order) => client.ask({ type: "read", order }),
         async page(customer) {
           const page = await client.list({
@@ -148,6 +155,7 @@ export const loaders = {
       return {
         workflow: async (key, input) =>
           (await client.ask({ type: "start", key, input, wait: true })).output,
+        settle: (key) => client.ask({ type: "start", key, input: 1, wait: true }),
       };
     };
   },

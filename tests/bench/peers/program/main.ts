@@ -8,7 +8,7 @@ import { type Client, loaders, whenReady } from "./clients.ts";
 import { contentsOf } from "./orders.ts";
 
 /** How much longer than planned a command may take. */
-const patienceMs = 120_000;
+const patienceMs = 300_000;
 
 const writeFirst = (client: Client): Promise<unknown> | undefined =>
   client.add?.("first") ?? client.put?.("first", "1") ?? client.workflow?.("first", 1) ??

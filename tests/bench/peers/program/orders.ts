@@ -20,6 +20,8 @@ export type Order = Contents & Progress & { readonly revision: number };
 export interface Shop {
   create(order: string, contents: Contents): Promise<number>;
   update(order: string, progress: Progress, idempotencyKey: string): Promise<number>;
+  /** Stores an answer under one idempotency key for each order, as an update would, but changes no order. */
+  remember(orders: string[], idempotencyKeys: string[]): Promise<unknown>;
   read(order: string): Promise<Order>;
   /** The first `pageSize` orders of a customer, by their keys. */
   page(customer: string): Promise<Order[]>;
@@ -30,6 +32,7 @@ export type OrderWork = keyof Shop | "mixed";
 export const orderCount = 100_000;
 const customerCount = orderCount / 25;
 export const pageSize = 20;
+export const rememberedAtOnce = 250;
 const statuses = ["paid", "packed", "sent", "received", "returned"];
 
 const keyOf = (number: number): string => `order-${1e7 + number}`;
@@ -79,6 +82,11 @@ export class Orders {
       this.#checkRevision(number, least, await this.#shop.update(keyOf(number), progress, key));
     }
     this.#answered[number]++;
+  }
+
+  async remember(): Promise<void> {
+    const orders = Array.from({ length: rememberedAtOnce }, () => keyOf(randomInt(orderCount)));
+    await this.#shop.remember(orders, orders.map(() => randomUUID()));
   }
 
   async read(): Promise<void> {

@@ -38,6 +38,7 @@ const statements: Record<keyof Shop, string> = {
       where key = $1 and not exists (table earlier) returning revision),
     recorded as (insert into requests select $1, $2, hashtext($3 || $4), revision from updated)
     table updated union all select revision from earlier where digest = hashtext($3 || $4)`,
+  remember: "insert into requests select *, 0, 1 from unnest($1::text[], $2::text[])",
   read: `select ${columns} from orders where key = $1`,
   page: `select key, ${columns} from orders where customer = $1 order by key limit ${pageSize}`,
 };
@@ -52,6 +53,7 @@ export async function openShop(pool: Pool): Promise<Shop> {
       (await run("create", order, customer, address, JSON.stringify(items)))[0].revision,
     update: async (order, { status, note }, key) =>
       (await run("update", order, key, status, note))[0].revision,
+    remember: (orders, keys) => run("remember", orders, keys),
     read: async (order) => (await run("read", order))[0],
     page: (customer) => run("page", customer),
   };
