@@ -8,10 +8,13 @@ const textsPerWord = 2;
 export class BloomFilter {
   readonly #capacity: number;
   readonly #words: Int32Array;
+  readonly #earlier: BloomFilter | undefined;
   /** How many texts have set a new bit. */
   #count = 0;
 
-  constructor(capacity: number) {
+  /** @param earlier A full filter, whose texts this one has too. */
+  constructor(capacity: number, earlier?: BloomFilter) {
+    this.#earlier = earlier;
     this.#capacity = capacity;
     this.#words = new Int32Array(Math.ceil(capacity / textsPerWord));
   }
@@ -30,7 +33,8 @@ export class BloomFilter {
   /** False only for a text that was never added. */
   mayHave(text: string): boolean {
     const hash = hashOf(text);
-    return (bitsOf(hash) & ~(this.#words[hash % this.#words.length] ?? 0)) === 0;
+    return (bitsOf(hash) & ~(this.#words[hash % this.#words.length] ?? 0)) === 0 ||
+      this.#earlier?.mayHave(text) === true;
   }
 }
 

@@ -38,7 +38,7 @@ const filterLimits: FilterLimits = {
 
 interface TableFilter {
   misses: number;
-  /** The capacity of the next filter; 0 if the table gets none. */
+  /** The capacity of the latest or the next filter; 0 if the table gets none. */
   capacity: number;
   keys?: BloomFilter;
   /** Where the scan resumes; undefined once `keys` is complete. */
@@ -69,9 +69,12 @@ export class KeyFilters {
   beginWrite(changes: readonly Change[]): void {
     this.#writes++;
     for (const [table, key, value] of changes) {
-      if (value !== null) this.#tables.get(table)?.keys?.add(key);
+      const filter = this.#tables.get(table);
+      if (value === null || filter?.keys === undefined) continue;
+      filter.keys.add(key);
+      // A filter stays in use once it is full, so a large transaction must not overfill it.
+      this.#growIfOverfull(table, filter);
     }
-    for (const [table, filter] of this.#tables) this.#dropIfOverfull(table, filter);
   }
 
   /** A transaction has committed or failed. Readers must see its outcome from now on. */
@@ -94,7 +97,7 @@ export class KeyFilters {
       for (const key of page) filter.keys.add(key);
       const last = page[keysPerScan - 1];
       filter.from = last === undefined ? undefined : keyAfter(last);
-      this.#dropIfOverfull(table, filter);
+      this.#growIfOverfull(table, filter);
     } catch (error) {
       if (!isStoreError(error)) throw error;
       // Damage to other rows must not fail this read. Their own reads and the scrub report it.
@@ -103,11 +106,13 @@ export class KeyFilters {
   }
 
   /** A filter also fills up with deleted keys, so only a scan shows that a table is too large. */
-  #dropIfOverfull(table: Table, { keys, capacity, from }: TableFilter): void {
-    if (!keys?.isOverfull) return;
+  #growIfOverfull(table: Table, filter: TableFilter): void {
+    if (!filter.keys?.isOverfull) return;
     const { capacityMax } = this.#limits;
-    const isTooLarge = capacity === capacityMax && from !== undefined;
-    this.#reset(table, isTooLarge ? 0 : Math.min(4 * capacity, capacityMax));
+    if (filter.capacity < capacityMax) {
+      filter.capacity = Math.min(4 * filter.capacity, capacityMax);
+      filter.keys = new BloomFilter(filter.capacity, filter.keys);
+    } else this.#reset(table, filter.from === undefined ? capacityMax : 0);
   }
 
   #reset(table: Table, capacity: number): TableFilter {

@@ -74,6 +74,17 @@ Deno.test("KeyFilters spares nearly all reads of absent keys, until it is cleare
   assertEquals(counts.gets, 100);
 });
 
+Deno.test("KeyFilters grows a filter without another scan", () => {
+  const { reader, counts } = storeWith(0);
+  const filters = new KeyFilters(small);
+  miss(filters, reader, 2);
+  filters.beginWrite(Array.from({ length: 100 }, (_, at) => ["answer", `k${at}`, "new"]));
+  filters.endWrite();
+  miss(filters, reader, 200);
+  assertEquals(counts.scans, 1);
+  assert(counts.gets < 20, `${counts.gets} reads`);
+});
+
 Deno.test("KeyFilters stops scanning a table that is too large", () => {
   const [{ reader, counts }, filters] = [storeWith(1000), new KeyFilters(small)];
   miss(filters, reader, 200);
