@@ -41,18 +41,21 @@ export function shrinkStore(database: Database, isIdle: boolean): "now" | "later
 export function shrinkingBy(
   shrink: typeof shrinkStore,
   open: ReadonlyMap<string, Database>,
-): (path: string) => void {
+): (path: string, rows: number) => void {
   const laterMs = 1000;
-  const writtenAt = new Map<string, number>();
+  // A large flush is seconds away from the next one. A log that has to grow again then delays the journal's syncs.
+  const busyMsPerRow = 0.1;
+  const idleAt = new Map<string, number>();
   const step = (path: string): void => {
     const database = open.get(path);
-    const isIdle = performance.now() - (writtenAt.get(path) ?? 0) > 1.5 * laterMs;
+    const isIdle = performance.now() > (idleAt.get(path) ?? 0);
     const next = database === undefined ? "done" : shrink(database, isIdle);
-    if (next === "done") writtenAt.delete(path);
+    if (next === "done") idleAt.delete(path);
     else setTimeout(() => step(path), next === "now" ? 5 : laterMs);
   };
-  return (path) => {
-    if (!writtenAt.has(path)) setTimeout(() => step(path), laterMs);
-    writtenAt.set(path, performance.now());
+  return (path, rows) => {
+    if (!idleAt.has(path)) setTimeout(() => step(path), laterMs);
+    const busyUntil = performance.now() + 1.5 * laterMs + rows * busyMsPerRow;
+    idleAt.set(path, Math.max(busyUntil, idleAt.get(path) ?? 0));
   };
 }

@@ -58,7 +58,7 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
     }
     database.exec(`
       pragma journal_mode = wal; pragma synchronous = full;
-      pragma cache_size = -16000; pragma wal_autocheckpoint = 0; pragma journal_size_limit = 67108864`);
+      pragma cache_size = -16000; pragma wal_autocheckpoint = 0`);
     // SQLite advises a table without row ids only for short rows.
     const create = (name: string) =>
       `create table if not exists ${name} (key text primary key, checksum integer, value text)` +
@@ -105,6 +105,8 @@ export function commitTo(modules: Modules, database: Database, changes: readonly
       }
     }
   };
+  // The log keeps up to a page for each row, since the next transaction is likely to be as large.
+  database.exec(`pragma journal_size_limit = ${4096 * Math.max(16_384, changes.length)}`);
   database.exec("begin immediate");
   try {
     for (const [table, own] of Map.groupBy(changes, ([table]) => table)) {
