@@ -366,6 +366,11 @@ export class CommitPath {
       snapshotBytes = 0;
       if (data.snapshot.isImported && this.#retryBytes === 0) return true;
     }
+    // A snapshot forces a flush of every store. So it comes early if it can take the place of their next flush.
+    const earlyBytes = compactBytesWithStores / 2;
+    if (bytesSinceSnapshot >= earlyBytes && this.#flushes?.areNearlyDue) {
+      compactBytes = Math.min(compactBytes, earlyBytes);
+    }
     const bytes = Math.max(this.#retryBytes, patience * Math.max(compactBytes, snapshotBytes));
     return this.#mustCompact || bytesSinceSnapshot >= bytes;
   }

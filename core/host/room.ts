@@ -61,7 +61,7 @@ export const flushLoadFor = (freeBytes: number): number =>
 export function rowsFactorFor(
   { freeBytes, storeBytes }: { readonly freeBytes: number; readonly storeBytes: number },
 ): number {
-  return clamp(Math.min(freeBytes / flushRoomBytes, 1024 * mebibyte / storeBytes), 1, 4);
+  return clamp(Math.min(freeBytes / flushRoomBytes, 2048 * mebibyte / storeBytes), 1, 4);
 }
 
 /** How long a journal may grow before a snapshot replaces it. */

@@ -24,6 +24,6 @@ Deno.test("roomOf() needs more room to end a refusal than to avoid one", () => {
 Deno.test("rowsFactorFor() allows larger flushes only for small stores on a roomy disk", () => {
   const factorOf = (free, stores) =>
     rowsFactorFor({ freeBytes: free * 2 ** 20, storeBytes: stores * 2 ** 20 });
-  assertEquals([0, 256, 512, 1024, 9999].map((mb) => factorOf(Infinity, mb)), [4, 4, 2, 1, 1]);
+  assertEquals([0, 512, 1024, 2048, 9999].map((mb) => factorOf(Infinity, mb)), [4, 4, 2, 1, 1]);
   assertEquals([0, 256, 512, 1024].map((mb) => factorOf(mb, 10)), [1, 1, 2, 4]);
 });

@@ -122,6 +122,12 @@ export class Flushes {
     return this.busy.some((data) => !this.#duties.stored().has(data));
   }
 
+  /** Whether some stores have changes, and all of those are about to be flushed. */
+  get areNearlyDue(): boolean {
+    const changed = [...this.#duties.stored().keys()].filter((data) => data.isChanged);
+    return changed.length > 0 && changed.every((data) => data.load >= 0.95);
+  }
+
   /** Begins the flushes that are due, and writes those that the journal has caught up with. */
   advance(): void {
     if (this.#duties.stored().size + this.#flushes.size + this.#waiters.length === 0) return;

@@ -78,6 +78,26 @@ Deno.test("a factor lets more rows wait for the next flush, which encodes them i
   assertEquals(logAfter("a"), ["write a,b,c,d,e,f"]);
 });
 
+Deno.test("a snapshot comes early if it can take the place of a flush", () => {
+  const { path, journal, change, pass, endWrite } = bench(10);
+  const logAfter = (...keys) => (change(...keys), path.synced(), pass());
+  logAfter("a", "b", "c");
+  endWrite();
+  journal.bytesSinceSnapshot = compactBytesWithStores / 2;
+  assertEquals(logAfter(...Array.from({ length: 28 }, (_, at) => `k${at}`)), ["resume"]);
+  assertEquals(logAfter("a"), ["compact"]);
+});
+
+Deno.test("the factor applies twice to index rows and answers", () => {
+  const { data } = bench();
+  data.beginFlush(2);
+  for (const key of "abcdef") {
+    data.rows.set("indexed", key, "");
+    data.rows.set("answer", key, "");
+  }
+  assertEquals(data.load, 1);
+});
+
 Deno.test("a few changes are flushed after a while, and nothing is flushed without any", () => {
   const { path, change, pass, endWrite } = bench();
   change("a");

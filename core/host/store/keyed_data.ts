@@ -481,9 +481,12 @@ export class KeyedData {
     const { entities, rows } = this;
     // One large entity is not written again with each of its changes.
     const length = entities.changedLength - entities.largestLength + rows.length;
+    // Index rows and answers are short, so the factor applies to them twice: in a small store, many share a page.
+    const discount = (1 - 1 / this.#rowsFactor) *
+      (rows.countIn("indexed") + rows.countIn("answer"));
     return Math.max(
       Number(this.#isUrgent),
-      (entities.changes + rows.count) / (this.#rowsFactor * limits.rows),
+      (entities.changes + rows.count - discount) / (this.#rowsFactor * limits.rows),
       this.#recordsLength / limits.recordsLength,
       length / Math.max(entities.lengthMax / 2, limits.recordsLength),
     );

@@ -39,6 +39,11 @@ export class Rows implements StoreReader {
     return this.#count;
   }
 
+  /** How many of those are in a table, without deferred work. */
+  countIn(table: Table): number {
+    return this.#next.get(table)?.size ?? 0;
+  }
+
   /** About how many characters wait for the next flush. */
   get length(): number {
     return this.#length;
