@@ -46,7 +46,9 @@ ${listOf(allRows.filter(({ isExtra }) => isExtra))}
 
 Examples:
   deno run -A tests/bench/peers.ts --only orders,workflows --ms 5000
-      All rows of these two jobs, beside PostgreSQL, DBOS and Restate; a round takes eight minutes
+      All rows of these two jobs, beside PostgreSQL, DBOS and Restate; a round takes about a quarter of an hour
+  deno run -A tests/bench/peers.ts --only update-1,day-old-1 --ms 5000
+      Updates of a young store, and of one with a day's idempotency keys
   deno run -A tests/bench/peers.ts --only put-64
       Puts of Gobby with 64 concurrent calls, beside three members of etcd
   deno run -A tests/bench/peers.ts --only idle,explore --ovid /tmp/yesterday/ovid
