@@ -12,7 +12,9 @@ if [ "$port" = "$primary" ]; then
 else
   export PGHOST=127.0.0.1 PGPORT="$primary" PGUSER=postgres
   until pg_isready --quiet; do sleep 0.1; done
-  pg_basebackup --pgdata "$folder" --write-recovery-conf --checkpoint fast --create-slot --slot "port$port"
+  # One at a time: the checkpoint of one backup can remove the log that another still needs.
+  flock "$(dirname "$folder")" pg_basebackup --pgdata "$folder" --write-recovery-conf \
+    --checkpoint fast --create-slot --slot "port$port"
 fi
 # With mmap, a killed server leaves nothing outside its folder.
 exec postgres -D "$folder" -h 127.0.0.1 -p "$port" -k "" -c log_min_messages=panic \
