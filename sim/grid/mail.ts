@@ -454,7 +454,7 @@ class MailClient implements Client, Rival {
     this.#sent = sent;
     this.#send(sent);
     if (this.#mayGiveUp()) this.#later(this.#settings.patienceMs, () => this.#leaveOpen(sent));
-    if (!request.isDeclared || !holesIn(request.message).includes("key")) return;
+    if (!request.isDeclared) return;
     const aim = { agent: sent.target ?? "", key: String(holes.get("key")) };
     this.#shared.rivals?.follow(aim, () => sent === this.#sent);
   }

@@ -273,6 +273,7 @@ export class PendingWatch {
 
   /** Whether each service runs somewhere, with nothing that it could still take back. */
   #areWhole(runners: readonly Runner[]): boolean {
+    if (runners.some(({ box }) => this.#world.inboxOf(box).isBehind)) return false;
     const running = new Set(runners.filter((each) => each.isCommitted).map(({ name }) => name));
     return this.#services.isSubsetOf(running);
   }

@@ -1,7 +1,7 @@
 // A simulated disk that hangs, or takes much longer than usual, and its box's watch over it.
 //
 // A real box always watches its disk, and holds its relays' mail (core/host/unsynced_mail.ts). A simulated one begins both
-// with its first such fault, because they add events, and the seeds of other runs must keep their meaning.
+// with its first such fault, because they add events. One that takes batches (inbox.ts) holds the mail from its start.
 
 import type { CommitPath } from "../../core/host/commit.ts";
 import { type DiskFile, DiskWatch } from "../../core/host/disk_watch.ts";
@@ -55,7 +55,8 @@ export class DiskDelay {
   }
 
   /** The box has taken its first step. */
-  started(): void {
+  started(holdsAtOnce: boolean): void {
+    if (holdsAtOnce) this.#releaseMail();
     if (this.#ms !== undefined) this.#startWatch();
   }
 
@@ -71,8 +72,12 @@ export class DiskDelay {
 
   /** A sync of the journal has ended. */
   synced(): void {
+    if (this.#life?.host.unsynced.synced !== Infinity) this.#releaseMail();
+  }
+
+  #releaseMail(): void {
     const life = this.#life;
-    if (life === undefined || this.#watch === undefined || !this.holdsMail) return;
+    if (life === undefined || !this.holdsMail) return;
     if (life.host.unsynced.release(life.commit.writes.synced)) life.wake();
   }
 
@@ -93,7 +98,7 @@ export class DiskDelay {
         after: (ms, act) => life.after(1000 * ms, act),
         probe: (done) => this.#delay("the journal", 0, done),
       });
-      this.synced();
+      this.#releaseMail();
     }
     // In place of the regular probes of a real box, with which a world would never come to rest.
     if (this.#ms !== 0) this.#watch.probe();

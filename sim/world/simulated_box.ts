@@ -126,6 +126,8 @@ export type CrashReason =
 export class SimulatedBox {
   readonly id: BoxId;
   readonly disk: Disk;
+  /** @internal */
+  readonly inbox: Inbox;
   #capacity: Capacity | undefined;
   readonly timeOfDay: TimeOfDay = new TimeOfDay({
     now: () => this.#now,
@@ -136,7 +138,6 @@ export class SimulatedBox {
   #keepBudget: (() => void) | undefined;
   readonly #options: SimulatedBoxOptions;
   readonly #time: SimulatedTime;
-  readonly #inbox: Inbox;
   #life: Life | undefined;
   /** The host during its first step. */
   #booting: Host | undefined;
@@ -158,8 +159,8 @@ export class SimulatedBox {
     const skewRandom = seededRandom(deriveSeed(options.seed, `${options.box} skew`));
     const skewUs = randomInteger(skewRandom, -skewUsMax, skewUsMax);
     this.#clock = new Clock(random, 0, 0, firstWallMs + skewUs / 1000);
-    const catchUp = (atUs: number) => this.#at(atUs, () => this.#inbox.catchUp(), "ready");
-    this.#inbox = new Inbox(options.timeline, catchUp);
+    const catchUp = (atUs: number) => this.#at(atUs, () => this.inbox.catchUp(), "ready");
+    this.inbox = new Inbox(options.timeline, catchUp, (inputs) => this.#step(inputs));
   }
 
   get up(): boolean {
@@ -167,12 +168,12 @@ export class SimulatedBox {
   }
 
   get paused(): boolean {
-    return this.#inbox.isPaused;
+    return this.inbox.isPaused;
   }
 
   /** Whether new events have to wait. */
   get waits(): boolean {
-    return this.#inbox.waits;
+    return this.inbox.waits;
   }
 
   /** The clock that its agents see, for checkers, which know the true time. */
@@ -246,6 +247,7 @@ export class SimulatedBox {
       this.#driftPpm,
       this.#clock.wallNow(atUs),
     );
+    this.#keepBudget = this.#limit(host);
     let batch: Batch;
     try {
       batch = this.#boot(host, byPresentNames(images, grid, box));
@@ -257,18 +259,23 @@ export class SimulatedBox {
       this.upgrade();
       return this.start(loss);
     }
-    this.#keepBudget = this.load?.spentUs && keepBudget(host, {
-      now: () => this.#now + (this.load?.spentUs?.() ?? 0) / 1000,
-      after: (us, act) => this.#at(this.#time.nowUs + us, act),
-      step: () => this.#step([]),
-    });
     const commit = this.#drive(host);
     this.#life = { host, commit, setting };
     if (setting !== undefined) staging?.runs(box, setting, atUs, true);
     this.#emitEvent({ kind: "start", records, tornBytes });
+    this.#keepBudget?.();
     commit.take(batch);
-    this.disk.delay.started();
+    this.disk.delay.started(this.inbox.takesBatches);
     if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
+  }
+
+  #limit(host: Host): (() => void) | undefined {
+    if (!this.inbox.takesBatches && this.load?.spentUs === undefined) return undefined;
+    return keepBudget(host, {
+      now: () => this.#now + (this.inbox.spentUs + (this.load?.spentUs?.() ?? 0)) / 1000,
+      after: (us, act) => this.#at(this.#time.nowUs + us, act),
+      step: () => this.inbox.take([]),
+    });
   }
 
   #hooks(): Pick<HostOptions, "wallNow" | "acting"> {
@@ -297,6 +304,8 @@ export class SimulatedBox {
     const life = this.#life;
     if (life === undefined) return;
     this.#at(this.#time.nowUs + afterUs, () => {
+      this.inbox.flush();
+      if (this.#life !== life) return;
       const { host, commit } = life;
       // Agents that restart get a copy of their state, which must be what was written, and in no other capture.
       if (commit.isCompacting || host.agents.some((id) => host.inspect(id)?.tainted)) {
@@ -337,7 +346,7 @@ export class SimulatedBox {
   crash(why: CrashReason, kept: "synced" | "written" = "synced"): void {
     this.#life?.commit.close();
     this.#life = undefined;
-    const waiting = this.#inbox.clear();
+    const waiting = this.inbox.clear();
     this.disk.crash(kept);
     this.#emitEvent({ kind: "crash", why });
     // A box that ends gracefully lets its links send what they have.
@@ -375,14 +384,14 @@ export class SimulatedBox {
     this.#at(nowUs, () => {
       this.#emitEvent({ kind: "note", note: { agent: undefined, event: "box.stops" } });
       if (this.#life) this.#life.awaited = new Set(told.map(({ id }) => id));
-      this.#step(told.map(({ id: agent }) => ({ kind: "stop", agent })));
+      this.inbox.take(told.map(({ id: agent }) => ({ kind: "stop", agent })));
       if (told.length === 0) end();
     });
   }
 
   /** Pauses the box, while time goes on: events for it wait. */
   pause(): void {
-    this.#inbox.pause();
+    this.inbox.pause();
     this.#emitEvent({ kind: "pause" });
   }
 
@@ -396,14 +405,14 @@ export class SimulatedBox {
   resume(): void {
     if (this.#clock.standsStill) this.setClock(0);
     this.#emitEvent({ kind: "resume" });
-    this.#inbox.resume();
+    this.inbox.resume();
   }
 
   /** From now on each step takes `stepUs`, and each sync `diskSlowness` times as long. */
   slow(stepUs: number, diskSlowness: number): void {
     this.disk.slowness = diskSlowness;
-    if (this.#inbox.stepUs === stepUs) return;
-    this.#inbox.stepUs = stepUs;
+    if (this.inbox.stepUs === stepUs) return;
+    this.inbox.stepUs = stepUs;
     this.#emitEvent({ kind: "slow", stepUs });
   }
 
@@ -454,17 +463,20 @@ export class SimulatedBox {
 
   /** Defers `event` until a box that {@linkcode waits} goes on. */
   defer(event: () => void): void {
-    this.#inbox.defer(event);
+    this.inbox.defer(event);
   }
 
   takeMail(mail: MailInput): void {
+    // A load gives each message its own cost.
+    if (this.inbox.takesBatches && this.load === undefined) return this.inbox.take([mail]);
+    this.inbox.flush();
     if (this.#life) this.#carryOut(this.#life.host.deliver(this.#now, mail), mail.envelope);
   }
 
   takeInput(agent: AgentId, event: DeviceEvent): void {
     if (!this.up) return;
     this.#emitEvent({ kind: "input", agent, event });
-    this.#step([{ kind: "device", agent, event }]);
+    this.inbox.take([{ kind: "device", agent, event }]);
   }
 
   /** Runs a wake-up that is due. Returns whether it had any effect. */
@@ -494,8 +506,9 @@ export class SimulatedBox {
   }
 
   #carryOut(batch: Batch, taken?: Envelope): void {
-    this.#inbox.beginStep(batch.appends);
-    if (this.load !== undefined) this.#inbox.prolong(this.load.stepUs(this.id, taken, batch));
+    this.inbox.hasBacklog = this.inbox.takesBatches && (this.#life?.host.queued ?? 0) > 0;
+    this.inbox.beginStep(batch.appends);
+    if (this.load !== undefined) this.inbox.prolong(this.load.stepUs(this.id, taken, batch));
     this.#keepBudget?.();
     this.#life?.commit.take(batch);
   }
@@ -517,7 +530,7 @@ export class SimulatedBox {
       full: () => this.crash("its disk is full"),
       wake: () => {
         this.#emitEvent({ kind: "wake", timer: host.nextTimer });
-        this.#step([]);
+        this.inbox.take([]);
       },
       note: (note) =>
         note.event === resultNote

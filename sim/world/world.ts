@@ -441,6 +441,11 @@ export class World {
   }
 
   /** @internal */
+  inboxOf(box: string): SimulatedBox["inbox"] {
+    return this.#boxes.get("look at", box).inbox;
+  }
+
+  /** @internal */
   hostOf(agent: string): SimulatedBox["agents"] {
     return this.#boxes.of(agent).agents;
   }
@@ -506,11 +511,7 @@ export class World {
   #advance(endUs: number): boolean {
     // A box may also have failed while it started.
     this.#requireNoFailure();
-    for (
-      let due = this.#timeline.next(endUs);
-      due !== undefined;
-      due = this.#timeline.next(endUs)
-    ) {
+    for (let due; (due = this.#timeline.next(endUs));) {
       if (this.#timeline.eventsAtOnce > eventsAtOnceMax) {
         throw this.#error("sim.liveness", `Time stands still: ${eventsAtOnceMax} events at once`);
       }

@@ -21,16 +21,19 @@ export interface Service {
   readonly invariant: Invariant;
   readonly standIns?: StandIns;
   readonly isReplicated?: boolean;
+  /** Where the first agent runs, as in a grid file. */
+  readonly place?: object;
   readonly faults?: object;
 }
 
 export function scenarioOf(
-  { agents, invariant, standIns, isReplicated, faults = {} }: Service,
+  { agents, invariant, standIns, isReplicated, place, faults = {} }: Service,
 ): Scenario {
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
+  const first = isReplicated ? { boxes } : place;
   const entries = agents.map(({ type }, index) => [type, {
     type: `./${type}.ts`,
-    ...isReplicated && index === 0 ? { boxes } : { box: `127.0.0.1:${10 + index}` },
+    ...index === 0 && first ? first : { box: `127.0.0.1:${10 + index}` },
   }]);
   const { grid } = parseGrid(JSON.stringify({ agents: Object.fromEntries(entries) }), "grid.json");
   assert(grid !== undefined);
