@@ -11,6 +11,13 @@ declare const madeBy: unique symbol;
 /** The physical name of an agent, a token without white space, unique in its grid. */
 export type AgentId = string & { readonly [madeBy]: "agentId(text)" };
 
+/**
+ * An agent's id, or a plain string that spells one.
+ *
+ * @internal
+ */
+export type AgentName = string & { readonly [madeBy]?: "agentId(text)" };
+
 /** A destination as an agent names it; the grid's routes say which agents are behind it. */
 export type VirtualId = string & { readonly [madeBy]: "virtualId(text)" };
 

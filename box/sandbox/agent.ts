@@ -311,11 +311,11 @@ export class SandboxAgent {
       if (input.kind === "mail") this.#options.delivered?.(input.envelope);
     }
     this.#hasWorked ||= inputs.some(({ kind }) => kind === "mail");
-    const { untyped } = surroundings();
+    const { untyped, unlisted } = surroundings();
     const now = clock.now();
     const batch = batchOf(
       await sandbox.ask(
-        { do: "step", now, inputs, untyped, room: this.#options.room() },
+        { do: "step", now, inputs, untyped, unlisted, room: this.#options.room() },
         this.#hasDied ? limits.stepMs : this.#handlerMs,
       ),
     );

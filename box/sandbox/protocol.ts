@@ -60,6 +60,8 @@ export interface StartRequest {
   readonly now: number;
   /** The boxes that take only text. */
   readonly untyped: readonly BoxId[];
+  /** The names that `others` lacks: of agents on several boxes, and of those that the grid has gained since. */
+  readonly unlisted: readonly string[];
 }
 
 /** Advances the time, and delivers inputs. */
@@ -69,6 +71,7 @@ export interface StepRequest {
   readonly inputs: readonly Input[];
   readonly room: Room;
   readonly untyped: readonly BoxId[];
+  readonly unlisted: readonly string[];
 }
 
 export type SandboxRequest =

@@ -8,6 +8,7 @@ import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Snapshot } from "../../core/host/journal/journal_format.ts";
+import { nameOfProxy } from "../../core/grid/parts.ts";
 import { needsControl } from "../../core/messages/inspection.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Elsewhere } from "../driver.ts";
@@ -162,6 +163,8 @@ export class Sandboxes implements Elsewhere {
         holdsWork,
         seed: own,
         untyped: grid.boxes.filter((peer) => peer !== box && !takesTyped(peer)),
+        unlisted: Array.from(this.#options.grid.agents.keys(), (id) => nameOfProxy(box, id) ?? id)
+          .filter((name) => !grid.agents.has(name)),
       }),
       read: () => this.#options.read(agent),
       said: (text) => this.#options.said(agent, text),

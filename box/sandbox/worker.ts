@@ -51,6 +51,7 @@ const post: (text: string) => void = Reflect.get(globalThis, "postMessage").bind
 let said: string[] = [];
 /** The room on the disk of the box, as of the last step. */
 let diskRoom: StepRequest["room"] = "enough";
+let unlistedAgents: readonly string[] = [];
 let running:
   | { readonly host: Host; readonly agent: AgentId; readonly untyped: Set<BoxId> }
   | undefined;
@@ -178,6 +179,7 @@ function issuesOf(schema: Schema<unknown>, attrs: unknown): object[] {
 function start(definition: AgentDefinition, request: StartRequest): object {
   const { box, others, takes, seed, loss, image, now } = request;
   const { id, attrs, routes, compatibility } = request.agent;
+  unlistedAgents = request.unlisted;
   const untyped = new Set(request.untyped);
   const entry: AgentEntry = {
     id,
@@ -216,6 +218,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
     takesTyped: (peer) => !untyped.has(peer),
     // An agent that is not in the grid may be a client; the box knows.
     isGuest: (other) => !agents.has(other),
+    discover: (name) => unlistedAgents.includes(name),
   });
   const images = new Map(image === undefined ? [] : [[id, image]]);
   running = { host, agent: id, untyped };
@@ -225,10 +228,11 @@ function start(definition: AgentDefinition, request: StartRequest): object {
   return merge([batch], 0);
 }
 
-function step({ now, inputs, untyped, room }: StepRequest): object {
+function step({ now, inputs, untyped, unlisted, room }: StepRequest): object {
   if (running === undefined) throw new Error("Cannot step before the start");
   const { host } = running;
   diskRoom = room;
+  unlistedAgents = unlisted;
   running.untyped.clear();
   for (const box of untyped) running.untyped.add(box);
   const batches: Batch[] = [];

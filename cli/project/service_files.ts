@@ -95,7 +95,7 @@ import provider from "./stand_in.ts";
 // A rig runs one agent. The test plays its callers and its clock.
 
 test("a repeated request counts once, also after a crash", () => {
-  const meter = rig(agent, { peers: ["web"] });
+  const meter = rig(agent);
   const added = meter.request("web", { type: "add", customer: "ann", amount: 2 });
   meter.restart();
   added.repeat();
@@ -103,7 +103,7 @@ test("a repeated request counts once, also after a crash", () => {
 });
 
 test("usage is charged ten seconds later", () => {
-  const meter = rig(agent, { peers: ["web"], standIn: provider });
+  const meter = rig(agent, { standIn: provider });
   meter.request("web", { type: "add", customer: "ann", amount: 2 });
   meter.request("web", { type: "add", customer: "ann", amount: 3 });
   meter.advance(10_000);

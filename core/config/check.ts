@@ -14,6 +14,7 @@ import { type AgentShape, type LookUp, mayHoldMembers, mayLack } from "./shape.t
 import { oneOf, type Path, perhaps, quote, showPath } from "./wording.ts";
 import { roleOf, wholeType } from "../grid/parts.ts";
 import { asInCode, type OptionNamer } from "../text/option_name.ts";
+import { isWorkflow } from "../contract/is_workflow.ts";
 import { keyChangeOf } from "./key_change.ts";
 
 /** The options of {@linkcode checkGrid}. */
@@ -74,6 +75,7 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
     const { attrs } = entry;
     if (attrs !== undefined) readBy(shape.attrs, attrs, shape.type, [...path, "attrs"], report);
     checkRoutes(entry, path, shape, checking);
+    if (entry.routes.size === 0) checkQuestions(path, shape, checking);
     checkReplicated(entry, path, shape, checking);
     checkCache(entry, path, shape, checking);
     checkSharding(entry, path, shape, checking);
@@ -384,14 +386,18 @@ function checkSandbox(entry: DraftEntry, path: Path, { options, report }: Checki
   report([...path, "sandbox"], { found, wanted: "true only for a plugin" });
 }
 
+function hasAgent(agent: AgentId, { draft, known }: Checking): boolean {
+  const named = draft.agents.get(agent);
+  // An agent on several boxes has its name on all of them; a composite has none.
+  return known.has(agent) ||
+    (named?.boxes !== undefined && compositeIn(draft, named) === undefined);
+}
+
 function checkTargets({ routes }: DraftEntry, path: Path, checking: Checking): void {
-  const { draft, report, ids, known } = checking;
+  const { report, ids } = checking;
   for (const [virtual, targets] of routes) {
     for (const { agent } of targets) {
-      const named = draft.agents.get(agent);
-      // An agent on several boxes has its name on all of them; a composite has none.
-      const isReplicated = named?.boxes !== undefined && compositeIn(draft, named) === undefined;
-      if (known.has(agent) || isReplicated) continue;
+      if (hasAgent(agent, checking)) continue;
       const route = [...path, "routes", virtual];
       const found = `names agent ${quote(agent)}`;
       const finding = { found, wanted: oneOf(ids), hint: perhaps(agent, ids) };
@@ -405,13 +411,35 @@ function checkRoutes(
   { routes }: DraftEntry,
   path: Path,
   shape: AgentShape,
-  { warn }: Checking,
+  checking: Checking,
 ): void {
+  const { draft, warn } = checking;
   const virtuals: readonly string[] = [...routes.keys()];
   for (const route of shape.routes ?? []) {
     if (virtuals.includes(route)) continue;
-    const wanted = `the agents to which ${shape.type} sends by this name, or [] for none`;
-    warn([...path, "routes"], { found: `has no ${quote(route)}`, wanted });
+    // A workflow asks only durably, so a missing route always means the agent of that name.
+    if (!isWorkflow(shape)) {
+      const wanted = `the agents to which ${shape.type} sends by this name, or [] for none`;
+      warn([...path, "routes"], { found: `has no ${quote(route)}`, wanted });
+    } else if (!hasAgent(route as AgentId, checking)) {
+      const names = [...virtuals, ...draft.agents.keys()];
+      const found = `calls ${quote(route)}, which is neither an agent nor a route`;
+      warn(path, { found, wanted: oneOf(names), hint: perhaps(route, names) });
+    }
+  }
+}
+
+/** Warns of a service's questions that no agent of the grid takes. Only its code knows whom it asks. */
+function checkQuestions(path: Path, shape: AgentShape, { draft, options, warn }: Checking): void {
+  if (shape.requests === undefined) return;
+  for (const question of Object.keys(shape.asks ?? {})) {
+    const mayBeTaken = [...draft.agents.values()].some(({ type = "" }) => {
+      const other = options.lookUp(type);
+      const on = other !== undefined && "on" in other ? other.on : undefined;
+      return on === undefined || Object.hasOwn(on, question);
+    });
+    if (mayBeTaken) continue;
+    warn(path, { found: `asks ${quote(question)}`, wanted: "an agent in the grid that takes it" });
   }
 }
 

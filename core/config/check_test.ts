@@ -207,6 +207,22 @@ Deno.test("checkGrid: warns of destinations that the type has and the grid leave
   ]);
 });
 
+Deno.test("checkGrid: warns of a child or a question that no agent is there for", () => {
+  const plain = { ...shapes.dummy, requests: {}, on: {} };
+  const types = {
+    flow: { ...plain, protocol: { "workflow.start": z.object({}) }, routes: ["books"] },
+    desk: { ...plain, asks: { take: "taken" } },
+    book: { ...plain, on: { take() {} } },
+  };
+  const options = { lookUp: (type) => types[type] };
+  const grid = { a: { type: "flow", box }, b: { type: "desk", box } };
+  assertEquals(words({ ...grid, books: { type: "book", box } }, options), []);
+  assertEquals(words(grid, options), [
+    'warning: a calls "books", which is neither an agent nor a route, expected one of a, b',
+    'warning: b asks "take", expected an agent in the grid that takes it',
+  ]);
+});
+
 Deno.test("checkGrid: warns of a second agent that wants the terminal of a box", () => {
   const tty = { type: "tty", box, routes: { 1: {}, up: {} } };
   const other = { ...tty, box: "127.0.0.1:5001" };

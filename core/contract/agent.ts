@@ -5,10 +5,10 @@
 import type { ActivityDeclarations, ActivityResult, TypedQueues } from "./activity.ts";
 import type { Data, DeepReadonly, Json } from "../data/data.ts";
 import type { DeviceEvents, DeviceName, DeviceOutputs } from "./devices.ts";
-import type { AgentId, VirtualId } from "../id.ts";
+import type { AgentId, AgentName, VirtualId } from "../id.ts";
 import type { Infer, InferInput, Schema } from "../schemas/schema.ts";
 import type { IndexedFields, IndexFields } from "./index_fields.ts";
-import type { IndexField, ScalarField } from "./index_types.ts";
+import type { IndexField, IndexResult, ScalarField } from "./index_types.ts";
 import type { TimelineEntry } from "./timeline.ts";
 import type {
   AnswerMessage,
@@ -45,6 +45,20 @@ export type {
 
 /** The result of a handler. Unlike `void` it refuses an async handler. */
 export type Done = void | undefined;
+
+/**
+ * `Done`, with advice for the compiler's error. The tuple makes the compiler print the advice instead of this name.
+ *
+ * @internal
+ */
+type Synchronous = [Done | "A handler cannot be async: await in an activity, and call ctx.run"][0];
+
+/**
+ * Advice for the compiler's error.
+ *
+ * @internal
+ */
+type UndeclaredTimer = "Declare this name in timers, and handle it in onTimer";
 
 /** How an agent asks; see `Context.ask`. */
 export interface AskOptions {
@@ -135,15 +149,16 @@ export interface Context<
    * Whether `agent` can receive messages of type `type`. False if its type does not take them, and for typed mail to a
    * box that takes only text, as GoOvid's boxes do.
    */
-  accepts(agent: AgentId, type: keyof P & string): boolean;
+  accepts(agent: AgentName, type: keyof P & string): boolean;
   /** Sends to every agent behind `route`. Mail may be lost. A route without agents is noted, not an error. */
   send(route: R | VirtualId, message: Message<P> | WrittenMessage<P>): void;
   /** Sends to one agent by its physical name, as learnt from `from` or `targets`. */
-  sendTo(agent: AgentId, message: DirectMessage<P> | WrittenMessage<P>): void;
+  sendTo(agent: AgentName, message: DirectMessage<P> | WrittenMessage<P>): void;
   /** Sends to `from`. */
   reply(message: DirectMessage<P> | WrittenMessage<P>): void;
   /**
-   * Sends a question to the agents behind `route`, and repeats it until enough of them have answered or time runs out.
+   * Sends a question to the agent `name`, or to the agents behind the route `name` if there is one. It is repeated until
+   * enough of them have answered or time runs out.
    * Then `onAnswer`, `onTimeout` or `onFailure` is called. An answer is a message of the type that `asks` declares.
    *
    * A question may arrive several times, and takes effect once if its receiver declares it in `requests`. Open questions
@@ -151,9 +166,9 @@ export interface Context<
    *
    * @returns the question's number, which is its `id` if it has one.
    */
-  ask(route: R | VirtualId, question: Question<P, Q>, options?: AskOptions): number;
-  /** Asks one agent by its physical name; see {@linkcode ask}. */
-  askTo(agent: AgentId, question: Question<P, Q>, options?: AskOptions): number;
+  ask(name: R | VirtualId | AgentName, question: Question<P, Q>, options?: AskOptions): number;
+  /** Asks one agent, whatever the routes say; see {@linkcode ask}. */
+  askTo(agent: AgentName, question: Question<P, Q>, options?: AskOptions): number;
   /**
    * Answers the request or query that the handler serves, or the one that `request` names. The handler of an answer, a
    * result or an alarm serves what the handler that asked for it did. Only the first answer to a request counts. Any
@@ -166,18 +181,22 @@ export interface Context<
    * Sets or restarts the timer `timer`, or its timer for `key`. From a range, the host draws the delay at random. Timers
    * do not survive a crash.
    */
-  setTimer(timer: T, ms: number | readonly [min: number, max: number], key?: string): void;
+  setTimer(
+    timer: T | UndeclaredTimer,
+    ms: number | readonly [min: number, max: number],
+    key?: string,
+  ): void;
   /** Cancels the timer `timer`, or its timer for `key`. Does nothing if that is not set. */
-  clearTimer(timer: T, key?: string): void;
+  clearTimer(timer: T | UndeclaredTimer, key?: string): void;
   /**
    * Sets or moves the alarm `timer`, or its alarm for `key`: a timer that is recorded with this step. Its handler in
    * `onTimer` takes effect once, when `wallNow` has reached `at`, also after a crash or a move.
    *
    * @param error For an alarm that retries something within ten minutes: what has failed. Operators then see it as failing work.
    */
-  setAlarm(timer: T, at: number, key?: string, error?: string): void;
+  setAlarm(timer: T | UndeclaredTimer, at: number, key?: string, error?: string): void;
   /** Cancels the alarm `timer`, or its alarm for `key`. Does nothing if that is not set. */
-  clearAlarm(timer: T, key?: string): void;
+  clearAlarm(timer: T | UndeclaredTimer, key?: string): void;
   /**
    * Runs an activity once this step is durable: at least once, also after a crash or a move. Its handler in `onResult`
    * takes effect once.
@@ -419,7 +438,7 @@ export interface Agent<
    * The fields by which `client.list` finds an entity: `({ status }) => ({ status })`. They must depend on nothing but its
    * durable state. An array matches by any of its elements. Every client can see them, and the keys.
    */
-  index?(durable: DeepReadonly<NoInfer<Durable<D, F>>>): Index;
+  index?(durable: DeepReadonly<NoInfer<Durable<D, F>>>): IndexResult<Index>;
   /** Up to four fields of the index that a list can order by, and filter by a range. None may be an array. */
   readonly sortable?: readonly Sort[];
   /** The fields of the index whose values no two entities may share. A step that would repeat one fails with `taken`. */
@@ -437,7 +456,7 @@ export interface Agent<
    */
   durable?: { make(attrs: A): D }["make"] | ([F] extends [never] ? never : Schema<F>);
   /** Changes the durable state by one record, both live and on replay, so it must depend on nothing else. */
-  apply?(durable: Durable<D, F>, record: DeepReadonly<Rec>): Done;
+  apply?(durable: Durable<D, F>, record: DeepReadonly<Rec>): Synchronous;
   /** Makes the volatile state at every start; default: none. */
   init?(attrs: A, self: AgentId): V;
   /**
@@ -450,26 +469,26 @@ export interface Agent<
     state: State<Durable<D, F>, V>,
     ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
     why: StartReason,
-  ): Done;
+  ): Synchronous;
   /** A handler for each type of message that it takes. Other messages are refused before it sees them. */
   readonly on: {
     readonly [K in In]: (
       state: State<Durable<D, F>, V>,
       message: Received<P, K>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
-    ) => Done;
+    ) => Synchronous;
   };
   /**
    * Handles the answers to a question. `ctx.from` is the sender of the message that led to the question, so `ctx.reply`
-   * and `ctx.answer` go to that sender.
+   * and `ctx.answer` go to that sender. Default: nothing.
    */
   readonly onAnswer?: {
-    readonly [K in keyof Q & keyof P]: (
+    readonly [K in keyof Q & keyof P]?: (
       state: State<Durable<D, F>, V>,
       answers: Answers<P, Q[K]>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       question: Received<P, K>,
-    ) => Done;
+    ) => Synchronous;
   };
   /**
    * Called when `timeoutMs` have passed without enough answers; `ctx.from` is as in `onAnswer`. Without `onFailure`, it is
@@ -483,7 +502,7 @@ export interface Agent<
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       why?: string,
       refusal?: { readonly code: string; readonly field?: string },
-    ) => Done;
+    ) => Synchronous;
   };
   /**
    * Called when handlers of the asked agents have thrown for a question, so that too few are left to answer it; `why` is
@@ -497,16 +516,16 @@ export interface Agent<
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       why: string,
       refusal?: { readonly code: string; readonly field?: string },
-    ) => Done;
+    ) => Synchronous;
   };
-  /** Handles the result of an activity, once. `ctx.from` is as in `onAnswer`. */
+  /** Handles the result of an activity, once. `ctx.from` is as in `onAnswer`. Without it, operators see a failure as given up. */
   readonly onResult?: {
-    readonly [K in keyof NoInfer<Act>]: (
+    readonly [K in keyof NoInfer<Act>]?: (
       state: State<Durable<D, F>, V>,
       result: ActivityResult<Infer<Act[K]["output"]>>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       input: DeepReadonly<Infer<Act[K]["input"]>>,
-    ) => Done;
+    ) => Synchronous;
   };
   /** Called when a timer or an alarm is due, with the `key` with which it was set. */
   readonly onTimer?: {
@@ -514,7 +533,7 @@ export interface Agent<
       state: State<Durable<D, F>, V>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       key: string | undefined,
-    ) => Done;
+    ) => Synchronous;
   };
   /** Handles the events of its devices. */
   readonly onDevice?: {
@@ -522,7 +541,7 @@ export interface Agent<
       state: State<Durable<D, F>, V>,
       event: DeviceEvents[K],
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
-    ) => Done;
+    ) => Synchronous;
   };
   /**
    * Called when its box is about to stop, as after SIGTERM, so that it can hand over its work. It goes on until it calls
@@ -532,14 +551,14 @@ export interface Agent<
   onStop?(
     state: State<Durable<D, F>, V>,
     ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
-  ): Done;
+  ): Synchronous;
   /** What `ovid status` shows of it. The context is for reading only. */
   status?(
     state: State<Durable<D, F>, V>,
     ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
   ): AgentStatus;
   /** Throws if an invariant is broken. Runs after every step in tests and simulation. */
-  check?(state: State<Durable<D, F>, V>): Done;
+  check?(state: State<Durable<D, F>, V>): Synchronous;
   /** Converts durable state of an older version to the current one. */
   upgrade?(durable: Data, fromVersion: number): [F] extends [never] ? D : NoInfer<Partial<F>>;
 }

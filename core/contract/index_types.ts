@@ -11,6 +11,13 @@ export type IndexField<Index> = [Index] extends [never] ? string
   : never;
 
 /**
+ * What `index` returns. A mistake in a handler leaves `Index` at `never`, and must not be reported at `index`.
+ *
+ * @internal
+ */
+export type IndexResult<Index> = Index | ([Index] extends [never] ? object : never);
+
+/**
  * The names of the fields that are never arrays.
  *
  * @internal

@@ -201,7 +201,7 @@ Deno.test("beyond the limit of open questions, further ones are not sent and tim
 });
 
 Deno.test("a question that its definition does not declare is refused", () => {
-  const careless = { ...asker(), onAnswer: {} };
+  const careless = { ...asker(), asks: {} };
   assertThrows(
     () => rig(careless, servers).deliver("ann", { type: "go", n: 1 }),
     TypeError,

@@ -34,7 +34,17 @@ export type { AgentDefinition };
 /** What {@linkcode defineAgent} returns. The durable state of an agent with `keyedBy` is the Map of its entities. */
 export type Defined<D, V, P extends Protocol, Act, Key> = keyof Act extends never
   ? AgentDefinition<WholeState<D, V, Key>, P>
-  : Omit<AgentDefinition<WholeState<D, V, Key>, P>, "activities"> & { readonly activities: Act };
+  :
+    & Omit<AgentDefinition<WholeState<D, V, Key>, P>, "activities">
+    & { readonly activities: Act }
+    & Keyed<Key>;
+
+/**
+ * Tells a stand-in that each activity has a key. No value has this field.
+ *
+ * @internal
+ */
+type Keyed<Key> = [Key] extends [never] ? unknown : { readonly "~keyed"?: true };
 
 /** @internal */
 type WholeState<D, V, Key> = [Key] extends [never] ? State<D, V> : State<Map<string, D>, Nothing>;
@@ -147,8 +157,10 @@ export function validateDefinition(definition: AgentDefinition): string | undefi
     return "prepare is not a function";
   }
   if (typeof on !== "object" || on === null) return "on is not an object of handlers";
-  for (const [name, handler] of Object.entries(on)) {
-    if (typeof handler !== "function") return `on.${name} is not a function`;
+  for (const part of ["on", "onAnswer", "onResult"] as const) {
+    for (const [name, handler] of Object.entries(definition[part] ?? {})) {
+      if (typeof handler !== "function") return `${part}.${name} is not a function`;
+    }
   }
   return validateTimers(definition) ?? validateDevices(definition) ??
     validateDurable(definition) ?? validateAsks(definition) ?? validateRequests(definition) ??
@@ -156,13 +168,10 @@ export function validateDefinition(definition: AgentDefinition): string | undefi
     validateIndexOptions(definition) ?? findStray(definition);
 }
 
-function validateAsks({ asks = {}, onAnswer = {}, protocol }: AgentDefinition): string | undefined {
+function validateAsks({ asks = {}, protocol }: AgentDefinition): string | undefined {
   for (const [question, answer] of Object.entries(asks)) {
     for (const type of [question, answer]) {
       if (!Object.hasOwn(protocol, type)) return `asks names ${type}, which protocol does not have`;
-    }
-    if (typeof onAnswer[question] !== "function") {
-      return `question ${question} has no handler in onAnswer`;
     }
   }
 }
@@ -183,16 +192,13 @@ function validateRequests(definition: AgentDefinition): string | undefined {
   if (both !== undefined) return `${both} is in requests and in queries, expected one of them`;
 }
 
-function validateActivities(
-  { activities = {}, onResult = {} }: AgentDefinition,
-): string | undefined {
+function validateActivities({ activities = {} }: AgentDefinition): string | undefined {
   for (const [name, declared] of Object.entries(activities)) {
     const { input, output, queue, ...options } = fieldsOf(declared);
     if (!isToken(name)) return `activities names ${JSON.stringify(name)}, expected no white space`;
     if (!isSchema(input) || !isSchema(output)) {
       return `activities.${name} needs the schemas input and output`;
     }
-    if (typeof onResult[name] !== "function") return `activity ${name} has no handler in onResult`;
     const problem = validateQueue(queue);
     if (problem !== undefined) return `activities.${name}.${problem}`;
     for (const [option, value] of Object.entries(options)) {

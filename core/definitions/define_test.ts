@@ -61,7 +61,7 @@ const refusals: [change: Record<string, unknown>, fault: string][] = [
   [{ on: { toString() {} } }, "on.toString handles a message that protocol does not have"],
   [{ on: { add: 1 } }, "on.add is not a function"],
   [{ asks: { add: "sum" } }, "asks names sum, which protocol does not have"],
-  [{ asks: { add: "text" } }, "question add has no handler in onAnswer"],
+  [{ asks: { add: "text" }, onAnswer: { add: 1 } }, "onAnswer.add is not a function"],
   [{ onAnswer: { add() {} } }, "onAnswer.add handles a question that asks does not declare"],
   [{ onTimeout: { add() {} } }, "onTimeout.add handles a question that asks does not declare"],
   [{ onFailure: { add() {} } }, "onFailure.add handles a question that asks does not declare"],

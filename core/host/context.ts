@@ -4,6 +4,7 @@ import type { ActivityOutput } from "../contract/activity.ts";
 import { type AnyMessage, type AskOptions, timerMsMax } from "../contract/agent.ts";
 import { ask, forgetQuestions, withId } from "../definitions/ask.ts";
 import { AgentFailure, type AgentInstance, type Binding } from "./instance.ts";
+import { noteUnrouted, receiversOfQuestion } from "./destinations.ts";
 import type { Effects } from "./effects.ts";
 import { copyJson, type Json } from "../data/data.ts";
 import { checkingBudget } from "../data/storable.ts";
@@ -163,7 +164,7 @@ export class RecordingContext implements HostingContext, Step {
     const message = outgoingMail(this.instance.definition, given);
     if (this.#effects.checks) this.instance.requireOwn(message);
     const targets = this.#effects.targets(this.self, route);
-    if (targets.length === 0) return this.#unrouted(route);
+    if (targets.length === 0) return noteUnrouted(this.#effects, this, route);
     const early = this.#early;
     for (const { agent, port } of targets) {
       this.#effects.mail(this.self, agent, message, early, port);
@@ -173,16 +174,6 @@ export class RecordingContext implements HostingContext, Step {
   // An agent cannot promise that its message says nothing about records that it has heard of in this step.
   get #early(): readonly string[] | undefined {
     return this.instance.writes > this.#effects.writes ? undefined : this.instance.definition.early;
-  }
-
-  // The grid may leave a route empty, but a name that neither it nor the definition has is a typing error.
-  #unrouted(route: string): void {
-    const { routes } = this.instance.definition;
-    if (routes !== undefined && !routes.includes(route)) {
-      const declared = routes.join(", ") || "none: routes is empty";
-      throw new TypeError(`Cannot send along route ${JSON.stringify(route)}, expected ${declared}`);
-    }
-    this.#effects.unrouted(this.self, route);
   }
 
   sendTo(agent: AgentId, given: AnyMessage): void {
@@ -205,19 +196,24 @@ export class RecordingContext implements HostingContext, Step {
     if (!isAnswer || !refuseLargeAnswer(this, { agent, id }, message)) this.sendTo(agent, message);
   }
 
-  ask(route: string, question: AnyMessage, options?: AskOptions): number {
-    const targets = this.targets(route);
-    if (targets.length === 0) this.#unrouted(route);
-    return this.#ask(targets, question, options);
+  /** The agents that a durable question for this name would go to. */
+  receivers(name: string): readonly AgentId[] {
+    return this.#effects.receivers(this.self, name);
+  }
+
+  ask(name: string, question: AnyMessage, options?: AskOptions): number {
+    const receivers = receiversOfQuestion(this.#effects, this, name, options?.durable);
+    return this.#ask(receivers, question, options);
   }
 
   askTo(agent: AgentId, question: AnyMessage, options?: AskOptions): number {
+    this.#effects.findAgent(agent);
     return this.#ask([agent], question, options);
   }
 
   #ask(targets: readonly AgentId[], given: AnyMessage, options: AskOptions = {}): number {
     const question = outgoing(this.instance.definition, given);
-    if (this.instance.definition.onAnswer?.[question.type] === undefined) {
+    if (this.instance.definition.asks?.[question.type] === undefined) {
       const type = JSON.stringify(question.type);
       throw new TypeError(`Cannot ask ${type}, expected a question that asks declares`);
     }

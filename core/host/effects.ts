@@ -406,6 +406,14 @@ export class Effects {
     return this.#options.router.resolve(agent, route);
   }
 
+  receivers(agent: AgentId, name: string): readonly AgentId[] {
+    return this.#options.router.receivers(agent, name);
+  }
+
+  findAgent(name: string): AgentId | undefined {
+    return this.#options.router.findAgent(name);
+  }
+
   declaredBy(agent: AgentId): AgentDefinition | undefined {
     return this.#options.declaredBy(agent);
   }

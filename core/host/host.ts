@@ -74,7 +74,7 @@ export class Host {
   constructor(options: HostOptions) {
     this.#options = options;
     this.box = options.box;
-    this.#router = new Router(options.grid, options.box);
+    this.#router = new Router(options.grid, options.box, options.discover);
     this.#effects = new Effects({
       ...settingsOf(options),
       router: this.#router,

@@ -110,7 +110,7 @@ function wouldAddData(step: Step, handler: Handler, message: unknown): boolean {
 }
 
 /** The methods of a context that record nothing. */
-const readingMethods: ReadonlySet<unknown> = new Set(["random", "targets", "accepts"]);
+const readingMethods: ReadonlySet<unknown> = new Set(["random", "targets", "receivers", "accepts"]);
 
 /** A context that reads like `step`. Its methods do nothing unless they only read, or are replaced. */
 function trialContext(step: Step, replaced: object): object {

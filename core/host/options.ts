@@ -37,6 +37,8 @@ export interface HostOptions {
    * they may answer. Mail for clients is handed out as mail for this box. Default: the box has no clients.
    */
   readonly isGuest?: (agent: AgentId) => boolean;
+  /** Called for a question to an agent that `grid` lacks. Returns whether the driver can reach it; default: no. */
+  readonly discover?: (name: string) => boolean;
   /** Whether a message for an agent of this box is handed out all the same, as one for another shard is; default: never. */
   readonly leavesBox?: (message: AnyMessage) => boolean;
   /**

@@ -13,12 +13,17 @@ export class Router {
   readonly #boxes = new Map<AgentId, BoxId>();
   /** The proxies of this box, with the names that they have there. */
   readonly #names = new Map<AgentId, AgentId>();
+  readonly #discover: ((name: string) => boolean) | undefined;
   /** The last agent looked up: agents often write to the same one many times in a row. */
   #last: AgentId | undefined;
   #lastBox: BoxId | undefined;
 
-  /** @param here The box whose agents ask. Its proxies have the names of the agents that they stand for. */
-  constructor(grid: Grid, here?: BoxId) {
+  /**
+   * @param here The box whose agents ask. Its proxies have the names of the agents that they stand for.
+   * @param discover See `HostOptions.discover`.
+   */
+  constructor(grid: Grid, here?: BoxId, discover?: (name: string) => boolean) {
+    this.#discover = discover;
     this.follow(grid, here);
   }
 
@@ -47,6 +52,19 @@ export class Router {
   /** The agents behind `route` as `agent` sees it: none, one or many. There is no default target. */
   resolve(agent: AgentId, route: string | VirtualId): readonly Target[] {
     return this.#routes.get(agent)?.get(route) ?? noTargets;
+  }
+
+  /** The agents behind the route `name` of `agent`, even if it is empty; without that route, the agent of this name. */
+  receivers(agent: AgentId, name: string): readonly AgentId[] {
+    const targets = this.#routes.get(agent)?.get(name);
+    if (targets !== undefined) return targets.map((target) => target.agent);
+    const named = this.findAgent(name);
+    return named === undefined ? [] : [named];
+  }
+
+  /** `name` as an id, if the grid has this agent, or the driver knows it. */
+  findAgent(name: string): AgentId | undefined {
+    return this.agent(name) ?? (this.#discover?.(name) ? name as AgentId : undefined);
   }
 
   /** The box of an agent; undefined if the grid has no such agent. */

@@ -72,7 +72,7 @@ export function noticesOfEnd(key: string, { status, error }: AnyMessage): Notice
 /** Cancels the children among these steps that still run, and does not wait for them. */
 export function cancelChildren(steps: readonly RunStep[], ctx: RunContext): void {
   for (const { kind, name: route, detail: key = "", end } of steps) {
-    if (kind !== "child" || end !== undefined || ctx.targets(route).length !== 1) continue;
+    if (kind !== "child" || end !== undefined || ctx.receivers(route).length !== 1) continue;
     ctx.ask(route, { type: childTypes.cancel, key }, { durable: true, timeoutMs: Infinity });
   }
 }

@@ -36,7 +36,6 @@ export interface RunContext extends
     | "completed"
     | "wallNow"
     | "random"
-    | "targets"
     | "setAlarm"
     | "clearAlarm"
     | "run"
@@ -49,7 +48,8 @@ export interface RunContext extends
   readonly instance: { readonly rules: Rules };
   readonly tracing: TraceContext;
   append(record: RunRecord): void;
-  ask(route: string, question: AnyMessage, options: AskOptions): number;
+  receivers(name: string): readonly string[];
+  ask(name: string, question: AnyMessage, options: AskOptions): number;
   answer(message: AnyMessage, request?: string): void;
   publish(event: AnyMessage): void;
 }

@@ -101,7 +101,7 @@ export interface Flow<
     options: { readonly timeoutMs?: number },
   ): Task<Present<Infer<Sig[K]>> | undefined>;
   /**
-   * Asks the agent behind a route a durable question, and returns its answer. If its handler throws, the question is
+   * Asks an agent a durable question, by its name or a route, and returns its answer. If its handler throws, the question is
    * repeated, and shows as failing work.
    *
    * @throws {StepFailedError} after `timeoutMs`, or if an operator cancels the question.
@@ -112,7 +112,7 @@ export interface Flow<
     options?: { readonly timeoutMs?: number },
   ): Task<Received<P, Q[K] & keyof P>>;
   /**
-   * Runs the workflow behind a route, and returns its output. Its key is a new one that begins with this run's, unless
+   * Runs a workflow, by its name or a route, and returns its output. Its key is a new one that begins with this run's, unless
    * `key` is given. Cancelling this step cancels the child, and waits for its end.
    *
    * @throws {StepFailedError} if the child fails, or somebody else cancels it.
@@ -196,9 +196,9 @@ export interface Workflow<
   readonly protocol?: P;
   /** The questions that `flow.ask` can ask, each with the type of its answer. */
   readonly asks?: Q;
-  /** The routes of its questions, so that a check of the grid can know them. */
+  /** The agents or routes that it asks, so that a check of the grid can know them. */
   readonly routes?: readonly string[];
-  /** The workflows that `flow.child` can run, by their routes: their definitions, or just `input` and `output`. */
+  /** The workflows that `flow.child` can run, by their names or routes: their definitions, or just `input` and `output`. */
   readonly children?: C;
   /**
    * What becomes of fields that a schema does not name. `"drop"` drops them at every depth: from the input, signals,

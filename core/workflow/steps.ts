@@ -84,11 +84,6 @@ function beginStep(
   if (at === undefined || earlier?.event !== undefined) return step;
   if (kind === "run") step.work = ctx.run(name, body);
   else if (route !== undefined) {
-    if (ctx.targets(route).length === 0) {
-      throw new Error(
-        `the grid gives this agent no route ${JSON.stringify(route)}; add it under "routes"`,
-      );
-    }
     const question = kind === "child" ? startOfChild(ctx, body as AnyMessage) : body as AnyMessage;
     step.work = ctx.ask(route, question, { durable: true, timeoutMs: ms ?? Infinity });
   } else if (ms !== undefined) {

@@ -46,7 +46,6 @@ export default defineAgent({
   },
   requests: { register: "ok", edit: "ok", follow: "toggled", favorite: "toggled" },
   queries: { get: "state", getProfile: "profile" },
-  routes: ["articles"],
   asks: { addFavorites: "ok" },
   durable: state,
   index: ({ account }) => ({ id: account?.id, username: account?.username, email: account?.email }),

@@ -15,7 +15,6 @@ export default defineAgent({
   },
   requests: { rename: "renamed" },
   asks: { claim: "owned", release: "owned" },
-  routes: ["names"],
   durable: z.object({ name: name.optional(), isRenaming: z.boolean().default(false) }),
   on: {
     rename({ durable }, { name }, ctx) {

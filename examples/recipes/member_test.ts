@@ -18,12 +18,7 @@ Deno.test("no two members share a name, and no name stays claimed without use", 
   const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
   await simulate({
     agents: {
-      members: {
-        type: member,
-        boxes,
-        shard: { by: "member", into: 2 },
-        routes: { names: ["names"] },
-      },
+      members: { type: member, boxes, shard: { by: "member", into: 2 } },
       names: { type: name, boxes, shard: { by: "name", into: 2 } },
     },
     simulation: { invariants: [unique] },

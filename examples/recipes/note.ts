@@ -30,5 +30,4 @@ export default defineAgent({
       ctx.answer({ type: "saved" });
     },
   },
-  onResult: { reindex() {} },
 });

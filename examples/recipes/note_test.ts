@@ -3,7 +3,7 @@ import { rig } from "ovid/sim";
 import note from "./note.ts";
 
 Deno.test("the changes of a note reach the index in order, through an outage and a crash", () => {
-  const notes = rig(note, { peers: ["web"] });
+  const notes = rig(note);
   const contents = { owner: "ann", text: "tea" };
   notes.request("web", { type: "save", note: "n1", contents });
   notes.request("web", { type: "save", note: "n1", contents: null });

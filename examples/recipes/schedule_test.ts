@@ -12,7 +12,7 @@ Deno.test("an hour that the clocks skip or repeat comes once", () => {
 });
 
 Deno.test("a reminder keeps its local hour through a crash and the start of summer time", () => {
-  const runs = rig(schedule, { peers: ["web"], wallNow: Date.parse("2027-03-27T07:00Z") });
+  const runs = rig(schedule, { wallNow: Date.parse("2027-03-27T07:00Z") });
   runs.request("web", { type: "start", key: "ann", input: { hour: 9, timeZone: "Europe/Berlin" } });
   for (const hours of [1, 23, 24]) {
     runs.restart();

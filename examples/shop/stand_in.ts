@@ -9,7 +9,7 @@ export default defineStandIn({
   agent: order,
   state: (): Charges => new Map(),
   activities: {
-    charge: (charges, { cents }, { idempotencyKey, key = "" }) =>
+    charge: (charges, { cents }, { idempotencyKey, key }) =>
       charge(charges, idempotencyKey, key, cents),
   },
 });

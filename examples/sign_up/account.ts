@@ -55,5 +55,4 @@ export default defineAgent({
     get: ({ durable }, _message, ctx) => ctx.answer({ type: "account", status: durable.status }),
   },
   onTimer: { lapse: (_state, ctx) => ctx.delete() },
-  onResult: { mail() {} },
 });

@@ -8,7 +8,7 @@ export default defineStandIn({
   agent: account,
   state: () => new Map<string, string>(),
   activities: {
-    mail(codes, { code }, { key = "" }) {
+    mail(codes, { code }, { key }) {
       codes.set(key, code);
       return null;
     },

@@ -46,7 +46,7 @@ const bank = defineStandIn({
   name: "bank",
   agent: expense,
   state: () => new Map<string, number>(),
-  activities: { pay: (paid, cents, { key = "" }) => (paid.set(key, cents), null) },
+  activities: { pay: (paid, cents, { key }) => (paid.set(key, cents), null) },
 });
 
 const agents = { orders: order, expenses: expense };

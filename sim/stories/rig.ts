@@ -11,6 +11,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DeviceEvent } from "../../core/contract/devices.ts";
 import type { Batch, Input, Note } from "../../core/messages/envelope.ts";
 import type { Published } from "../../core/host/subscriber_table.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import type {
@@ -47,7 +48,7 @@ import {
 } from "../../core/contract/tags.ts";
 import { endOf, playAttempt, type StandIn, unplayed } from "../world/stand_in.ts";
 import { inHandlers } from "../world/ambient.ts";
-import { boxId, type PlainAgent, plainGrid, routingTable } from "../world/plain_grid.ts";
+import { boxId } from "../world/plain_grid.ts";
 import {
   askForAction,
   askForCount,
@@ -59,6 +60,7 @@ import {
 import { readEmitted } from "../../core/activities/emitted.ts";
 import { encodeState } from "../../core/host/work/attempt_calls.ts";
 import { RigAttempts, type StartOf } from "./rig_attempts.ts";
+import { ownBox, peerBox, peersIn, rigGrid } from "./rig_grid.ts";
 import type { RigOptions, RigPage, RigRequest } from "./rig_types.ts";
 import { addEffects, type Effects, noEffects, type Sent, type Written } from "./rig_effects.ts";
 
@@ -67,9 +69,6 @@ export type { Effects, RigOptions, RigRequest, Sent, Written };
 const unlimited = { entities: Infinity, rows: Infinity, recordsLength: Infinity };
 const stepsMax = 100_000;
 const strideMs = 1000;
-const ownBox = "rig";
-// No definition can have this name.
-const peerType = "a peer";
 
 /**
  * Creates a rig for one agent, and starts the agent.
@@ -123,7 +122,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   readonly #id: AgentId;
   readonly #definition: AgentDefinition;
   readonly #attrs: unknown;
-  readonly #peers: ReadonlySet<string>;
+  readonly #peers: Set<string>;
+  readonly #makeGrid: () => Grid;
   readonly #makeHost: (life: number) => Host;
   #host: Host;
   #life = 1;
@@ -148,11 +148,11 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
 
   /** Use {@linkcode rig}, which reads better. */
   constructor(definition: AgentDefinition, options: RigOptions<S>) {
-    const { id = definition.type, attrs = {}, routes = {}, textOnly = [], seed = 1n } = options;
+    const { id = definition.type, attrs = {}, textOnly = [], seed = 1n } = options;
     this.id = id;
     this.#id = agentId(id);
     this.#definition = definition;
-    const { standIn, wallNow = 0, compatibility } = options;
+    const { standIn, wallNow = 0 } = options;
     const missing = standIn === undefined ? [] : unplayed(standIn, definition.activities);
     if (missing.length > 0) {
       throw new TypeError(`Cannot rig ${id}: its stand-in lacks ${missing.join(", ")}`);
@@ -162,27 +162,19 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     this.standInState = standIn?.state() as S;
     this.#attempts = new RigAttempts(this.#id);
     this.#random = seededRandom(deriveSeed(seed, "activities"));
-    const targets = [...routingTable(routes).values()].flat().map(({ agent }) => agent);
-    const peers = new Set<string>([...options.peers ?? [], ...textOnly, ...targets]);
-    peers.delete(id);
-    this.#peers = peers;
-    const agents: { [id: string]: PlainAgent } = {
-      [id]: {
-        type: definition.type,
-        box: ownBox,
-        attrs,
-        routes,
-        ...compatibility && { compatibility },
-      },
-    };
-    // Each peer has its own box, so that everything sent to it leaves the host.
-    for (const peer of peers) agents[peer] = { type: peerType, box: peerBox(peer) };
-    const grid = plainGrid(agents);
+    this.#peers = peersIn(options);
+    this.#peers.delete(id);
+    this.#makeGrid = () => rigGrid(definition.type, options, this.#peers);
+    const isOpen = options.peers === undefined && options.routes === undefined;
     const textBoxes = new Set<string>(textOnly.map(peerBox));
     this.#makeHost = (life) =>
       new Host({
         box: boxId(ownBox),
-        grid,
+        grid: this.#makeGrid(),
+        discover: (name) => {
+          if (isOpen) this.#addPeer(name);
+          return isOpen;
+        },
         definitions: new Map([[definition.type, definition]]),
         seed: deriveSeed(seed, String(life)),
         checks: true,
@@ -224,6 +216,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
    * @param options `key`: an idempotency key, which makes requests with the same key count as one.
    */
   request(from: string, message: AnyMessage, options: { readonly key?: string } = {}): RigRequest {
+    this.#addPeer(from);
     const answers = this.#answers;
     const number = answers.size + 1;
     const { key } = options;
@@ -288,6 +281,12 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     const start = this.#attempts.find(attempt, "emit from");
     const { event } = readEmitted(this.#definition, start.key, given);
     this.#step([this.#attempts.emitting(start, event)]);
+  }
+
+  #addPeer(name: string): void {
+    if (name === this.id || this.#peers.has(name)) return;
+    this.#peers.add(agentId(name));
+    this.#host.reroute(this.#makeGrid(), new Map([[this.#definition.type, this.#definition]]));
   }
 
   #play(standIn: StandIn, start: ActivityStart): Input[] {
@@ -591,8 +590,4 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
       `Cannot trust apply() of ${this.id}: its records give ${replayed}, while it runs on ${live}`,
     );
   }
-}
-
-function peerBox(peer: string): string {
-  return `box-of-${peer}`;
 }

@@ -16,7 +16,7 @@ export interface RigOptions<S = unknown> {
   readonly attrs?: { readonly [name: string]: Json };
   /** The targets of its routes: `{ counter: ["c1"] }`, with ports for text `{ "200": { replica: 10 } }`. */
   readonly routes?: PlainRoutes;
-  /** Further agents that it may exchange messages with; the targets of its routes need not be repeated. */
+  /** Other agents, beside the targets of its routes and the senders of requests. Without this and `routes`, it can ask any. */
   readonly peers?: readonly string[];
   /** The peers whose boxes accept only text, as GoOvid's do. */
   readonly textOnly?: readonly string[];

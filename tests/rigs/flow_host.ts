@@ -50,7 +50,7 @@ export class FlowHost {
       wallNow: 1000,
       tracing: new TraceContext(undefined),
       random: () => ++this.#ids / 2 ** 48,
-      targets: (route) => [route],
+      receivers: (route) => [route],
       note: log,
       publish: (event) => log("event", event),
       append: (record) => {

@@ -23,7 +23,7 @@ for (const [way, grids] of Object.entries(moves)) {
 }
 
 const shopOn = (orders: object, goods: object) => ({
-  orders: { type: "order", routes: { stock: ["stock"] }, ...orders },
+  orders: { type: "order", ...orders },
   stock: { type: "stock", attrs: { unitsOfEach: 25 }, ...goods },
 });
 

@@ -123,7 +123,7 @@ export const trials = {
   // The stock goes the opposite way at the same time.
   "the shop": (way: Placing[]) => ({
     grids: way.map((placing, index) => ({
-      orders: { type: "./order.ts", routes: { stock: ["stock"] }, ...placing("order") },
+      orders: { type: "./order.ts", ...placing("order") },
       stock: { type: "./stock.ts", attrs: { unitsOfEach: 25 }, ...way.at(-1 - index)?.("item") },
     })),
     types: { "./order.ts": withSmallLimits(order), "./stock.ts": withSmallLimits(stock) },

@@ -105,7 +105,7 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
   const { number, message: { type }, failures = 0, throws = 0, error = "" } = question;
   const id = questionId(number);
   if (question.result) return endByResult(step, question, question.result);
-  if (definition.onAnswer?.[type] === undefined) {
+  if (definition.asks?.[type] === undefined) {
     step.appendToLedger(
       postponement(step, [id, question], `asks and onAnswer do not have ${type}`),
     );

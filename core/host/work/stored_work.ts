@@ -88,7 +88,7 @@ export const nameOf = (work: Work): string =>
 
 /** Why the code cannot end some work; undefined if it can. */
 export function validateWork(definition: AgentDefinition, work: Work): string | undefined {
-  const { onTimer = {}, onAnswer = {}, protocol } = definition;
+  const { onTimer = {}, asks = {}, protocol } = definition;
   const name = nameOf(work);
   if (work.isGivenUp) return undefined;
   switch (work.kind) {
@@ -101,7 +101,7 @@ export function validateWork(definition: AgentDefinition, work: Work): string | 
     }
     case "question": {
       const schema = protocol[name];
-      if (!Object.hasOwn(onAnswer, name) || schema === undefined) {
+      if (!Object.hasOwn(asks, name) || schema === undefined) {
         return `asks and onAnswer do not have ${name}`;
       }
       const problem = describeMismatch(schema, bodyFor(schema, bodyOf(work)), "question");
