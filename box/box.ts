@@ -3,7 +3,7 @@
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
-import { agentsOf, byPresentNames } from "../core/grid/grid.ts";
+import { agentsOf, byPresentNames, sandboxBox } from "../core/grid/grid.ts";
 import type { Envelope, Fault, Input, Note } from "../core/messages/envelope.ts";
 import type { DeviceEvent } from "../core/contract/devices.ts";
 import { messageOf } from "../core/error.ts";
@@ -37,7 +37,6 @@ import { Post } from "./post.ts";
 import { hostGridOf, keepingCode, keptAfter, readForStart, wholeGridOf } from "./regrid.ts";
 import { memoryJournal } from "./journal/memory.ts";
 import { prepareEnrolment } from "./journal/manifest.ts";
-import { sandboxBox } from "./sandbox/limits.ts";
 import type { Sandboxes } from "./sandbox/sandboxes.ts";
 import { type BoxStatus, describeHold, statusOf } from "./status.ts";
 import { TimeOfDay } from "./time_of_day.ts";

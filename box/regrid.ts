@@ -1,13 +1,12 @@
 // The parts of a box's step to another grid that need no running box. core/host/regrid.ts says what becomes of each agent.
 
 import type { DurableImage } from "../core/messages/envelope.ts";
-import { byPresentNames, diskNameOf, type Grid } from "../core/grid/grid.ts";
+import { byPresentNames, diskNameOf, type Grid, sandboxBox } from "../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import { keepsData } from "../core/contract/keeps_data.ts";
 import type { BoxOptions, Deployment } from "./box_options.ts";
 import type { ActivitiesByAgent, ActivityCode } from "./devices/activities.ts";
 import type { Journal } from "./journal/journal.ts";
-import { sandboxBox } from "./sandbox/limits.ts";
 
 /** The grid by which a box sends mail and keeps links. */
 export const wholeGridOf = ({ grid, wholeGrid = grid }: Deployment): Grid => wholeGrid;

@@ -1,10 +1,5 @@
 // The part of the sandbox code that every box loads; the rest is loaded with the first sandbox.
 
-import type { BoxId } from "../../core/id.ts";
-
-/** The box of sandboxed agents, as the host of the other agents sees it. */
-export const sandboxBox = "sandbox" as BoxId;
-
 /** The limits of a sandbox. */
 export interface SandboxLimits {
   /** How long handlers may run before their process is killed, in milliseconds. */

@@ -91,10 +91,15 @@ export class Sandboxes implements Elsewhere {
   }
 
   take(agent: AgentId, input: Input): void {
+    if (input.kind !== "mail") return this.#agents.get(agent)?.take(input);
+    const { box, grid, isGuest } = this.#options;
+    const { from, message } = input.envelope;
     // A sandbox takes each sender that it does not know for a client, also an agent with `boxes`.
-    const mail = input.kind === "mail" ? input.envelope : undefined;
-    if (mail && needsControl(mail.message.type) && !this.#options.isGuest(mail.from)) return;
-    this.#agents.get(agent)?.take(input, mail && isCaller(mail.from, this.#options.grid));
+    if (needsControl(message.type) && !isGuest(from)) return;
+    // A proxy speaks in its agent's name. Otherwise its answers would match no question.
+    const name = grid.agents.has(from) ? nameOfProxy(box, from) : undefined;
+    const envelope = { ...input.envelope, from: name ?? from };
+    this.#agents.get(agent)?.take({ ...input, envelope }, isCaller(from, grid));
   }
 
   /** The agents that have lately had more calls than they could answer. */

@@ -117,6 +117,9 @@ export function ownNameOf({ id, type, attrs }: AgentEntry): AgentId {
   return roleOf(type) === "executor" ? attrs.name as AgentId : id;
 }
 
+/** The box of sandboxed agents, as the host of the other agents sees it. */
+export const sandboxBox = "sandbox" as BoxId;
+
 /** Whether mail to `name` from `box` itself reaches an agent of that box. */
 export function isOn(box: BoxId, name: AgentId, { agents }: Grid): boolean {
   return (agents.get(name) ?? agents.get(proxyOn(box, name)))?.box === box;

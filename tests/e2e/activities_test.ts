@@ -156,9 +156,9 @@ Deno.test("a sandboxed agent has requests, entities, alarms and durable question
     order.replace(/ {2}(activities|onResult):.*\n/g, "")
       .replace(
         'ctx.append(ctx.run("charge", 5))',
-        'ctx.ask("stock", { type: "take" }, { durable: true })',
+        '["stock", "replicated"].forEach((to) => ctx.ask(to, { type: "take" }, { durable: true }))',
       )
-      .replace("  timers:", '  asks: { take: "taken" }, routes: ["stock"], timers:')
+      .replace("  timers:", '  asks: { take: "taken" }, timers:')
       .replace("protocol: {", "protocol: { take: z.object({}), taken: z.object({}),")
       .replace("  on: {", '  onAnswer: { take: (_, __, ctx) => ctx.append("taken") }, on: {'),
   );
@@ -170,22 +170,18 @@ Deno.test("a sandboxed agent has requests, entities, alarms and durable question
       on: { take: (_, __, ctx) => ctx.answer({ type: "taken" }) },
     });`,
   );
-  const orders = {
-    type: "./order.ts",
-    box: shop.first,
-    sandbox: true,
-    routes: { stock: ["stock"] },
-  };
+  const orders = { type: "./order.ts", box: shop.first, sandbox: true };
   const stock = { type: "./stock.ts", box: shop.addresses[1] };
-  shop.writeFile("grid.json", JSON.stringify({ orders, stock }));
+  const replicated = { type: "./stock.ts", boxes: [shop.first] };
+  shop.writeFile("grid.json", JSON.stringify({ orders, stock, replicated }));
   const at = Date.now() + 300;
   const place = () => shop.ask({ type: "place", at }, "once");
   {
-    await using _killed = shop.run("box", shop.grid, shop.first);
+    await using _killed = shop.run("box", shop.grid, shop.first, "--new");
     assertEquals(await place(), []);
   }
-  await using _orders = shop.run("box", shop.grid, shop.first);
+  await using _orders = shop.run("box", shop.grid, shop.first, "--new");
   await using _stock = shop.run("box", shop.grid, stock.box ?? "");
-  assertEquals((await shop.log(2)).toSorted(), ["due", "taken"]);
+  assertEquals((await shop.log(3)).toSorted(), ["due", "taken", "taken"]);
   assertEquals(await place(), []);
 });

@@ -12,7 +12,7 @@ import { assert } from "../../../core/error.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import { internalsOf, passTo } from "../../../core/host/context.ts";
 import type { Batch, Fault, Outgoing } from "../../../core/messages/envelope.ts";
-import { isOn } from "../../../core/grid/grid.ts";
+import { isOn, sandboxBox } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
 import { waitingMailMax } from "../../../core/host/waiting_mail.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
@@ -379,7 +379,8 @@ function handOut(step: ExecutorStep, term: number, sends: readonly Outgoing[]): 
  */
 function boxTowards({ ctx, grid }: ExecutorStep, id: AgentId): BoxId | undefined {
   const own = grid.agents.get(ctx.self)?.box;
-  return own !== undefined && isOn(own, id, grid) ? own : grid.agents.get(id)?.box;
+  const home = grid.agents.get(id)?.box;
+  return home === sandboxBox || (own !== undefined && isOn(own, id, grid)) ? own : home;
 }
 
 /** Ends this executor's term. Another executor resumes from what is committed, or this one does later. */
