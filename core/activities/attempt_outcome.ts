@@ -118,9 +118,20 @@ export function messageWithCause(error: unknown): string {
       return typeof error === "object" ? `${JSON.stringify(error)}` : String(error);
     }
     const text = message === "" ? String(error) : message;
-    const isNews = cause instanceof Error && !text.includes(cause.message);
-    return isNews ? `${text}: ${cause.message}` : text;
+    const causes = [
+      ...errorsIn(error),
+      ...cause instanceof Error ? [cause, ...errorsIn(cause)] : [],
+    ];
+    const news = new Set(causes.map(messageOf).filter((each) => !text.includes(each)));
+    return news.size > 0 ? `${text}: ${[...news].join("; ")}` : text;
   } catch {
     return "it threw a value that cannot be shown";
   }
+}
+
+/** How many of the errors in an `AggregateError` are named. */
+const aggregatedMax = 8;
+
+function errorsIn(error: unknown): unknown[] {
+  return error instanceof AggregateError ? error.errors.slice(0, aggregatedMax) : [];
 }

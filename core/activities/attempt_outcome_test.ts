@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { isNonRetryable, NonRetryableError } from "../contract/activity.ts";
-import { outcomeOfThrow } from "./attempt_outcome.ts";
+import { messageWithCause, outcomeOfThrow } from "./attempt_outcome.ts";
 
 Deno.test("an error derived from NonRetryableError is final, whatever its name and its copy of the class", async () => {
   const copy = await import(`${import.meta.resolve("../contract/activity.ts")}?copy`);
@@ -33,4 +33,10 @@ Deno.test("an error derived from NonRetryableError is final, whatever its name a
 Deno.test("outcomeOfThrow() lets an attempt be repeated whose fetch was aborted", () => {
   const outcome = outcomeOfThrow(new DOMException("too late", "AbortError"));
   assertEquals(outcome, { type: "failed", error: "too late", isFinal: false });
+});
+
+Deno.test("messageWithCause() names the errors of an AggregateError, also if that is the cause", () => {
+  const cause = new AggregateError([new Error("refused"), new Error("refused"), "too late"]);
+  assertEquals(messageWithCause(cause), "AggregateError: refused; too late");
+  assertEquals(messageWithCause(new Error("no mail", { cause })), "no mail: refused; too late");
 });
