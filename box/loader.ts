@@ -11,6 +11,7 @@ import type { LoadedPlugin, LoadOptions } from "./plugins/load.ts";
 import { ifThere } from "./if_there.ts";
 import type { SandboxedType, SandboxOptions } from "./sandbox/type.ts";
 import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
+import { LoadError } from "./plugins/load_error.ts";
 
 /** The part of an agent's entry that concerns its type. */
 export interface NamedType {
@@ -139,8 +140,13 @@ async function loadType(
     }
     return await loadFrom(file, type, grid, options);
   } catch (error) {
-    return messageOf(error);
+    return error instanceof LoadError ? error.brief : messageOf(error);
   }
+}
+
+/** Whether a module has failed only by the error of a plugin that it imports, which is reported already. */
+export function repeatsPluginError({ errors }: Loaded, error: unknown): boolean {
+  return errors.values().some((reason) => messageOf(error).endsWith(reason));
 }
 
 async function loadFrom(

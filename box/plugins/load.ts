@@ -15,6 +15,7 @@ import type { Rewriter } from "./rewriter.ts";
 import { PluginSource } from "./source.ts";
 import { importBlob } from "./import_blob.ts";
 import { redact } from "../../transport/redaction.ts";
+import { LoadError } from "./load_error.ts";
 
 /** A plugin that has been run. */
 export interface LoadedPlugin {
@@ -134,9 +135,6 @@ export async function importBundle(bundle: PluginBundle, what: string): Promise<
 /** Where else a name may be that `ovid` does not have. */
 const entryPoints = "ovid/sim, ovid/grid, ovid/replicate and ovid/client";
 
-/** The error for a plugin, or another user module, that cannot be used; the message has the file, line and column. */
-class LoadError extends Error {}
-
 function missing(file: string): string {
   const stem = file.replace(/\.\w+$/, "");
   const other = [".ts", ".js", ".mjs"].map((end) => stem + end).find(exists);
@@ -172,8 +170,6 @@ async function naming(
       /(?:'ovid|\/(?:mod|(?:entry_)?essentials)\.[jt]s)' does not provide an export/.test(why)
         ? `; other names are in ${entryPoints}`
         : zodHint(why, source.file);
-    throw new LoadError(`Cannot load ${what} ${source.file}: ${redact(why)}${hint}`, {
-      cause: error,
-    });
+    throw new LoadError(`${what} ${source.file}`, redact(why) + hint, { cause: error });
   }
 }

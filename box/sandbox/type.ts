@@ -12,6 +12,7 @@ import { Sandbox, type SandboxStarter } from "./sandbox.ts";
 import { codeUrl, judgedSchema, standIn } from "./definition.ts";
 import type { SandboxLimits } from "./limits.ts";
 import { sandboxDevices } from "./protocol.ts";
+import { LoadError } from "../plugins/load_error.ts";
 
 /** A plugin that runs only in sandboxes. */
 export interface SandboxedType {
@@ -92,7 +93,7 @@ export async function describeConfined(
     };
     return { bundle, source, version: definition.version, definition };
   } catch (error) {
-    throw new Error(`Cannot load plugin ${bundle.file}: ${source.messageOf(error)}`);
+    throw new LoadError(`plugin ${bundle.file}`, source.messageOf(error));
   } finally {
     await sandbox.end();
   }

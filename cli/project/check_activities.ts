@@ -5,7 +5,7 @@ import { noActivitiesInSandbox } from "../../box/activity_code.ts";
 import { loadEnvFile } from "../grid/env_file.ts";
 import { importActivities } from "../../box/admin/activities.ts";
 import type { GridFile } from "../../box/admin/grid_file.ts";
-import { findBelow } from "../../box/loader.ts";
+import { findBelow, repeatsPluginError } from "../../box/loader.ts";
 import { bundlePlugin } from "../../box/plugins/bundle.ts";
 import { declaredActivities, withOwners } from "../../core/config/check.ts";
 import { collectProblems, type Problem } from "../../core/config/problem.ts";
@@ -18,7 +18,7 @@ import type { Call } from "../shell/command.ts";
 /** The problems of the grid's activities, and the modules that were compiled but not run. */
 export async function checkActivities(
   path: string,
-  { draft, source: file, lookUp }: GridFile,
+  { draft, source: file, lookUp, loaded }: GridFile,
   call: Call,
   { runModules, allSandboxed }: { readonly runModules: boolean; readonly allSandboxed: boolean },
 ): Promise<{ problems: Problem[]; notRun: string[] }> {
@@ -45,6 +45,7 @@ export async function checkActivities(
         await (runModules ? importActivities(found, declared ?? []) : bundlePlugin(found));
         if (!runModules) notRun.add(module);
       } catch (error) {
+        if (repeatsPluginError(loaded, error)) continue;
         const finding = { found: `is ${quote(module)}`, wanted: "a module with its activities" };
         problems.add(source.locate([...at, "activities"]), { ...finding, hint: messageOf(error) });
       }

@@ -2,7 +2,7 @@
 
 import { basename, resolve } from "@std/path";
 import { type GridFile, refused } from "../../box/admin/grid_file.ts";
-import { findBelow } from "../../box/loader.ts";
+import { findBelow, repeatsPluginError } from "../../box/loader.ts";
 import { importDefault, type LoadOptions } from "../../box/plugins/load.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
 import { modelNames, type Simulation } from "../../core/config/simulation.ts";
@@ -197,6 +197,7 @@ class Modules {
       hint ??= validateUse?.(loaded as Exports[K]);
       if (hint === undefined) return loaded as Exports[K];
     } catch (error) {
+      if (repeatsPluginError(this.#file.loaded, error)) return undefined;
       hint = messageOf(error);
     }
     this.problems.push({

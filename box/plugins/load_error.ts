@@ -1,0 +1,11 @@
+// The error for a plugin, or another user module, that cannot be used.
+
+export class LoadError extends Error {
+  /** The reason alone if it has a file, a line and a column; otherwise the whole message. */
+  readonly brief: string;
+
+  constructor(module: string, reason: string, options?: ErrorOptions) {
+    super(`Cannot load ${module}: ${reason}`, options);
+    this.brief = /\.\w+:\d+:\d+/.test(reason) ? reason : this.message;
+  }
+}
