@@ -22,6 +22,7 @@ that is named in attrs. If many agents use a route of the same name, their arrow
 Plugins are not loaded, so none of their code runs.
 An SVG shows at most ${pictureLimits.agents} agents, ${pictureLimits.boxes} boxes and ${pictureLimits.arrows} arrows; --mermaid and --json have no limit.`,
   operands: [1, 1],
+  hasDefaultGrid: true,
   flags: {
     "--out FILE": "Output file; default: standard output",
     "--mermaid": "Write a Mermaid flowchart instead of an SVG",

@@ -45,6 +45,7 @@ agent's code upgrades the states and fills in their defaults. Without keyedBy, t
 It copies the data of a running grid to a temporary folder in TMPDIR. That needs a majority of the agent's boxes and, with
 certificates, the right to control. An entity that cannot be read is named on standard error, and the exit code is 1.`,
   operands: [2, 2],
+  hasDefaultGrid: true,
   flags: {
     "--data FOLDER": "Read a backup, or the data of a stopped grid, and not the running grid",
     ...untilFlag,

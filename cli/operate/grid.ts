@@ -21,6 +21,7 @@ With FOLDER, it prints the grid of a backup, or of the data of a stopped grid.
 Standard error gets the number and the hash of the version. The text may have secrets, so with certificates the client
 must have the right to control.`,
   operands: [1, 1],
+  hasDefaultGrid: true,
   flags: { ...untilFlag, ...clientFlags, ...gridFlags },
   examples: {
     "ovid grid examples/gobby/grid.json": {

@@ -69,6 +69,7 @@ To find out why a grid is slow, add --watch. A box is too busy if messages are Q
 if batches of records are UNSYNCED, or if its last SYNC took long. PING is the longest round trip to another box.
 JOURNAL and STORES are the sizes of its data, and FREE is the room that is left on their disk.`,
   operands: [1, 2],
+  hasDefaultGrid: true,
   alternatives: [["live", "ready", "json"], ["live", "ready", "watch", "strict"]],
   flags: {
     "--json": "Print a JSON object for each box, one a line, with its troubles and warnings",

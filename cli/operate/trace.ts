@@ -32,6 +32,7 @@ may wait for it). An agent with boxes has its own name and messages. The mail of
 printed with --parts or --json, or if --agent names a part or --type its type.
 Boxes on other machines can be traced if the grid has "security", GoOvid boxes never.`,
   operands: [1, 1],
+  hasDefaultGrid: true,
   flags: {
     "--agent AGENT": "Only messages from or to this agent",
     "--type TYPE": "Only messages of this type; plain text has the type text",

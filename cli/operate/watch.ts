@@ -34,6 +34,7 @@ With --control the page can retry, hold, cancel and resolve pending work. It can
 this machine. It starts a box as ovid box GRID BOX does, with the flags of this command. Such a box ends together with
 this command.`,
   operands: [1, 1],
+  hasDefaultGrid: true,
   flags: {
     "--control": "Let the page act on pending work, and kill, pause and start boxes",
     ...pageFlag,

@@ -13,7 +13,14 @@ import { gridSchema } from "../../core/config/schema.ts";
 import { summariseGrid } from "../../core/config/summary.ts";
 import { count, quote } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { type Call, type Command, exitCodes, UsageError, warnIgnored } from "../shell/command.ts";
+import {
+  type Call,
+  type Command,
+  defaultGrid,
+  exitCodes,
+  UsageError,
+  warnIgnored,
+} from "../shell/command.ts";
 import type { GridFile } from "../../box/admin/grid_file.ts";
 import { gridFlags, readGridFile } from "../grid/file.ts";
 import type { SimulationFile } from "../../sim/simulate/simulation_file.ts";
@@ -45,6 +52,7 @@ For an agent with "copies", it prints which boxes have each shard, and what loss
 To let editors complete and check a grid file, save the output of --schema, and name that file in its "$schema".
 Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
   operands: [0, 1],
+  hasDefaultGrid: true,
   alternatives: [
     ...["run-plugins", "data"].flatMap((flag) => [[flag, "no-plugins"], [flag, "sandbox"]]),
     ["schema", "data"],
@@ -72,7 +80,7 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
       "The JSON Schema of grid files, with the attrs of this one's plugins",
   },
   async run(given) {
-    const [path] = given.operands;
+    const [path = given.has("schema") ? undefined : defaultGrid()] = given.operands;
     const folder = given.value("data");
     const accepted = given.value("accept-loss")?.split(",") ?? [];
     const until = readUntil(given);

@@ -21,7 +21,7 @@ export const command: Command = {
     `Runs the tests in these files, and in every NAME_test.ts in and below these folders; by default in this folder. Tests
 may import "ovid", "ovid/sim", Ovid's other entry points, "zod", "@std/assert", other files, and the packages of your
 project. A test that leaves a file open fails; so does one that leaves a timer, unless tests import packages. Files that
-import vitest are left to it. Exit code 1 if a test fails.`,
+import vitest are left to it; if there are no others, the project's vitest runs them. Exit code 1 if a test fails.`,
   operands: [0, 1000],
   flags: {
     "--check": "Check types first, which takes some seconds",
@@ -43,9 +43,13 @@ import vitest are left to it. Exit code 1 if a test fails.`,
     const all = await findTests(paths);
     const files = all.filter((file) => !isForVitest(file));
     const left = all.filter((file) => !files.includes(file));
-    if (left.length > 0) printError(`Left to vitest: ${left.join(", ")}; run npx vitest run`);
-    if (Deno.build.standalone) return await runAlone(files, call);
+    const vitest = files.length === 0 ? vitestCommand(left, filter) : undefined;
+    if (left.length > 0 && vitest === undefined) {
+      printError(`Left to vitest: ${left.join(", ")}; run npx vitest run`);
+    }
+    if (Deno.build.standalone && (!vitest || call.has("check"))) return await runAlone(files, call);
     if (call.has("check") && await checkTypes(paths) !== 0) return exitCodes.failure;
+    if (vitest) return await runTool(vitest) === 0 ? exitCodes.fine : exitCodes.failure;
     if (files.length === 0) {
       const found = `no ${left.length > 0 ? "other " : ""}test in ${
         paths.join(", ")
@@ -90,6 +94,18 @@ async function checkTypes(paths: readonly string[]): Promise<number> {
 /** Such a test works only in vitest's own runner. */
 function isForVitest(test: string): boolean {
   return /^(?:import\b.*|\}) from ["']vitest["']/m.test(Deno.readTextFileSync(test));
+}
+
+/** Undefined unless the project of these tests has installed vitest. */
+function vitestCommand(tests: readonly string[], filter?: string): ToolCommand | undefined {
+  const folder = tests[0] && new Projects().installed("vitest", resolve(tests[0]));
+  if (!folder) return undefined;
+  const flags = filter === undefined ? [] : ["--testNamePattern", RegExp.escape(filter)];
+  return {
+    command: "node",
+    args: [join(folder, "vitest.mjs"), "run", ...flags, ...tests],
+    env: {},
+  };
 }
 
 /** Whether a test imports packages, or names a grid whose plugins may. */

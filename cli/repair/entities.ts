@@ -32,6 +32,7 @@ A condition is FIELD=VALUE; an array matches by any of its elements. Give a fiel
 A sortable field can also be compared with >, >=, <, <= and ^= (begins with). Quote those for the shell, as in
 --where 'at>=100'. For the newest runs of a workflow, use --order-by startedAt:desc.`,
   operands: [2, 2],
+  hasDefaultGrid: true,
   repeatable: ["where"],
   alternatives: [
     ...["failing", "order-by", "ask"].map((flag) => ["count", "count-by", flag]),

@@ -21,6 +21,7 @@ export const command: Command = {
 Of a workflow, or another agent with a timeline, it shows the steps and where it waits; --json has the state too.
 It needs the right to control. Exit code 1 if there is no such entity.`,
   operands: [3, 3],
+  hasDefaultGrid: true,
   flags: inspectorFlags,
   examples: {
     "ovid entity examples/shop/grid.json orders a1": {

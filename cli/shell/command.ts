@@ -5,6 +5,7 @@ import { normalize } from "@std/path";
 import { closestString, levenshteinDistance } from "@std/text";
 import { count, inColumns, quote } from "../../core/config/wording.ts";
 import type { GridErrorCode } from "../../box/admin/error.ts";
+import { exists } from "../../box/if_there.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { parseSeed } from "../../core/random.ts";
 import { printError } from "./output.ts";
@@ -71,6 +72,8 @@ export interface Command {
   readonly words?: readonly string[];
   /** The minimum and maximum number of operands. */
   readonly operands: readonly [least: number, most: number];
+  /** Whether its first operand may be left out for {@linkcode defaultGrid}. Not for commands that change a grid. */
+  readonly hasDefaultGrid?: boolean;
   /** Groups of flags of which only one can be given. */
   readonly alternatives?: readonly (readonly string[])[];
   /** Flags that may be given several times. Their values are joined with commas. */
@@ -161,6 +164,9 @@ export function exitCodeOf(error: unknown): number {
     exitCodes.failure;
 }
 
+/** The grid file of the current folder, if it has one. */
+export const defaultGrid = (): string | undefined => exists("grid.json") ? "grid.json" : undefined;
+
 const common: Flags = { "--help": "Show this help" };
 
 /**
@@ -207,6 +213,9 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   }
   const operands = parsed._.map(String);
   const [least, most] = command.operands;
+  const lacksGrid = operands.length === least - 1 && !operands[0]?.endsWith(".json");
+  const grid = command.hasDefaultGrid && lacksGrid ? defaultGrid() : undefined;
+  if (grid !== undefined) operands.unshift(grid);
   if (operands.length < least || operands.length > most) {
     const found = `Cannot run ovid ${command.name} with ${count(operands.length, "operand")}`;
     throw new UsageError(`${found}, expected ${command.synopsis}`);
@@ -335,6 +344,7 @@ export function unknownWord(
 export function helpOf(command: Command, summary: string): string {
   const lines = [`ovid ${command.name} ${command.synopsis}`.trim(), "", `${summary}.`];
   if (command.doc !== undefined) lines.push("", command.doc);
+  if (command.hasDefaultGrid) lines.push("GRID may be left out in a folder with a grid.json.");
   const flags = Object.entries({ ...command.flags, ...common }).filter(([, doc]) => doc !== "");
   lines.push("", "Flags:", ...inColumns(flags.map(([shown, doc]) => [`  ${shown}`, doc])));
   lines.push("", "Examples:");

@@ -23,7 +23,11 @@ export function* dumpLines(
   { single, groups }: Places,
   options: DumpOptions,
 ): Generator<string | undefined, void> {
-  const tell = sometimes(options.onProgress);
+  let hasTold = false;
+  const tell = sometimes((text) => {
+    hasTold = true;
+    options.onProgress?.(text);
+  });
   for (const group of groups.length > 0 ? groups : [undefined]) {
     const name = describeGroup(group?.name ?? agent.entry.id);
     using open = new DisposableStack();
@@ -33,11 +37,13 @@ export function* dumpLines(
         group,
         single: groups.length > 1 ? undefined : single,
       }, open);
+      const progress = () => `dumped ${count} of ${size} entities of ${name}`;
       for (const [key, load] of entries) {
         yield lineOf(agent, key, load, options);
         count++;
-        tell(() => `dumped ${count} of ${size} entities of ${name}`);
+        tell(progress);
       }
+      if (hasTold) options.onProgress?.(progress());
       if (count !== size) throw new Error(`its store has ${count} entities, expected ${size}`);
     } catch (error) {
       options.onMissing(
