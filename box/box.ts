@@ -398,7 +398,10 @@ export class Box {
       this.#driver.compact();
     });
     this.#definitions.set(type, by.definition);
+    this.#options = { ...this.#options, definitions: this.#definitions };
+    this.host.reroute(this.host.grid, this.#definitions);
     this.#metrics.follow(this.#options, this.#definitions);
+    this.#clients.follow();
     this.#options.stageDriver?.replaced(type, by);
     return agents;
   }

@@ -1,6 +1,6 @@
 // What a box tells a client that follows an agent, as it says in its hello: which messages are requests, and where an agent
 // on several boxes runs. The client then sends its mail there, and saves two trips between boxes. That is told only while
-// the client gets mail through this box. It is told its hello again whenever the box enters a stage of a change.
+// the client gets mail through this box. It is told its hello again after each stage of a change, and each reload.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
@@ -83,13 +83,13 @@ export class Follower {
     if (known?.boxes.some((each) => each !== box)) tell({ type: whereaboutsType, ...known });
   }
 
-  /** The box runs another grid now. See `Moves.restored`. */
+  /** The box runs another grid, or other code, now. See `Moves.restored`. */
   follow(restored: string | undefined): void {
     const { options, tell } = this.#parts;
     this.#findProxy();
     this.#silentUntil = -Infinity;
     const welcome = welcomeFollower(this.#hello, options(), restored);
-    if (welcome.moves !== undefined) tell({ type: movedType, ...welcome });
+    if (welcome.moves ?? welcome.serves) tell({ type: movedType, ...welcome });
   }
 
   #findProxy(): void {

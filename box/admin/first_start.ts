@@ -3,7 +3,7 @@
 import { join } from "@std/path";
 import { asNew, strangersIn } from "../../agents/new_group.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { formerOf, groupOf, roleOf } from "../../core/grid/parts.ts";
 import { exists } from "../if_there.ts";
@@ -31,8 +31,9 @@ const notMoved = (name: string, isNew: string) =>
  * @throws {OvidError} `start.needs_new` in that case.
  */
 export async function requireBegun(
-  { path, grid, definitions, nameOption }: LoadedGrid,
+  loaded: LoadedGrid,
 ): Promise<void> {
+  const { path, grid, definitions, nameOption } = loaded;
   const isNew = nameOption("isNew");
   const refuse = (why: string) =>
     gridError(
@@ -41,26 +42,53 @@ export async function requireBegun(
     );
   const members = strangersIn(grid, definitions);
   if (members.length === 0) return;
-  const journalOf = (box: BoxId) => join(dataFolder(path, box), "journal");
-  // A box reports itself what is wrong with its journal.
-  const dataOf = async (box: BoxId) =>
-    byPresentNames(await readData(realFiles, journalOf(box)).catch(() => []), grid);
   for (const former of grid.agents.values().filter(({ type }) => roleOf(type) === "former")) {
-    const { hasTakenPart } = await loadStoredReplica();
     const name = groupOf(former.id);
-    const replicas = members.filter(({ id }) => groupOf(id) === name);
-    // Mostly this spares reading the journals.
-    let hasBegun = replicas.flatMap(({ box }) => readHeard(journalOf(box)))
-      .some((id) => groupOf(id) === name);
-    for (const each of replicas) {
-      hasBegun ||= hasTakenPart(each, definitions, await dataOf(each.box));
-    }
-    if (!hasBegun && (await dataOf(former.box)).has(former.id)) {
-      throw refuse(notMoved(name, isNew));
-    }
+    if (await hasBegun(loaded, name, members)) continue;
+    if ((await dataOf(loaded, former.box)).has(former.id)) throw refuse(notMoved(name, isNew));
   }
   if (members.some(({ box }) => exists(dataFolder(path, box)))) return;
   throw refuse(`its replicas have no data yet; use ${isNew} for the first start only`);
+}
+
+/**
+ * Whether a grid whose boxes are all on this machine has gained an agent with replicas, which may then start as new.
+ *
+ * @param mayLackFolders Whether a box without a folder counts as new. Otherwise it may have lost the agent's data.
+ */
+export async function hasAddedGroup(loaded: LoadedGrid, mayLackFolders: boolean): Promise<boolean> {
+  const members = strangersIn(loaded.grid, loaded.definitions);
+  if (!mayLackFolders && !members.every(({ box }) => exists(journalOf(loaded, box)))) return false;
+  for (const name of new Set(members.map(({ id }) => groupOf(id)))) {
+    if (name !== "" && !await hasBegun(loaded, name, members)) return true;
+  }
+  return false;
+}
+
+/** Whether the folders of this machine show that a replica of the agent `name` has taken part in its group. */
+async function hasBegun(
+  loaded: LoadedGrid,
+  name: string,
+  members: readonly AgentEntry[],
+): Promise<boolean> {
+  const replicas = members.filter(({ id }) => groupOf(id) === name);
+  // Mostly this spares reading the journals.
+  const heard = replicas.flatMap(({ box }) => readHeard(journalOf(loaded, box)));
+  if (heard.some((id) => groupOf(id) === name)) return true;
+  const { hasTakenPart } = await loadStoredReplica();
+  for (const each of replicas) {
+    if (hasTakenPart(each, loaded.definitions, await dataOf(loaded, each.box))) return true;
+  }
+  return false;
+}
+
+const journalOf = ({ path }: LoadedGrid, box: BoxId): string =>
+  join(dataFolder(path, box), "journal");
+
+/** A box reports itself what is wrong with its journal. */
+async function dataOf(loaded: LoadedGrid, box: BoxId): Promise<Images> {
+  const images = await readData(realFiles, journalOf(loaded, box)).catch(() => []);
+  return byPresentNames(images, loaded.grid);
 }
 
 /**

@@ -73,9 +73,9 @@ export class Family {
    * Ends the boxes, and then starts them again, so that old and new code never run side by side. From now on, a box that
    * fails does not end the others, since the next edit may mend it.
    */
-  async restart(): Promise<void> {
+  async restart(added: readonly BoxId[] = []): Promise<void> {
     if (this.#isOver) return;
-    const boxes = [...this.#running.keys(), ...this.#awaitingRestart ?? []];
+    const boxes = [...new Set([...this.#running.keys(), ...this.#awaitingRestart ?? [], ...added])];
     this.#awaitingRestart = [];
     for (const box of boxes) this.#stop(box);
     await Promise.all(this.#stopping.values());

@@ -1,4 +1,4 @@
-// `--watch` for the grid file. An edit may move or delete data, so it is only reported.
+// `--watch` for the grid file of a box that runs alone. An edit concerns the other boxes too, so it is only reported.
 
 import { resolve } from "@std/path";
 import { FileWatch } from "../../box/file_watch.ts";
@@ -16,10 +16,7 @@ export function watchGridFile(path: string, say: (line: string) => void): AsyncD
       const before = text;
       text = read();
       if (text === before) return;
-      say(
-        `${path} has changed, but --watch reloads only code. Run ovid apply ${pastable(path)}, ` +
-          "and then restart to watch the code of any new agent. Without apply, a new agent with boxes needs one start with --new",
-      );
+      say(`${path} has changed, but one box reloads only code. Run ovid apply ${pastable(path)}`);
     },
     lost: (reason) => say(`${path} is not watched any more: ${reason}`),
   });

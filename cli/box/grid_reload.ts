@@ -1,41 +1,122 @@
-// `--watch` for the plugins that no box can reload by itself. The replicas of an agent must all run the same code, and
-// gateways take their routes from it. So the parent of the boxes starts them all again, on their data.
+// `--watch` for the edits that no box can follow by itself: those of the grid file, and of an agent with replicas, which
+// must all run the same code. The parent of the boxes starts them all again, on their data.
 
-import { activityModules } from "../../box/admin/activities.ts";
+import { resolve } from "@std/path";
+import { requireModules } from "../../box/admin/activities.ts";
+import { versionEntered } from "../../box/admin/change/running_version.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
-import { bundlePlugin } from "../../box/plugins/bundle.ts";
-import { PluginWatch } from "../../box/plugins/watch.ts";
+import { FileWatch } from "../../box/file_watch.ts";
+import { findBelow } from "../../box/loader.ts";
+import { BundleError, bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
+import { fingerprintOf } from "../../core/grid/change.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
+import type { BoxId } from "../../core/id.ts";
 import { requireGrid } from "../grid/file.ts";
+import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
-import type { Family } from "./family.ts";
 import { bundlesOf } from "./plugin_reload.ts";
 
-/** Restarts the boxes after each edit of such a plugin, if the grid still loads. */
-export async function watchGrid(
+export interface GridWatchOptions {
+  /** Whether a box has failed, so that any edit is worth a restart. */
+  readonly awaitsRestart: () => boolean;
+  readonly restart: (loaded: LoadedGrid, added: readonly BoxId[]) => Promise<void>;
+  readonly say: (line: string) => void;
+}
+
+/** What a watched file holds at one time. */
+type Source = Pick<PluginBundle, "code" | "map" | "inputs">;
+
+/** Restarts the boxes after each such edit, if the grid still loads. */
+export function watchGrid(
   loaded: LoadedGrid,
   call: Call,
-  family: Family,
-  say: (line: string) => void,
-): Promise<AsyncDisposable> {
-  const { byRestart } = bundlesOf(loaded);
-  const plugins = new Map(byRestart);
-  // Once a plugin declares a new activity, its boxes cannot start until the module with that code is saved too.
-  for (const { file } of byRestart.size === 0 ? [] : activityModules(loaded)) {
-    plugins.set(`\n${file}`, await bundlePlugin(file));
+  { awaitsRestart, restart, say }: GridWatchOptions,
+): AsyncDisposable {
+  const { path } = loaded;
+  const replicated = () => [...bundlesOf(loaded).byRestart.values()];
+  let sources = new Map<string, Source>(replicated().map((bundle) => [bundle.file, bundle]))
+    .set(path, readGrid(path));
+  /** The files that have changed since the grid last loaded. */
+  const edited = new Set<string>();
+
+  async function follow(): Promise<void> {
+    const code = awaitsRestart()
+      ? [...edited].at(-1)
+      : replicated().find(({ file }) => edited.has(file))?.file;
+    if (code === undefined && !edited.has(path)) return edited.clear();
+    const { grid: before } = loaded;
+    const next = await requireGrid(path, call);
+    requireModules(next);
+    loaded = next;
+    edited.clear();
+    const isSame = fingerprintOf(before) === fingerprintOf(next.grid);
+    const needsApply = !isSame &&
+      (!keepsPlaces(before, next.grid) || (await versionEntered(next)).isChanged);
+    if (needsApply) say(`ovid: to move or remove agents, run ovid apply ${pastable(path)}`);
+    if (code === undefined && (isSame || needsApply)) return;
+    say(`ovid: restarts the boxes with their data, since ${code ?? path} has changed`);
+    await restart(
+      next,
+      needsApply ? [] : next.grid.boxes.filter((box) => !before.boxes.includes(box)),
+    );
   }
-  const needsRestart = (type: string) => byRestart.has(type) || family.awaitsRestart;
-  return new PluginWatch({
-    plugins,
-    bundle: (file) => bundlePlugin(file),
-    async replace(type, { file }) {
-      if (!needsRestart(type)) return;
-      await requireGrid(loaded.path, call);
-      say(`ovid: restarts the boxes with their data, since ${file} has changed`);
-      await family.restart();
+
+  return new FileWatch({
+    files: () => [...sources.values()].flatMap(({ inputs }) => inputs),
+    async check() {
+      const before = sources;
+      sources = await readSources(loaded);
+      const changed = [...sources].filter(([file, { code, map }]) =>
+        code !== before.get(file)?.code || map !== before.get(file)?.map
+      );
+      if (changed.length === 0) return;
+      for (const [file] of changed) edited.add(file);
+      await follow().catch((error) => say(`ovid: the grid goes on as it was: ${messageOf(error)}`));
     },
-    failed(type, reason) {
-      if (needsRestart(type)) say(`ovid: the grid goes on as it was: ${reason}`);
-    },
-    lost: (reason) => say(`ovid: plugins are not watched any more: ${reason}`),
+    lost: (reason) => say(`ovid: ${path} and its plugins are not watched any more: ${reason}`),
   });
+}
+
+/** Whether each agent stays on its box, and in the same group. */
+function keepsPlaces(before: Grid, next: Grid): boolean {
+  const placeOf = (entry?: AgentEntry) => JSON.stringify([entry?.box, entry?.attrs["replicas"]]);
+  return before.agents.values().every((each) =>
+    placeOf(each) === placeOf(next.agents.get(each.id))
+  );
+}
+
+/** If the file cannot be read, loading the grid says why. */
+function readGrid(path: string): Source {
+  const code = unlessThrown(() => Deno.readTextFileSync(path)) ?? "";
+  return { code, map: "", inputs: [resolve(path)] };
+}
+
+/** The grid file, the plugins that run, and the modules that the file names now, which may not exist yet. */
+async function readSources(loaded: LoadedGrid): Promise<Map<string, Source>> {
+  const { path, grid, types } = loaded;
+  const written = readGrid(path);
+  const { agents, plugins } = parseGrid(written.code, path).draft;
+  const named = [...agents.values()]
+    .flatMap(({ type = "", activities = "" }) => [plugins.get(type) ?? type, activities])
+    .filter((name) => /\.[cm]?[jt]s$/.test(name))
+    .map((name) => unlessThrown(() => findBelow(name, grid.file, loaded)));
+  const running = types.values().map(({ plugin, sandboxed }) =>
+    (plugin ?? sandboxed)?.bundle?.file
+  );
+  const sources = new Map([[path, written]]);
+  for (const file of new Set([...running, ...named])) {
+    if (file !== undefined) sources.set(file, await readModule(file));
+  }
+  return sources;
+}
+
+/** An error takes the place of the code, so that each error is reported once. */
+function readModule(file: string): Promise<Source> {
+  return bundlePlugin(file).catch((error) => ({
+    code: messageOf(error),
+    map: "",
+    inputs: [file, ...error instanceof BundleError ? error.inputs : []],
+  }));
 }

@@ -11,9 +11,11 @@ import { bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
 import { importBundle, loadBundle } from "../../box/plugins/load.ts";
 import { PluginWatch } from "../../box/plugins/watch.ts";
 import { bundleConfined, describeConfined } from "../../box/sandbox/type.ts";
+import { messageOf } from "../../core/error.ts";
 import { partType, roleOf } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
+import { unreadableEntities } from "./unreadable_entities.ts";
 import { readSandbox } from "../grid/sandbox.ts";
 import type { Call } from "../shell/command.ts";
 
@@ -103,7 +105,20 @@ export function watchPlugins(
     for (const code of Object.values(activities)) remote?.follow(code, bundle);
     return agents;
   };
-  return new PluginWatch({
+  let scan = new AbortController();
+  const tryEntities = async () => {
+    scan.abort();
+    const { signal } = scan = new AbortController();
+    await box.linked;
+    try {
+      if (signal.aborted) return;
+      for await (const warning of unreadableEntities(box.host, signal)) log.warn(warning);
+    } catch (error) {
+      if (!signal.aborted) log.warn(`cannot check the stored entities: ${messageOf(error)}`);
+    }
+  };
+  void tryEntities();
+  const watch = new PluginWatch({
     plugins,
     bundle: (file, type) => isSandboxed(type) ? bundleConfined(file) : bundlePlugin(file),
     async replace(type, bundle) {
@@ -111,6 +126,7 @@ export function watchPlugins(
       const agents = await (module ? replaceActivities(module, bundle) : replaceType(type, bundle));
       // Only boxes with agents of this type log the reload.
       if (agents.length > 0) log.info(`reloaded ${bundle.file} for ${agents.join(", ")}`);
+      if (agents.length > 0 && module === undefined) void tryEntities();
     },
     failed(type, reason) {
       const what = watched.get(type)?.file ?? `plugin ${type}`;
@@ -118,4 +134,7 @@ export function watchPlugins(
     },
     lost: (reason) => log.error(`plugins are not watched any more: ${reason}`),
   });
+  return {
+    [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose]().then(() => scan.abort()),
+  };
 }

@@ -2,7 +2,7 @@
 // of them, labels their log lines, and ends all of them when it ends.
 
 import { blue, cyan, green, magenta, yellow } from "@std/fmt/colors";
-import { requireBegun } from "../../box/admin/first_start.ts";
+import { hasAddedGroup, requireBegun } from "../../box/admin/first_start.ts";
 import { gridFolder, settleFolder } from "../../box/admin/folders.ts";
 import type { LoadedGrid } from "../../box/admin/load.ts";
 import { boxesStandingBy, versionEntered } from "../../box/admin/change/running_version.ts";
@@ -43,7 +43,10 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
   if (!isFolder(gridFolder(path))) await requireAddresses(loaded, call);
   settleFolder(path);
   const { loaded: { grid, definitions }, boxes, isChanged } = await versionEntered(loaded);
-  if (!call.has("new") && !isChanged) await requireBegun(loaded);
+  const startsAsNew = async (file: LoadedGrid, isChanged: boolean) =>
+    call.has("new") || !isChanged && await hasAddedGroup(file, call.has("watch"));
+  let isNew = await startsAsNew(loaded, isChanged);
+  if (!isNew && !isChanged) await requireBegun(loaded);
   if (usesSecret(call)) makeSecret(grid);
   const attached = chooseTerminal(terminalsOf(grid, definitions), call);
   const screen = attached === undefined ? undefined : openScreen();
@@ -58,7 +61,7 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
   const start: FamilyOptions["start"] = (box, joins, onNews) => {
     const flags = flagsFor(box);
     if (joins) flags.push("--join");
-    else if (call.has("new")) flags.push("--new");
+    else if (isNew) flags.push("--new");
     const hasTerminal = box === home && !joins;
     if (hasTerminal) flags.push(`--attach=${attached}`);
     if (hasTerminal && grid.boxes.every((each) => boxes.includes(each))) flags.push("--together");
@@ -94,9 +97,14 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     });
   }
   const reload = call.has("watch") ? await import("./grid_reload.ts") : undefined;
-  await using _watch = await reload?.watchGrid(loaded, call, family, say);
-  await using _fileWatch = reload &&
-    (await import("./grid_file_watch.ts")).watchGridFile(path, (line) => say(`ovid: ${line}`));
+  await using _watch = reload?.watchGrid(loaded, call, {
+    awaitsRestart: () => family.awaitsRestart,
+    async restart(next, added) {
+      isNew = await startsAsNew(next, (await versionEntered(next)).isChanged);
+      await family.restart(added);
+    },
+    say,
+  });
   const code = await ending.promise;
   if (isStopCode(code)) await drainUntilSignal(family);
   await family.stop();
