@@ -188,7 +188,7 @@ export const command: Command = {
   name: "new",
   synopsis: "service|agent|lab NAME",
   doc:
-    `ovid new service NAME writes a folder with a Node project: an agent on three boxes with entities, a list, an alarm
+    `ovid new service NAME writes a folder with a Node project: an agent on one box with entities, a list, an alarm
 and an activity, an HTTP gateway, and tests in vitest. The project gets a copy of this Ovid, in vendor/. Run npm install
 in it, then npm test and npm run dev.
 

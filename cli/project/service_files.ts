@@ -29,7 +29,7 @@ export async function serviceFiles(name: string): Promise<Map<string, string>> {
     files.set(file, text.replace("../../docs/", "./node_modules/ovid/docs/"));
   }
   for (const [file, text] of dockerFiles("grid.json")) files.set(file, text);
-  return files.set("agent.test.ts", test).set("vitest.config.ts", testSettings)
+  return files.set("agent.test.ts", test(name)).set("vitest.config.ts", testSettings)
     .set("tsconfig.json", compilerSettings).set(".gitignore", untracked + backupRules);
 }
 
@@ -80,16 +80,18 @@ const testSettings = `import { defineConfig } from "vitest/config";
 
 export default defineConfig({
   test: {
-    testTimeout: 120_000,
+    testTimeout: 300_000,
     // The simulator reads these files by itself, so vitest would not know to watch them.
     forceRerunTriggers: ["**/*.json", "**/*.ts"],
   },
 });
 `;
 
-const test = `import { rig, simulate } from "ovid/sim";
+const test = (name: string): string =>
+  `import { rig, simulate } from "ovid/sim";
 import { expect, test } from "vitest";
 import agent from "./agent.ts";
+import grid from "./grid.json" with { type: "json" };
 import provider from "./stand_in.ts";
 
 // A rig runs one agent. The test plays its callers and its clock.
@@ -113,34 +115,45 @@ test("usage is charged ten seconds later", () => {
 // The simulator runs the whole grid. Each seed has its own requests, crashes and lost messages.
 
 test("no fault loses or doubles a charge", async () => {
-  await simulate("grid.json", { runs: 10 }); // For a longer search: npx ovid sim grid.json --runs 1000
+  await simulate("grid.json", { runs: 50 }); // For a longer search: npx ovid sim grid.json --runs 1000
+});
+
+// The model "counter" says which totals are right. Each message and answer is put into its terms.
+
+test("no fault makes an answer wrong", async () => {
+  const answers = { usage: { kind: "total", total: "{reply.total}" } };
+  const amount = "{amount}";
+  const messages = [
+    { message: { type: "add", customer: "ann", amount }, operation: { kind: "add", amount }, answers },
+    { message: { type: "get", customer: "ann" }, operation: { kind: "read" }, answers },
+  ];
+  const workload = { type: "mail", to: "${name}", messages };
+  const simulation = { activities: grid.simulation.activities, workload, model: "counter" };
+  await simulate({ ...grid, simulation }, { runs: 50 });
 });
 `;
 
 function readme(name: string): string {
   return `# ${name}
 
-A service on three boxes, which survives the loss of any one of them.
+A durable service with an HTTP gateway. It runs in one process, called a box.
 
 \`\`\`sh
 npm install
-npm test      # unit tests and a simulation; npx vitest runs them after each edit
+npm test      # unit tests and simulations; npx vitest runs them after each edit
 npm run check # the types and the grid
-npm start     # all boxes, until Ctrl-C
-npm run dev   # the same, and reloads agents and activities on save, but not grid.json; the data stay
+npm start     # the service, until Ctrl-C
+npm run dev   # the same, and loads each edit that you save; the data stay
 \`\`\`
 
-If the very first start fails, repeat it with \`npm start -- --new\`. While it runs:
+Its data is in \`.ovid\`. While it runs:
 
 \`\`\`sh
 ${curlLine(name)}
 curl --json '{"customer":"ann"}' localhost:8080/${name}/get
 curl --json '{"orderBy":{"total":"desc"}}' localhost:8080/${name}/entities/list
-npx ovid status grid.json
+npx ovid status
 \`\`\`
-
-The log has the process id of each box. \`kill -9\` one of the boxes 5101 to 5103, and call again.
-\`npx ovid box grid.json 127.0.0.1:5101\` brings that one back. The data is in \`.ovid\`.
 
 | file            | what it is                                                       |
 | --------------- | ---------------------------------------------------------------- |
@@ -156,13 +169,15 @@ To add a request, give \`agent.ts\` its schema under \`protocol\`, its answer un
 handler under \`on\`. Each message needs the field \`customer\`. The gateway then serves the request,
 and the simulator sends it. Say in \`invariant.ts\` what must stay true.
 
-To add a second agent:
+To add an agent, write it in a file of its own, and add it to \`agents\` in \`grid.json\`. Add its name
+to the gateway's \`expose\`, and to \`list\` if clients may list its entities.
 
-1. Write it in a file of its own, and add it to \`agents\` in \`grid.json\`, with the same \`boxes\`.
-2. Add its name to the gateway's \`expose\`, and to \`list\` if clients may list its entities.
-3. While the boxes run, run \`npx ovid apply grid.json\`, and then restart \`npm run dev\`, so that it
-   watches the new file. If they have stopped or restarted since you edited the grid, start them once
-   with \`npm run dev -- --new\` instead.
+To survive the loss of a box, replace the agent's \`box\` in \`grid.json\` with this line. If it has
+data already, run \`npx ovid apply grid.json\` while the service runs, which moves them.
+
+\`\`\`json
+"boxes": ["127.0.0.1:5101", "127.0.0.1:5102", "127.0.0.1:5103"]
+\`\`\`
 
 Put secrets and settings into \`.env\`; activities read them from \`process.env\`.
 

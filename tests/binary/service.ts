@@ -128,11 +128,16 @@ export async function tryService(test: Deno.TestContext, installed: string): Pro
       "// No alarm.",
       'ctx.setAlarm("bill", ctx.wallNow + billingMs);',
     );
-    assertMatch((await fine("npm", ["test"], { cwd })).stdout, /Tests +3 passed/);
+    assertMatch((await fine("npx", ["ovid", "test"], { cwd })).stdout, /Tests +4 passed/);
   });
 
   await test.step("npm start serves it from three boxes, of which one is killed", async () => {
     const grid = join(cwd, "grid.json");
+    await edit(
+      grid,
+      '"box": "127.0.0.1:5100"',
+      '"boxes": ["127.0.0.1:5101", "127.0.0.1:5102", "127.0.0.1:5103"]',
+    );
     const ports = freePorts(4);
     for (const [index, port] of ports.entries()) await edit(grid, `:510${index}"`, `:${port}"`);
     await edit(grid, "8080", "0");
@@ -152,7 +157,7 @@ export async function tryService(test: Deno.TestContext, installed: string): Pro
     assertEquals(await curl("1m"), 60);
     // Until then, the loss of a box may stop the group.
     for (const port of ports) await logged(new RegExp(`:${port} \\| info (linked) to`));
-    const { stdout } = await run("npx", ["ovid", "status", "grid.json"], { cwd, env: npmEnv });
+    const { stdout } = await run("npx", ["ovid", "status"], { cwd, env: npmEnv });
     const [, leader] = /^my-shop +(127\S+)/m.exec(stdout) ?? [];
     assert(leader !== undefined, stdout);
     const pid = Number(await logged(new RegExp(`^${leader} \\| .* process (\\d+)`, "m")));

@@ -128,7 +128,7 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   await first.run(next("cd ~ && ovid new service"));
   const grid = join(first.cwd, "grid.json");
   moveToFreePorts(grid);
-  const { meter, web } = JSON.parse(Deno.readTextFileSync(grid)).agents;
+  const { web } = JSON.parse(Deno.readTextFileSync(grid)).agents;
   await first.run(next("npm install"));
   await first.run(next("npm test"));
   await using boxes = first.start(next("npm run dev").line);
@@ -142,8 +142,10 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
     return second.run({ ...command, line });
   };
   await curl();
-  // Until then, the loss of a box may stop the group.
-  for (const box of meter.boxes) await logged(new RegExp(`${box} \\| info (linked) to`));
+  const replicas = onFreePorts(/^"boxes".*/m.exec(startPage)?.[0] ?? "");
+  Deno.writeTextFileSync(grid, Deno.readTextFileSync(grid).replace(/"box": *"[^"]*"/, replicas));
+  const { meter } = JSON.parse(Deno.readTextFileSync(grid)).agents;
+  await first.run(next("npx ovid apply"));
   const pid = await logged(new RegExp(`^${meter.boxes[0]} \\| .* process (\\d+)`, "m"));
   Deno.kill(Number(pid), "SIGKILL");
   for (let count = 0; count < 3; count++) await curl();

@@ -55,6 +55,11 @@ async function writeProject(cwd: string, database: Postgres): Promise<void> {
   write("real.mjs", nodeTest);
   write(".env", `DATABASE_URL=${database.url}\nTOKEN=${token}\n`);
   edit("agent.ts", "10_000", "1");
+  edit(
+    "grid.json",
+    '"box": "127.0.0.1:5100"',
+    '"boxes": ["127.0.0.1:5101", "127.0.0.1:5102", "127.0.0.1:5103"]',
+  );
   edit("grid.json", '"expose"', '"token": { "env": "TOKEN" }, "expose"');
   const line = ["install", "--package-lock-only", "--prefer-offline", "--no-audit", "pg@8.23.1"];
   const npm = new Running([], { command: "npm", line, cwd });
