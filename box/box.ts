@@ -200,7 +200,8 @@ export class Box {
     const definitions = this.#definitions;
     const isGuest = (agent: AgentId) => this.#clientTable.has(agent);
     const takesTyped = (peer: BoxId) => peer === sandboxBox || this.#mesh.takesTyped(peer);
-    return { box, definitions, seed: this.seed, loss, takesTyped, holdsWork, isGuest };
+    const isClient = (agent: AgentId) => isGuest(agent) && !this.#clientTable.inProcess.has(agent);
+    return { box, definitions, seed: this.seed, loss, takesTyped, holdsWork, isGuest, isClient };
   }
 
   /** How those who drive a host report to the box. */

@@ -9,7 +9,12 @@ import { copyJson, isWithinDepth, messageDepthMax } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
 import { subscribeType, takesSubscribers } from "../core/messages/events.ts";
-import { failureOf, failureSender, failureType } from "../core/messages/failure.ts";
+import {
+  type FailureCode,
+  failureOf,
+  failureSender,
+  failureType,
+} from "../core/messages/failure.ts";
 import { type Grid, isOn } from "../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
 import { isInspection, needsControl } from "../core/messages/inspection.ts";
@@ -132,27 +137,22 @@ export class ClientTable {
     for (const oldest of this.#left) return void this.#left.delete(oldest);
   }
 
-  /** Delivers a client's mail to an agent of this box; other mail is dropped. */
+  /** Delivers a client's mail to an agent of this box, or tells the client why that agent does not take it. */
   hear(envelope: Envelope): void {
-    const why = this.#refusalOf(envelope);
-    if (why === undefined) {
-      return isInspection(envelope.message.type)
-        ? this.#hearInspection(envelope)
-        : this.#options.deliver(envelope);
-    }
-    const { from, to } = envelope;
-    if (this.#options.isUnsettled?.() && this.#receiverNamed(to) === undefined) return;
-    this.#options.dropped(`dropped mail of client ${from} for ${to}, which ${why}`);
-  }
-
-  #hearInspection(envelope: Envelope): void {
     const { from, to, message } = envelope;
-    const why = this.#validateInspector(envelope);
-    if (why !== undefined) {
-      this.#options.dropped(`refused ${message.type} for ${to}: ${why}`);
-      const failure = { ...failureOf(requestTagOf(message)?.[0], why), code: "forbidden" };
-      return this.tell({ from: to, to: from, message: failure });
+    const receiver = this.#receiverNamed(to);
+    if (receiver === undefined || isConfigAgent(to)) {
+      // A failure would keep the client from trying its other boxes. The hello has told it: see followers.ts.
+      if (receiver === undefined && this.#options.isUnsettled?.()) return;
+      return this.#options.dropped(`dropped mail of client ${from} for ${to}, which is not here`);
     }
+    if (!isWithinDepth(message, messageDepthMax)) {
+      return this.#refuse(envelope, `it is nested deeper than ${messageDepthMax}`, "invalid");
+    }
+    const why = isInspection(message.type)
+      ? this.#validateInspector(envelope, receiver)
+      : this.#validateSender(envelope, receiver);
+    if (why !== undefined) return this.#refuse(envelope, why, "forbidden");
     if (message.type !== "ovid.work") return this.#options.deliver(envelope);
     const { identity } = this.#proofOf(from);
     const claim = (typeof message.by === "string" ? message.by : from).slice(0, claimLengthMax);
@@ -160,15 +160,23 @@ export class ClientTable {
     this.#options.deliver({ ...envelope, message: { ...message, by } });
   }
 
+  #refuse({ from, to, message }: Envelope, why: string, code: FailureCode): void {
+    this.#options.dropped(`refused ${message.type} for ${to}: ${why}`);
+    const failure = { ...failureOf(requestTagOf(message)?.[0] ?? message.id, why), code };
+    this.tell({ from: to, to: from, message: failure });
+  }
+
   /** Why a client may not ask this question of core/messages/inspection.ts; undefined if it may. */
-  #validateInspector({ from, to, message: { type } }: Envelope): string | undefined {
+  #validateInspector(
+    { from, message: { type } }: Envelope,
+    receiver: Receiver,
+  ): string | undefined {
     const proof = this.#proofOf(from);
-    const { type: agentType = "", isPart } = this.#receiverNamed(to) ?? {};
-    if (needsControl(type) || isPart) {
+    if (needsControl(type) || receiver.isPart) {
       const problem = validateOperator(proof);
       return problem && `the client needs the right to control, but ${problem}`;
     }
-    const isOpen = takesSubscribers(this.#options.definitions.get(agentType) ?? {});
+    const isOpen = takesSubscribers(this.#options.definitions.get(receiver.type) ?? {});
     return isOpen ? validateRight(proof, "write") : "the agent takes nothing from clients";
   }
 
@@ -176,16 +184,10 @@ export class ClientTable {
     return this.#proofs.get(client) ?? { trusted: false };
   }
 
-  #refusalOf({ from, to, message }: Envelope): string | undefined {
-    const { type } = message;
-    const receiver = this.#receiverNamed(to);
-    if (receiver === undefined || isConfigAgent(to)) return "is not here";
-    if (!isWithinDepth(message, messageDepthMax)) {
-      return `takes nothing nested deeper than ${messageDepthMax}`;
-    }
-    if (isInspection(type)) return undefined;
+  /** Why a client may not send any other message; undefined if it may. */
+  #validateSender({ from, message: { type } }: Envelope, receiver: Receiver): string | undefined {
     if (receiver.isPart && validateOperator(this.#proofOf(from)) !== undefined) {
-      return "needs the right to control, or the secret of the grid";
+      return "the client needs the right to control, or the secret of the grid";
     }
     const definition = this.#options.definitions.get(receiver.type);
     const fromClients = definition?.fromClients;
@@ -195,9 +197,9 @@ export class ClientTable {
     // Without a secret every client has an operator's rights, so an operator's command also says that it is one.
     if (isRepair(definition, type) && fieldsOf(caller.hello).repairs === true) {
       const problem = validateOperator(caller);
-      return problem && `takes ${type} only from agents and operators, but ${problem}`;
+      return problem && `the client must be an operator, but ${problem}`;
     }
-    return `takes ${type} only from agents`;
+    return `it takes ${type} only from agents, since fromClients does not name it`;
   }
 
   /** The agent that has this name on this box. */

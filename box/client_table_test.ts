@@ -4,6 +4,7 @@ import { parseGrid } from "../core/config/parse.ts";
 import { dataDepthMax } from "../core/data/data.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
 import { agentId } from "../core/id.ts";
+import { anything } from "../core/schemas/schema.ts";
 import { boxA, boxB } from "../tests/rigs/hosts.ts";
 import type { Identity, Proof } from "../transport/identity.ts";
 import { ClientTable } from "./client_table.ts";
@@ -191,4 +192,28 @@ Deno.test("a client may list where it may subscribe", () => {
   assertEquals(inspectAs(holding("write"), "ovid.list"), ["ann"]);
   assertEquals(inspectAs(holding("read"), "ovid.list"), forbidden);
   assertEquals(inspectAs({}, "ovid.list", []), forbidden);
+});
+
+Deno.test("only an operator's command cancels and rewinds the runs of a closed workflow", () => {
+  const { grid } = parseGrid(JSON.stringify({ runs: { type: "flow", box: boxA } }), "g.json");
+  assert(grid !== undefined);
+  const definitions = new Map([["flow", {
+    fromClients: [],
+    protocol: { "workflow.start": anything },
+  }]]);
+  const reachedWith = (caller: object) => {
+    const reached: string[] = [];
+    const deliver = ({ message }: Envelope) => reached.push(message.type);
+    const clientTable = new ClientTable({ box: boxA, grid, definitions, dropped() {}, deliver });
+    clientTable.enter(agentId("kim"), () => {}, caller);
+    for (const type of ["start", "cancel", "workflow.rewind"]) {
+      clientTable.hear({ from: agentId("kim"), to: agentId("runs"), message: { type } });
+    }
+    return reached;
+  };
+  const hello = { repairs: true };
+  assertEquals(reachedWith({ hello, trusted: true }), ["cancel", "workflow.rewind"]);
+  for (const caller of [{}, { hello, trusted: false }, { hello, ...holding("write") }]) {
+    assertEquals(reachedWith(caller), []);
+  }
 });

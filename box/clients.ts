@@ -180,6 +180,9 @@ export class Clients {
   }
 
   tick(): void {
+    for (const follower of this.#followers.values()) {
+      if (follower.isOutdated) follower.follow(this.#parts.restored());
+    }
     this.#tracing.tick();
     void this.lastPoint.tick();
   }

@@ -7,7 +7,7 @@ import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import { whereaboutsOf, whereaboutsType } from "../core/grid/proxies.ts";
 import { takesSubscribers } from "../core/messages/events.ts";
-import type { AgentEntry } from "../core/grid/grid.ts";
+import { type AgentEntry, isOn } from "../core/grid/grid.ts";
 import type { Host } from "../core/host/host.ts";
 import type { AgentId } from "../core/id.ts";
 import { movedType, type Moves } from "../core/messages/moves.ts";
@@ -15,7 +15,7 @@ import { proxyOn, roleOf, wholeType } from "../core/grid/parts.ts";
 import type { Served } from "../core/contract/definition.ts";
 import { servedBy } from "../core/messages/served.ts";
 import type { BoxOptions } from "./box_options.ts";
-import { movesFor } from "./moves.ts";
+import { describeAbsence, movesFor } from "./moves.ts";
 
 /** How often a client is told at most. */
 const tellMs = 500;
@@ -31,7 +31,7 @@ export interface FollowerOptions {
 
 /**
  * What the box's hello tells a client of the agent that it follows: its requests and queries, if it has any, and whether
- * clients may subscribe and inspect. An older box says nothing of that.
+ * clients may subscribe and inspect, or that the box lacks the agent. An older box says nothing of that.
  */
 export function welcomeFollower(
   hello: Json | undefined,
@@ -42,6 +42,9 @@ export function welcomeFollower(
   readonly subscribes?: boolean;
   readonly inspects?: boolean;
   readonly moves?: Moves;
+  readonly lacks?: string;
+  /** With `lacks`: whether a change may be about to bring the agent. */
+  readonly mayGet?: boolean;
 } {
   const { box, grid: { agents }, definitions } = options;
   const moves = movesFor(hello, options, restored);
@@ -53,7 +56,10 @@ export function welcomeFollower(
   const subscribes = entry !== undefined && takesSubscribers(definition ?? {});
   const isServing = serves !== undefined && serves.requests.length + serves.queries.length > 0;
   const inspects = entry?.box === box && (roleOf(entry.type) ?? "proxy") === "proxy";
-  return { ...isServing && { serves }, subscribes, inspects, ...moves && { moves } };
+  const lacks = describeAbsence(follows as AgentId, options);
+  const mayGet = Boolean(options.stageDriver?.standsBy || options.stageDriver?.isUnsettled);
+  const served = { ...isServing && { serves }, subscribes, inspects };
+  return { ...served, ...moves && { moves }, ...lacks && { lacks, mayGet } };
 }
 
 /** A client of a box, which may follow some of its agents. */
@@ -63,11 +69,13 @@ export class Follower {
   /** The proxy of the agent that it follows, if that has one here. */
   #proxy: AgentEntry | undefined;
   #silentUntil = -Infinity;
+  /** Set if the box lacks that agent: whether the grid was changing when the client was last told. */
+  #absence: { readonly isUnsettled: boolean | undefined } | undefined;
 
   constructor(hello: Json | undefined, parts: FollowerOptions) {
     this.#hello = hello;
     this.#parts = parts;
-    this.#findProxy();
+    this.#findAgent();
   }
 
   /** Call this before each message to the client. */
@@ -86,17 +94,25 @@ export class Follower {
   /** The box runs another grid, or other code, now. See `Moves.restored`. */
   follow(restored: string | undefined): void {
     const { options, tell } = this.#parts;
-    this.#findProxy();
+    const wasAbsent = this.#absence !== undefined;
+    this.#findAgent();
     this.#silentUntil = -Infinity;
     const welcome = welcomeFollower(this.#hello, options(), restored);
-    if (welcome.moves ?? welcome.serves) tell({ type: movedType, ...welcome });
+    if (wasAbsent || welcome.moves || welcome.serves) tell({ type: movedType, ...welcome });
   }
 
-  #findProxy(): void {
-    const { box, grid } = this.#parts.options();
+  /** Whether a change has begun or settled since the client was told of an agent that the box lacks. */
+  get isOutdated(): boolean {
+    return this.#absence !== undefined &&
+      this.#absence.isUnsettled !== this.#parts.options().stageDriver?.isUnsettled;
+  }
+
+  #findAgent(): void {
+    const { box, grid, stageDriver } = this.#parts.options();
     const { follows } = fieldsOf(this.#hello);
-    if (typeof follows === "string") {
-      this.#proxy = grid.agents.get(proxyOn(box, follows as AgentId));
-    }
+    if (typeof follows !== "string") return;
+    this.#proxy = grid.agents.get(proxyOn(box, follows as AgentId));
+    const isHere = isOn(box, follows as AgentId, grid);
+    this.#absence = isHere ? undefined : { isUnsettled: stageDriver?.isUnsettled };
   }
 }

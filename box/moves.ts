@@ -1,6 +1,7 @@
 // Where the agents that a client follows are, in the stage that a box runs (see core/messages/moves.ts). The client's hello names
 // them: `follows` has one agent of the grid file, and `peers` the replicas of a group, or the servers of Gobby.
 
+import { perhaps } from "../core/config/wording.ts";
 import { standingBy } from "../core/grid/change.ts";
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf } from "../core/data/record.ts";
@@ -28,6 +29,17 @@ export function movesFor(
     : isOn(box, follows as AgentId, grid);
   const places = entries.map(({ id, box }) => ({ agent: id, box, address: addressOf(box) }));
   return { ...restored && { restored }, number: change?.number ?? 0, stage, isHere, places };
+}
+
+/** Says that the box lacks an agent; undefined if it has it. */
+export function describeAbsence(name: AgentId, { box, grid }: BoxOptions): string | undefined {
+  if (isOn(box, name, grid)) return undefined;
+  const home = grid.agents.get(name)?.box;
+  const names = [...grid.agents.keys()].flatMap((id) =>
+    groupOf(id) ? nameOfProxy(box, id) ?? [] : id
+  );
+  const hint = home === undefined ? perhaps(name, names) : `it is on ${home}`;
+  return `box ${box} has no agent ${name}${hint === undefined ? "" : ` (${hint})`}`;
 }
 
 /** One agent on each box that has the agent `name`, or can run it. */

@@ -32,12 +32,15 @@ import { OperationError } from "../core/messages/operation_error.ts";
 import {
   errorOfFailure,
   errorOfOverload,
+  errorOfTimeout,
   formatPlain,
   formatReport,
   formatTagged,
+  hadNoEffect,
   isRefused,
   isUnsent,
   kindOf,
+  listError,
   type Question,
 } from "./question.ts";
 import type { SubscribeOptions, Subscription } from "./subscription.ts";
@@ -50,13 +53,7 @@ import {
   type Results,
   validateInspection,
 } from "../core/messages/inspection.ts";
-import {
-  countByCall,
-  countCall,
-  type ErrorOf,
-  type ListCall,
-  listCall,
-} from "../core/messages/list_calls.ts";
+import { countByCall, countCall, type ListCall, listCall } from "../core/messages/list_calls.ts";
 import type { ValueCount } from "../core/messages/list_steps.ts";
 import type { AgentClientOptions, QuestionOptions } from "./agent_options.ts";
 import type {
@@ -82,8 +79,6 @@ export type { AgentAnswer, AgentClientOptions, AgentEvent, AgentQuestion, Questi
 
 /** How many different warnings a client prints. */
 const warningsMax = 20;
-
-const listError: ErrorOf = (why, code) => new OperationError(true, why, code);
 
 /** Each look goes through all open questions, so there is at most one look a millisecond for so many. */
 const questionsPerMs = 1000;
@@ -181,6 +176,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
         this.#served.delete(place);
         this.#uninspectable.delete(place);
         this.#linksChanged();
+        this.#failIfAbsent();
       },
       moved: () => this.#beginAnew(),
     });
@@ -376,6 +372,16 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#questions.add(question);
     this.#wake(question.endsAt);
     this.#lanes[question.shard]?.add(question, now);
+    if (this.#served.size === 0) this.#failIfAbsent();
+  }
+
+  #failIfAbsent(): void {
+    const why = this.#links.absence;
+    if (why === undefined) return;
+    this.#subscriptions.failIfRefused();
+    for (const question of this.#questions.all()) {
+      this.#fail(question, new OperationError(hadNoEffect(question), why));
+    }
   }
 
   /** Refuses an idempotency key unless the boxes call the message a request. Before an upgrade they may have. */
@@ -580,15 +586,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   }
 
   #late(question: Question): OperationError {
-    const { type, kind, sent, isDeferred } = question;
-    const { agent } = this.#options;
-    if (isRefused(question)) return errorOfOverload(agent, question);
-    const fate = isDeferred
-      ? `${agent} has taken ${type}, and not answered yet`
-      : `if ${agent} dropped ${type}, the log of its box says why`;
-    const lacks = isInspection(type) ? this.#uninspectable.values() : [];
-    const reasons = [...this.#links.problems, ...lacks, ...sent === 0 ? [] : [fate]];
-    const why = ["there was no answer in time", ...reasons].join("; ");
-    return new OperationError(isUnsent(question) || kind === "query", why, "timeout");
+    const lacks = isInspection(question.type) ? this.#uninspectable.values() : [];
+    return errorOfTimeout(this.#options.agent, question, [...this.#links.problems, ...lacks]);
   }
 }

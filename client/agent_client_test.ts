@@ -58,12 +58,12 @@ virtualTimeTest(
     await using _box = await start();
     await client.ask({ type: "add", amount: 1 }, { deadlineMs: 60_000 });
     const refused = await assertRejects(
-      // The agent drops it, since this is more than it adds at once.
+      // The schema refuses it, since this is more than it adds at once.
       () => client.ask({ type: "add", amount: 1_000_000 }),
       OperationError,
-      "the log of its box says why",
+      "total refused add: amount",
     );
-    assertEquals(refused.certain, false);
+    assertEquals(refused.certain, true);
   },
 );
 

@@ -87,6 +87,15 @@ export class BoxLinks {
     return this.open.flatMap(({ problem }) => problem ?? []);
   }
 
+  /** What the boxes have said, once each of them has said that it lacks the agent, and expects no change. */
+  get absence(): string | undefined {
+    // A box that names places has told where the agent has moved, and the client follows it.
+    const isAbsent = this.open.every(({ welcome, moves }) =>
+      welcome?.lacks && !welcome.mayGet && !moves?.places.length
+    );
+    return isAbsent ? this.problems.join("; ") || undefined : undefined;
+  }
+
   /** The places of the links that can be used, from this one on, round the list. */
   usableFrom(first: number): number[] {
     const { length } = this.#all;
@@ -145,6 +154,7 @@ export class BoxLinks {
       down: (reason) => {
         if (own.link === undefined) return;
         own.problem = describe(address, reason);
+        own.welcome = undefined;
         down(own);
         this.#update(own, undefined);
       },
@@ -199,6 +209,7 @@ export class BoxLinks {
     own.isDormant = false;
     if (order > 0) this.#latest = moves;
     own.problem = moves?.isHere === false ? `${own.address} does not have ${wanted}` : undefined;
+    if (typeof welcome.lacks === "string") own.problem = welcome.lacks;
     // The places of an earlier stage count too, since a box of release 0.2.0 does not tell of its restore.
     for (const place of moves?.places ?? []) this.#reach(place);
     if (moves !== undefined && order > 0) moved?.(moves);

@@ -140,6 +140,11 @@ export class ClientLink {
       lines: (lines) => {
         unanswered = 0;
         for (const line of lines) {
+          if (!wasGreeted && line.startsWith("HTTP/")) {
+            return link.close(
+              "it speaks HTTP; use the address of a box, not the port of a gateway",
+            );
+          }
           const frame = frames.read(line);
           if (frame.kind === "hello") {
             const { refused } = frame.hello;

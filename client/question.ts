@@ -2,13 +2,14 @@
 // The box through which a question first goes decides which, and all later copies keep to that.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
-import { readFailure } from "../core/messages/failure.ts";
+import { invalidFieldIn, readFailure } from "../core/messages/failure.ts";
 import { wholeMs } from "../core/messages/deadline.ts";
 import { readJson } from "../core/data/json.ts";
 import { validateMessageBytes } from "../core/data/lengths.ts";
 import { type OpenReport, withReport } from "../core/messages/open_report.ts";
 import type { Served } from "../core/contract/definition.ts";
 import { requestField } from "../core/contract/tags.ts";
+import type { ErrorOf } from "../core/messages/list_calls.ts";
 import type { Asked } from "./lane.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import { inspections, isInspection } from "../core/messages/inspection.ts";
@@ -83,6 +84,11 @@ export function isUnsent({ sent, refused, idempotencyKey }: Question): boolean {
   return sent === refused && idempotencyKey === undefined;
 }
 
+/** Whether a question without an answer certainly has had no effect. */
+export function hadNoEffect(question: Question): boolean {
+  return isUnsent(question) || question.kind === "query";
+}
+
 /** Whether the agent has refused every copy of a question as overloaded. */
 export function isRefused({ sent, refused }: Question): boolean {
   return refused > 0 && refused === sent;
@@ -91,16 +97,35 @@ export function isRefused({ sent, refused }: Question): boolean {
 /** The error for a question of which `agent` has refused every copy. */
 export function errorOfOverload(agent: string, question: Question): OperationError {
   const why = `${agent} is overloaded, and had no time for ${question.type}; try again later`;
-  return new OperationError(isUnsent(question) || question.kind === "query", why, "overloaded");
+  return new OperationError(hadNoEffect(question), why, "overloaded");
 }
+
+/** The error for a question whose time is over. `problems` are those of the links. */
+export function errorOfTimeout(
+  agent: string,
+  question: Question,
+  problems: string[],
+): OperationError {
+  if (isRefused(question)) return errorOfOverload(agent, question);
+  const { type, sent, isDeferred } = question;
+  const fate = isDeferred
+    ? `${agent} has taken ${type}, and not answered yet`
+    : `if ${agent} dropped ${type}, the log of its box says why`;
+  const why = ["there was no answer in time", ...problems, ...sent === 0 ? [] : [fate]].join("; ");
+  return new OperationError(hadNoEffect(question), why, "timeout");
+}
+
+export const listError: ErrorOf = (why, code) =>
+  new OperationError(true, why, code, invalidFieldIn(why));
 
 /** The error for the failure (core/messages/failure.ts) of a question to `agent`. */
 export function errorOfFailure(
   agent: string,
-  question: Pick<Question, "type" | "kind" | "sent"> & { readonly refused?: number },
+  question: Pick<Question, "type" | "kind" | "sent"> & Partial<Question>,
   failure: AnyMessage,
 ): OperationError {
-  const { certain, why, code } = readFailure(agent, question, failure);
-  const field = typeof failure.field === "string" ? failure.field : undefined;
-  return new OperationError(certain, why, code, field);
+  const { certain, why, code, field } = readFailure(agent, question, failure);
+  // A box forbids a request without looking up its key, with which an earlier call may have taken effect.
+  const mayBeRepetition = code === "forbidden" && question.idempotencyKey !== undefined;
+  return new OperationError(certain && !mayBeRepetition, why, code, field);
 }

@@ -98,6 +98,7 @@ export class Subscriptions {
     }
     signal?.addEventListener("abort", abort);
     if (signal?.aborted) abort();
+    if (this.#options.links.absence !== undefined) this.failIfRefused();
     return inbox;
   }
 
@@ -126,9 +127,15 @@ export class Subscriptions {
     // First, so that the last subscription stops this timer if it ends below.
     this.#timer = this.#options.clock.startTimer(tickMs, () => this.#tick());
     tickSubscriber(this.#subscriber, this.#ports);
+    this.failIfRefused();
+  }
+
+  /** Fails the subscriptions that have not started, if no box can take them. */
+  failIfRefused(): void {
+    const { absence, open } = this.#options.links;
     const refusals = this.#openRefusals();
-    if (refusals.length < this.#options.links.open.length) return;
-    const why = refusals.join("; ");
+    if (absence === undefined && refusals.length < open.length) return;
+    const why = absence ?? refusals.join("; ");
     for (const readers of this.#topics.values()) if (!readers.hasStarted) this.#fail(readers, why);
   }
 

@@ -264,11 +264,9 @@ function removeCall(state: Gateway, ctx: GatewayContext, call: Call): void {
 }
 
 function failureAnswer(call: Call, failure: AnyMessage): GatewayAnswer {
-  const { certain, why, code } = readFailure(call.agent, call, failure);
+  const { certain, why, code, field } = readFailure(call.agent, call, failure);
   const { refusal, hint = "" } = call;
   if (code === "invalid" && refusal !== undefined) return certain ? refusal : uncertain(refusal);
-  // The schemas of a sandboxed agent are in its sandbox, which names the field at the start of its text.
-  const field = code === "invalid" ? /^(\S+): /.exec(String(failure.why))?.[1] : failure.field;
   const error = code === "invalid" ? why + hint : why;
   return errorAnswer(code === undefined ? 500 : statuses[code], error, certain, { code, field });
 }

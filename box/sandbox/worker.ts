@@ -30,6 +30,7 @@ import {
   type StepRequest,
 } from "./protocol.ts";
 import { keyChangeOf } from "../../core/config/key_change.ts";
+import { proxyOn } from "../../core/grid/parts.ts";
 import { unknownOptionsOf } from "../../core/config/agent_options.ts";
 import { unsendableIn } from "../../core/config/unsendable.ts";
 
@@ -219,6 +220,8 @@ function start(definition: AgentDefinition, request: StartRequest): object {
     // An agent that is not in the grid may be a client; the box knows.
     isGuest: (other) => !agents.has(other),
     discover: (name) => unlistedAgents.includes(name),
+    isClient: (other) =>
+      !agents.has(other) && !agents.has(proxyOn(box, other)) && !unlistedAgents.includes(other),
   });
   const images = new Map(image === undefined ? [] : [[id, image]]);
   running = { host, agent: id, untyped };

@@ -170,7 +170,7 @@ function isMessage(value: unknown): value is AnyMessage {
 }
 
 /**
- * Throws if the agent would drop the message, which only the log of its box would tell. A request with a key may have been
+ * Throws if the agent would refuse the message. A request with a key may have been
  * answered under an earlier schema, so its error is returned, for the case that the agent refuses it too.
  */
 function checkMessage(
@@ -310,10 +310,12 @@ async function ask(
       if (envelope.from !== failureSender(id)) return;
       answer.reject(new Error(describeFailure(id, message.type, envelope.message)));
     },
-    up: (_box, { serves, moves }) => {
+    up: (_box, { serves, moves, lacks }) => {
       const { isHere = true, places = [] } = readMoves(moves) ?? {};
       for (const place of places) learn(place.box as BoxId, place.address);
-      if (!isHere) return answer.reject(new NotSentError(`Box ${box} does not have agent ${id}`));
+      if (!isHere || lacks) {
+        return answer.reject(new NotSentError(`Box ${box} does not have agent ${id}`));
+      }
       const kind = kindOf(message.type, readServed(serves));
       if (key !== undefined && kind !== "request") {
         const why = `agent ${id} does not declare it in requests`;

@@ -50,12 +50,15 @@ function identify({ client, message, kind, key: given, isById }: RepeatedQuestio
 }
 
 function errorOf(
-  { id, message: { type }, kind, refusal }: RepeatedQuestion,
+  { id, message: { type }, kind, refusal, key, isById, client }: RepeatedQuestion,
   failure: AnyMessage,
   sent: number,
   advice: string,
 ): Error {
-  const { certain, code, message } = errorOfFailure(id, { type, kind, sent }, failure);
+  // Only an identity that the user has given can be that of an earlier run.
+  const idempotencyKey = isById && kind === "request" ? client : key;
+  const asked = { type, kind, sent, idempotencyKey };
+  const { certain, code, message } = errorOfFailure(id, asked, failure);
   if (code === "invalid" && certain && refusal !== undefined) return refusal;
   const isFinal = certain || code === "tooOld" || code === "tooLarge" || code === "deleted";
   return new Error(`Agent ${printable(message)}${isFinal ? "" : advice}`);

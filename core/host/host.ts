@@ -102,7 +102,7 @@ export class Host {
       host: this,
       options: () => this.#options,
       effects: this.#effects,
-      refusals: new Refusals(this.#effects, this.counters),
+      refusals: new Refusals(this.#effects, this.counters, options),
       queue: this.#queue,
       waiting: new WaitingMail(),
     };

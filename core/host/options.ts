@@ -39,6 +39,8 @@ export interface HostOptions {
   readonly isGuest?: (agent: AgentId) => boolean;
   /** Called for a question to an agent that `grid` lacks. Returns whether the driver can reach it; default: no. */
   readonly discover?: (name: string) => boolean;
+  /** Whether such a name is certainly a program's, which is told when its mail is refused. Default: none is. */
+  readonly isClient?: (agent: AgentId) => boolean;
   /** Whether a message for an agent of this box is handed out all the same, as one for another shard is; default: never. */
   readonly leavesBox?: (message: AnyMessage) => boolean;
   /**

@@ -1,4 +1,4 @@
-// Mail that reaches no handler. It is counted and noted, and the sender of a request is told.
+// Mail that reaches no handler. It is counted and noted, and a client or the sender of a request is told.
 
 import type { Json } from "../data/data.ts";
 import type { Envelope } from "../messages/envelope.ts";
@@ -7,6 +7,7 @@ import type { AgentId } from "../id.ts";
 import { optionsOf, receiptType, requestTagOf } from "../contract/tags.ts";
 import type { Effects, HostCounters } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
+import type { HostOptions } from "./options.ts";
 import { answerRepetition, failureTo, type Handler } from "./requests/requests.ts";
 import type { Intake, Step } from "./step.ts";
 
@@ -16,8 +17,10 @@ const overflowsPerNote = 1000;
 export class Refusals {
   readonly #effects: Effects;
   readonly #counters: HostCounters;
+  readonly #isClient: HostOptions["isClient"];
 
-  constructor(effects: Effects, counters: HostCounters) {
+  constructor(effects: Effects, counters: HostCounters, { isClient }: HostOptions) {
+    this.#isClient = isClient;
     this.#effects = effects;
     this.#counters = counters;
   }
@@ -38,20 +41,28 @@ export class Refusals {
     };
   }
 
-  #invalid(instance: AgentInstance, { from, to, message }: Envelope, why: string): void {
+  #invalid(instance: AgentInstance, envelope: Envelope, why: string): void {
+    const { from, to, message } = envelope;
     this.#refuse(to, "mail.invalid", { from, type: message.type, why });
-    const tag = requestTagOf(message);
-    if (tag === undefined) return;
-    const failure = failureTo({ number: tag[0], shard: optionsOf(tag)?.shard }, why, {
-      code: "invalid",
-    });
-    this.#effects.mail(instance.entry.id, from, failure, undefined);
+    if (requestTagOf(message) || this.#isClient?.(from)) this.#tell(instance, envelope, why);
   }
 
-  wrongType(instance: AgentInstance, { from, message: { type } }: Envelope): void {
+  /** The sender of a request is not told: another version of the agent has it, and may have taken an earlier copy. */
+  wrongType(instance: AgentInstance, envelope: Envelope): void {
+    const { from, message: { type } } = envelope;
     if (type === failureType || type === receiptType) return;
     const want = Object.keys(instance.definition.on);
     this.#refuse(instance.entry.id, "mail.refused", { from, type, want });
+    if (requestTagOf(envelope.message) || !this.#isClient?.(from)) return;
+    this.#tell(instance, envelope, "it has no handler for that type of message");
+  }
+
+  #tell(instance: AgentInstance, { from, message }: Envelope, why: string): void {
+    const tag = requestTagOf(message);
+    const id = typeof message.id === "number" ? message.id : undefined;
+    const caller = { number: tag?.[0], shard: optionsOf(tag)?.shard, id };
+    const failure = failureTo(caller, why, { code: "invalid" });
+    this.#effects.mail(instance.entry.id, from, failure, undefined);
   }
 
   /** @param isHere Whether the box has the receiver, which does not run. */

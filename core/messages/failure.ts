@@ -84,8 +84,8 @@ export function readFailure(
     /** How many of the copies were refused as `overloaded`. */
     readonly refused?: number;
   },
-  { why, code: sentCode, isLater, isFinal }: AnyMessage,
-): { readonly certain: boolean; readonly why: string; readonly code: FailureCode | undefined } {
+  { why, code: sentCode, field: sentField, isLater, isFinal }: AnyMessage,
+): { certain: boolean; why: string; code: FailureCode | undefined; field?: string } {
   const given = sentCode === indexingOnce ? "indexing" : sentCode;
   const code = typeof given === "string" && Object.hasOwn(withoutEffect, given)
     ? given as FailureCode
@@ -95,8 +95,13 @@ export function readFailure(
   const isWithoutEffect = ((copies === "all" || isFinal === true) && kind !== "plain") ||
     ((copies === "all" || copies === "this") && sent - refused === 1);
   const certain = kind === "query" || (isLater !== true && isWithoutEffect);
-  return { certain, why: `${agent} ${verbOf(given)} ${type}: ${why}`, code };
+  const field = code === "invalid" ? invalidFieldIn(String(why)) : sentField;
+  const text = `${agent} ${verbOf(given)} ${type}: ${why}`;
+  return { certain, why: text, code, ...typeof field === "string" && { field } };
 }
+
+/** Boxes of all releases begin the reason for `invalid` with the path of the field, as `describeIssues` writes it. */
+export const invalidFieldIn = (why: string): string | undefined => /^(\S+): /.exec(why)?.[1];
 
 function verbOf(code: unknown): string {
   if (code === undefined || code === "later") return "threw an error for";

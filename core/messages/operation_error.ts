@@ -1,15 +1,15 @@
 // The error of all clients for an operation that has no result.
 
 /**
- * Why an operation has failed. Only requests and queries have other codes than `timeout`.
+ * Why an operation has failed.
  *
  * - `timeout`: no answer came in time.
  * - `overloaded`: the agent has more to do than it can, and has not run the call.
- * - `invalid`: the agent's schema refuses the message.
+ * - `invalid`: the agent has no such message, or its schema refuses it.
  * - `indexing`: the index of the agent is being built, so it cannot list yet, or check a `unique` field.
  * - `taken`: another entity has the value of the unique `field`.
  * - `diskFull`: the disk of the agent's box is full, and the request would add data.
- * - `forbidden`: the client lacks the right.
+ * - `forbidden`: the client lacks the right, or `fromClients` does not name the message.
  * - `tooOld`: the agent can no longer tell whether the request has taken effect.
  * - `keyReused`: the idempotency key was used for a different request.
  * - `keysFull`: a box of release 0.1.0 has no room for another idempotency key.
@@ -54,7 +54,7 @@ export class OperationError extends Error {
   /** Why it failed; missing for any other failure, as when a handler threw. */
   declare readonly code?: OperationErrorCode;
 
-  /** With the code `taken`: the unique field. */
+  /** With the code `taken`: the unique field. With `invalid`: the path of the first wrong field, if there is one. */
   declare readonly field?: string;
 
   /** Made by the client, when an operation has failed or taken too long. */

@@ -7,7 +7,7 @@ import { copyJson } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { resultType } from "../../core/messages/inspection.ts";
-import { failureType, readFailure } from "../../core/messages/failure.ts";
+import { failureType, invalidFieldIn, readFailure } from "../../core/messages/failure.ts";
 import {
   countCall,
   type ErrorOf,
@@ -220,23 +220,24 @@ export class ScriptedCode {
     if (reply.type !== failureType) return copyJson(reply);
     const kind = targets.isQuery(agent, message.type) ? "query" : "request";
     // Any request may have been repeated.
-    const { certain, why, code } = readFailure(agent, { type: message.type, kind, sent: 2 }, reply);
-    throw new OperationError(certain, why, code, reply.field?.toString());
+    const asked = { type: message.type, kind, sent: 2 };
+    const { certain, why, code, field } = readFailure(agent, asked, reply);
+    throw new OperationError(certain, why, code, field);
   }
 
   *#inspect<T>(agent: string, begin: (errorOf: ErrorOf) => ListCall<T>): Steps<T> {
     const problem = this.#options.targets.validateList(agent);
     if (problem !== undefined) this.#refuse(problem);
     const call = begin((why, code) =>
-      new OperationError(true, `Cannot list ${agent}: ${why}`, code)
+      new OperationError(true, `Cannot list ${agent}: ${why}`, code, invalidFieldIn(why))
     );
     let step = call.next();
     while (!step.done) {
       const reply = yield* this.#await({ kind: "inspect", agent, message: step.value });
       const { type, ...result } = copyJson(withoutTags(reply));
       if (type !== resultType) {
-        const { why, code } = readFailure(agent, { type: "a list", kind: "query", sent: 1 }, reply);
-        throw new OperationError(true, why, code);
+        const failure = readFailure(agent, { type: "a list", kind: "query", sent: 1 }, reply);
+        throw new OperationError(true, failure.why, failure.code, failure.field);
       }
       step = call.next(result);
     }
