@@ -65,7 +65,7 @@ export function affinityOf(want: Want, candidate: Candidate, habits: Habits): nu
     case "key":
       return likeness > likenessMin ? likeness : 0;
     case "other":
-      return toOther(candidate, likeness);
+      return toOther(candidate, likeness, habits);
     case "reference":
       return origin !== undefined && isToken(value)
         ? ofMade(want, origin, isPart ? undefined : likeness)
@@ -74,12 +74,12 @@ export function affinityOf(want: Want, candidate: Candidate, habits: Habits): nu
 }
 
 /** An amount is often compared with one of its entity's own, such as a balance. A plain text may name a person. */
-function toOther({ value, origin, isFar }: Candidate, likeness: number): number {
+function toOther({ value, origin, isFar }: Candidate, likeness: number, habits: Habits): number {
   if (typeof value === "string") {
     return Math.max(likeness, isToken(value) && origin === undefined ? 0.1 : 0) / (isFar ? 4 : 1);
   }
   if (Math.abs(value) > amountMax) return 0;
-  return isFar ? likeness / 4 : Math.max(likeness, 0.15);
+  return isFar ? likeness / 4 : Math.max(likeness, 0.15) * habits.knownAmount;
 }
 
 /**

@@ -5,6 +5,12 @@ import { pick, type Random } from "../../core/random.ts";
 import type { Offer } from "./offers.ts";
 
 export interface Habits {
+  /** Whether clients keep to very few entities, and come back to each around its deadlines. */
+  readonly isDeep: boolean;
+  /** The share of texts that get another spelling. */
+  readonly spellingShare: number;
+  /** The weight of a known amount. */
+  readonly knownAmount: number;
   /** The shares of values that are at a bound, and that are anywhere in their range. */
   readonly boundaryShare: number;
   readonly wideShare: number;
@@ -28,6 +34,9 @@ export interface Habits {
 export function drawHabits(random: Random, offers: readonly Offer[]): Habits {
   const among = (...values: number[]) => pick(random, values) ?? 0;
   return {
+    isDeep: random() < 0.5,
+    spellingShare: among(0, 0.1, 0.3),
+    knownAmount: among(1, 5, 20),
     boundaryShare: among(0, 0.1, 0.3),
     wideShare: among(0.05, 0.25, 0.6),
     trueShare: among(0.5, 0.7, 0.9),

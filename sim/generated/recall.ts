@@ -1,9 +1,9 @@
 // Fills the fields of one request with values from earlier in the run. An id is of little use alone: a quote belongs to
 // its listing, and a code to its account. So each value that is chosen draws the later fields towards its own fact.
 
-import { pick, pickWeighted, type Random } from "../../core/random.ts";
-import { type Field, fits, type Scalar } from "../values/scalars.ts";
-import { dayMs, timeIn } from "../values/times.ts";
+import { pickWeighted, type Random } from "../../core/random.ts";
+import { type Field, type Scalar } from "../values/scalars.ts";
+import { nearby } from "../values/variants.ts";
 import { affinityOf, valueAs, type Want, wantOf } from "./affinity.ts";
 import type { Fact } from "./facts.ts";
 import type { Habits } from "./habits.ts";
@@ -92,7 +92,9 @@ export class Recall {
     this.#chosen.set(field.name, { source, value: found?.value });
     this.wantsUnused = source === "unused";
     if (found === undefined) return undefined;
-    if (!isReferring) return nearby(field, found.value, random);
+    if (!isReferring) {
+      return nearby(field, found.value, found.fact.map(({ value }) => value), random);
+    }
     this.#anchors.push(found);
     return found.value;
   }
@@ -151,13 +153,4 @@ export class Recall {
     if (this.#anchors.some((each) => each.entity === entity)) return "anchor";
     return this.#named.has(entity.key) ? "named" : "other";
   }
-}
-
-/** Often the value itself, and otherwise one beside it, where a comparison may be off by one. */
-function nearby(field: Field, value: Scalar, random: Random): Scalar {
-  if (typeof value !== "number" || random() < 0.5) return value;
-  const near = timeIn(value) === undefined
-    ? pick(random, [value - 1, value + 1, Math.ceil(value / 2), Math.ceil(value * 3 / 4)])
-    : value + (pick(random, [-dayMs, -1, 1, dayMs]) ?? 0);
-  return near !== undefined && fits(field, near) ? near + 0 : value;
 }

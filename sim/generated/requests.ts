@@ -29,6 +29,9 @@ const secondClickShare = 0.4;
 /** A type gains weight while up to so many other requests are made. */
 const waitedMax = 40;
 
+/** In a deep run, an agent gets room for one more entity after this many requests. */
+const requestsPerEntity = 30;
+
 export interface RequestsOptions {
   readonly random: Random;
   /** How many keys of an agent are in use at a time. */
@@ -75,6 +78,10 @@ export class GeneratedRequests {
     });
   }
 
+  get isDeep(): boolean {
+    return this.#habits.isDeep;
+  }
+
   /**
    * Undefined if no message was found that the schema accepts.
    *
@@ -112,6 +119,7 @@ export class GeneratedRequests {
       Object.entries(message).filter(([field]) => field !== changed),
     );
     const isElsewhere = changed !== undefined && changed === offer.keyedBy;
+    if (isElsewhere && this.#isFull(offer)) return undefined;
     const entity = isElsewhere ? undefined : this.#knowledge.find(earlier);
     return this.#composer.compose({ offer, entity, fixed: fixed as Fields }, wallNow);
   }
@@ -139,10 +147,17 @@ export class GeneratedRequests {
     return sent?.message[keyedBy] ?? key;
   }
 
+  /** Also for the entities that it names: clients often reach a run only through the entity that has started it. */
   #choicesAt(offers: readonly Offer[], aim: Aim): Choice[] {
     const entity = this.#knowledge.find(aim);
-    return offers.filter(({ agent }) => agent === aim.agent)
-      .map((offer) => ({ offer, entity, weight: this.#weightOf(offer, entity) }));
+    const named = [aim.key, ...entity?.state.flat().map(({ value }) => String(value)) ?? []];
+    return offers.flatMap((offer): Choice[] => {
+      if (offer.agent === aim.agent) {
+        return [{ offer, entity, weight: this.#weightOf(offer, entity) }];
+      }
+      return this.#knowledge.entitiesOf(offer.agent).filter(({ key }) => named.includes(key))
+        .map((entity) => ({ offer, entity, weight: 0.2 * this.#weightOf(offer, entity) }));
+    });
   }
 
   #choices(offers: readonly Offer[]): Choice[] {
@@ -169,8 +184,20 @@ export class GeneratedRequests {
     return choices.map((choice) => {
       const waited = this.#count - (this.#chosenAt.get(choice.offer) ?? 0);
       const share = choice.offer.isRead ? 1 : 1 + Math.min(waited, waitedMax) / 8;
-      return { ...choice, weight: choice.weight * share };
+      return { ...choice, weight: choice.weight * share * (this.#isSurplus(choice) ? 0.002 : 1) };
     });
+  }
+
+  /** Whether a deep run has enough entities of an agent for now. It takes two to compete for something. */
+  #isFull({ agent }: Offer): boolean {
+    const room = Math.max(2, this.#options.keys) + Math.floor(this.#count / requestsPerEntity);
+    return this.isDeep && this.#knowledge.entitiesOf(agent).length >= room;
+  }
+
+  /** Whether a request is likely to create an entity too many. A lead may also name one that exists. */
+  #isSurplus({ offer, entity, lead }: Choice): boolean {
+    if (entity !== undefined || !this.#isFull(offer)) return false;
+    return lead === undefined || (lead.isOfKey && this.#scores.of(offer, "to none").effects > 0);
   }
 
   #rarityOf(offer: Offer): number {

@@ -7,6 +7,7 @@ import { failureType } from "../../core/messages/failure.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { type Offer, offersOf } from "../generated/offers.ts";
 import { GeneratedRequests } from "../generated/requests.ts";
+import type { Play } from "../runs/scenario.ts";
 import { ownAgentsOf } from "../world/activities.ts";
 import { askerType } from "../world/plain_grid.ts";
 import type { StackOf } from "../world/thrown.ts";
@@ -99,7 +100,8 @@ export function generatedWorkload(
       stage.world.observe((event) => {
         for (const client of asking) client.see(event);
       });
-      const play = playOf(asking);
+      const visit: Play["visit"] = (aim, inMs) => asking.forEach((each) => each.visit(aim, inMs));
+      const play = { ...playOf(asking), ...run.requests.isDeep && length > 0 && { visit } };
       // A run without any answer is fine here: all of its requests may rightly wait.
       const generated = { ...play, committed: () => 1 + play.committed() };
       return definitions.length === 0

@@ -23,6 +23,9 @@ const thinkMsMax = { faults: 2000, healed: 40 };
 /** After its own requests, a client makes a few more whenever it is called, as when days have passed. */
 const burst = { requests: 8, ms: 1000 };
 
+/** A request at a deadline is sent up to this long before it, and mostly much closer. */
+const raceMsMax = 20;
+
 /** What the clients of a run share. */
 export interface Run extends Sending {
   readonly stage: Stage<GeneratedSizes>;
@@ -43,6 +46,8 @@ export class GeneratedClient implements Client, Rival {
   #latest: GeneratedRequest | undefined;
   /** Counts the plans to ask: those before the last one are ignored. */
   #plans = 0;
+  /** How many requests around a deadline it has yet to make. */
+  #visits = 0;
 
   constructor(number: number, run: Run) {
     const { random, sizes, safetyMs } = run.stage;
@@ -62,7 +67,7 @@ export class GeneratedClient implements Client, Rival {
   }
 
   get done(): boolean {
-    return this.#left <= 0 && this.#sender.isFree;
+    return this.#left <= 0 && this.#visits === 0 && this.#sender.isFree;
   }
 
   get waitsFor(): string | undefined {
@@ -83,6 +88,24 @@ export class GeneratedClient implements Client, Rival {
     if (this.#left <= 0) return false;
     this.#ask(aim);
     return true;
+  }
+
+  /** May ask an entity before, at and after its deadline. Each is left out at times, since it may end the wait. */
+  visit(aim: Aim, inMs: number): void {
+    const { world, random, sizes } = this.#run.stage;
+    const before = inMs * random();
+    const at = inMs - raceMsMax * random() * random() * random();
+    const after = Array.from({ length: 3 }, () => inMs * (1 + random()));
+    for (const ms of [before, at, ...after]) {
+      if (random() >= Math.min(0.6, sizes.requests / 10) / sizes.clients) continue;
+      this.#visits++;
+      world.at(world.now + ms, () => {
+        this.#visits--;
+        if (!this.#sender.isFree) return;
+        this.#left++;
+        this.#ask(aim);
+      });
+    }
   }
 
   heal(): void {

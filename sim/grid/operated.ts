@@ -72,6 +72,7 @@ export function operated(
     call: hasOwnClients
       ? () => stage.world.grid.boxes.forEach((box) => play.call?.(box))
       : undefined,
+    visit: hasOwnClients ? play.visit : undefined,
     callsAfterIdle: !hasModel,
   });
   const aiming = new WorkAims(stage, pending, {

@@ -17,6 +17,7 @@ import { describeWork } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 import { isMajority } from "../../core/grid/majority.ts";
 import { checkResultsKept, RetryWatch, type Runner } from "./work_checks.ts";
+import { type Wait, waitsOf } from "./work_waits.ts";
 import { awaitsRunAmong, hasLoop } from "./workflow_checks.ts";
 import { isRetention } from "../world/workflow_runs.ts";
 
@@ -51,8 +52,11 @@ const workOf = (runner: Runner): Work[] =>
 export class PendingWatch {
   /** False while a fault decides how time passes. */
   maySkip = true;
-  /** Asked before each skip, once all is answered. Returns true if something else must happen first. */
-  holdsSkip = (): boolean => false;
+  /**
+   * Asked before each skip, once all is answered, with the alarm that the skip would reach. Returns true if something else
+   * must happen first.
+   */
+  holdsSkip = (_alarm: Wait | undefined): boolean => false;
   readonly #world: World;
   readonly #grid: Grid;
   readonly #livenessMs: number;
@@ -260,7 +264,10 @@ export class PendingWatch {
     const mayBeWorking = this.#services.size === 0 && this.#skips === 0 &&
       (near.length > 0 || !isAnswered);
     if (mayBeWorking && world.now - this.#movedAt < this.#livenessMs / 2) return;
-    if (isAnswered && this.holdsSkip()) return;
+    const reachMs = Math.min(roomMs, least(far));
+    const alarm = runners.flatMap((runner) => waitsOf(runner, world))
+      .find(({ kind, inMs }) => kind === "alarm" && inMs === reachMs);
+    if (isAnswered && this.holdsSkip(alarm)) return;
     // A client waits only for its latest request.
     const isStepwise = isAnswered && this.#skips++ < stepwiseSkipsMax;
     world.skip(Math.min(roomMs, (isStepwise ? least(far) : most(far)) - leadMs));

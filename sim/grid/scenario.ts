@@ -255,6 +255,7 @@ export function watched(
   return {
     bridged: () => replicated.bridged(core),
     call: (box) => play.call?.(box),
+    visit: play.visit,
     committed: () => play.committed(),
     done() {
       watch.checkAlways();

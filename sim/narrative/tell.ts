@@ -14,6 +14,9 @@ const linesMax = 30;
 /** How many lines may be of steps that changed nothing, unless the failure points to them. */
 const idleLinesMax = 3;
 
+/** For how many runs a story shows who has started and cancelled them. */
+const runsMax = 2;
+
 /** How many open runs a story ends with. */
 const waitsMax = 4;
 
@@ -53,6 +56,7 @@ export function tell(all: readonly Entry[], options: TellOptions): string[] {
     entity !== undefined && (focus.length === 0 || focus.includes(entity));
   const ranked = rank(all, isOwn, options);
   if (lapse !== undefined) lowerUnrelated(ranked, lapse);
+  raiseRunControls(all, ranked, focus);
   const lines = fold(all, ranked, isOwn);
   const waits = waitsOf(lines, options);
   const needed = lines.filter((line) => line.rank >= ranks.change).length;
@@ -126,6 +130,25 @@ function rank(all: readonly Entry[], isOwn: IsOwn, { steps }: TellOptions): Map<
     }
   }
   return ranked;
+}
+
+/** Shows the starts and cancels of the runs in focus, or else of the latest in the story, and the steps that sent them. */
+function raiseRunControls(
+  all: readonly Entry[],
+  ranked: Map<Entry, number>,
+  focus: readonly Entity[],
+): void {
+  const controls = Map.groupBy(
+    all.filter((each) => each.controlsRun && !each.isUndone),
+    ({ entity }) => entity,
+  );
+  const told = all.filter((entry) => (ranked.get(entry) ?? ranks.none) >= ranks.context);
+  const runs = [...new Set([...focus, ...told.reverse().map(({ entity }) => entity)])]
+    .filter((entity) => controls.has(entity)).slice(0, runsMax);
+  // The start and the first cancel.
+  for (const step of runs.flatMap((run) => controls.get(run)?.slice(0, 2) ?? [])) {
+    ranked.set(step, ranks.failure).set(step.cause ?? step, ranks.failure);
+  }
 }
 
 /** A request matters less if neither it nor anything that it has led to has changed what the invariant says. */

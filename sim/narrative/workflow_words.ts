@@ -29,6 +29,8 @@ export function tellWorkflowCall(
   const record = first as RunRecord;
   const { effects } = entry;
   entry.hasRecords = true;
+  entry.controlsRun ||= /^on\.(workflow\.)?(start|cancel)$/.test(entry.handler ?? "") &&
+    ["began", "cancel", "ended"].includes(record[0]);
   if (record[0] === "stepped") tellSteps(effects, record, run);
   else if (record[0] === "waits") effects.push("the caller waits for the end");
   else if (record[0] === "began") {

@@ -13,6 +13,7 @@ import type { Model } from "../checker/model.ts";
 import type { Aim } from "../faults/aimed.ts";
 import type { Aiming, Count, Quorum } from "../faults/injector.ts";
 import type { Chase, Climate, Groups, Isolation, WrongFile } from "../faults/schedule.ts";
+import type { Entity } from "../narrative/entry.ts";
 import type { StepObserver } from "../purity/step_checks.ts";
 import type { WorldEvent } from "../world/event.ts";
 import type { Course } from "../world/staging.ts";
@@ -151,6 +152,8 @@ export interface Play {
   mayLose?(box: string): boolean;
   /** Makes the client on this box ask something now, unless it is down or awaits an answer. */
   call?(box: string): void;
+  /** Makes the clients ask an entity before, at and after its alarm; undefined if those of this run do not. */
+  readonly visit?: ((entity: Entity, inMs: number) => void) | undefined;
   /** Asks the replica on this box to lead its group. The fault `straggler` does so often. */
   lead?(box: string): void;
   /** For the fault `idle`: skips to this long before the next alarm, and returns whether there was one. */

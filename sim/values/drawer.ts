@@ -15,6 +15,7 @@ import {
 import { subjectOf } from "./field_names.ts";
 import { drawNumber, drawText, type Field, type ScalarRule, type Supply } from "./scalars.ts";
 import { timeIn } from "./times.ts";
+import { respelled } from "./variants.ts";
 import { bodyFor } from "../../core/fields/message.ts";
 
 /** The keywords of JSON Schema 2020-12 that guide a draw. */
@@ -176,7 +177,7 @@ function drawScalar(type: Field["type"], rule: Rule, place: Place): Json {
   const value = supply.recall?.(field) ??
     (field.type === "string" ? drawText : drawNumber)(field, supply, drawn.time);
   drawn.time = timeIn(value) ?? drawn.time;
-  return value;
+  return respelled(field, value, supply);
 }
 
 /** See RFC 6901. */

@@ -38,6 +38,8 @@ export interface Supply extends TimeSupply {
   readonly boundaryShare: number;
   /** The share of flags that are true; default 0.6. */
   readonly trueShare?: number;
+  /** The share of texts that get another spelling; default 0. */
+  readonly spellingShare?: number;
   /** The fields by which agents are keyed. */
   readonly keyFields: ReadonlySet<string>;
   /** Draws the number of a key, from 1. */
@@ -54,7 +56,8 @@ const unboundedMax = { count: 10_000, large: 10_000_000 };
 
 const lengthMax = 1000;
 
-const isName = (field: string, { keyFields }: Supply) => keyFields.has(field) || isId(field);
+export const isName = (field: string, { keyFields }: Supply): boolean =>
+  keyFields.has(field) || isId(field);
 
 /** The step between the numbers of a field, and the least and the most of them. */
 function rangeOf({ type, rule }: Field): { step: number; least: number; most: number } {
