@@ -18,6 +18,8 @@ export interface GeneratedRequest extends Aim {
   readonly sources: readonly string[];
   /** Set once a handler has taken it without answering. */
   isWaiting?: true;
+  /** Set once it has created its entity. */
+  created?: Entity;
 }
 
 export type Fields = { readonly [field: string]: Json };

@@ -24,6 +24,8 @@ import { phaseOf, phaseOfRun } from "./phase.ts";
 export interface Aim {
   readonly agent: string;
   readonly key: string | undefined;
+  /** Set if it is asked because one of its alarms is about to fire, or has just fired. */
+  readonly isAtDeadline?: true;
 }
 
 export interface Entity extends Aim {
@@ -53,6 +55,8 @@ export interface Observation {
   readonly isNew: boolean;
   readonly hasEffect: boolean;
   readonly hasAnswered: boolean;
+  /** Whether it has cleared an alarm, and set none. */
+  readonly endsWait: boolean;
   readonly news: readonly News[];
 }
 
@@ -139,14 +143,15 @@ export class Knowledge {
       else if (known === undefined && news.length > 0) {
         keep(this.#unchanged, entity, limits.entities);
       }
-      const hasAnswered = uses.some(({ method }) => method === "answer" || method === "reply");
+      const calls = (name: string) => uses.some(({ method }) => method === name);
       this.#tell({
         entity,
         message,
         phase: before.phase,
         isNew: known === undefined,
         hasEffect,
-        hasAnswered,
+        hasAnswered: calls("answer") || calls("reply"),
+        endsWait: calls("clearAlarm") && !calls("setAlarm"),
         news,
       });
     };
@@ -186,12 +191,15 @@ export class Knowledge {
     return news;
   }
 
-  #promote(entity: Entity): void {
-    const own = this.#entities.getOrInsert(entity.agent, []);
-    for (const list of [own, this.#unchanged]) {
+  forget(entity: Entity): void {
+    for (const list of [this.#entities.get(entity.agent) ?? [], this.#unchanged]) {
       if (list.includes(entity)) list.splice(list.indexOf(entity), 1);
     }
-    keep(own, entity, limits.entities);
+  }
+
+  #promote(entity: Entity): void {
+    this.forget(entity);
+    keep(this.#entities.getOrInsert(entity.agent, []), entity, limits.entities);
   }
 }
 

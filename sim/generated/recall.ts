@@ -2,7 +2,7 @@
 // its listing, and a code to its account. So each value that is chosen draws the later fields towards its own fact.
 
 import { pickWeighted, type Random } from "../../core/random.ts";
-import { type Field, type Scalar } from "../values/scalars.ts";
+import type { Field, Scalar } from "../values/scalars.ts";
 import { nearby } from "../values/variants.ts";
 import { affinityOf, valueAs, type Want, wantOf } from "./affinity.ts";
 import type { Fact } from "./facts.ts";
@@ -130,7 +130,11 @@ export class Recall {
         const candidate = { ...each, origin, isFar: place === "other", isUsed: used.has(value) };
         // A run that still waits has had no use for what it was sent.
         const isSpent = offer.isOfWorkflow && entity === receiver && origin === undefined;
-        const weight = places[isSpent ? "other" : place] * affinityOf(want, candidate, habits);
+        // A request that names no entity is often refused only by the next agent, so its score does not tell.
+        const isWanted = habits.isDeep && kind === "key" && entity.agent !== offer.agent &&
+          want.kind !== "key";
+        const weight = places[isWanted ? "fact" : isSpent ? "other" : place] *
+          affinityOf(want, candidate, habits);
         const source = `${place} ${kind} ${each.subject.join("_")}`;
         if (weight > 0) all.push({ source, weight, found: { entity, fact, value } });
       }

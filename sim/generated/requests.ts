@@ -2,9 +2,11 @@
 // with the entities that have just changed, try what is untried in their phases, repeat what has had an effect, and follow
 // up the values that a service gives out. They learn within one run only, so that a seed repeats its run by itself.
 
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { pick, pickWeighted, type Random } from "../../core/random.ts";
 import type { StepObserver } from "../purity/step_checks.ts";
 import { Composer, type Fields, type GeneratedRequest } from "./composer.ts";
+import { Depth } from "./depth.ts";
 import { drawHabits, type Habits, weightOfType } from "./habits.ts";
 import { type Aim, type Entity, Knowledge, type Observation } from "./knowledge.ts";
 import { type Lead, Leads } from "./leads.ts";
@@ -29,8 +31,8 @@ const secondClickShare = 0.4;
 /** A type gains weight while up to so many other requests are made. */
 const waitedMax = 40;
 
-/** In a deep run, an agent gets room for one more entity after this many requests. */
-const requestsPerEntity = 30;
+/** The factor for the weight of a request that a deep run avoids. */
+const avoided = 0.002;
 
 export interface RequestsOptions {
   readonly random: Random;
@@ -51,6 +53,7 @@ export class GeneratedRequests {
   readonly #knowledge = new Knowledge((observation) => this.#learn(observation));
   readonly #scores = new Scores();
   readonly #leads: Leads;
+  readonly #depth: Depth | undefined;
   readonly #composer: Composer;
   /** For each entity, the latest type of request that has changed it. */
   readonly #latest = new WeakMap<Entity, Offer>();
@@ -69,6 +72,7 @@ export class GeneratedRequests {
   constructor(options: RequestsOptions) {
     const { random, offers, keyFields } = this.#options = options;
     const habits = this.#habits = drawHabits(random, offers);
+    if (habits.isDeep) this.#depth = new Depth({ ...options, scores: this.#scores });
     this.#leads = new Leads(offers, keyFields);
     this.#composer = new Composer({
       ...options,
@@ -88,13 +92,26 @@ export class GeneratedRequests {
    * @param aim An entity that is in the middle of something.
    */
   next(offers: readonly Offer[], wallNow: number, aim?: Aim): GeneratedRequest | undefined {
-    const isRepeated = this.#options.random() < (aim ? secondClickShare : this.#habits.repeatShare);
-    const request = (isRepeated ? this.#repeat(offers, wallNow, aim) : undefined) ??
-      this.#choose(aim ? this.#choicesAt(offers, aim) : this.#choices(offers), wallNow, aim?.key);
+    const repeatShare = aim && !aim.isAtDeadline ? secondClickShare : this.#habits.repeatShare;
+    let request = this.#options.random() < repeatShare
+      ? this.#repeat(offers, wallNow, aim)
+      : undefined;
+    if (request === undefined) {
+      const all = aim ? this.#choicesAt(offers, aim) : this.#choices(offers);
+      const choices = aim?.isAtDeadline ? all : all.map((each) => this.#deepened(each));
+      request = this.#choose(choices, wallNow, aim?.key);
+    }
     if (request === undefined) return undefined;
     this.#sent = [...this.#sent, request].slice(-limits.sent);
     this.#chosenAt.set(request.offer, ++this.#count);
     return request;
+  }
+
+  /** A request was refused for a unique value, so the step that clients have seen is rolled back. */
+  retract(message: AnyMessage): void {
+    const request = this.#effective.find((each) => each.message === message);
+    this.#effective = this.#effective.filter((each) => each !== request);
+    if (request?.created !== undefined) this.#knowledge.forget(request.created);
   }
 
   /** Sends a request again that has had an effect; or the same with one field changed. */
@@ -184,19 +201,24 @@ export class GeneratedRequests {
     return choices.map((choice) => {
       const waited = this.#count - (this.#chosenAt.get(choice.offer) ?? 0);
       const share = choice.offer.isRead ? 1 : 1 + Math.min(waited, waitedMax) / 8;
-      return { ...choice, weight: choice.weight * share * (this.#isSurplus(choice) ? 0.002 : 1) };
+      return { ...choice, weight: choice.weight * share };
     });
   }
 
-  /** Whether a deep run has enough entities of an agent for now. It takes two to compete for something. */
   #isFull({ agent }: Offer): boolean {
-    const room = Math.max(2, this.#options.keys) + Math.floor(this.#count / requestsPerEntity);
-    return this.isDeep && this.#knowledge.entitiesOf(agent).length >= room;
+    return this.#depth?.areEnough(this.#knowledge.entitiesOf(agent), this.#count) === true;
+  }
+
+  /** A choice with its weight in a deep run. */
+  #deepened(choice: Choice): Choice {
+    const { offer, entity, weight } = choice;
+    const isAvoided = entity ? this.#depth?.spares(entity, offer) : this.#isSurplus(choice);
+    return isAvoided ? { ...choice, weight: weight * avoided } : choice;
   }
 
   /** Whether a request is likely to create an entity too many. A lead may also name one that exists. */
-  #isSurplus({ offer, entity, lead }: Choice): boolean {
-    if (entity !== undefined || !this.#isFull(offer)) return false;
+  #isSurplus({ offer, lead }: Choice): boolean {
+    if (!this.#isFull(offer)) return false;
     return lead === undefined || (lead.isOfKey && this.#scores.of(offer, "to none").effects > 0);
   }
 
@@ -234,7 +256,8 @@ export class GeneratedRequests {
     return habit * promise * rarity * (isNext ? this.#habits.order * (entity ? 1 : 3) : 1);
   }
 
-  #learn({ entity, message, phase, isNew, hasEffect, hasAnswered, news }: Observation): void {
+  #learn(observation: Observation): void {
+    const { entity, message, phase, isNew, hasEffect, hasAnswered, news } = observation;
     const { agent, key } = entity;
     if (isNew) this.#firstPhases.getOrInsert(agent, phase);
     if (hasEffect) this.#changed = entity;
@@ -258,7 +281,9 @@ export class GeneratedRequests {
     if (!hasEffect) return;
     this.#options.onEffect(offer);
     this.#latest.set(entity, offer);
+    this.#depth?.learn(offer, observation);
     if (request !== undefined) {
+      if (isNew) request.created = entity;
       this.#effective = [...this.#effective, request].slice(-limits.effective);
     }
   }

@@ -93,17 +93,18 @@ export class GeneratedClient implements Client, Rival {
   /** May ask an entity before, at and after its deadline. Each is left out at times, since it may end the wait. */
   visit(aim: Aim, inMs: number): void {
     const { world, random, sizes } = this.#run.stage;
-    const before = inMs * random();
+    const before = [inMs * random(), inMs * random()];
     const at = inMs - raceMsMax * random() * random() * random();
     const after = Array.from({ length: 3 }, () => inMs * (1 + random()));
-    for (const ms of [before, at, ...after]) {
+    for (const ms of [...before, at, ...after]) {
       if (random() >= Math.min(0.6, sizes.requests / 10) / sizes.clients) continue;
       this.#visits++;
       world.at(world.now + ms, () => {
         this.#visits--;
         if (!this.#sender.isFree) return;
+        if (ms === at && random() < 0.5) this.#run.rivals.stall(aim);
         this.#left++;
-        this.#ask(aim);
+        this.#ask({ ...aim, isAtDeadline: true });
       });
     }
   }

@@ -99,8 +99,10 @@ export class RequestSender {
     const onReply = (reply: AnyMessage) => {
       this.committed++;
       if (reply.type === failureType) {
-        if (reply.code === "taken" && !reply.isLater) history.fail(call);
-        else this.#lives++;
+        if (reply.code === "taken" && !reply.isLater) {
+          history.fail(call);
+          this.#run.requests.retract(message);
+        } else this.#lives++;
         // A refusal for a unique field is an ordinary outcome.
         if (reply.field !== undefined) count(`answered.${message.type}`);
         else judgeFailure(drawn, reply, this.#run);

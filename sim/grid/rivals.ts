@@ -118,10 +118,14 @@ export class Rivals {
     this.#alarms.set(id, { aim, at: Number(ms) + (method === "setTimer" ? step.wallNow : 0) });
   }
 
-  /** Keeps the entity's boxes busy for a moment, so that the rival joins whatever else reaches them. */
+  /** Keeps the entity's boxes busy for a moment, so that a rival joins whatever else reaches them. */
+  stall(aim: Aim): void {
+    for (const box of this.#boxesOf(aim)) this.#stage.world.inboxOf(box).stall(1000 * batchMs);
+  }
+
   #sendInBatch(aim: Aim): void {
     const { world, random } = this.#stage;
-    for (const box of this.#boxesOf(aim)) world.inboxOf(box).stall(1000 * batchMs);
+    this.stall(aim);
     world.at(world.now + batchMs * random(), () => this.#send(aim));
   }
 

@@ -135,3 +135,16 @@ Deno.test("a parent may wait for ever for its children, and clients signal those
     assertNotMatch(Object.keys(reached).join(), /answered\.workflow/);
   }
 });
+
+Deno.test("a story that is cut keeps the requests that started and cancelled its run", async () => {
+  const { story } = await failureOf(gridOf(workflow(function* (flow) {
+    try {
+      while (true) yield* flow.signal("decide");
+    } catch {
+      for (let step = 0; step < 40; step++) yield* flow.run("book", null);
+      throw new TypeError("cannot undo");
+    }
+  })));
+  assertMatch(story.join("\n"), /client\d: start .*begins.*client\d: cancel.*STUCK/s);
+  assert(story.length < 40);
+});
