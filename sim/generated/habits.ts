@@ -5,7 +5,7 @@ import { pick, type Random } from "../../core/random.ts";
 import type { Offer } from "./offers.ts";
 
 export interface Habits {
-  /** Whether clients keep to very few entities, and come back to each around its deadlines. */
+  /** Whether clients keep to few entities, and come back to each around its deadlines. */
   readonly isDeep: boolean;
   /** The share of texts that get another spelling. */
   readonly spellingShare: number;
