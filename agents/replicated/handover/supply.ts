@@ -57,7 +57,8 @@ export interface Source {
 export interface SourceState {
   supply?: Supply | undefined;
   rows?: RowSupplies | undefined;
-  /** When a target first had all data so far. */
+  /** The targets that have never had all data so far, and since when there is none. */
+  behind?: Set<number | undefined>;
   caughtUpAt?: number;
 }
 
@@ -75,8 +76,24 @@ export function answerPull(
   if (part === undefined) return;
   const attempts = attemptsIn(source.instance.state);
   const isDraining = part.then === "later" && attempts !== undefined && !pull.isClosing &&
+    noteCaughtUp(state, source.handover, ctx) &&
     !drainAttempts(attempts, state.caughtUpAt ??= ctx.now, ctx);
   ctx.sendTo(ctx.from, { type: "ovid.part", ...part, ...isDraining && { then: "more" } });
+}
+
+/** Notes that the sender has caught up, and returns whether all targets have. An earlier drain could end long before the move. */
+function noteCaughtUp(state: SourceState, handover: Handover, ctx: SupplyContext): boolean {
+  state.behind ??= new Set(targetsOf(handover, ctx));
+  state.behind.delete(placeOf(handover.targets, ctx.from));
+  return state.behind.size === 0;
+}
+
+/** The numbers of the targets that pull from this source. */
+function targetsOf({ sources, targets, from, into }: Handover, ctx: SupplyContext): number[] {
+  const own = placeOf(sources, ctx.self);
+  return [...targets.keys()].filter((shard) =>
+    sourcesOf({ from, into, shard }).some((each) => each === own)
+  );
 }
 
 function nextPart(
@@ -133,12 +150,10 @@ export function prepareMore(
 }
 
 function newSupply({ instance, definition, handover }: Source, ctx: SupplyContext): Supply {
-  const { sources, targets, from, into } = handover;
-  const own = placeOf(sources, ctx.self);
+  const { targets, from, into } = handover;
   const outboxes = new Map<number, Outbox>();
-  for (const shard of targets.keys()) {
+  for (const shard of targetsOf(handover, ctx)) {
     const division = { from, into, shard };
-    if (!sourcesOf(division).some((each) => each === own)) continue;
     const rest = headOf(instance.entry.attrs, definition, division);
     outboxes.set(shard, {
       parts: [],
