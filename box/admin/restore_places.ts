@@ -251,7 +251,9 @@ function chooseSide(move: Move, versions: Versions, warnings: string[]): readonl
     const what = `${missing.join(", ")} from the old place`;
     try {
       const rebuilt = rebuildShards(move, open, versions);
-      warnings.push(`rebuilt ${what}: later writes that only missing boxes had are lost`);
+      warnings.push(
+        `rebuilt ${what}: later writes and deletions that only missing boxes had are lost`,
+      );
       return [...open, ...rebuilt];
     } catch (error) {
       warnings.push(`cannot rebuild ${what}: ${messageOf(error)}`);

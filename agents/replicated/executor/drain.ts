@@ -44,7 +44,10 @@ export function continueDrain(step: ExecutorStep): void {
   drain.lastStep ??= uncommitted.at(-1);
   if (drain.lastStep && uncommitted.includes(drain.lastStep)) return ctx.setTimer("drain", checkMs);
   state.drain = undefined;
-  if (drain.asker === ctx.self) resign(step);
-  else if (replicasOf(ctx).includes(drain.asker)) ctx.sendTo(drain.asker, { type: "drained" });
+  if (drain.asker === ctx.self) {
+    resign(step);
+    // This executor begins the next term too, and may start attempts at once.
+    delete attempts.pausedUntil;
+  } else if (replicasOf(ctx).includes(drain.asker)) ctx.sendTo(drain.asker, { type: "drained" });
   else ctx.sendTo(drain.asker, { type: "ovid.acting", term: state.term });
 }

@@ -150,7 +150,7 @@ export function* allRowsOf(
     let bookmark: string | undefined;
     do {
       const chunk = chunkAfter({ data, attrs, division, isClosed: true }, bookmark);
-      if (typeof chunk !== "object") throw new Error(data.damage);
+      if (typeof chunk !== "object") throw new Error(data.damage ?? "its store has lost rows");
       yield chunk.records;
       bookmark = chunk.hasMore ? JSON.stringify(chunk.bookmark) : undefined;
     } while (bookmark !== undefined);
