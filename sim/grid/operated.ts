@@ -8,6 +8,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Play, Stage } from "../runs/scenario.ts";
 import type { StandIns } from "../world/stand_in.ts";
+import { enableBatches } from "./batching.ts";
 import { LateRounds } from "./late_rounds.ts";
 import { ListWatch } from "./list_watch.ts";
 import type { PendingWatch } from "./pending.ts";
@@ -60,6 +61,7 @@ export function operated(
   pending: PendingWatch,
   { agents, standIns = {}, hasOwnClients = false, hasModel = false }: OperatedOptions,
 ): Play {
+  enableBatches(stage.world, [...agents]);
   const runners = () => pending.runners();
   const faults = new WorkFaults(stage, runners, standIns);
   // The clients and replicas of groups have timers too.

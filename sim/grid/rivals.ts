@@ -47,7 +47,6 @@ export class Rivals {
 
   constructor(stage: Stage<never>) {
     const { world } = this.#stage = stage;
-    for (const box of world.grid.boxes) world.inboxOf(box).takesBatches = true;
     world.observe((event) => this.#onEvent(event));
     stage.observeSteps?.((call) => (uses) => this.#onStep(call, uses));
     world.handlers.observe({

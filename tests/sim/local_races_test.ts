@@ -1,10 +1,12 @@
 // Races within one box. Each needs an order of events that only batches or the end of a budget give.
 
-import { assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
+import { defineWorkflow } from "../../core/workflow/define.ts";
+import { simulate, SimulationError } from "../../sim/mod.ts";
 import { defineInvariant } from "../../sim/grid/invariant.ts";
 import { runScenario } from "../../sim/runs/run.ts";
 import { failureOf, scenarioOf, type Service } from "./service_grid.ts";
@@ -95,6 +97,50 @@ for (const [layout, place] of Object.entries(places)) {
     assertMatch(failureOf(faultlessRuns(door("a request", place, 4))), /raced/);
   });
 }
+
+Deno.test("a rival gets between the start of a workflow and its answer", async () => {
+  const trip = defineWorkflow({
+    type: "trip",
+    input: z.null(),
+    output: z.null(),
+    *run(flow) {
+      yield* flow.sleep(10);
+      return null;
+    },
+  });
+  const desk = defineAgent({
+    type: "desk",
+    keyedBy: "key",
+    protocol: {
+      ...protocol,
+      start: keyed.extend({ input: z.null() }),
+      [trip.requests.start]: z.looseObject({}),
+    },
+    requests: { go: "ok" },
+    asks: { start: trip.requests.start },
+    durable: z.object({ isStarting: z.boolean().default(false) }),
+    on: {
+      go({ durable }, { key }, ctx) {
+        if (durable.isStarting) throw new Error("started twice");
+        ctx.update({ isStarting: true });
+        ctx.askTo(agentId("trip"), { type: "start", key, input: null }, { durable: true });
+        ctx.answer({ type: "ok" });
+      },
+    },
+    onAnswer: { start: (_state, _, ctx) => ctx.update({ isStarting: false }) },
+  });
+  for (const place of Object.values(places)) {
+    const grid = {
+      agents: { desk: { type: desk, ...place }, trip: { type: trip, ...place } },
+      simulation: { workload: { type: "generated", to: ["desk"] }, faults: { spares: faultNames } },
+    };
+    await assertRejects(
+      () => simulate(grid, { runs: 20, shrink: false }),
+      SimulationError,
+      "started twice",
+    );
+  }
+});
 
 Deno.test("no rival gets into a single handler", () => {
   assertEquals(failureOf(faultlessRuns(door("a request", places.box, 0), 10)), "");
