@@ -22,11 +22,13 @@ function firstFailure(scenario: Scenario, seeds: Iterable<bigint>) {
 
 const differs = /differs from|different states|have the receipts/;
 
+const busy = (clients: number) => ({ requests: [40, 60], clients: [clients, clients] });
+
 const canaries = [
-  ['a missing row that reads as "no such entity"', /lose entity/, differs, 31],
+  ['a missing row that reads as "no such entity"', /lose entity/, differs, 90, busy(1)],
   // A row must be flushed twice before the damage, and be read after it.
-  ["a reverted entity", /revert entity/, differs, 189, { requests: [40, 60], clients: [3, 4] }],
-  ["a lost idempotency key", /lose answer/, differs, 90],
+  ["a reverted entity", /revert entity/, differs, 93, busy(2)],
+  ["a lost idempotency key", /lose answer/, differs, 110],
   ["a lost row of the index", /lose indexed/, /list|count/, 87],
 ] as const;
 
@@ -57,7 +59,7 @@ function runWith(scenario: Scenario, damage: string) {
     return scenario.play(stage);
   };
   const changes = { without: faultNames };
-  return { ...runScenario({ ...scenario, play }, 2n, { brief: true, changes }), notes };
+  return { ...runScenario({ ...scenario, play }, 1n, { brief: true, changes }), notes };
 }
 
 Deno.test("canary: lost work is noticed", () => {

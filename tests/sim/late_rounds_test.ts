@@ -150,7 +150,7 @@ for (const isReplicated of [false, true]) {
   test(`a result that stores a deleted entity is noted, and fails no run ${where}`, () => {
     const service = { ...accounts({ checksState: false }), isReplicated };
     const [scenario, lines] = [scenarioOf(service), [] as string[]];
-    const { verdict, counters } = runScenario(scenario, 1n, {
+    const { verdict, counters } = runScenario(scenario, 2n, {
       observer: (event) => void (event.kind === "note" && lines.push(formatEvent(event))),
     });
     assertEquals(verdict, "fine");

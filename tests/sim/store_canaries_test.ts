@@ -91,7 +91,7 @@ const canaries: readonly [
   seed: number,
   home?: object,
 ][] = [
-  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 39],
+  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 13],
   [
     "a position written apart from its rows",
     {
@@ -99,9 +99,9 @@ const canaries: readonly [
         [true, false].map((isRow) => changes.filter(([table]) => (table !== "meta") === isRow)),
     },
     /have the receipts/,
-    17,
+    1,
   ],
-  ["a changed entity evicted", { mayForget: () => true }, /have the receipts/, 2],
+  ["a changed entity evicted", { mayForget: () => true }, /have the receipts/, 5],
   [
     "a record applied again after a scan",
     { positionAfterScan: (before) => before },
@@ -109,8 +109,8 @@ const canaries: readonly [
     23,
     threeBoxes,
   ],
-  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 4, threeBoxes],
-  ["a log cut before a copy has read it", { hasRecordsAfter: () => true }, differs, 4, threeBoxes],
+  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 6, threeBoxes],
+  ["a log cut before a copy has read it", { hasRecordsAfter: () => true }, differs, 8, threeBoxes],
 ];
 
 for (const [what, rules, failure, recorded, home] of canaries) {

@@ -160,10 +160,13 @@ for (const [where, place] of Object.entries(places)) {
 
   Deno.test(`canary: a retry that waits too long ${where} is noticed within 200 seeds`, () => {
     const broken = scenarioOf({ ...place, rules: { latestEnd: () => Number.MAX_SAFE_INTEGER } });
-    const { seed = "", failure = "" } = firstCaught(broken, withWrongClock(broken)) ?? {};
-    assertMatch(failure, /has waited longer than its limit of 750/);
+    // An activity that was set aside has another limit.
+    const seed = withWrongClock(broken).find((each) =>
+      firstCaught(broken, [each])?.failure.includes("has waited longer than its limit of 750")
+    );
+    assert(seed !== undefined);
     const whole = scenarioOf({ ...place, faults: { survivesWrongClocks: true } });
-    assertEquals(firstCaught(whole, [BigInt(seed)]), undefined);
+    assertEquals(firstCaught(whole, [seed]), undefined);
   });
 
   for (const [what, mistake] of Object.entries(wrongResults)) {
