@@ -36,6 +36,8 @@ export interface Emitter {
   readonly type: string;
   /** The schemas of its messages. */
   readonly protocol: Protocol;
+  /** The type of the answer to each of its requests. */
+  readonly requests?: Readonly<Record<string, string>> | undefined;
   /** The schemas of its activities. */
   readonly activities?: ActivityDeclarations;
 }

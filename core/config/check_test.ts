@@ -210,7 +210,12 @@ Deno.test("checkGrid: warns of destinations that the type has and the grid leave
 Deno.test("checkGrid: warns of a child or a question that no agent is there for", () => {
   const plain = { ...shapes.dummy, requests: {}, on: {} };
   const types = {
-    flow: { ...plain, protocol: { "workflow.start": z.object({}) }, routes: ["books"] },
+    flow: {
+      ...plain,
+      protocol: { "workflow.start": z.object({}) },
+      requests: { "workflow.start": "run" },
+      routes: ["books"],
+    },
     desk: { ...plain, asks: { take: "taken" } },
     book: { ...plain, on: { take() {} } },
   };

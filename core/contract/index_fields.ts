@@ -31,7 +31,7 @@ export const indexLimits = {
 /** What `index` needs of a definition. */
 interface IndexedAgent {
   readonly type?: string;
-  readonly protocol?: object | undefined;
+  readonly requests?: object | undefined;
   readonly sortable?: readonly string[] | undefined;
   index?(durable: unknown): IndexedFields;
 }

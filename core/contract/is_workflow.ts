@@ -1,9 +1,10 @@
-// Tells a workflow from other agents by its protocol, which a box also has of a sandboxed one.
+// Tells a workflow from other agents by its requests, which a box also has of a sandboxed one. The protocol would not do:
+// an agent that calls a workflow may spread that into its own.
 
 /** Whether `defineWorkflow` has made a definition. Only then does it take `childTypes.start`. */
 export const isWorkflow = (
-  { protocol = {} }: { readonly protocol?: object | undefined } = {},
-): boolean => Object.hasOwn(protocol, "workflow.start");
+  { requests = {} }: { readonly requests?: object | undefined } = {},
+): boolean => Object.hasOwn(requests, "workflow.start");
 
 /** Whether a message ends or rewinds a run. An operator may send those whatever `fromClients` says, since a run may be stuck. */
 export const isRepair = (definition: Parameters<typeof isWorkflow>[0], type: string): boolean =>

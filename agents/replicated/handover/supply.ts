@@ -57,8 +57,9 @@ export interface Source {
 export interface SourceState {
   supply?: Supply | undefined;
   rows?: RowSupplies | undefined;
-  /** The targets that have never had all data so far, and since when there is none. */
+  /** The targets that have not caught up yet. */
   behind?: Set<number | undefined>;
+  /** When the last target caught up. */
   caughtUpAt?: number;
 }
 
