@@ -36,7 +36,7 @@ export interface ClientTableOptions {
   readonly grid: Grid;
   readonly definitions: ReadonlyMap<
     string,
-    Partial<Pick<AgentDefinition, "fromClients" | "protocol">>
+    Partial<Pick<AgentDefinition, "fromClients" | "protocol" | "requests">>
   >;
   /** Says which mail was dropped, and why. */
   readonly dropped: (text: string) => void;
