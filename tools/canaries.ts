@@ -4,8 +4,8 @@
 //   deno run -A tools/canaries.ts [--seeds N] [--from SEED] [PROTOCOL ...]
 
 import { parseSeed } from "../core/random.ts";
-import { type Canary, catchCanary } from "../sim/scenarios/suite.ts";
-import { suites } from "../sim/scenarios/registry.ts";
+import { type Canary, catchCanary } from "../tests/canaries/canary.ts";
+import { canariesByProtocol } from "../tests/canaries/registry.ts";
 import { readArguments } from "./arguments.ts";
 
 /** How many seeds catch a canary, as a row. */
@@ -21,22 +21,19 @@ function countRow(canary: Canary, from: bigint, seeds: number): string {
   return `| ${canary.name} | ${caught} | ${first ?? "never"} |`;
 }
 
-const protocols = new Map(
-  suites.flatMap(({ scenario, canaries }) => canaries ? [[scenario.name, canaries]] : []),
-);
 const call = readArguments("[--seeds N] [--from SEED] [PROTOCOL ...]");
 const seeds = call.integer("seeds", 1, 1_000_000_000) ?? 2000;
 const from = parseSeed(call.value("from") ?? "1000000");
-for (const name of call.operands.length === 0 ? protocols.keys() : call.operands) {
-  const canaries = protocols.get(name);
+for (const name of call.operands.length === 0 ? canariesByProtocol.keys() : call.operands) {
+  const canaries = canariesByProtocol.get(name);
   if (canaries === undefined) {
     throw new RangeError(
-      `Cannot count ${name}, expected one of ${[...protocols.keys()].join(", ")}`,
+      `Cannot count ${name}, expected one of ${[...canariesByProtocol.keys()].join(", ")}`,
     );
   }
   console.log(`| broken rule of ${name} | caught in, of ${seeds} seeds | first caught by |`);
   console.log("| --- | --- | --- |");
-  for (const canary of await canaries()) {
+  for (const canary of canaries) {
     console.log(countRow(canary, from, seeds));
   }
 }

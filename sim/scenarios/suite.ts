@@ -3,9 +3,7 @@
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Cast } from "../stories/cast.ts";
-import { checkDeterminism } from "../runs/determinism.ts";
 import type { Subject } from "../explore/explore.ts";
-import { type Result, runScenario, type Verdict } from "../runs/run.ts";
 import type { Scenario } from "../runs/scenario.ts";
 
 /** The suite of a protocol; its name is that of the scenario. */
@@ -30,16 +28,6 @@ export interface Suite {
   readonly cast?: Cast;
   /** What `ovid explore` explores. */
   readonly subject?: Subject;
-  /** Mistakes that the simulator must catch. Only tests load them. */
-  readonly canaries?: () => Promise<readonly Canary[]>;
-}
-
-/** A mistake, and a scenario with it. */
-export interface Canary {
-  readonly name: string;
-  readonly scenario: Scenario;
-  /** The verdict that counts, where others have another reason; default: any but "fine". */
-  readonly verdict?: Verdict;
 }
 
 /** The marks of faults that had an effect, for `Scenario.sometimes`. */
@@ -60,14 +48,6 @@ export const commonFaults: readonly string[] = faultMarks(
   "duplicate",
   "reorder",
 );
-
-/** The run of a seed, if it catches the mistake. */
-export function catchCanary({ scenario, verdict }: Canary, seed: bigint): Result | undefined {
-  const run = verdict === "determinism" ? checkDeterminism : runScenario;
-  const result = run(scenario, seed, { brief: true });
-  const isCaught = verdict === undefined ? result.verdict !== "fine" : result.verdict === verdict;
-  return isCaught ? result : undefined;
-}
 
 /** The names of so many agents: `r1`, `r2` and so on. */
 export function namesOf(prefix: string, count: number): string[] {

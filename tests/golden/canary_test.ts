@@ -7,7 +7,7 @@ import { vrCast, vrCastOf } from "../../sim/scenarios/vr/cast.ts";
 import { retell } from "../../sim/stories/golden.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
 import { storyOf } from "../../sim/stories/story.ts";
-import { vrCanaries } from "../../sim/scenarios/vr/canaries.ts";
+import { vrCanaries } from "../canaries/vr.ts";
 import { names, read } from "./files.ts";
 
 /** The first story that changes with `cast`, or cannot be completed. */

@@ -3,8 +3,8 @@
 import { assertMatch } from "@std/assert";
 import { runScenario } from "../../sim/runs/run.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
-import { kvsCanaries } from "../../sim/scenarios/kvs/canaries.ts";
-import { vrCanaries } from "../../sim/scenarios/vr/canaries.ts";
+import { kvsCanaries } from "../canaries/kvs.ts";
+import { vrCanaries } from "../canaries/vr.ts";
 
 const seeds = 50;
 

@@ -3,8 +3,8 @@
 // `deno test -A tests/sim/canaries_test.ts -- --update` records the seeds anew.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { catchCanary } from "../../sim/scenarios/suite.ts";
-import { suites } from "../../sim/scenarios/registry.ts";
+import { catchCanary } from "../canaries/canary.ts";
+import { canariesByProtocol } from "../canaries/registry.ts";
 
 /** One of the seeds from 1 to this one must find each mistake. */
 const seedMax = 200;
@@ -14,8 +14,8 @@ const recorded: Record<string, number> = JSON.parse(Deno.readTextFileSync(file))
 const found: Record<string, number> = {};
 const names: string[] = [];
 
-for (const { scenario: { name: protocol }, canaries } of suites) {
-  for (const canary of await canaries?.() ?? []) {
+for (const [protocol, canaries] of canariesByProtocol) {
+  for (const canary of canaries) {
     const name = `${protocol}: ${canary.name}`;
     names.push(name);
     Deno.test(`${protocol} canary: ${canary.name} is found out within ${seedMax} seeds`, () => {

@@ -1,5 +1,5 @@
 // A scenario in a file, for `ovid sim FILE`: its store executes a put again when the request is repeated.
 
-import { kvsCanaries } from "../../sim/scenarios/kvs/canaries.ts";
+import { kvsCanaries } from "../canaries/kvs.ts";
 
 export default kvsCanaries[0]?.scenario;

@@ -28,5 +28,4 @@ export const gobby: Suite = {
     },
   },
   cases: gobbyCases,
-  canaries: async () => (await import("./canaries.ts")).gobbyCanaries,
 };

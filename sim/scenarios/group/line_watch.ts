@@ -2,8 +2,7 @@
 // often reach their limits. Every message is then measured, as a link would.
 
 import { jsonLength, type Lengths, lengths, lengthsOf } from "../../../core/data/lengths.ts";
-import type { Scenario, Stage } from "../../runs/scenario.ts";
-import type { Canary } from "../suite.ts";
+import type { Stage } from "../../runs/scenario.ts";
 
 /** The range of the size `line`: 1 for short lines. */
 export const lineSizes = [0, 1] as const;
@@ -42,15 +41,4 @@ export function watchLines({ world, sizes, violated }: Stage<"line">): void {
       );
     }
   });
-}
-
-// A group that ignores the limit for short lines. The simulator must notice that its messages do not fit.
-
-/**
- * The canary of a scenario whose replicas ignore the limit. The attr `partLength` limits messages too; here it is longer
- * than a short line, so only the lengths can.
- */
-export function longLines(scenario: Scenario): Canary {
-  const sizes = { ...scenario.sizes, part: [2000, 2000] } as const;
-  return { name: "messages that are longer than a line", scenario: { ...scenario, sizes } };
 }

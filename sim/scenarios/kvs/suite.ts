@@ -14,5 +14,4 @@ export const kvs: Suite = {
   },
   cast: kvsCast,
   subject: kvsSubject,
-  canaries: async () => (await import("./canaries.ts")).kvsCanaries,
 };

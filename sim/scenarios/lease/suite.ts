@@ -23,5 +23,4 @@ export const lease: Suite = {
   },
   cases: leaseCases,
   subject: leaseSubject,
-  canaries: async () => (await import("./canaries.ts")).leaseCanaries,
 };

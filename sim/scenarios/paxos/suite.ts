@@ -16,5 +16,4 @@ export const paxos: Suite = {
   replica: paxosMember,
   scenarioOf: (variant) => paxosScenarioOf(variant),
   subject: paxosSubject,
-  canaries: async () => (await import("./canaries.ts")).paxosCanaries,
 };

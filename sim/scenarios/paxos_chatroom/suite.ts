@@ -12,5 +12,4 @@ export const paxosChatroom: Suite = {
     sizes: { failures: 1, clients: 2, requests: 25 },
   },
   cases: paxosCases,
-  canaries: async () => (await import("./canaries.ts")).paxosChatroomCanaries,
 };

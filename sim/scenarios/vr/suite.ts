@@ -18,5 +18,4 @@ export const vr: Suite = {
   scenarioOf: (variant) => vrScenarioOf(variant),
   cast: vrCast,
   subject: vrSubject,
-  canaries: async () => (await import("./canaries.ts")).vrCanaries,
 };

@@ -1,15 +1,15 @@
 // Multi-Paxos with one broken rule at a time: the mistakes of a well-known implementation, those that the paper warns
 // of, and those that are easy to make. Each must be caught.
 
-import { bottom, compareBallots } from "../../../agents/paxos/ballot.ts";
-import { makePaxosMember, paxosMember } from "../../../agents/built_in_replicas.ts";
-import { type PaxosRules, paxosRules } from "../../../agents/paxos/rules.ts";
-import { paxosScenario, paxosScenarioOf } from "./scenario.ts";
-import { leaseCanaries } from "../group/lease_canaries.ts";
-import { longLines } from "../group/line_watch.ts";
-import { withLargeCheckpoints } from "../group/scenario.ts";
-import { sharedCanaries } from "../group/shared_canaries.ts";
-import type { Canary } from "../suite.ts";
+import { bottom, compareBallots } from "../../agents/paxos/ballot.ts";
+import { makePaxosMember, paxosMember } from "../../agents/built_in_replicas.ts";
+import { type PaxosRules, paxosRules } from "../../agents/paxos/rules.ts";
+import { paxosScenario, paxosScenarioOf } from "../../sim/scenarios/paxos/scenario.ts";
+import { leaseCanaries } from "./group_lease.ts";
+import { longLines } from "./long_lines.ts";
+import { withLargeCheckpoints } from "../../sim/scenarios/group/scenario.ts";
+import { sharedCanaries } from "./shared_entry.ts";
+import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<PaxosRules> } = {
   "a lease read without the lease": { holdsLease: () => true },

@@ -1,10 +1,10 @@
 // The key-value store, broken on purpose: one canary for each kind of mistake that the simulator claims to catch.
 
-import { kvsReplica } from "../../../agents/goovid/kvs/replica.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import type { Verdict } from "../../runs/run.ts";
-import type { Canary } from "../suite.ts";
-import { kvsScenario, kvsScenarioOf } from "./scenario.ts";
+import { kvsReplica } from "../../agents/goovid/kvs/replica.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Verdict } from "../../sim/runs/run.ts";
+import { kvsScenario, kvsScenarioOf } from "../../sim/scenarios/kvs/scenario.ts";
+import type { Canary } from "./canary.ts";
 
 type Handler = AgentDefinition["on"][string];
 
@@ -44,7 +44,6 @@ const stale = withHandler("get", (handler) => (state, message, ctx) => {
 const deaf = withHandler("put", () => () => {});
 
 const watching = withHandler("put", (handler) => (state, message, ctx) => {
-  // deno-lint-ignore ovid/virtual -- The mistake of this canary.
   (ctx as UsedContext).note("clock", { ms: performance.now() });
   return handler(state, message, ctx);
 });

@@ -1,10 +1,13 @@
 // The paxos_chatroom with one bug at a time, some of them GoOvid's. Each must be caught.
 
-import { makePaxosReplica } from "../../../agents/goovid/paxos_chatroom/replica.ts";
-import { chatroomRules } from "../../../agents/goovid/paxos_chatroom/rules.ts";
-import type { PaxosRules } from "../../../agents/paxos/rules.ts";
-import { paxosChatroomScenario, paxosChatroomScenarioOf } from "./scenario.ts";
-import type { Canary } from "../suite.ts";
+import { makePaxosReplica } from "../../agents/goovid/paxos_chatroom/replica.ts";
+import { chatroomRules } from "../../agents/goovid/paxos_chatroom/rules.ts";
+import type { PaxosRules } from "../../agents/paxos/rules.ts";
+import {
+  paxosChatroomScenario,
+  paxosChatroomScenarioOf,
+} from "../../sim/scenarios/paxos_chatroom/scenario.ts";
+import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<PaxosRules> } = {
   "a quorum counted on a set that is still being filled": { pollSize: ({ asked }) => asked.size },

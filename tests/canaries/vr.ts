@@ -1,21 +1,21 @@
 // Viewstamped Replication with one broken rule at a time: the mistakes of a well-known implementation, those that the
 // paper warns of, and those that are easy to make. Each must be caught.
 
-import { replicaAttrs } from "../../../agents/group/attrs.ts";
-import { makeVrClient, vrClient, vrClientRules } from "../../../agents/group/client.ts";
-import { builtInMachines } from "../../../agents/machines.ts";
-import { makeVrReplica, vrReplica } from "../../../agents/built_in_replicas.ts";
-import { type VrRules, vrRules } from "../../../agents/vr/rules.ts";
-import { opNumber, type ReplicaState } from "../../../agents/vr/state.ts";
-import type { ReplicaContext } from "../../../agents/vr/status.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import { lengths } from "../../../core/data/lengths.ts";
-import { leaseCanaries, mishearing } from "../group/lease_canaries.ts";
-import { longLines } from "../group/line_watch.ts";
-import { withLargeCheckpoints } from "../group/scenario.ts";
-import { sharedCanaries } from "../group/shared_canaries.ts";
-import type { Canary } from "../suite.ts";
-import { vrScenario, vrScenarioOf } from "./scenario.ts";
+import { replicaAttrs } from "../../agents/group/attrs.ts";
+import { makeVrClient, vrClient, vrClientRules } from "../../agents/group/client.ts";
+import { builtInMachines } from "../../agents/machines.ts";
+import { makeVrReplica, vrReplica } from "../../agents/built_in_replicas.ts";
+import { type VrRules, vrRules } from "../../agents/vr/rules.ts";
+import { opNumber, type ReplicaState } from "../../agents/vr/state.ts";
+import type { ReplicaContext } from "../../agents/vr/status.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { lengths } from "../../core/data/lengths.ts";
+import { leaseCanaries, mishearing } from "./group_lease.ts";
+import { longLines } from "./long_lines.ts";
+import { withLargeCheckpoints } from "../../sim/scenarios/group/scenario.ts";
+import { sharedCanaries } from "./shared_entry.ts";
+import { vrScenario, vrScenarioOf } from "../../sim/scenarios/vr/scenario.ts";
+import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<VrRules> } = {
   "a client table that forgets the request": {

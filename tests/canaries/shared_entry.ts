@@ -1,10 +1,10 @@
 // Requests with several operations, with one mistake each, for every protocol.
 
-import { type GroupRules, groupRules } from "../../../agents/group/rules.ts";
-import type { Json } from "../../../core/data/data.ts";
-import { fieldsOf } from "../../../core/data/record.ts";
-import type { Scenario } from "../../runs/scenario.ts";
-import type { Canary } from "../suite.ts";
+import { type GroupRules, groupRules } from "../../agents/group/rules.ts";
+import type { Json } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<GroupRules> } = {
   // A client that asks again is told of the first operation alone, and sends the others again.

@@ -1,15 +1,15 @@
 // Gobby with one broken rule at a time: the original's mistakes, and others that are easy to make in such a service.
 // Each must be caught.
 
-import { type GobbyRules, gobbyRules } from "../../../agents/gobby/rules.ts";
-import type { GobbyOperation } from "../../../agents/gobby/machine/operation.ts";
-import type { AnyMachine } from "../../../agents/machine/machine.ts";
-import { paxosRules } from "../../../agents/paxos/rules.ts";
-import { vrRules } from "../../../agents/vr/rules.ts";
-import type { Json } from "../../../core/data/data.ts";
-import type { GobbyParts } from "./grid.ts";
-import { gobbyScenarioOf } from "./scenario.ts";
-import type { Canary } from "../suite.ts";
+import { type GobbyRules, gobbyRules } from "../../agents/gobby/rules.ts";
+import type { GobbyOperation } from "../../agents/gobby/machine/operation.ts";
+import type { AnyMachine } from "../../agents/machine/machine.ts";
+import { paxosRules } from "../../agents/paxos/rules.ts";
+import { vrRules } from "../../agents/vr/rules.ts";
+import type { Json } from "../../core/data/data.ts";
+import type { GobbyParts } from "../../sim/scenarios/gobby/grid.ts";
+import { gobbyScenarioOf } from "../../sim/scenarios/gobby/scenario.ts";
+import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<GobbyRules> } = {
   "a deposed master that answers": { mayAnswer: () => true },

@@ -1,11 +1,11 @@
 // Leases of a replicated group with one mistake each, for every protocol: what a leader counts, what a restart keeps,
 // and what a promise prevents.
 
-import type { GroupContext, GroupState } from "../../../agents/group/step.ts";
-import { fieldsOf } from "../../../core/data/record.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import type { Scenario } from "../../runs/scenario.ts";
-import type { Canary } from "../suite.ts";
+import type { GroupContext, GroupState } from "../../agents/group/step.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Canary } from "./canary.ts";
 
 type Heard = { readonly [field: string]: unknown };
 

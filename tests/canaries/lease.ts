@@ -1,10 +1,10 @@
 // PaxosLease with one broken rule at a time: mistakes that the paper warns of, others that were described since, and
 // those that are easy to make. Each must be caught.
 
-import { makeLeaseNode } from "../../../agents/lease/node.ts";
-import { type LeaseRules, leaseRules } from "../../../agents/lease/rules.ts";
-import { leaseScenarioOf } from "./scenario.ts";
-import type { Canary } from "../suite.ts";
+import { makeLeaseNode } from "../../agents/lease/node.ts";
+import { type LeaseRules, leaseRules } from "../../agents/lease/rules.ts";
+import { leaseScenarioOf } from "../../sim/scenarios/lease/scenario.ts";
+import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<LeaseRules> } = {
   "a lease counted from its acceptance": { countedFrom: (_attempt, now) => now },
