@@ -213,7 +213,7 @@ export interface StewardedBox {
 
 /**
  * Takes one box through the changes of its grid (see core/grid/change.ts). That means loading grid files, which a box knows
- * nothing of: admin/change/stage_driver.ts does it.
+ * nothing of: ../admin/change/stage_driver.ts does it.
  *
  * @internal
  */

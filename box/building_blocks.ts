@@ -1,4 +1,4 @@
-// The names of `ovid/grid` without box/admin/. `ovid` still has many of them, and must not load the rest.
+// The names of `ovid/grid` without admin/. `ovid` still has many of them, and must not load the rest.
 
 export type {
   AgentStatus,

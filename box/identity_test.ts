@@ -15,7 +15,7 @@ import { meshLimitsDefault } from "../transport/mesh_options.ts";
 import { tls, type TlsKeys } from "../transport/tls.ts";
 import type { Transport } from "../transport/transport.ts";
 import { eventually } from "../tests/eventually.ts";
-import { certify } from "./admin/certificates.ts";
+import { certify } from "../admin/keys/certificates.ts";
 
 /** Prints whatever reaches it. */
 const diary = defineAgent({

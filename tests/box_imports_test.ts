@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { fromFileUrl, relative } from "@std/path";
 import { ROOT, runDeno } from "../tools/files.ts";
 
-const onDemand = /^(agents\/(group|vr|paxos|gobby|replicated|gateway)|client|sim|master)\//;
+const onDemand = /^(agents\/(group|vr|paxos|gobby|replicated|gateway)|client|sim|web|master)\//;
 
 /** The project's modules that are loaded before `entry` runs. */
 async function loadedWith(entry) {
@@ -26,6 +26,6 @@ Deno.test("a box loads no consensus, client or simulator before its grid asks fo
 });
 
 Deno.test("canary: what a module imports through others is noticed", async () => {
-  const loaded = await loadedWith("box/admin/restore_groups.ts");
+  const loaded = await loadedWith("admin/restore/restore_groups.ts");
   assert(loaded.filter((path) => onDemand.test(path)).includes("agents/group/transfer.ts"));
 });

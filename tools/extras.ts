@@ -15,7 +15,7 @@ const EXTRAS: Readonly<Record<string, readonly string[]>> = {
     "cli/grade/",
   ],
   "the built-in scenarios": ["sim/scenarios/"],
-  "the pages": ["sim/viewer/", "sim/diagram/svg.ts", "cli/graph/", "cli/operate/watch"],
+  "the pages": ["web/", "sim/diagram/svg.ts", "cli/graph/", "cli/operate/watch"],
   // These offer extras to users, as each mod.ts does, so to import one is to load extras.
   "the entry points": [
     "entry/legacy/deprecated.ts",
@@ -34,7 +34,7 @@ const EXTRAS: Readonly<Record<string, readonly string[]>> = {
 /** The files of the core that may load an extra with `import()`, once a grid or a command line names it. */
 const LAZY_LOADERS = [
   "box/built_ins.ts",
-  "box/admin/restore.ts",
+  "admin/restore/restore.ts",
   "cli/commands.ts",
   "cli/project/check.ts",
 ];
@@ -71,7 +71,7 @@ function partOf(path: string): string {
   const extra = extraOf(path);
   if (extra !== undefined) return `extra: ${extra}`;
   if (path.startsWith("sim/")) return "core: simulator";
-  return /^(cli|box\/admin)\//.test(path) ? "core: commands and administration" : "core: runtime";
+  return /^(cli|admin)\//.test(path) ? "core: commands and administration" : "core: runtime";
 }
 
 /** The lines of each part of the product, with comments and blank lines, and without tests. */

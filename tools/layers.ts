@@ -20,9 +20,9 @@ const LIBRARY = [
   ...SIM,
   "sim/scenarios",
   "sim/simulate",
-  "sim/viewer",
+  "web",
   "box",
-  "box/admin",
+  "admin",
   "client",
   "master",
   "master/maelstrom",
@@ -37,17 +37,17 @@ const LAYERS: Readonly<Record<string, Layer>> = {
   "agents": { below: ["core", "core/host"], rule: "may import core/ only, without its config/" },
   "transport": { below: ["core"], rule: "knows envelopes, not agents: it may import core/ only" },
   "box": { below: [...PURE, "transport"], rule: "drives the host: not sim/, nothing above" },
-  "box/admin": {
+  "admin": {
     below: [...PURE, "transport", "box", "client"],
     rule: "runs a grid: it may import box/, client/ and what is below them",
   },
   "sim": { below: [...PURE, "transport"], rule: "drives the host: not box/, nothing above" },
   "sim/scenarios": { below: SIM, rule: "may import the simulator and what is below it" },
   "sim/simulate": {
-    below: [...SIM, "box", "box/admin"],
+    below: [...SIM, "box", "admin"],
     rule: "simulates a grid file: it may import the simulator, and what loads a grid",
   },
-  "sim/viewer": { below: SIM, rule: "may import the simulator and what is below it" },
+  "web": { below: SIM, rule: "may import the simulator and what is below it" },
   // A client runs the same agent that the simulator tests, so both use the same protocol.
   "client": {
     below: [...PURE, "transport"],

@@ -49,7 +49,7 @@ const EXACT_MATH: ReadonlySet<string> = new Set(
 
 const MUTABLE: ReadonlySet<string> = new Set(["Map", "Set", "WeakMap", "WeakSet", "Array"]);
 
-const BELOW_CLI = /^(core|agents|transport|box|client|sim|master)\//;
+const BELOW_CLI = /^(core|agents|transport|box|admin|client|sim|web|master)\//;
 
 /** Files that write a command line: for a process that they start, or for a user to copy. */
 const WRITES_COMMANDS =
@@ -203,7 +203,7 @@ export default {
   rules: {
     "pure": rule((path) => /^(core|agents)\//.test(path) && !isTest(path), pure),
     "virtual": rule(
-      (path) => /^sim\/(?!viewer\/)/.test(path) && !isTest(path),
+      (path) => path.startsWith("sim/") && !isTest(path),
       (report) => sameEverywhere(UNTIMELY, report),
     ),
     "no-exit": rule((path) => !/^(cli|tests)\//.test(path) && !isTest(path), (report) => ({

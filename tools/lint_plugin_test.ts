@@ -185,5 +185,5 @@ Deno.test("no-flags: finds a flag in a message below cli/, and no style or comma
   assertEquals(lint("master/suite.ts", advice).length, 2);
   assertEquals(lint("cli/grade/grade.ts", advice), []);
   assertEquals(lint("sim/runs/repeat_command.ts", advice), []);
-  assertEquals(lint("sim/viewer/page.ts", 'const a = "--ink: 1; fill: var(--ink); a -- b";'), []);
+  assertEquals(lint("web/viewer/page.ts", 'const a = "--ink: 1; fill: var(--ink); a -- b";'), []);
 });

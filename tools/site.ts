@@ -4,7 +4,7 @@
 import { join } from "@std/path";
 import { parseCall } from "../cli/shell/command.ts";
 import { command, playProgram, type Shown } from "../cli/sim/play.ts";
-import { htmlPage } from "../sim/viewer/page.ts";
+import { htmlPage } from "../web/viewer/page.ts";
 import { ROOT } from "./files.ts";
 
 const guide = (chapter: string, title: string, hint: string, answer: string, seed = 1): Shown => {

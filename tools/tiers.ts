@@ -52,7 +52,7 @@ export function selectTests(
 }
 
 /** The folders that take longest. They start first where no times are recorded, as in CI. */
-const LONGEST = ["agents", "tests/releases", "sim", "core", "box"];
+const LONGEST = ["agents", "tests/releases", "sim", "core", "box", "admin"];
 
 /**
  * The files of each process, by its name, the longest folders first. In `test` a folder shares one process, so

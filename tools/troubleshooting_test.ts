@@ -7,7 +7,7 @@ Deno.test("docs/troubleshooting.md quotes messages that the program still has", 
   const messages = Array.from(page.matchAll(/^\| `([^`]+)`/gm), ([, message = ""]) => message);
   assert(messages.length > 20);
   const sources = (await projectFiles(ROOT)).filter((path) =>
-    /^(agents|box|cli|client|core|sim|transport)\/.*(?<!_test)\.ts$/.test(path)
+    /^(admin|agents|box|cli|client|core|sim|transport|web)\/.*(?<!_test)\.ts$/.test(path)
   );
   const code = (await Promise.all(sources.map((path) => Deno.readTextFile(join(ROOT, path)))))
     .join("\n");

@@ -2,7 +2,7 @@
 // The others are bundled from their pinned texts.
 
 import type { PinnedModule, Program } from "../../box/activity_process/protocol.ts";
-import { activitiesIn, runActivityModule } from "../../box/admin/activities.ts";
+import { activitiesIn, runActivityModule } from "../../admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import type { ActivityCode } from "../../box/devices/attempt.ts";
 import { importBundle, type ImportedModule, importFile } from "../../box/plugins/load.ts";

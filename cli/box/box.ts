@@ -11,9 +11,9 @@ import { runSandboxed, sandboxFlags } from "../grid/sandbox.ts";
 import { runGrid } from "./whole_grid.ts";
 import { dirname, fromFileUrl, join } from "@std/path";
 import { configFile, isBuilt } from "../shell/self.ts";
-import { requireModules } from "../../box/admin/activities.ts";
-import { withTokens } from "../../box/admin/gateway_tokens.ts";
-import { findOwnBox } from "../../box/admin/start.ts";
+import { requireModules } from "../../admin/activities.ts";
+import { withTokens } from "../../admin/gateway_tokens.ts";
+import { findOwnBox } from "../../admin/start/start.ts";
 import { exists } from "../../box/if_there.ts";
 import { printError } from "../shell/output.ts";
 

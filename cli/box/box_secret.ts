@@ -1,7 +1,7 @@
 // Whether a box that is started alone creates the secret of its grid, and its warning if the grid stays without one.
 
-import { findSecret } from "../../box/admin/secret.ts";
-import { watchForSecret } from "../../box/admin/secret_watch.ts";
+import { findSecret } from "../../admin/keys/secret.ts";
+import { watchForSecret } from "../../admin/keys/secret_watch.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { unlessThrown } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";

@@ -2,7 +2,7 @@
 // killed.
 
 import { drainMsMax } from "../../core/host/drain.ts";
-import type { GridNews } from "../../box/admin/change/stage_driver.ts";
+import type { GridNews } from "../../admin/change/stage_driver.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { BoxStarter } from "../../box/devices/processes.ts";

@@ -1,7 +1,7 @@
 // The processes of `ovid box GRID`, one for each box. A change of the grid adds to them, and takes some away: the boxes say
 // which ones it needs.
 
-import type { GridNews } from "../../box/admin/change/stage_driver.ts";
+import type { GridNews } from "../../admin/change/stage_driver.ts";
 import { isOnThisMachine } from "../../box/tracing.ts";
 import { readBox } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";

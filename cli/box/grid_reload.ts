@@ -2,9 +2,9 @@
 // must all run the same code. The parent of the boxes starts them all again, on their data.
 
 import { resolve } from "@std/path";
-import { requireModules } from "../../box/admin/activities.ts";
-import { versionEntered } from "../../box/admin/change/running_version.ts";
-import type { LoadedGrid } from "../../box/admin/load.ts";
+import { requireModules } from "../../admin/activities.ts";
+import { versionEntered } from "../../admin/change/running_version.ts";
+import type { LoadedGrid } from "../../admin/load.ts";
 import { FileWatch } from "../../box/file_watch.ts";
 import { findBelow } from "../../box/loader.ts";
 import { BundleError, bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";

@@ -1,11 +1,11 @@
 // Runs one box in the foreground, with its log, data folder and terminal.
 
-import { dataFolder } from "../../box/admin/folders.ts";
-import type { LoadedGrid } from "../../box/admin/load.ts";
-import { groupNews } from "../../box/admin/news.ts";
-import { versionEntered } from "../../box/admin/change/running_version.ts";
-import { drawSeed } from "../../box/admin/seed.ts";
-import { mayKnowOthers, prepareBox } from "../../box/admin/start.ts";
+import { dataFolder } from "../../admin/folders.ts";
+import type { LoadedGrid } from "../../admin/load.ts";
+import { groupNews } from "../../admin/start/news.ts";
+import { versionEntered } from "../../admin/change/running_version.ts";
+import { drawSeed } from "../../admin/seed.ts";
+import { mayKnowOthers, prepareBox } from "../../admin/start/start.ts";
 import { Box } from "../../box/box.ts";
 import type { BoxEnd, BoxLog, BoxOptions } from "../../box/box_options.ts";
 import { standardOutput } from "../../box/devices/devices.ts";

@@ -1,7 +1,7 @@
 // Reloads the plugins of a running box.
 
-import { activitiesIn, type ActivityModule, activityModules } from "../../box/admin/activities.ts";
-import type { LoadedGrid, RunnableGrid } from "../../box/admin/load.ts";
+import { activitiesIn, type ActivityModule, activityModules } from "../../admin/activities.ts";
+import type { LoadedGrid, RunnableGrid } from "../../admin/load.ts";
 import type { Box } from "../../box/box.ts";
 import type { BoxLog, Replacement } from "../../box/box_options.ts";
 import type { ActivityCode } from "../../box/devices/activities.ts";

@@ -2,7 +2,7 @@
 
 import { Pool } from "../../box/activity_process/pool.ts";
 import type { PinnedModule, Program } from "../../box/activity_process/protocol.ts";
-import type { RemoteLoader } from "../../box/admin/activities.ts";
+import type { RemoteLoader } from "../../admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { type ActivityCode, remoteCode } from "../../box/devices/attempt.ts";
 import type { PluginBundle } from "../../box/plugins/bundle.ts";

@@ -129,7 +129,7 @@ async function runServer(members: readonly BoxId[], call: Call): Promise<number>
   const bootstrap = call.has("new") || isFirstStart(folder);
   const addressOf = (member: BoxId) => addresses.get(member) ?? member;
   if (bootstrap && !exists(folder)) {
-    const { findLost } = await import("../../box/admin/lost_disk.ts");
+    const { findLost } = await import("../../admin/start/lost_disk.ts");
     const group = { grid: groupGrid(members, false), definitions: builtIns };
     const journalOf = (member: BoxId) => join(home, String(members.indexOf(member)), "journal");
     const witnesses = { transport: tcp, addressOf, journalOf };

@@ -2,11 +2,11 @@
 // of them, labels their log lines, and ends all of them when it ends.
 
 import { blue, cyan, green, magenta, yellow } from "@std/fmt/colors";
-import { hasAddedGroup, requireBegun } from "../../box/admin/first_start.ts";
-import { gridFolder, settleFolder } from "../../box/admin/folders.ts";
-import type { LoadedGrid } from "../../box/admin/load.ts";
-import { boxesStandingBy, versionEntered } from "../../box/admin/change/running_version.ts";
-import { makeSecret } from "../../box/admin/secret.ts";
+import { hasAddedGroup, requireBegun } from "../../admin/start/first_start.ts";
+import { gridFolder, settleFolder } from "../../admin/folders.ts";
+import type { LoadedGrid } from "../../admin/load.ts";
+import { boxesStandingBy, versionEntered } from "../../admin/change/running_version.ts";
+import { makeSecret } from "../../admin/keys/secret.ts";
 import { isFolder } from "../../box/if_there.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";

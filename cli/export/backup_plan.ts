@@ -1,7 +1,7 @@
 // The continuous backup that an export runs beside the boxes, and its flags.
 
 import { resolve } from "@std/path";
-import { backupMsMin } from "../../box/admin/backup.ts";
+import { backupMsMin } from "../../admin/backup/backup.ts";
 import { type Call, type Flags, UsageError } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { keepWarningOf, readDuration } from "../shell/times.ts";

@@ -23,8 +23,8 @@ import { comments, composeYaml, shellLine } from "./escape.ts";
 import { isWithin } from "./files.ts";
 import { namesByBox } from "./volumes.ts";
 import { cacheFolder } from "../../box/plugins/deno_cache.ts";
-import { fileNameOf } from "../../box/admin/folders.ts";
-import { clientDefault } from "../../box/admin/security.ts";
+import { fileNameOf } from "../../admin/folders.ts";
+import { clientDefault } from "../../admin/keys/security.ts";
 
 /**
  * The text of a compose file.

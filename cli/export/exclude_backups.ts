@@ -1,7 +1,7 @@
 // Keeps backups out of the image of a project whose .dockerignore lacks the rules for them, as those of releases do.
 
 import { join, relative, resolve } from "@std/path";
-import { realOf } from "../../box/admin/folders.ts";
+import { realOf } from "../../admin/folders.ts";
 import { exists, foldersAbove } from "../../box/if_there.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { backupOf, backupRules } from "./backup_files.ts";

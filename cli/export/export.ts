@@ -2,10 +2,10 @@
 
 import { dirname, relative, resolve } from "@std/path";
 import { strangersIn } from "../../agents/new_group.ts";
-import { activityModules, requireModules } from "../../box/admin/activities.ts";
+import { activityModules, requireModules } from "../../admin/activities.ts";
 import { type ImportGraph, importGraph } from "../../box/plugins/graph.ts";
-import { fileNameOf } from "../../box/admin/folders.ts";
-import { securityFiles } from "../../box/admin/security.ts";
+import { fileNameOf } from "../../admin/folders.ts";
+import { securityFiles } from "../../admin/keys/security.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";

@@ -44,8 +44,8 @@ import { sizesDefault } from "./volume_sizes.ts";
 import { namesByBox, type Volumes } from "./volumes.ts";
 import { isInstalled } from "../../box/plugins/project.ts";
 import { putInImage } from "./pod_files.ts";
-import { fileNameOf } from "../../box/admin/folders.ts";
-import { clientDefault, securityFiles } from "../../box/admin/security.ts";
+import { fileNameOf } from "../../admin/folders.ts";
+import { clientDefault, securityFiles } from "../../admin/keys/security.ts";
 
 /** Each box has an address of its own there, so all can have the same port. */
 const port = 5000;

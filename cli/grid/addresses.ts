@@ -1,6 +1,6 @@
 // The addresses at which a command dials boxes: their own, or those given by --at and --port-offset.
 
-import { findBox, type ReachOptions, validateAddress } from "../../box/admin/addresses.ts";
+import { findBox, type ReachOptions, validateAddress } from "../../admin/addresses.ts";
 import { readBox } from "../../core/config/address.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";

@@ -1,7 +1,7 @@
 // What commands look up about the boxes of a grid: which one a user means, and who has a terminal.
 
-import { findBox } from "../../box/admin/addresses.ts";
-import type { RunnableGrid } from "../../box/admin/load.ts";
+import { findBox } from "../../admin/addresses.ts";
+import type { RunnableGrid } from "../../admin/load.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { unknownWord, UsageError } from "../shell/command.ts";

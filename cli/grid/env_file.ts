@@ -5,7 +5,7 @@ import { exists, foldersAbove, isFolder } from "../../box/if_there.ts";
 import { decodeSavedText, SavedTextError } from "../../core/config/saved_text.ts";
 import { printable } from "../../core/text/escape.ts";
 import { decodeUtf8 } from "../../core/contract/text.ts";
-import { describeFileError } from "../../box/admin/files.ts";
+import { describeFileError } from "../../admin/files.ts";
 import { printError } from "../shell/output.ts";
 import { type ParsedEnv, parseEnv } from "./env_syntax.ts";
 import { listAsSecrets } from "../../transport/redaction.ts";

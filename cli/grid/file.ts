@@ -1,7 +1,7 @@
 // The flags of the subcommands that read a grid file.
 
-import { type GridFile, inspectGrid, type LoadGridOptions } from "../../box/admin/grid_file.ts";
-import { type LoadedGrid, loadGridWith } from "../../box/admin/load.ts";
+import { type GridFile, inspectGrid, type LoadGridOptions } from "../../admin/grid_file.ts";
+import { type LoadedGrid, loadGridWith } from "../../admin/load.ts";
 import type { LoaderOptions } from "../../box/loader.ts";
 import { printable } from "../../core/text/escape.ts";
 import type { Call, Flags } from "../shell/command.ts";
@@ -10,7 +10,7 @@ import { printError } from "../shell/output.ts";
 import { loadEnvFile } from "./env_file.ts";
 import { readSandbox } from "./sandbox.ts";
 
-export { refused } from "../../box/admin/grid_file.ts";
+export { refused } from "../../admin/grid_file.ts";
 
 export const pluginsFlag: Flags = {
   "--plugins FOLDER": "Also look for plugins in this folder",

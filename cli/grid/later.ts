@@ -2,10 +2,10 @@
 // Running boxes tell a client the same, but all boxes of that file may have left.
 
 import { latestOf, supersedes } from "../../agents/config_agent/starting.ts";
-import { gridFolder } from "../../box/admin/folders.ts";
-import { type GridFile, inspectGrid } from "../../box/admin/grid_file.ts";
-import { testimoniesIn } from "../../box/admin/change/starting_point.ts";
-import { recordsIn } from "../../box/admin/journals.ts";
+import { gridFolder } from "../../admin/folders.ts";
+import { type GridFile, inspectGrid } from "../../admin/grid_file.ts";
+import { testimoniesIn } from "../../admin/change/starting_point.ts";
+import { recordsIn } from "../../admin/offline/journals.ts";
 import {
   fingerprintOf,
   type GridVersion,

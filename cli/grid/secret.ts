@@ -1,6 +1,6 @@
 // Whether a command uses the shared secret of a grid's boxes.
 
-import { withGridSecret } from "../../box/admin/secret.ts";
+import { withGridSecret } from "../../admin/keys/secret.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { Call } from "../shell/command.ts";

@@ -1,12 +1,12 @@
 // The certificates of commands: which one they use, and which ones they warn of.
 
-import { fileNameOf } from "../../box/admin/folders.ts";
+import { fileNameOf } from "../../admin/folders.ts";
 import {
   namesWithCertificates,
   openAsClient,
   readPem,
   securityFiles,
-} from "../../box/admin/security.ts";
+} from "../../admin/keys/security.ts";
 import { exists } from "../../box/if_there.ts";
 import { collectProblems, type Problem, type Source } from "../../core/config/problem.ts";
 import { shellWord } from "../../core/config/wording.ts";

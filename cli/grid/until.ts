@@ -1,6 +1,6 @@
 // How the commands that read a backup choose its point.
 
-import type { OpenBackupOptions } from "../../box/admin/backup/open.ts";
+import type { OpenBackupOptions } from "../../admin/backup/open.ts";
 import type { Call, Flags } from "../shell/command.ts";
 import { untilStopped } from "../shell/files.ts";
 import { printError } from "../shell/output.ts";
@@ -19,8 +19,8 @@ export async function inBackup<T>(
   options: Pick<OpenBackupOptions, "until" | "wants">,
   read: (folder: string) => Promise<T>,
 ): Promise<T> {
-  const { openBackup } = await import("../../box/admin/backup/open.ts");
-  const { isContinuous } = await import("../../box/admin/backup/points.ts");
+  const { openBackup } = await import("../../admin/backup/open.ts");
+  const { isContinuous } = await import("../../admin/backup/points.ts");
   // A handler of signals would have to wait while `read` computes.
   if (options.until === undefined && !isContinuous(backup)) return await read(backup);
   return await untilStopped(async (signal) => {

@@ -1,8 +1,8 @@
 // `ovid apply`: changes a running grid.
 
 import { resolve } from "@std/path";
-import type { AppliedGrid, ApplyGridOptions, ApplyStep } from "../../box/admin/apply/options.ts";
-import type { GridPlan } from "../../box/admin/apply/plan.ts";
+import type { AppliedGrid, ApplyGridOptions, ApplyStep } from "../../admin/apply/options.ts";
+import type { GridPlan } from "../../admin/apply/plan.ts";
 import { nameVersion } from "../../core/grid/change.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { messageOf, OvidError } from "../../core/error.ts";

@@ -1,7 +1,7 @@
 // Asks a box for `ovid status --ready`. A box takes each peer without a link for down, and passes if its groups need
 // those. But a peer may only be slow to link, and a rolling deploy would then stop it too early. So the peers are asked.
 
-import type { AskStatusOptions, StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { AskStatusOptions, StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxId } from "../../core/id.ts";
 
 /** Short, since the exported probes have 5 s in all, and must pass while the peers are down. */

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxId } from "../../core/id.ts";
 import { askReadiness } from "./ask_readiness.ts";
 

@@ -1,7 +1,7 @@
 // `ovid backup`: copies the data of a running grid.
 
-import { backupGrid } from "../../box/admin/backup.ts";
-import { checkGridFile } from "../../box/admin/load.ts";
+import { backupGrid } from "../../admin/backup/backup.ts";
+import { checkGridFile } from "../../admin/load.ts";
 import { printable } from "../../core/text/escape.ts";
 import { excludeNewBackup } from "../export/exclude_backups.ts";
 import { clientFlags, readReach, withBoxesOfAt } from "../grid/addresses.ts";

@@ -1,10 +1,10 @@
 // `ovid compact`: removes deleted and overwritten text from the files of a running grid.
 
-import { addressesOf } from "../../box/admin/addresses.ts";
-import { compactBoxes } from "../../box/admin/compact.ts";
-import { checkGridFile } from "../../box/admin/load.ts";
-import { withGridSecret } from "../../box/admin/secret.ts";
-import { openAsClient } from "../../box/admin/security.ts";
+import { addressesOf } from "../../admin/addresses.ts";
+import { compactBoxes } from "../../admin/compact.ts";
+import { checkGridFile } from "../../admin/load.ts";
+import { withGridSecret } from "../../admin/keys/secret.ts";
+import { openAsClient } from "../../admin/keys/security.ts";
 import { clientFlags, readReach } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";

@@ -3,17 +3,17 @@
 
 import { tmpdir } from "node:os";
 import { join } from "@std/path";
-import { backupGrid } from "../../box/admin/backup.ts";
-import { Unavailable } from "../../box/admin/backup/box_link.ts";
-import type { CopiedStore } from "../../box/admin/backup/target.ts";
-import { inDraft } from "../../box/admin/draft.ts";
-import { type DumpedAgent, findAgent } from "../../box/admin/dump/agent.ts";
-import { dumpLines } from "../../box/admin/dump/lines.ts";
-import { placesOf } from "../../box/admin/dump/places.ts";
-import { gridFolder } from "../../box/admin/folders.ts";
-import { journalsIn } from "../../box/admin/journals.ts";
-import type { LoadedGrid } from "../../box/admin/load.ts";
-import { readBoxes } from "../../box/admin/stored_boxes.ts";
+import { backupGrid } from "../../admin/backup/backup.ts";
+import { Unavailable } from "../../admin/backup/box_link.ts";
+import type { CopiedStore } from "../../admin/backup/target.ts";
+import { inDraft } from "../../admin/draft.ts";
+import { type DumpedAgent, findAgent } from "../../admin/offline/dump/agent.ts";
+import { dumpLines } from "../../admin/offline/dump/lines.ts";
+import { placesOf } from "../../admin/offline/dump/places.ts";
+import { gridFolder } from "../../admin/folders.ts";
+import { journalsIn } from "../../admin/offline/journals.ts";
+import type { LoadedGrid } from "../../admin/load.ts";
+import { readBoxes } from "../../admin/offline/stored_boxes.ts";
 import { isFolder } from "../../box/if_there.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 import { messageOf } from "../../core/error.ts";

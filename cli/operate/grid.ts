@@ -1,8 +1,8 @@
 // `ovid grid`: prints the grid that runs, or that of a backup.
 
-import { findRunningGrid } from "../../box/admin/apply/running_grid.ts";
-import { storedGridIn } from "../../box/admin/change/stored_version.ts";
-import { checkGridFile } from "../../box/admin/load.ts";
+import { findRunningGrid } from "../../admin/apply/running_grid.ts";
+import { storedGridIn } from "../../admin/change/stored_version.ts";
+import { checkGridFile } from "../../admin/load.ts";
 import { isFolder } from "../../box/if_there.ts";
 import { nameVersion } from "../../core/grid/change.ts";
 import { clientFlags, readOpenReach } from "../grid/addresses.ts";

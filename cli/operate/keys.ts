@@ -6,9 +6,9 @@ import {
   revokeKeys,
   securityExample,
   writeKeys,
-} from "../../box/admin/keys.ts";
-import { checkGridFile } from "../../box/admin/load.ts";
-import { clientDefault } from "../../box/admin/security.ts";
+} from "../../admin/keys/keys.ts";
+import { checkGridFile } from "../../admin/load.ts";
+import { clientDefault } from "../../admin/keys/security.ts";
 import { count } from "../../core/config/wording.ts";
 import { type Right, rights } from "../../transport/identity.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";

@@ -4,9 +4,9 @@ import { join } from "@std/path";
 import { describeProblem } from "../../core/config/problem.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { parseCall } from "../shell/command.ts";
-import { readCertificate } from "../../box/admin/certificates.ts";
+import { readCertificate } from "../../admin/keys/certificates.ts";
 import { command } from "./keys.ts";
-import { clientHere, openTransport } from "../../box/admin/security.ts";
+import { clientHere, openTransport } from "../../admin/keys/security.ts";
 import { warnOfExpiry } from "../grid/security.ts";
 
 const security = { ca: "keys/ca.crt", cert: "keys/{name}.crt", key: "keys/{name}.key" };

@@ -1,7 +1,7 @@
 // What `ovid status` says about the last point of a backup.
 
 import { format as formatDuration } from "@std/fmt/duration";
-import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import { type PointAge, saveEveryMs } from "../../box/backup/last_point.ts";
 import { inSeconds } from "./pending.ts";
 

@@ -1,6 +1,6 @@
 // `ovid points`: lists the points of a continuous backup.
 
-import { listPoints } from "../../box/admin/backup/list.ts";
+import { listPoints } from "../../admin/backup/list.ts";
 import { count } from "../../core/config/wording.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";

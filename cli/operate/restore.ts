@@ -1,6 +1,6 @@
 // `ovid restore`: writes the data of a grid's boxes from a backup.
 
-import { restoreGrid } from "../../box/admin/restore.ts";
+import { restoreGrid } from "../../admin/restore/restore.ts";
 import { count } from "../../core/config/wording.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { readUntil, untilFlag } from "../grid/until.ts";

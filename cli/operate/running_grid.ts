@@ -1,7 +1,7 @@
 // How `ovid status` finds the grid that runs, which may not be that of the file, and what it says of that.
 
-import { askStatus, type StatusAnswer } from "../../box/admin/ask_status.ts";
-import { namesIn } from "../../box/admin/change/testimony.ts";
+import { askStatus, type StatusAnswer } from "../../admin/ask_status.ts";
+import { namesIn } from "../../admin/change/testimony.ts";
 import type { GridStatus } from "../../box/grid_status.ts";
 import { fingerprintOf, nameVersion } from "../../core/grid/change.ts";
 import { shellWord } from "../../core/config/wording.ts";

@@ -26,7 +26,7 @@ import { readRunningFile } from "../grid/later.ts";
 import { openClientTransport } from "../grid/security.ts";
 import { print, printError } from "../shell/output.ts";
 import { askRepeatedly } from "./send_repeated.ts";
-import type { GridFile } from "../../box/admin/grid_file.ts";
+import type { GridFile } from "../../admin/grid_file.ts";
 import { bodyFor } from "../../core/fields/message.ts";
 
 const timeoutMsDefault = 5000;

@@ -18,7 +18,7 @@ import {
   askStatus,
   type AskStatusOptions,
   type StatusAnswer,
-} from "../../box/admin/ask_status.ts";
+} from "../../admin/ask_status.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { gridFlags, readGridFile, refused } from "../grid/file.ts";
 import { nextCommand, pastable } from "../grid/next_command.ts";

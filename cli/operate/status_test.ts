@@ -4,7 +4,7 @@ import type { BoxStatus } from "../../box/status.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { BoxId } from "../../core/id.ts";
 import { asText } from "./status.ts";
-import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 
 const peer = { peer: "10.0.0.2:5000", up: true, roundTripMs: 0.25, queuedCharacters: 0 };
 

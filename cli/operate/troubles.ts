@@ -1,7 +1,7 @@
 // What is wrong with a running grid, by the statuses of its boxes. Any trouble makes `ovid status` exit with 1, and the
 // page of `ovid watch` red. warnings.ts has the lesser findings.
 
-import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxStatus } from "../../box/status.ts";
 import { quote } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";

@@ -1,7 +1,7 @@
 // What an operator should look into, though the grid serves. `ovid status` and the page of `ovid watch` share it.
 // Unlike a trouble, a warning changes the exit code only with --strict: scripts that restart boxes must go on.
 
-import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxStatus } from "../../box/status.ts";
 import { count } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";

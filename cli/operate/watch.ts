@@ -3,9 +3,9 @@
 
 import { isSame } from "../../agents/http/guard.ts";
 import type { BoxId } from "../../core/id.ts";
-import { bundleForBrowser, htmlPage, programs } from "../../sim/viewer/page.ts";
-import { homesOf } from "../../sim/viewer/trace.ts";
-import style from "../../sim/viewer/watch/watch.css" with { type: "text" };
+import { bundleForBrowser, htmlPage, programs } from "../../web/viewer/page.ts";
+import { homesOf } from "../../web/viewer/trace.ts";
+import style from "../../web/watch/watch.css" with { type: "text" };
 import { clientFlags, readAddresses, shiftedAddress } from "../grid/addresses.ts";
 import { type Command, UsageError } from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";

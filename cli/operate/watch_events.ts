@@ -2,7 +2,7 @@
 
 import { processSpace } from "../../box/tracing.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { Told } from "../../sim/viewer/live.ts";
+import type { Told } from "../../web/viewer/live.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { readTraced, traceBox } from "./trace.ts";
 import type { BoxSupervisor } from "./watch_supervisor.ts";

@@ -6,7 +6,7 @@ import type { AgentEntry } from "../../core/grid/grid.ts";
 import { pendingField } from "../../core/host/status.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
-import type { AgentHealth, Health } from "../../sim/viewer/watch/protocol.ts";
+import type { AgentHealth, Health } from "../../web/watch/protocol.ts";
 import type { Look } from "./running_grid.ts";
 import { failingIn, type LineOf } from "./pending.ts";
 import { requestsByAgent, troublesOf } from "./troubles.ts";

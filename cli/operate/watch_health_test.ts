@@ -1,12 +1,12 @@
 import { assertEquals } from "@std/assert";
-import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxStatus } from "../../box/status.ts";
 import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { partType, proxyOn } from "../../core/grid/parts.ts";
-import type { Health } from "../../sim/viewer/watch/protocol.ts";
-import { findingsOf, firstViewOf } from "../../sim/viewer/watch/verdict.ts";
+import type { Health } from "../../web/watch/protocol.ts";
+import { findingsOf, firstViewOf } from "../../web/watch/verdict.ts";
 import { asText } from "./status.ts";
 import { healthOf } from "./watch_health.ts";
 

@@ -9,12 +9,7 @@ import type { BoxId } from "../../core/id.ts";
 import { workActions } from "../../core/messages/inspection.ts";
 import { largestCounts } from "../../core/messages/list_steps.ts";
 import { parseAsk, parseOrdering, textOperators, whereOf } from "../../core/messages/list_text.ts";
-import {
-  type Answers,
-  batchSize,
-  type Outcome,
-  type Question,
-} from "../../sim/viewer/watch/protocol.ts";
+import { type Answers, batchSize, type Outcome, type Question } from "../../web/watch/protocol.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { LineOf } from "./pending.ts";

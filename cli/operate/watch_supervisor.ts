@@ -3,7 +3,7 @@
 import type { StartedBox } from "../../box/devices/processes.ts";
 import { messageOf } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { Told } from "../../sim/viewer/live.ts";
+import type { Told } from "../../web/viewer/live.ts";
 import { starterOf } from "../box/child_box.ts";
 import type { Call } from "../shell/command.ts";
 

@@ -1,7 +1,7 @@
 // The rate, errors and latency of the last minutes, for the plots of `ovid watch`. A box only counts since its start,
 // so this keeps the differences between its answers. The server keeps them, so that they outlast a reload of the page.
 
-import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import { boundsMs } from "../../box/metrics/histogram.ts";
 import type { BoxStatus } from "../../box/status.ts";
 import {
@@ -9,7 +9,7 @@ import {
   plottedMs,
   type Traffic,
   type TrafficPoint,
-} from "../../sim/viewer/watch/protocol.ts";
+} from "../../web/watch/protocol.ts";
 
 type Counts = Pick<NonNullable<BoxStatus["requests"]>[number], "agent" | "outcomes" | "latency">;
 

@@ -1,7 +1,7 @@
 // The lines of `ovid status` about agents with `boxes`. Boxes report on parts. People get one row for each agent or
 // shard, with what it says of itself, and with those of its replicas that need attention.
 
-import type { StatusAnswer } from "../../box/admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxStatus } from "../../box/status.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";

@@ -21,7 +21,7 @@ import {
   UsageError,
   warnIgnored,
 } from "../shell/command.ts";
-import type { GridFile } from "../../box/admin/grid_file.ts";
+import type { GridFile } from "../../admin/grid_file.ts";
 import { gridFlags, readGridFile } from "../grid/file.ts";
 import type { SimulationFile } from "../../sim/simulate/simulation_file.ts";
 import { sandboxFlags } from "../grid/sandbox.ts";
@@ -209,9 +209,9 @@ async function readData(
 ): Promise<{ data: DataVerdict[]; fields: FieldReport[] }> {
   const { FieldCheck } = await import("../../agents/field_check.ts");
   const { checkData } = await import("./check_data.ts");
-  const { storedGridIn } = await import("../../box/admin/change/stored_version.ts");
+  const { storedGridIn } = await import("../../admin/change/stored_version.ts");
   const { legacyAgentsIn, withLegacyRules } = await import(
-    "../../box/admin/legacy/format4_agents.ts"
+    "../../admin/legacy/format4_agents.ts"
   );
   // If the folder cannot be read, `checkData` says what is wrong with it.
   const stored = hasCopies(file.draft) ? await storedGridIn(folder).catch(() => {}) : undefined;

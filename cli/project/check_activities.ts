@@ -3,8 +3,8 @@
 
 import { noActivitiesInSandbox } from "../../box/activity_code.ts";
 import { loadEnvFile } from "../grid/env_file.ts";
-import { importActivities } from "../../box/admin/activities.ts";
-import type { GridFile } from "../../box/admin/grid_file.ts";
+import { importActivities } from "../../admin/activities.ts";
+import type { GridFile } from "../../admin/grid_file.ts";
 import { findBelow, repeatsPluginError } from "../../box/loader.ts";
 import { bundlePlugin } from "../../box/plugins/bundle.ts";
 import { declaredActivities, withOwners } from "../../core/config/check.ts";

@@ -1,8 +1,8 @@
 import { assertMatch } from "@std/assert";
 import { join } from "@std/path";
 import { z } from "zod";
-import { fileNameOf } from "../../box/admin/folders.ts";
-import { writeImages } from "../../box/admin/write_images.ts";
+import { fileNameOf } from "../../admin/folders.ts";
+import { writeImages } from "../../admin/offline/write_images.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { Workspace } from "../../tests/e2e/support.ts";

@@ -1,6 +1,6 @@
 // The warnings of `ovid check` about definitions. A box does not repeat them at each start.
 
-import type { GridFile } from "../../box/admin/grid_file.ts";
+import type { GridFile } from "../../admin/grid_file.ts";
 import { agentOptions, unknownOptionsOf } from "../../core/config/agent_options.ts";
 import { withOwners } from "../../core/config/check.ts";
 import { collectProblems, type Finding, type Problem } from "../../core/config/problem.ts";

@@ -22,7 +22,7 @@ import type { Storage } from "../../core/host/store/storage.ts";
 import { findNaN, misread } from "../../core/host/records/stored_state.ts";
 import { indexFieldsOf } from "../../core/contract/index_fields.ts";
 import { keysIn, storeError, type StoreView, tables, textOfRowKey } from "../../core/store.ts";
-import { type OnProgress, sometimes } from "../../box/admin/progress.ts";
+import { type OnProgress, sometimes } from "../../admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import type { EntityCheck } from "./check_entities.ts";
 

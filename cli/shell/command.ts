@@ -4,13 +4,13 @@ import { parseArgs } from "@std/cli/parse-args";
 import { normalize } from "@std/path";
 import { closestString, levenshteinDistance } from "@std/text";
 import { count, inColumns, quote } from "../../core/config/wording.ts";
-import type { GridErrorCode } from "../../box/admin/error.ts";
+import type { GridErrorCode } from "../../admin/error.ts";
 import { exists } from "../../box/if_there.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { parseSeed } from "../../core/random.ts";
 import { printError } from "./output.ts";
 
-export { drawSeed } from "../../box/admin/seed.ts";
+export { drawSeed } from "../../admin/seed.ts";
 
 /** The exit codes, for scripts. */
 export const exitCodes = {

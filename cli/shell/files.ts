@@ -1,7 +1,7 @@
 // Reads and writes the files that users name.
 
-import { type DraftPlace, inDraft } from "../../box/admin/draft.ts";
-import { describeFileError, readBytes, withoutSystemCalls } from "../../box/admin/files.ts";
+import { type DraftPlace, inDraft } from "../../admin/draft.ts";
+import { describeFileError, readBytes, withoutSystemCalls } from "../../admin/files.ts";
 import { ifThere } from "../../box/if_there.ts";
 import { draftOf, replaceFile } from "../../box/journal/replace_file.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";

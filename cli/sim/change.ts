@@ -1,6 +1,6 @@
 // `ovid sim NEW_GRID --apply-to GRID`: reads both grid files, and makes the rehearsal of `ovid apply GRID NEW_GRID`.
 
-import type { GridFile } from "../../box/admin/grid_file.ts";
+import type { GridFile } from "../../admin/grid_file.ts";
 import { assert } from "../../core/error.ts";
 import { oneOf } from "../../core/config/wording.ts";
 import { rehearsalOfChange, type Rehearsed } from "../../sim/change/rehearsal.ts";

@@ -1,6 +1,6 @@
 // Builds the scenario of a grid file, with the user's code under a watch.
 
-import { type GridFile, inspectGrid, refused } from "../../box/admin/grid_file.ts";
+import { type GridFile, inspectGrid, refused } from "../../admin/grid_file.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";

@@ -2,7 +2,7 @@
 
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
 import { importsForPage } from "../../box/plugins/bundled_imports.ts";
-import { bundleForBrowser, htmlPage, programs } from "../../sim/viewer/page.ts";
+import { bundleForBrowser, htmlPage, programs } from "../../web/viewer/page.ts";
 import { type Call, type Command, exitCodes, readSeed } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
 import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
@@ -11,7 +11,7 @@ import { findScenario } from "./call.ts";
 import { resolve, toFileUrl } from "@std/path";
 import { findBelow } from "../../box/loader.ts";
 import { encodeData } from "../../core/data/data.ts";
-import type { Show } from "../../sim/viewer/play.ts";
+import type { Show } from "../../web/viewer/play.ts";
 import { readScenarioFile } from "./grid_scenario.ts";
 import { print } from "../shell/output.ts";
 

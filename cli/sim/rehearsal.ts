@@ -6,7 +6,7 @@ import { checkSimulation } from "../../sim/grid/check.ts";
 import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
 import type { Upgraded } from "../../sim/runs/repeat_command.ts";
 import type { Scenario } from "../../sim/runs/scenario.ts";
-import type { GridFile } from "../../box/admin/grid_file.ts";
+import type { GridFile } from "../../admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import { watchedCode, watchedSimulation } from "../grid/watched_simulation.ts";

@@ -7,7 +7,7 @@ import { decodeData } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { caseScenarios, suites } from "../../sim/scenarios/registry.ts";
-import type { Show } from "../../sim/viewer/play.ts";
+import type { Show } from "../../web/viewer/play.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import type { Invariant } from "../../sim/grid/invariant.ts";
 import type { Model } from "../../sim/checker/model.ts";

@@ -4,7 +4,7 @@ import { join, resolve } from "@std/path";
 import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
-import type { Reported } from "../../sim/viewer/page.ts";
+import type { Reported } from "../../web/viewer/page.ts";
 import { type Call as HistoryCall, historyLines } from "../../sim/checker/history.ts";
 import { diagramSvg } from "../../sim/diagram/svg.ts";
 import { diagramEventsMaxDefault } from "../../sim/diagram/layout.ts";
@@ -461,7 +461,7 @@ async function draw(call: Call, batch: Batch, seed: bigint, changes: Changes): P
 
 /** A run that was written before. */
 async function readOther(path: string): Promise<Reported> {
-  const { readTrace } = await import("../../sim/viewer/replay.ts");
+  const { readTrace } = await import("../../web/viewer/replay.ts");
   try {
     return { trace: readTrace(decodeSavedText(await Deno.readFile(path), path)), command: path };
   } catch (error) {
@@ -483,9 +483,9 @@ async function writeReport(
   } = {},
 ): Promise<void> {
   const [{ traceRun }, { reportPage }, { momentsUntilFailure, readRun }] = await Promise.all([
-    import("../../sim/viewer/trace.ts"),
-    import("../../sim/viewer/page.ts"),
-    import("../../sim/viewer/run.ts"),
+    import("../../web/viewer/trace.ts"),
+    import("../../web/viewer/page.ts"),
+    import("../../web/viewer/run.ts"),
   ]);
   const { scenario, name, from } = batch;
   const command = repeatCommand(name, String(seed), changes, from);
@@ -529,7 +529,7 @@ async function writeTrace(
   changes: Changes,
 ): Promise<void> {
   if (path.endsWith(".jsonl")) {
-    const { traceLines, traceRun } = await import("../../sim/viewer/trace.ts");
+    const { traceLines, traceRun } = await import("../../web/viewer/trace.ts");
     return await write(path, traceLines(traceRun(scenario, seed, changes)).join(""));
   }
   const lines: string[] = [];

@@ -1,8 +1,8 @@
-// `applyGrid`: joins the change of a running grid (box/admin/apply/apply.ts) with its rehearsal, since boxes know nothing of the
+// `applyGrid`: joins the change of a running grid (admin/apply/apply.ts) with its rehearsal, since boxes know nothing of the
 // simulator. Both are only loaded by a call.
 
-import type { AppliedGrid, ApplyGridOptions } from "../../box/admin/apply/options.ts";
-import { type LoadedGrid, loadGrid } from "../../box/admin/load.ts";
+import type { AppliedGrid, ApplyGridOptions } from "../../admin/apply/options.ts";
+import { type LoadedGrid, loadGrid } from "../../admin/load.ts";
 import type { RehearseOptions } from "./rehearse.ts";
 
 /**
@@ -64,7 +64,7 @@ export async function applyLoaded(
   options: ApplyGridOptions,
   watch?: RehearseOptions["watch"],
 ): Promise<AppliedGrid> {
-  const { changeGrid, findEnds } = await import("../../box/admin/apply/apply.ts");
+  const { changeGrid, findEnds } = await import("../../admin/apply/apply.ts");
   const { origin, to } = await findEnds(given, file, options);
   const { from } = origin;
   return await changeGrid(origin, to, async (limits) => {

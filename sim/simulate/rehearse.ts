@@ -6,8 +6,8 @@ import {
   type LoadGridOptions,
   type ReadGridOptions,
   refused,
-} from "../../box/admin/grid_file.ts";
-import { sourcesOf } from "../../box/admin/load.ts";
+} from "../../admin/grid_file.ts";
+import { sourcesOf } from "../../admin/load.ts";
 import { definitionsOf, type Loaded } from "../../box/loader.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { type ChangeRehearsal, rehearsalOfChange, type Rehearsed } from "../change/rehearsal.ts";

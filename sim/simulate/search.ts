@@ -1,8 +1,8 @@
 // The work of `simulate`: loads a grid, runs its seeds, and turns the first failure into an error.
 
 import { fromFileUrl, relative } from "@std/path";
-import { inspectGrid } from "../../box/admin/grid_file.ts";
-import { sourcesOf } from "../../box/admin/load.ts";
+import { inspectGrid } from "../../admin/grid_file.ts";
+import { sourcesOf } from "../../admin/load.ts";
 import { definitionsOf } from "../../box/loader.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { plural, show } from "../../core/config/wording.ts";

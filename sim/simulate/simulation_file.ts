@@ -1,7 +1,7 @@
 // Validates the "simulation" of a grid file, and loads the modules that it names.
 
 import { basename, resolve } from "@std/path";
-import { type GridFile, refused } from "../../box/admin/grid_file.ts";
+import { type GridFile, refused } from "../../admin/grid_file.ts";
 import { findBelow, repeatsPluginError } from "../../box/loader.ts";
 import { importDefault, type LoadOptions } from "../../box/plugins/load.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";

@@ -7,9 +7,9 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { listPoints } from "../../box/admin/backup/list.ts";
-import { isContinuous } from "../../box/admin/backup/points.ts";
-import { gridFolder } from "../../box/admin/folders.ts";
+import { listPoints } from "../../admin/backup/list.ts";
+import { isContinuous } from "../../admin/backup/points.ts";
+import { gridFolder } from "../../admin/folders.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { seededRandom } from "../../core/random.ts";
 import { ovidCommand } from "../e2e/support.ts";

@@ -4,7 +4,7 @@
 // `deno run -A tests/bench/metrics.ts [PAIRS]`
 
 import { z } from "zod";
-import { startBox } from "../../box/admin/start.ts";
+import { startBox } from "../../admin/start/start.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { freePorts, Workspace } from "../e2e/support.ts";
 import { median, quantile, round } from "./support.ts";

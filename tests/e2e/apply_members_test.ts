@@ -1,7 +1,7 @@
 // `ovid apply` gives a replicated agent and Gobby other boxes, on real boxes.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { dataFolder, gridFolder } from "../../box/admin/folders.ts";
+import { dataFolder, gridFolder } from "../../admin/folders.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import type { BoxId } from "../../core/id.ts";
 import { connectToGobby } from "./apply_gobby.ts";

@@ -1,7 +1,7 @@
 // An agent moves with its data between real boxes, while clients count.
 
 import { assertEquals } from "@std/assert";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import type { BoxId } from "../../core/id.ts";
 import { eventually } from "../eventually.ts";
 import { counterType as type, runTrial, Site } from "./apply_support.ts";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { join } from "@std/path";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { AgentClient, GobbyClient, GroupClient } from "../../client/mod.ts";
 import { eventually } from "../eventually.ts";
 import { assertOutcome, counterType, deadlineMs, siteTest } from "./apply_support.ts";

@@ -2,7 +2,7 @@
 // acknowledged is lost, and that nothing counts twice. The tests and the benchmark of `ovid apply` share it.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { ifThere } from "../../box/if_there.ts";
 import type { BoxId } from "../../core/id.ts";
 import { AgentClient } from "../../client/agent_client.ts";

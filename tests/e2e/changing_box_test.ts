@@ -4,7 +4,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { loadGrid } from "ovid/grid";
-import { shareFolder } from "../../box/admin/shared_folder.ts";
+import { shareFolder } from "../../admin/shared_folder.ts";
 import { natsForTests } from "../rigs/nats_server.ts";
 import { Proposer } from "../rigs/proposer.ts";
 import { eventually } from "../eventually.ts";

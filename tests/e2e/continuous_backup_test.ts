@@ -1,10 +1,10 @@
 // `ovid backup --every` on real boxes, through their restarts and its own.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { listPoints } from "../../box/admin/backup/list.ts";
-import { chainsIn, pathOf } from "../../box/admin/backup/pieces.ts";
-import { isContinuous, pointsOf } from "../../box/admin/backup/points.ts";
-import { gridFolder } from "../../box/admin/folders.ts";
+import { listPoints } from "../../admin/backup/list.ts";
+import { chainsIn, pathOf } from "../../admin/backup/pieces.ts";
+import { isContinuous, pointsOf } from "../../admin/backup/points.ts";
+import { gridFolder } from "../../admin/folders.ts";
 import { seededRandom } from "../../core/random.ts";
 import { eventually } from "../eventually.ts";
 import { freePorts, type Running } from "./support.ts";

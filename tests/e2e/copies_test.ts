@@ -1,7 +1,7 @@
 // An agent whose shards have `copies`, on real boxes: `ovid apply` moves few replicas, and all commands follow.
 
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { assertOutcome, counterType, deadlineMs, runTrial, siteTest } from "./apply_support.ts";
 

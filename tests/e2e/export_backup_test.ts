@@ -1,9 +1,9 @@
 // The backup of each export, and the commands with which docs/production.md ships and restores it.
 
 import { assert, assertEquals } from "@std/assert";
-import { chainsIn } from "../../box/admin/backup/pieces.ts";
-import { pointsOf } from "../../box/admin/backup/points.ts";
-import { fileNameOf } from "../../box/admin/folders.ts";
+import { chainsIn } from "../../admin/backup/pieces.ts";
+import { pointsOf } from "../../admin/backup/points.ts";
+import { fileNameOf } from "../../admin/folders.ts";
 import { ifThere } from "../../box/if_there.ts";
 import { eventually } from "../eventually.ts";
 import { findProgram } from "../rigs/programs.ts";

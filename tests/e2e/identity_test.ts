@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { exists } from "../../box/if_there.ts";
 import { applyGrid } from "../../box/mod.ts";
 import { AgentClient } from "../../client/agent_client.ts";

@@ -1,7 +1,7 @@
 // The data of an agent that was taken out of the grid file by hand, while its box goes on writing snapshots.
 
 import { assert, assertStringIncludes } from "@std/assert";
-import { gridFolder } from "../../box/admin/folders.ts";
+import { gridFolder } from "../../admin/folders.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { eventually } from "../eventually.ts";
 import { forEach, Tabs } from "./tabs.ts";

@@ -8,7 +8,7 @@ import { scope } from "arktype";
 import * as v from "valibot";
 import { z } from "zod";
 import { gateway } from "../../agents/gateway/gateway.ts";
-import { loadGrid } from "../../box/admin/load.ts";
+import { loadGrid } from "../../admin/load.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import type { Schema } from "../../core/schemas/schema.ts";
 import bank from "../../examples/shop/stand_in.ts";

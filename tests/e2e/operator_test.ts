@@ -4,9 +4,9 @@ import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/
 import { join } from "@std/path";
 import { Box } from "../../box/box.ts";
 import { openJournal } from "../../box/journal/journal.ts";
-import { beginReplicas, requireBegun } from "../../box/admin/first_start.ts";
+import { beginReplicas, requireBegun } from "../../admin/start/first_start.ts";
 import { command as boxCommand } from "../../cli/box/box.ts";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { requireGrid } from "../../cli/grid/file.ts";
 import { command as restoreCommand } from "../../cli/operate/restore.ts";
 import { asText } from "../../cli/operate/status.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { onFreePorts, ovid, Running, Workspace } from "./support.ts";
 import { linuxTest, processesWith } from "../rigs/linux.ts";

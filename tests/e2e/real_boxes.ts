@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { join, resolve } from "@std/path";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { storePattern } from "../../box/store/folder.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { freePorts, ovidCommand, Running, Workspace } from "./support.ts";

@@ -1,7 +1,7 @@
 // Backup, check and restore of replicas that have more entities than fit in memory.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { gridFolder } from "../../box/admin/folders.ts";
+import { gridFolder } from "../../admin/folders.ts";
 import { eventually } from "../eventually.ts";
 import { Tabs } from "./tabs.ts";
 import { freeBoxes } from "./real_boxes.ts";

@@ -10,8 +10,8 @@ import {
 import { join, toFileUrl } from "@std/path";
 import type { Page } from "playwright-core";
 import { builtInScenarios } from "../../sim/scenarios/registry.ts";
-import { reportPage } from "../../sim/viewer/page.ts";
-import { traceRun } from "../../sim/viewer/trace.ts";
+import { reportPage } from "../../web/viewer/page.ts";
+import { traceRun } from "../../web/viewer/trace.ts";
 import { repeat } from "../rigs/long_trace.ts";
 import { assertInTime } from "../rigs/real_time.ts";
 import { browserTest as test, withPage } from "./browser.ts";

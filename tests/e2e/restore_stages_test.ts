@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
-import { findAgent } from "../../box/admin/dump/agent.ts";
-import { placesOf } from "../../box/admin/dump/places.ts";
+import { findAgent } from "../../admin/offline/dump/agent.ts";
+import { placesOf } from "../../admin/offline/dump/places.ts";
 import { a, b, c, d, e } from "../rigs/change.ts";
 import { testSeed } from "../rigs/seed.ts";
 import { type Entries, load, StoppedChange } from "../rigs/stopped_change.ts";

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import * as gatewayRoutes from "../../agents/gateway/routes.ts";
 import { routes as gobbyRoutes } from "../../agents/gobby/gateway/routes.ts";
-import { fileNameOf } from "../../box/admin/folders.ts";
+import { fileNameOf } from "../../admin/folders.ts";
 import { commands } from "../../cli/commands.ts";
 import * as httpRules from "../../core/contract/http_rules.ts";
 import * as gatewayRules from "../../core/grid/gateway.ts";

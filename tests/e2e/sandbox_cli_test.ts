@@ -2,7 +2,7 @@
 // impossible.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { eventually } from "../eventually.ts";
 import { ovid, projectPath, type Running } from "./support.ts";

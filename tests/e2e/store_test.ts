@@ -8,7 +8,7 @@ import {
   assertStringIncludes,
 } from "@std/assert";
 import { DatabaseSync } from "node:sqlite";
-import { gridFolder } from "../../box/admin/folders.ts";
+import { gridFolder } from "../../admin/folders.ts";
 import { eventually } from "../eventually.ts";
 import { projectPath, type Running } from "./support.ts";
 import { forEach, Tabs } from "./tabs.ts";

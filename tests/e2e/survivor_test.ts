@@ -2,7 +2,7 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { dataFolder } from "../../box/admin/folders.ts";
+import { dataFolder } from "../../admin/folders.ts";
 import { assertInTime } from "../rigs/real_time.ts";
 import { surviveKills } from "../soak/kills.ts";
 import { freePorts, ovid, Running, Workspace } from "./support.ts";

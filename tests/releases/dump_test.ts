@@ -3,8 +3,8 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { DatabaseSync } from "node:sqlite";
-import { gridFolder } from "../../box/admin/folders.ts";
-import { foldersIn, journalsIn } from "../../box/admin/journals.ts";
+import { gridFolder } from "../../admin/folders.ts";
+import { foldersIn, journalsIn } from "../../admin/offline/journals.ts";
 import { loadGrid } from "../../box/mod.ts";
 import { dumpOf } from "../rigs/dump.ts";
 import { slow } from "../rigs/slow.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { join } from "@std/path";
-import { legacyAgentsIn } from "../../box/admin/legacy/format4_agents.ts";
+import { legacyAgentsIn } from "../../admin/legacy/format4_agents.ts";
 import { exists } from "../../box/if_there.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { archiveNames, readArchive } from "./data_archive.ts";

@@ -5,7 +5,7 @@ import {
   certify,
   makeAuthority,
   type Validity,
-} from "../../box/admin/certificates.ts";
+} from "../../admin/keys/certificates.ts";
 import type { Identity } from "../../transport/identity.ts";
 import type { TlsKeys } from "../../transport/tls.ts";
 

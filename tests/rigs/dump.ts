@@ -1,11 +1,11 @@
 // Dumps an agent from a folder of boxes, within the test's process.
 
 import { assert } from "@std/assert";
-import { findAgent } from "../../box/admin/dump/agent.ts";
-import { dumpLines } from "../../box/admin/dump/lines.ts";
-import { placesOf } from "../../box/admin/dump/places.ts";
-import type { RunnableGrid } from "../../box/admin/load.ts";
-import { readBoxes } from "../../box/admin/stored_boxes.ts";
+import { findAgent } from "../../admin/offline/dump/agent.ts";
+import { dumpLines } from "../../admin/offline/dump/lines.ts";
+import { placesOf } from "../../admin/offline/dump/places.ts";
+import type { RunnableGrid } from "../../admin/load.ts";
+import { readBoxes } from "../../admin/offline/stored_boxes.ts";
 import { decodeData } from "../../core/data/data.ts";
 
 export interface Dumped {

@@ -1,6 +1,6 @@
 // Long runs for the pages of `ovid sim --report`.
 
-import type { Trace } from "../../sim/viewer/trace.ts";
+import type { Trace } from "../../web/viewer/trace.ts";
 
 /** A run that happens again and again, until it has so many events. */
 export function repeat({ head, calls, events }: Trace, count: number): Trace {

@@ -3,11 +3,11 @@
 
 import { assert } from "@std/assert";
 import type { Report } from "../../agents/config_agent/protocol.ts";
-import { changeAfter, planOf } from "../../box/admin/apply/plan.ts";
-import type { LoadedGrid } from "../../box/admin/load.ts";
-import { withGridSecret } from "../../box/admin/secret.ts";
-import { openTransport } from "../../box/admin/security.ts";
-import { versionOf, writtenOf } from "../../box/admin/versions.ts";
+import { changeAfter, planOf } from "../../admin/apply/plan.ts";
+import type { LoadedGrid } from "../../admin/load.ts";
+import { withGridSecret } from "../../admin/keys/secret.ts";
+import { openTransport } from "../../admin/keys/security.ts";
+import { versionOf, writtenOf } from "../../admin/versions.ts";
 import { ClientLink } from "../../client/link.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { type Change, configAgentOn, isFinished } from "../../core/grid/change.ts";

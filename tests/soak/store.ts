@@ -8,7 +8,7 @@
 import { assert } from "@std/assert";
 import { parseArgs } from "@std/cli/parse-args";
 import { join } from "@std/path";
-import { gridFolder } from "../../box/admin/folders.ts";
+import { gridFolder } from "../../admin/folders.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { olderBuild } from "../e2e/older.ts";
 import { Running } from "../e2e/support.ts";

@@ -20,8 +20,8 @@ export const runtimePaths: readonly string[] = [
   "agents/config_agent",
   "agents/reconfigurer",
   "core/config/change",
-  "box/admin/apply",
-  "box/admin/change",
+  "admin/apply",
+  "admin/change",
 ];
 
 export const pathsDefault: readonly string[] = [...protocolPaths, ...runtimePaths];
@@ -30,8 +30,8 @@ const inSim = (...names: string[]): string[] => names.map((name) => `tests/sim/$
 
 /** Real boxes, but in the test's own process, so they run the mutant. */
 const realChanges = [
-  "box/admin/apply/e2e/apply_test.ts",
-  "box/admin/change/e2e/stage_driver_test.ts",
+  "admin/apply/e2e/apply_test.ts",
+  "admin/change/e2e/stage_driver_test.ts",
 ];
 
 /**
@@ -56,8 +56,8 @@ export const testsElsewhere: { readonly [folder: string]: readonly string[] } = 
   "agents/config_agent": [...inSim("change"), ...realChanges],
   "agents/reconfigurer": inSim("members"),
   "core/config/change": [...inSim("members", "change", "move", "change_shards"), ...realChanges],
-  "box/admin/apply": realChanges,
-  "box/admin/change": realChanges,
+  "admin/apply": realChanges,
+  "admin/change": realChanges,
 };
 
 export function isIn(path: string, file: string): boolean {

@@ -15,8 +15,16 @@ const inNode20 = /^(?:String#(?:is|to)WellFormed|PromiseWithResolvers#\w+)$/;
 /** What only the disks and sockets of a box need, which Node refuses anyway. */
 const forBoxes =
   /^(?:(?:Async)?DisposableStack(?:#\w+)?|Uint8Array\w*#\w+Base64|PromiseConstructor#try)$/;
-const ofBoxes =
-  /^box\/(?:(?:admin\/)?backup\/[\w/]+|store\/\w+|admin\/(?:image_store|start|write_images)|journal\/(?:journal|reading))\.ts$/;
+const ofBoxes = [
+  "admin/backup/",
+  "admin/offline/image_store.ts",
+  "admin/offline/write_images.ts",
+  "admin/start/start.ts",
+  "box/backup/",
+  "box/journal/journal.ts",
+  "box/journal/reading.ts",
+  "box/store/",
+];
 
 export const PONYFILLS = "tools/npm/node/ponyfills.ts";
 
@@ -54,7 +62,7 @@ export class Lowering {
       const name = ts.isIdentifier(node) ? this.#newerName(node) : undefined;
       if (name === undefined || inNode20.test(name)) return;
       const file = relative(ROOT, path);
-      if (forBoxes.test(name) && ofBoxes.test(file)) return;
+      if (forBoxes.test(name) && ofBoxes.some((start) => file.startsWith(start))) return;
       // The bundler replaces static members by itself.
       if (name.includes("Constructor#") && name.replace("Constructor#", ".") in ponyfills) return;
       const { parent: access, parent: { parent: call } } = node;

@@ -14,7 +14,7 @@ import {
 } from "../../core/host/journal/journal_format.ts";
 import { ledgerStoreVersion, storeVersion } from "../../core/host/store/meta.ts";
 import { keepShared } from "../../core/data/sharing.ts";
-import { traceVersion } from "../../sim/viewer/trace.ts";
+import { traceVersion } from "../../web/viewer/trace.ts";
 import { wireVersion } from "../../transport/wire.ts";
 import { table, verbatim } from "./markdown.ts";
 

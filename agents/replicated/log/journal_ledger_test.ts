@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { fitGroups } from "../../../box/admin/restore_groups.ts";
+import { fitGroups } from "../../../admin/restore/restore_groups.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { defineAgent } from "../../../core/definitions/define.ts";
 import { checkpointOf, piecesOf } from "../../../core/host/records/image.ts";

@@ -1,8 +1,8 @@
 // Takes a service on real boxes through a seeded sequence of operations, under load and under a continuous backup, and
 // checks it after each. Then it restores points from all over the run. A seed fixes the operations, but not their timing.
 
-import { chainsIn } from "../../../box/admin/backup/pieces.ts";
-import { isContinuous, pointsOf } from "../../../box/admin/backup/points.ts";
+import { chainsIn } from "../../../admin/backup/pieces.ts";
+import { isContinuous, pointsOf } from "../../../admin/backup/points.ts";
 import { messageOf } from "../../../core/error.ts";
 import { deriveSeed, seededRandom } from "../../../core/random.ts";
 import { pause } from "../../../transport/pause.ts";

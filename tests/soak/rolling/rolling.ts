@@ -6,7 +6,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
-import { dataFolder } from "../../../box/admin/folders.ts";
+import { dataFolder } from "../../../admin/folders.ts";
 import { GobbyClient } from "../../../client/gobby.ts";
 import { parseBox } from "../../../core/config/address.ts";
 import { checkLinearizable } from "../../../sim/checker/linearizable.ts";

@@ -1,0 +1,217 @@
+// Changes a running grid from outside. All that matters is stored by the boxes (core/grid/change.ts), so this program may be
+// killed at any moment:
+//
+//   plan, survey, check the code, rehearse, confirm      nothing has changed
+//   wait for boxes, enrol disks, let new boxes stand by  the grid runs as before, and any other change may follow
+//   propose                                              the boxes agree on this change or on another one, and finish it
+//   follow                                               only watches
+
+import { dirname, resolve } from "@std/path";
+import { nameVersion, shortHash } from "../../core/grid/change.ts";
+import { hasCopies } from "../../core/config/change/placed.ts";
+import { plural } from "../../core/config/wording.ts";
+import { messageOf } from "../../core/error.ts";
+import type { BoxId } from "../../core/id.ts";
+import { addressesOf, findBox, type ReachOptions } from "../addresses.ts";
+import type { AppliedGrid, ApplyGridOptions } from "./options.ts";
+import { type GridPlan, type Planned, planOf, type Side } from "./plan.ts";
+import { ApplyRun } from "./run.ts";
+import { findRunningGrid } from "./running_grid.ts";
+import { gridError, hasCode } from "../error.ts";
+import { type LoadedGrid, loadGridWith } from "../load.ts";
+import { loadPlacedAfter } from "../placed.ts";
+import { withGridSecret } from "../keys/secret.ts";
+import { openAsClient } from "../keys/security.ts";
+import { requireShareable, shareFolder } from "../shared_folder.ts";
+import { codeOf, versionOf, writtenOf } from "../versions.ts";
+
+const rehearseMsDefault = 10_000;
+
+/** The outcome of a rehearsal. */
+export interface Rehearsed {
+  /** How many runs have passed. */
+  readonly runs: number;
+  /** What else people should know, a sentence each. */
+  readonly notices: readonly string[];
+  /** The report of the run that has failed, if one has. */
+  readonly story?: string | undefined;
+}
+
+/** Runs the change in the simulator, which this layer does not know. The `lost` boxes are down throughout. */
+export type Rehearse = (
+  options: {
+    readonly timeMsMax: number;
+    readonly lost: readonly BoxId[];
+    readonly onProgress: (done: { runs: number }) => void;
+  },
+) => Promise<Rehearsed>;
+
+const sideOf = (loaded: LoadedGrid): Side => ({ ...writtenOf(loaded), version: versionOf(loaded) });
+
+/** The grid that a change begins at, and how to reach it. */
+export interface Origin {
+  readonly from: LoadedGrid;
+  /** What messages call it. */
+  readonly name: string;
+  readonly addresses: ReachOptions["addresses"];
+}
+
+/**
+ * The two versions of a change. Where files leave the placement of shards open, these have that of the running grid.
+ *
+ * @param given The file of the version that must run; undefined for whichever does.
+ */
+export async function findEnds(
+  given: LoadedGrid | undefined,
+  file: LoadedGrid,
+  options: ApplyGridOptions,
+): Promise<{ origin: Origin; to: LoadedGrid }> {
+  const placed = async (origin: Origin, after = origin.from) => (
+    { origin, to: await loadPlacedAfter(versionOf(after).text, file) }
+  );
+  if (given === undefined) return await placed(await loadRunning(file, options));
+  const origin = { from: given, name: given.path, addresses: options.addresses };
+  if (!hasCopies(writtenOf(given).draft)) return await placed(origin);
+  // A plan needs no running box. For a change, the survey says why none answers.
+  const running = await loadRunning(given, options).then(({ from }) => from, () => given);
+  const isFrom = (each: LoadedGrid) => versionOf(running).source === versionOf(each).fingerprint;
+  if (isFrom(given)) return await placed({ ...origin, from: running });
+  return await placed(origin, isFrom(file) ? running : given);
+}
+
+/** Loads the version that the grid of the file `to` runs. */
+async function loadRunning(to: LoadedGrid, options: ApplyGridOptions): Promise<Origin> {
+  const { addresses: given = {}, addressOfNew = (box) => box } = options;
+  const { number, version, path, addresses: theirs } = await findRunningGrid(to, options);
+  const name = nameVersion(number, version.fingerprint);
+  const running = dirname(to.grid.file) === dirname(resolve(path)) ? to.types : undefined;
+  const from = await loadGridWith(path, { ...to.written?.options, text: version.text, running })
+    .catch((error) => {
+      if (!hasCode(error, "grid.invalid")) throw error;
+      const advice = "The plan needs its code, too. Delete that only after the change";
+      const found = `it runs ${name}, which this machine cannot load. ${advice}`;
+      throw gridError("grid.invalid", `${cannotApply(to)}: ${found}\n${messageOf(error)}`);
+    });
+  // A program that needs other addresses for some boxes runs among the boxes, and needs theirs.
+  const isInside = Object.entries(given).some(([box, at]) => at !== addressOfNew(box as BoxId));
+  const addresses = from.grid.boxes
+    .map((box) => [box, (isInside ? theirs[box] : undefined) ?? addressOfNew(box)]);
+  // The same command may be repeated after a box has left.
+  const boxes = [...from.grid.boxes, ...to.grid.boxes];
+  const used = Object.entries(given).filter(([box]) => findBox({ boxes }, box) !== undefined);
+  return { from, name, addresses: Object.fromEntries([...addresses, ...used]) };
+}
+
+/** Does all that `applyGrid` does. */
+export async function changeGrid(
+  { from, name, addresses: given }: Origin,
+  to: LoadedGrid,
+  rehearse: Rehearse,
+  options: ApplyGridOptions,
+): Promise<AppliedGrid> {
+  const { identity, signal, onProgress, useSecret = !from.insecure } = options;
+  signal?.throwIfAborted();
+  requireDurations(from, options);
+  const definitions = new Map([...from.definitions, ...to.definitions]);
+  const planned = planOf(sideOf(from), sideOf(to), definitions);
+  const { shown: plan } = planned;
+  const hash = shortHash(planned.to.version.fingerprint);
+  const text = plan.changes.join("; ") || "nothing differs";
+  onProgress?.({ type: "planned", plan, from: name, text });
+  requireSupported(to, plan);
+  if (options.plan) return { outcome: "planned", hash, rehearsed: 0, plan };
+  if (!options.deleteData) requireNoLoss(to, plan);
+
+  const boxes = [...new Set([...from.grid.boxes, ...to.grid.boxes])];
+  const addresses = addressesOf({ ...from, grid: { ...from.grid, boxes } }, { addresses: given });
+  const plain = await openAsClient(from.grid, identity, from.nameOption);
+  const transport = useSecret ? withGridSecret(plain, from.grid, to.grid) : plain;
+  await using run = new ApplyRun({
+    ...options,
+    planned,
+    paths: { from: name, to: to.path },
+    transport,
+    addresses,
+    codeOn: (box) => codeOf(to, box),
+  });
+  const found = await run.survey();
+  if (found.kind === "unknown") return { outcome: "unchanged", hash, rehearsed: 0, plan };
+  let rehearsed = 0;
+  if (found.kind === "before") {
+    const sharing = { from: from.path, to: to.path, boxes: from.grid.boxes, added: plan.start };
+    requireShareable(sharing);
+    await run.checkCode();
+    rehearsed = await requireRehearsal(planned, rehearse, run.silentOldBoxes, options);
+    if (await options.confirm?.(plan) === false) {
+      throw gridError("apply.declined", "The change was not confirmed. Nothing was changed");
+    }
+    signal?.throwIfAborted();
+    for (const text of shareFolder(sharing)) onProgress?.({ type: "setAside", text });
+  }
+  const version = await run.carryOut();
+  return {
+    outcome: found.kind === "after" ? "unchanged" : "applied",
+    version,
+    hash,
+    rehearsed,
+    plan,
+  };
+}
+
+function requireDurations({ nameOption }: LoadedGrid, options: ApplyGridOptions): void {
+  for (const name of ["rehearseMs", "timeoutMs"] as const) {
+    const ms = options[name] ?? 0;
+    if (typeof ms === "number" && ms >= 0) continue;
+    const cannot = `Cannot use ${ms} for ${nameOption(name)}`;
+    throw gridError("option.invalid", `${cannot}, expected a number of milliseconds`);
+  }
+}
+
+const cannotApply = ({ path }: LoadedGrid) => `Cannot apply ${JSON.stringify(path)}`;
+
+function requireSupported(to: LoadedGrid, { refusals }: GridPlan): void {
+  if (refusals.length === 0) return;
+  const lines = refusals.map(({ found, advice }) => `  ${found}. ${advice}`);
+  const first = `${cannotApply(to)} while the grid runs. Nothing was changed:`;
+  throw gridError("apply.unsupported", [first, ...lines].join("\n"));
+}
+
+function requireNoLoss(to: LoadedGrid, { deletes }: GridPlan): void {
+  if (deletes.length === 0) return;
+  const option = to.nameOption("deleteData");
+  throw gridError(
+    "apply.deletes_data",
+    `${cannotApply(to)} without ${option}: it would delete the data of ${deletes.join(", ")}`,
+  );
+}
+
+/** Returns how many runs have passed. */
+async function requireRehearsal(
+  { from, to }: Planned,
+  rehearse: Rehearse,
+  lost: readonly BoxId[],
+  { rehearseMs: timeMsMax = rehearseMsDefault, onProgress, signal }: ApplyGridOptions,
+): Promise<number> {
+  const hasSimulation = (to.draft.simulation ?? from.draft.simulation) !== undefined;
+  if (!hasSimulation || timeMsMax === 0) {
+    const why = hasSimulation ? "its time limit is 0" : 'the grid has no "simulation" section';
+    onProgress?.({ type: "rehearsed", runs: 0, text: `Nothing was rehearsed: ${why}.` });
+    return 0;
+  }
+  const text = `Rehearsing the change in the simulator, for at most ${timeMsMax / 1000} s.`;
+  onProgress?.({ type: "rehearsing", runs: 0, text });
+  const { runs, notices, story } = await rehearse({
+    timeMsMax,
+    lost,
+    onProgress: ({ runs }) =>
+      onProgress?.({ type: "rehearsing", runs, text: `Rehearsed ${plural(runs, "run")}.` }),
+  });
+  signal?.throwIfAborted();
+  if (story !== undefined) {
+    const first = "The rehearsal has failed, so nothing was changed:";
+    throw gridError("apply.rehearsal_failed", `${first}\n${story}`);
+  }
+  const passed = runs === 0 ? [] : [`The rehearsal has passed ${plural(runs, "run")} with faults.`];
+  onProgress?.({ type: "rehearsed", runs, text: [...notices, ...passed].join("\n") });
+  return runs;
+}

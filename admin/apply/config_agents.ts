@@ -1,0 +1,132 @@
+// The links over which `applyGrid` talks to the boxes of both grids, and what it has heard from each.
+
+import { configAgentProtocol, type Report } from "../../agents/config_agent/protocol.ts";
+import { ClientLink } from "../../client/link.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { configAgentOn } from "../../core/grid/change.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { validate } from "../../core/schemas/schema.ts";
+import type { Transport } from "../../transport/transport.ts";
+import type { SourceObstacles } from "../change/obstacles.ts";
+import { agreedAt } from "./survey.ts";
+
+/** How long to wait for a box's answer before asking again. */
+const askAgainMs = 1000;
+
+/** Whether a box can run the new grid: the hashes of its code for that, or why not. */
+export type Preparation =
+  /** `outdated` names the code whose files have changed since the box loaded it. */
+  | {
+    readonly code: Readonly<Record<string, unknown>>;
+    readonly outdated: readonly string[];
+    readonly obstacles: SourceObstacles;
+  }
+  /** With `isForeign`, it belongs to another grid. */
+  | { readonly problem: string; readonly isForeign: boolean };
+
+/** The boxes that one has looked for, and those of them that it must dial and cannot. */
+export type Reach = { readonly boxes: readonly string[]; readonly unreached: readonly BoxId[] };
+
+/** The link to one box and its config agent. */
+export class ConfigAgentLink {
+  readonly box: BoxId;
+  /** Why it has no report; undefined if it has one. */
+  problem: string | undefined = "it does not answer";
+  /** Why it does not let this client change the grid. */
+  refusal: string | undefined;
+  /** Whether it has reported, or could not be reached. A link that has just ended says neither. */
+  isSettled = false;
+  /** The latest one of this connection. Of an earlier connection, only one that tells of an agreed change. */
+  report: Report | undefined;
+  /** For this connection, since a box may have other files after a restart. */
+  preparation: Preparation | undefined;
+  /** Where it listens, as other boxes would dial it. Undefined until it has answered; a box from before 0.1.0 never says it. */
+  at: string | undefined;
+  reach: Reach | undefined;
+  readonly #client: AgentId = agentId(`apply-${crypto.randomUUID()}`);
+  readonly #link: ClientLink;
+  /** When each type of message was last sent without an answer so far. */
+  readonly #askedAt = new Map<string, number>();
+  #isGreeted = false;
+
+  /** @param boxes The addresses of all boxes. */
+  constructor(transport: Transport, box: BoxId, address: string, boxes: readonly string[]) {
+    this.box = box;
+    this.#link = new ClientLink({
+      transport,
+      address,
+      boxes,
+      client: this.#client,
+      hello: { steward: true },
+      random: Math.random,
+      receive: ({ message }) => this.#receive(message),
+      up: (name, { at }) => {
+        this.at = typeof at === "string" ? at : undefined;
+        this.refusal = name !== box
+          ? `${address} is box ${name}`
+          : this.at === undefined
+          ? "it runs an Ovid from before 0.1.0 (b633f0ce); upgrade it first"
+          : undefined;
+        this.#isGreeted = true;
+        this.#askedAt.clear();
+        this.askConfigAgent({ type: "ovid.inquire" });
+      },
+      down: (reason, isRefused) => {
+        if (isRefused) this.refusal = reason;
+        this.problem = reason;
+        this.isSettled = !this.#isGreeted;
+        this.#isGreeted = false;
+        this.preparation = this.reach = undefined;
+        if (this.report && !agreedAt(this.report)) this.report = undefined;
+      },
+    });
+  }
+
+  get isUp(): boolean {
+    return this.problem === undefined;
+  }
+
+  /** Sends a message to the config agent, unless it has yet to answer one of that type. */
+  askConfigAgent(message: AnyMessage): void {
+    this.#ask(configAgentOn(this.box), message);
+  }
+
+  /** The same for the box itself. */
+  askBox(message: AnyMessage): void {
+    this.#ask(agentId(this.box), message);
+  }
+
+  close(): Promise<void> {
+    return this.#link.close();
+  }
+
+  #ask(to: AgentId, message: AnyMessage): void {
+    const now = performance.now();
+    const askedAt = this.#askedAt.get(message.type) ?? -Infinity;
+    if (!this.#isGreeted || now < askedAt + askAgainMs) return;
+    this.#askedAt.set(message.type, now);
+    this.#link.send({ from: this.#client, to, message });
+  }
+
+  #receive(message: AnyMessage): void {
+    if (message.type === "ovid.preparedFor") {
+      const { problem, isForeign, code, outdated = [], obstacles = {} } = message;
+      this.preparation = typeof problem === "string"
+        ? { problem, isForeign: isForeign === true }
+        : {
+          code: fieldsOf(code),
+          outdated: outdated as string[],
+          obstacles: obstacles as SourceObstacles,
+        };
+    }
+    if (message.type === "ovid.reached") this.reach = message as AnyMessage & Reach;
+    if (message.type !== "ovid.report") return;
+    const read = validate(configAgentProtocol["ovid.report"], message);
+    if (!read.ok) return;
+    this.report = read.value.report;
+    this.problem = undefined;
+    this.isSettled = true;
+    this.#askedAt.delete("ovid.inquire");
+  }
+}

@@ -1,0 +1,106 @@
+// The files by which a backup tells its version, and shows that it is whole.
+
+import { join } from "@std/path";
+import type { OvidError } from "../../core/error.ts";
+import { exists, ifThere } from "../../box/if_there.ts";
+import { afterMarker, formatVersions } from "../../box/journal/markers.ts";
+import { replaceFile } from "../../box/journal/replace_file.ts";
+import { gridError } from "../error.ts";
+import { describeFileError } from "../files.ts";
+
+const name = "SHA256SUMS";
+
+/** The file with the version of a backup. */
+export const markerName = "FORMAT";
+
+export const markerText = (version: number): string => `ovid backup ${version}\n`;
+
+const unfinishedText = "unfinished\n";
+
+/** Makes `requireWhole` refuse a folder until `writeSums`. A backup that is killed cannot remove its folder. */
+export function markUnfinished(folder: string): void {
+  replaceFile(join(folder, name), unfinishedText);
+}
+
+/** Writes the checksums of these files, whose paths are relative to the folder. */
+export async function writeSums(folder: string, files: readonly string[]): Promise<void> {
+  const lines = await Promise.all(
+    files.map(async (file) => `${await sumOf(join(folder, file))}  ${file}\n`),
+  );
+  replaceFile(join(folder, name), lines.join(""));
+}
+
+/**
+ * Checks all files that have a checksum. A copy of the data of a stopped grid has none.
+ *
+ * @throws {OvidError} `backup.damaged` if a file is missing, or is not what the backup has written, or if the list of
+ * checksums is damaged itself.
+ * @throws {OvidError} `format.newer`
+ */
+export async function requireWhole(folder: string): Promise<void> {
+  const [marker, list] = [join(folder, markerName), join(folder, name)];
+  const [format, text] = [marker, list].map((path) => ifThere(() => Deno.readTextFileSync(path)));
+  if (format !== undefined) await requireKnown(marker, format, text);
+  if (text === undefined) return;
+  if (text === unfinishedText) {
+    const why = "its backup was interrupted, or is still running. Use another backup";
+    throw gridError("backup.damaged", `Cannot read ${JSON.stringify(folder)}: ${why}`);
+  }
+  const refuse = (path: string, problem: string): OvidError =>
+    gridError(
+      "backup.damaged",
+      `Cannot read ${JSON.stringify(path)}: ${problem}. Copy the backup again; delete ` +
+        `${
+          JSON.stringify(list)
+        } if a grid has run with these data since, or if only that list is damaged`,
+    );
+  const lines = [...text.matchAll(/([\da-f]{64}) {2}(.+)\n/gy)];
+  if (text === "" || lines.map(([line]) => line).join("") !== text) {
+    throw refuse(list, "it is damaged");
+  }
+  for (const [, sum, file = ""] of lines) {
+    const found = await sumOf(join(folder, file)).catch(describeFileError);
+    if (found === sum) continue;
+    const problem = /^[\da-f]{64}$/.test(found) ? "it is not as ovid backup wrote it" : found;
+    throw refuse(join(folder, file), problem);
+  }
+  // A list that was cut at the end of a line is well-formed.
+  const unlisted = filesOfBackup(folder).find((file) => !lines.some((line) => line[2] === file));
+  if (unlisted !== undefined) throw refuse(list, `it has no checksum of ${unlisted}`);
+}
+
+/** @param sums The list of checksums. If it has that of a known version, another text is damage, and no newer version. */
+async function requireKnown(path: string, format: string, sums = ""): Promise<void> {
+  const known = Array.from({ length: formatVersions.backup }, (_, index) => markerText(index + 1));
+  let listed: string | undefined;
+  for (const each of known) {
+    if (sums.includes(`${(await newHash()).update(each).digest("hex")}  ${markerName}\n`)) {
+      listed = each;
+    }
+  }
+  if (listed === undefined ? known.includes(format) : format === listed) return;
+  if (listed === undefined) afterMarker("backup", format, path);
+  const line = (listed ?? markerText(formatVersions.backup)).trim();
+  const advice = `Copy the backup again, or replace its text with the line "${line}"`;
+  throw gridError("backup.damaged", `Cannot read "${path}": it is damaged. ${advice}`);
+}
+
+/** The files in a folder that have the names of those in a backup. */
+function filesOfBackup(folder: string): string[] {
+  const namesIn = (path: string) =>
+    ifThere(() => Array.from(Deno.readDirSync(path), ({ name }) => name)) ?? [];
+  const copied = namesIn(folder).flatMap((box) =>
+    namesIn(join(folder, box, "journal"))
+      .filter((file) => /^(agents\.json|(journal|snapshot)-\d+|store-[\w-]+\.sqlite)$/.test(file))
+      .map((file) => `${box}/journal/${file}`)
+  );
+  return exists(join(folder, markerName)) ? [markerName, ...copied] : copied;
+}
+
+const newHash = async () => (await import("node:crypto")).createHash("sha256");
+
+async function sumOf(path: string): Promise<string> {
+  const hash = await newHash();
+  for await (const bytes of (await Deno.open(path)).readable) hash.update(bytes);
+  return hash.digest("hex");
+}

@@ -1,0 +1,377 @@
+// Brings a target up to date with a running grid, one point after another. box/backup/protocol.ts has the steps. Whatever
+// fails, it keeps what it has copied, and the next attempt goes on from there.
+
+import { isSameGrid } from "../../core/grid/grid_id.ts";
+import { concat } from "../../core/host/journal/journal_format.ts";
+import type { BoxId } from "../../core/id.ts";
+import { faultEventOf, tables } from "../../core/store.ts";
+import type { Cursor, ResultOf } from "../../box/backup/protocol.ts";
+import { loadModules } from "../../box/store/sqlite.ts";
+import { gridError } from "../error.ts";
+import { allEnded, Unavailable } from "./box_link.ts";
+import { Boxes, onlyUnavailable, type Reach } from "./boxes.ts";
+import { Donors } from "./donors.ts";
+import { disksOf, requireNotEmptied } from "./emptied.ts";
+import { checkOf, type FileCheck } from "./file_check.ts";
+import { type Lender, lostAfter, withBorrowed } from "./losses.ts";
+import { type Answers, type FoundStore, type Survey, surveyOf } from "./survey.ts";
+import type { Copied, CopiedFile, CopiedStore, Point, Target } from "./target.ts";
+
+/** How long stores are scanned before their transactions are read again. */
+const scanMs = 250;
+
+const lineFeed = 0x0a;
+
+export interface CopierOptions {
+  /** The name under which boxes keep transactions for it. */
+  readonly reader: string;
+  /** The last point that the target has. */
+  readonly after?: Point | undefined;
+  /** The last point of the backup, in any chain. The grid must be the same, and have lost no data since. */
+  readonly lastPoint?: () => Point | undefined;
+  /** The name of the only agent to copy. */
+  readonly only?: string | undefined;
+  /** How long a cut waits for the boxes that it can do without. */
+  readonly graceMs: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Is told of each part of a scan or of a file. */
+  onCopied(bytes: number): void;
+  /** Is told once of each damaged store or file. */
+  readonly onDamage?: ((text: string) => void) | undefined;
+}
+
+interface Store extends CopiedStore {
+  /** Where its scan goes on. It is `stale` if its box no longer has the transactions since its position. */
+  scan: Cursor | "ended" | "stale";
+}
+
+const isSame = (a: Omit<Copied, "id">, b: Omit<Copied, "id">): boolean =>
+  a.box === b.box && a.name === b.name;
+
+export class Copier implements AsyncDisposable {
+  readonly #boxes: Boxes;
+  readonly #target: Target;
+  readonly #options: CopierOptions;
+  readonly #donors = new Donors(() => performance.now());
+  readonly #checks = new WeakMap<CopiedFile, FileCheck | undefined>();
+  /** What `onDamage` has been told of. */
+  readonly #told = new Set<string>();
+  #files: CopiedFile[];
+  #stores: Store[];
+  #nextId: number;
+  #isResumed = false;
+
+  constructor(reach: Reach, target: Target, options: CopierOptions) {
+    const { after } = options;
+    this.#boxes = new Boxes(reach);
+    this.#target = target;
+    this.#options = options;
+    this.#files = after?.files.map((file) => ({ ...file })) ?? [];
+    this.#stores = after?.stores.map((store) => ({ ...store, scan: "ended" })) ?? [];
+    this.#nextId = after?.nextId ?? 1;
+  }
+
+  /**
+   * Copies the stores as far as they are now.
+   *
+   * @throws {Unavailable}
+   */
+  async catchUp(): Promise<Survey> {
+    while (true) {
+      this.#options.signal?.throwIfAborted();
+      const survey = this.#survey(await this.#boxes.describe());
+      if (!this.#isResumed) {
+        this.#donors.resume(survey, (found) => this.#copyOf(found) !== undefined);
+      }
+      this.#isResumed = true;
+      for (const found of survey.groups.flatMap(({ stores }) => stores)) {
+        this.#tellOfStore(found, found.damage);
+      }
+      const needed = this.#donors.choose(survey);
+      const isScanned = needed.every((found) => this.#copyOf(found)?.scan === "ended");
+      await allEnded(
+        Map.groupBy(needed, ({ box }) => box).values().map(async (own) => {
+          const until = performance.now() + scanMs;
+          for (const found of own) {
+            await this.#advance(found, { survey, needed, until }).catch((error) => {
+              const { kind, why } = onlyUnavailable(error);
+              if (kind === "damage") this.#donors.markUnreadable(found);
+              if (kind === "damage") this.#tellOfStore(found, why);
+              if (kind === "salvage") this.#tellOfStore(found, "The box salvages it");
+              throw error;
+            });
+          }
+        }),
+      );
+      if (isScanned) return survey;
+    }
+  }
+
+  /**
+   * Gives the target all data of a new point.
+   *
+   * @throws {Unavailable}
+   */
+  async copyPoint(): Promise<Point> {
+    await this.#boxes.rest(this.#options.signal);
+    const { boxes } = await this.catchUp();
+    const { time, answers } = await this.#boxes.cut(boxes.keys(), {
+      suffices: (answers) => this.#suffices(answers),
+      graceMs: this.#options.graceMs,
+    });
+    for (const [box, answer] of answers) {
+      if (answer instanceof Unavailable) this.#tellOfFile(answer);
+      else for (const why of answer.leftOut) this.#tell(`left out a file of ${box}. ${why}`);
+    }
+    const cut = this.#survey(answers);
+    const needed = this.#donors.choose(cut);
+    const stores: Store[] = [];
+    await allEnded(needed.map(async (found) => {
+      const store = this.#copyOf(found);
+      if (store?.scan !== "ended") {
+        throw new Unavailable(found.box, `its store ${found.name} is new`);
+      }
+      stores.push(store);
+      await this.#readChanges(store, found);
+    }));
+    this.#donors.confirm();
+    await allEnded(
+      cut.boxes.entries().map(([box, { files }]) =>
+        this.#copyFiles(box, files).catch((error) => {
+          this.#tellOfFile(onlyUnavailable(error));
+          throw error;
+        })
+      ),
+    );
+    this.#stores = stores;
+    return {
+      time,
+      grid: cut.grid,
+      disks: disksOf(cut, this.#options.lastPoint?.()),
+      files: this.#files.filter(({ box }) => cut.boxes.has(box as BoxId)).map((file) => ({
+        ...file,
+      })),
+      stores: stores.map(({ scan: _scan, ...store }) => store),
+      nextId: this.#nextId,
+    };
+  }
+
+  /** Tells the boxes that a point is durable. Without `everyMs`, no other follows. */
+  acknowledge({ time, stores }: Point, everyMs?: number): Promise<void> {
+    return this.#boxes.acknowledge({
+      reader: this.#options.reader,
+      positions: everyMs === undefined ? [] : stores.map(({ position }) => position),
+      point: { ageMs: Math.max(0, Date.now() - time), everyMs },
+    });
+  }
+
+  /** Lets the boxes drop the transactions that they keep for it. */
+  unsubscribe(): Promise<void> {
+    return this.#boxes.acknowledge({ reader: this.#options.reader, positions: [] });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#boxes[Symbol.asyncDispose]();
+  }
+
+  #survey<D extends ResultOf<"describe">>(answers: Answers<D>): Survey<D> {
+    const survey = surveyOf(answers, this.#options.only);
+    const last = this.#options.lastPoint?.();
+    if (last === undefined) return survey;
+    if (last.grid && survey.grid && !isSameGrid(last.grid, survey.grid)) {
+      throw gridError(
+        "folder.exists",
+        "Cannot add to this backup: it is that of another grid, or the boxes have begun again without their data. Name a new folder",
+      );
+    }
+    requireNotEmptied(survey, last);
+    return survey;
+  }
+
+  #tell(text: string, subject = text): void {
+    if (!this.#told.has(subject)) this.#options.onDamage?.(text);
+    this.#told.add(subject);
+  }
+
+  #tellOfStore({ box, name, agent = name, owner }: FoundStore, damage: string | undefined): void {
+    if (damage === undefined) return;
+    const [whose, outcome] = agent === owner
+      ? ["agent", ""]
+      : ["replica", ", so the backup reads the other replicas"];
+    const state = faultEventOf(damage) === "store.unavailable" ? "unavailable" : "damaged";
+    this.#tell(`the store of ${whose} ${agent} on ${box} is ${state}${outcome}. ${damage}`, name);
+  }
+
+  #tellOfFile({ what, why, kind }: Unavailable): void {
+    if (kind === "damage") this.#tell(`box ${what}: ${why}`);
+  }
+
+  #lendersFor({ owner, name }: FoundStore, { groups }: Survey): Lender[] {
+    return (groups.find((group) => group.name === owner)?.stores ?? []).filter((other) =>
+      other.name !== name
+    )
+      .map((other) => ({ link: this.#boxes.linkTo(other.box), store: other.name }));
+  }
+
+  #suffices(answers: Answers): boolean {
+    try {
+      return this.#donors.fit(surveyOf(answers, this.#options.only));
+    } catch (error) {
+      onlyUnavailable(error);
+      return false;
+    }
+  }
+
+  /** The copy that the transactions of a store can be applied to. */
+  #copyOf(found: FoundStore): Store | undefined {
+    return this.#stores.find((store) =>
+      isSame(store, found) && store.position.log === found.end?.log && store.scan !== "stale"
+    );
+  }
+
+  async #advance(
+    found: FoundStore,
+    { survey, needed, until }: { survey: Survey; needed: readonly FoundStore[]; until: number },
+  ): Promise<void> {
+    let store = this.#copyOf(found);
+    if (store !== undefined) await this.#readChanges(store, found);
+    else store = await this.#beginScan(found, needed);
+    // At least one slice, however long the transactions have taken.
+    for (
+      let isDue = true;
+      isDue && typeof store.scan === "object";
+      isDue = performance.now() < until
+    ) {
+      this.#tellOfStore(
+        found,
+        await this.#scan(store, store.scan, this.#lendersFor(found, survey)),
+      );
+    }
+  }
+
+  /** A store takes the id of an earlier one of its owner, so that the target can leave out the rows that it has. */
+  async #beginScan(found: FoundStore, needed: readonly FoundStore[]): Promise<Store> {
+    const { box, name, owner } = found;
+    const earlier = this.#stores.find((store) => isSame(store, found)) ??
+      this.#stores.find((store) =>
+        store.owner === owner && !needed.some((each) => isSame(store, each))
+      );
+    const id = earlier?.id ?? this.#nextId++;
+    const store: Store = { id, box, name, owner, position: { log: "", at: 0 }, scan: "stale" };
+    this.#stores = [...this.#stores.filter((each) => each !== earlier), store];
+    await this.#target.beginScan(store);
+    const { reader } = this.#options;
+    store.position = await this.#boxes.linkTo(box).call("subscribe", { store: name, reader });
+    store.scan = { table: tables[0], from: "" };
+    return store;
+  }
+
+  /** Returns the damage that the slice has met, if any. */
+  async #scan(
+    store: Store,
+    cursor: Cursor,
+    lenders: readonly Lender[],
+  ): Promise<string | undefined> {
+    const link = this.#boxes.linkTo(store.box);
+    const { base64, bytes, next, damage, moment } = await link.call("scan", {
+      store: store.name,
+      cursor,
+    });
+    const lines = new Uint8Array(bytes);
+    for (let at = 0; at < bytes;) {
+      const answer = at === 0 ? { base64 } : await link.call("scanned", { at });
+      const part = Uint8Array.fromBase64(requirePart(store, answer));
+      lines.set(part, at);
+      at += part.length;
+    }
+    await this.#writeRows(store, await withBorrowed(lines, lenders, moment));
+    if (next === undefined) await this.#target.endScan(store);
+    store.scan = next ?? "ended";
+    this.#options.onCopied(bytes);
+    return damage;
+  }
+
+  #writeRows(store: Store, lines: Uint8Array): Promise<void> {
+    store.lost = lostAfter(store.lost, lines);
+    return this.#target.writeRows(store, lines);
+  }
+
+  async #readChanges(store: Store, { end }: FoundStore): Promise<void> {
+    const [link, { reader }, { log }] = [
+      this.#boxes.linkTo(store.box),
+      this.#options,
+      store.position,
+    ];
+    // The parts of a line whose end has not come yet.
+    let begun: Uint8Array[] = [];
+    for (let at = store.position.at, to = end?.at ?? 0; at < to;) {
+      const answer = await link.call("changes", {
+        store: store.name,
+        reader,
+        from: { log, at },
+        to,
+      });
+      if (answer.base64 === undefined) store.scan = "stale";
+      const part = Uint8Array.fromBase64(requirePart(store, answer));
+      const whole = part.lastIndexOf(lineFeed) + 1;
+      if (whole > 0) {
+        await this.#writeRows(store, concat([...begun, part.subarray(0, whole)]));
+        store.position = { log, at: at + whole };
+        begun = [];
+      }
+      begun.push(part.subarray(whole));
+      at += part.length;
+    }
+  }
+
+  async #copyFiles(box: string, files: ResultOf<"hold">["files"]): Promise<void> {
+    const [link, { crc32 }] = [this.#boxes.linkTo(box), loadModules()];
+    this.#files = this.#files.filter((file) =>
+      file.box !== box || files.some(({ name }) => name === file.name)
+    );
+    await allEnded(files.map(async (found) => {
+      const file = await this.#fileFor(box, found);
+      while (file.bytes < found.bytes) {
+        this.#options.signal?.throwIfAborted();
+        const answer = await link.call("read", { file: file.name, at: file.bytes });
+        const part = Uint8Array.fromBase64(requirePart(file, answer));
+        const why = this.#checks.getOrInsertComputed(file, () => checkOf(file.name, file.bytes))
+          ?.validate(part, found.bytes - file.bytes - part.length);
+        if (why !== undefined) {
+          this.#files = this.#files.filter((each) => each !== file);
+          await link.call("reject", { file: file.name, why });
+          throw new Unavailable(box, why, "damage");
+        }
+        await this.#target.append(file, part);
+        file.bytes += part.length;
+        file.checksum = crc32(part, file.checksum);
+        this.#options.onCopied(part.length);
+      }
+    }));
+  }
+
+  /** The copy that a file begins with. That is a new one if the box has other content under the same name. */
+  async #fileFor(
+    box: string,
+    { name, bytes, tag }: ResultOf<"hold">["files"][number],
+  ): Promise<CopiedFile> {
+    const known = this.#files.find((file) => isSame(file, { box, name }));
+    if (known !== undefined && known.bytes <= bytes) {
+      const { checksum } = known.tag === tag
+        ? known
+        : await this.#boxes.linkTo(box).call("checksum", { file: name, bytes: known.bytes });
+      if (checksum === known.checksum) return Object.assign(known, { tag });
+    }
+    const file = { id: this.#nextId++, box, name, tag, bytes: 0, checksum: 0 };
+    this.#files = [...this.#files.filter((each) => each !== known), file];
+    return file;
+  }
+}
+
+function requirePart(
+  { box, name }: Copied,
+  { base64 }: { readonly base64?: string | undefined },
+): string {
+  if (base64) return base64;
+  throw new Unavailable(box, `${name} has changed faster than it was copied`);
+}

@@ -1,0 +1,218 @@
+// The files of a continuous backup. A chain is a folder with a full copy and its increments, in numbered pieces. A piece
+// that ends a point has its time in its name, and the point needs all pieces up to that one. docs/formats.md has the format.
+
+import { join } from "@std/path";
+import { promisify } from "node:util";
+import { z } from "zod";
+import { messageOf, type OvidError } from "../../core/error.ts";
+import { concat } from "../../core/host/journal/journal_format.ts";
+import { tables } from "../../core/store.ts";
+import { filePattern } from "../../box/backup/protocol.ts";
+import { ifThere } from "../../box/if_there.ts";
+import { realFiles } from "../../box/journal/files.ts";
+import { giveName, writeAll } from "../../box/journal/recovery.ts";
+import { storePattern } from "../../box/store/folder.ts";
+import { gridError } from "../error.ts";
+import { describeFileError } from "../files.ts";
+import type { Point } from "./target.ts";
+
+export interface Chain {
+  readonly name: string;
+  readonly path: string;
+  /** Those that exist, by their numbers, ascending. */
+  readonly pieces: Map<number, Piece>;
+}
+
+export interface Piece {
+  /** From 1. */
+  readonly number: number;
+  /** The time of the point that this piece ends, if any. */
+  readonly time: number | undefined;
+  /** Whether that point has lost rows. */
+  readonly isIncomplete: boolean;
+}
+
+export interface StoredPoint extends Point {
+  /** The first and last number of each range of earlier pieces that belongs to no point, since the backup was interrupted. */
+  readonly skipped: readonly (readonly [number, number])[];
+}
+
+export interface Content {
+  /** What is added to each file and store, by its id. */
+  readonly parts: readonly (readonly [id: number, bytes: Uint8Array])[];
+  readonly point?: StoredPoint | undefined;
+  /** A random name of the run that has written this piece, and that of the piece which it continues. */
+  readonly run?: string | undefined;
+  readonly previousRun?: string | undefined;
+}
+
+const stampPattern = /(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)/;
+const chainPattern = new RegExp(`^chain-${stampPattern.source}$`);
+const incomplete = "-incomplete";
+const piecePattern = new RegExp(`^(\\d{8,})(?:-(${stampPattern.source})(?:${incomplete})?)?\\.gz$`);
+
+/** Some file systems allow no colon in a name. */
+const stampOf = (time: number): string => new Date(time).toISOString().replace(/[-:]/g, "");
+
+const timeOf = (stamp: string): number => Date.parse(stamp.replace(stampPattern, "$1-$2-$3:$4:$5"));
+
+export const numbered = (number: number): string => String(number).padStart(8, "0");
+
+export function pathOf({ path }: Chain, { number, time, isIncomplete }: Piece): string {
+  const stamp = time === undefined ? "" : `-${stampOf(time)}`;
+  return join(path, `${numbered(number)}${stamp}${isIncomplete ? incomplete : ""}.gz`);
+}
+
+export const isChainName = (name: string): boolean => chainPattern.test(name);
+
+/** The time in the name of a chain. It is later than that of every earlier chain, even if the clock was set back. */
+export const startOf = ({ name }: Chain): number => timeOf(name.slice("chain-".length));
+
+export function newChain(folder: string, time: number): Chain {
+  const name = `chain-${stampOf(time)}`;
+  return { name, path: join(folder, name), pieces: new Map() };
+}
+
+/** The oldest first. */
+export function chainsIn(folder: string): Chain[] {
+  const namesIn = (path: string) => Array.from(Deno.readDirSync(path), ({ name }) => name).sort();
+  return namesIn(folder).filter(isChainName).map((name) => {
+    const path = join(folder, name);
+    const pieces = new Map<number, Piece>();
+    // A running backup may have dropped it by now.
+    for (const file of ifThere(() => namesIn(path)) ?? []) {
+      const [, digits, stamp] = piecePattern.exec(file) ?? [];
+      const [number, time] = [Number(digits), stamp === undefined ? undefined : timeOf(stamp)];
+      if (digits !== undefined) {
+        pieces.set(number, { number, time, isIncomplete: file.includes(incomplete) });
+      }
+    }
+    return { name, path, pieces };
+  });
+}
+
+/** Resolves to the size of the file, once that is durable. */
+export async function writePiece(
+  chain: Chain,
+  piece: Piece,
+  { parts, ...rest }: Content,
+): Promise<number> {
+  const lengths = parts.map(([id, { length }]) => [id, length]);
+  const head = JSON.stringify({ chain: chain.name, number: piece.number, lengths, ...rest });
+  const plain = concat([new TextEncoder().encode(`${head}\n`), ...parts.map(([, bytes]) => bytes)]);
+  const { gzip } = await import("node:zlib");
+  const bytes = new Uint8Array(await promisify(gzip)(plain, { level: 1, chunkSize: 1 << 18 }));
+  const path = pathOf(chain, piece);
+  const file = await realFiles.open(`${path}.tmp`, "new");
+  try {
+    await writeAll(file, `${path}.tmp`, bytes, 0);
+    await giveName(realFiles, chain.path, file, path);
+  } finally {
+    file.close();
+  }
+  return bytes.length;
+}
+
+function makeHeadSchema() {
+  const [text, count] = [z.string(), z.int().nonnegative()];
+  const pairs = z.array(z.tuple([count, count]));
+  const copied = (name: RegExp) =>
+    z.object({ id: count, box: text.regex(/:\d+$/), name: text.regex(name) });
+  const point = z.object({
+    time: count,
+    grid: z.object({ id: text, foundedAt: z.number(), aliases: z.array(text) }).optional(),
+    disks: z.array(z.object({ box: text, agents: z.array(text), emptyStart: text.nullish() }))
+      .optional(),
+    files: z.array(copied(filePattern).extend({ tag: text, bytes: count, checksum: count })),
+    stores: z.array(
+      copied(storePattern).extend({
+        owner: text,
+        position: z.object({ log: text, at: count }),
+        lost: z.array(z.tuple([z.enum(tables), text])).optional(),
+      }),
+    ),
+    nextId: count,
+    skipped: pairs,
+  });
+  return z.object({
+    chain: text,
+    number: count,
+    lengths: pairs,
+    point: point.optional(),
+    run: text.optional(),
+    previousRun: text.optional(),
+  });
+}
+
+let headSchema: ReturnType<typeof makeHeadSchema> | undefined;
+
+/** @throws {OvidError} `backup.damaged` */
+export async function readPiece(chain: Chain, number: number): Promise<Content> {
+  const piece = chain.pieces.get(number);
+  if (piece === undefined) throw missingPiece(chain, number);
+  const path = pathOf(chain, piece);
+  const bytes = await Deno.readFile(path).catch((error) => {
+    throw pieceError(chain, number, `Cannot read "${path}": ${describeFileError(error)}`);
+  });
+  const { gunzipSync } = await import("node:zlib");
+  try {
+    const plain = gunzipSync(bytes, { chunkSize: 1 << 18 });
+    let at = plain.indexOf(0x0a) + 1;
+    const head = (headSchema ??= makeHeadSchema()).parse(JSON.parse(plain.toString("utf8", 0, at)));
+    if (head.chain !== chain.name || head.number !== number || head.point?.time !== piece.time) {
+      throw new Error(`it has the content of piece ${numbered(head.number)} of ${head.chain}`);
+    }
+    const parts = head.lengths.map(([id, length]) =>
+      [id, plain.subarray(at, at += length)] as const
+    );
+    if (at !== plain.length) throw new Error(`it has ${plain.length} bytes, expected ${at}`);
+    return { parts, point: head.point, run: head.run, previousRun: head.previousRun };
+  } catch (error) {
+    throw pieceError(chain, number, `Cannot read "${path}": it is damaged (${messageOf(error)})`);
+  }
+}
+
+/**
+ * Like `readPiece`, for all pieces of a point in order. It also refuses a mix of pieces from two copies of a folder, in
+ * each of which a backup has gone on.
+ */
+export function pieceReader(chain: Chain): (number: number) => Promise<Content> {
+  let lastRun: string | undefined;
+  return async (number) => {
+    const expected = lastRun;
+    // After an unreadable piece, there is nothing to compare with.
+    lastRun = undefined;
+    const content = await readPiece(chain, number);
+    lastRun = content.run;
+    if (expected === undefined || content.previousRun === expected) return content;
+    const why = `its piece ${numbered(number)} continues another copy of this folder`;
+    throw pieceError(chain, number, `Cannot read "${chain.path}": ${why}`);
+  };
+}
+
+/** The numbers from 1 to `last`, without the skipped ones. */
+export function* numbersUpTo(
+  last: number,
+  skipped: StoredPoint["skipped"],
+): Generator<number, void> {
+  for (let number = 1; number <= last; number++) {
+    if (!skipped.some(([from, to]) => from <= number && number <= to)) yield number;
+  }
+}
+
+export const missingPiece = (chain: Chain, number: number): OvidError =>
+  pieceError(
+    chain,
+    number,
+    `Cannot read "${chain.path}": its piece ${numbered(number)} is missing`,
+  );
+
+function pieceError({ pieces }: Chain, number: number, message: string): OvidError {
+  const time = [...pieces.values()].findLast((each) =>
+    each.number < number && each.time !== undefined
+  )?.time;
+  const advice = time === undefined
+    ? "a point of another chain; ovid points lists them"
+    : `the last point before it, which is that of ${new Date(time).toISOString()}`;
+  return gridError("backup.damaged", `${message}. Copy that piece again, or use ${advice}`);
+}

@@ -1,0 +1,95 @@
+// Finds the points of a continuous backup.
+
+import { basename, join, resolve } from "@std/path";
+import { exists } from "../../box/if_there.ts";
+import { markerName } from "./checksums.ts";
+import { gridError, hasCode } from "../error.ts";
+import { foldersIn } from "../offline/journals.ts";
+import { type Chain, isChainName, missingPiece, readPiece, startOf } from "./pieces.ts";
+import type { Point } from "./target.ts";
+
+/** The file that a running continuous backup locks. */
+export const lockName = "lock";
+
+/** Where a point is. */
+export interface PointPlace {
+  readonly time: number;
+  readonly chain: Chain;
+  /** The number of its last piece. */
+  readonly number: number;
+}
+
+export function isContinuous(folder: string): boolean {
+  return foldersIn(folder).some((path) => isChainName(basename(path))) ||
+    [lockName, markerName].every((name) => exists(join(folder, name)));
+}
+
+/** @throws {OvidError} `restore.no_point` if the user has named a chain instead of its backup. */
+export function refuseChain(folder: string): void {
+  if (!isChainName(basename(resolve(folder)))) return;
+  const why = "it is one chain of a continuous backup. Name the folder that contains it";
+  throw gridError("restore.no_point", `Cannot use ${JSON.stringify(folder)}: ${why}`);
+}
+
+/** The oldest first. */
+export function pointsOf(chains: readonly Chain[]): PointPlace[] {
+  return chains.flatMap(pointsIn).sort((a, b) => a.time - b.time);
+}
+
+/** In the order in which they were made. */
+function pointsIn(chain: Chain): PointPlace[] {
+  return [...chain.pieces.values()].flatMap(({ number, time }) =>
+    time === undefined ? [] : { time, chain, number }
+  );
+}
+
+/** The point that was made last. If the clock was set back, earlier points have later times. */
+export function lastPointOf(chains: readonly Chain[]): PointPlace | undefined {
+  let last: PointPlace | undefined;
+  for (const chain of chains) {
+    let previous = startOf(chain);
+    for (const point of pointsIn(chain)) {
+      const isSetBack = point.time < previous;
+      // The first point of a chain may be older than the last points of the chain before it.
+      if (last === undefined || isSetBack || point.time >= last.time) last = point;
+      previous = point.time;
+    }
+  }
+  return last;
+}
+
+/** The last point whose own piece is sound. */
+export async function readLastPoint(chains: readonly Chain[]): Promise<Point | undefined> {
+  for (const { chain, number } of chains.flatMap(pointsIn).reverse()) {
+    try {
+      return (await readPiece(chain, number)).point;
+    } catch (error) {
+      if (!hasCode(error, "backup.damaged")) throw error;
+    }
+  }
+}
+
+/**
+ * The last point that is not later than `until`. Without that, the one that was made last.
+ *
+ * @throws {OvidError} `restore.no_point`, or `backup.damaged` if a missing piece may have been that point.
+ */
+export function findPoint(folder: string, chains: readonly Chain[], until = Infinity): PointPlace {
+  const last = until === Infinity ? lastPointOf(chains) : undefined;
+  if (last !== undefined) return last;
+  const points = pointsOf(chains);
+  const index = points.findLastIndex(({ time }) => time <= until);
+  const [found, next] = [points[index], points[index + 1]];
+  if (next !== undefined && found?.time !== until) {
+    const { chain, number } = next;
+    for (let each = number - 1; each > 0 && chain.pieces.get(each)?.time === undefined; each--) {
+      if (!chain.pieces.has(each)) throw missingPiece(chain, each);
+    }
+  }
+  if (found !== undefined) return found;
+  const text = (time: number) => new Date(time).toISOString();
+  const why = next === undefined
+    ? "it has no point yet, since its first full copy is not finished"
+    : `${text(until)} is before its first point, which is that of ${text(next.time)}`;
+  throw gridError("restore.no_point", `Cannot use the backup ${JSON.stringify(folder)}: ${why}`);
+}

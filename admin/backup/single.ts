@@ -1,0 +1,130 @@
+// A backup of one point.
+
+import { basename, dirname, join } from "@std/path";
+import { replicaPartOf } from "../../core/grid/parts.ts";
+import { requireInStep } from "../../core/host/store/open.ts";
+import { pause } from "../../transport/pause.ts";
+import { realFiles, syncNames } from "../../box/journal/files.ts";
+import { readData } from "../../box/journal/recovery.ts";
+import { viewStore } from "../../box/store/folder.ts";
+import { markerName, markUnfinished, writeSums } from "./checksums.ts";
+import { storeInUse } from "../offline/image_store.ts";
+import { foldersIn, journalsIn } from "../offline/journals.ts";
+import { megabytes, type OnProgress, sometimes } from "../progress.ts";
+import { Unavailable } from "./box_link.ts";
+import { onlyUnavailable, type Reach } from "./boxes.ts";
+import { Copier } from "./copier.ts";
+import { FolderTarget } from "./folder_target.ts";
+import { copyWhole } from "./legacy/whole_copy.ts";
+import { isStoreOmitted, markBackup } from "./marker.ts";
+import type { Point } from "./target.ts";
+
+/** How long it waits for the boxes by default: before it has copied anything, and afterwards. */
+const waitMsDefault = { first: 10_000, later: 60_000 };
+
+const retryMs = 200;
+
+/** How often a copy may be set back, though it gets data in between. */
+const setbacksMax = 100;
+
+export interface SingleOptions {
+  readonly only?: string | undefined;
+  readonly waitMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: OnProgress | undefined;
+}
+
+/** Copies the data of a grid to an empty folder, as of one moment. Boxes of an earlier release give no point. */
+export async function copyGrid(
+  reach: Reach,
+  folder: string,
+  options: SingleOptions = {},
+): Promise<Point | undefined> {
+  const { only, signal, onProgress } = options;
+  const tell = sometimes(onProgress);
+  let copied = 0;
+  const onCopied = (bytes: number) => {
+    copied += bytes;
+    tell(() => `copied ${megabytes(copied)}`);
+  };
+  markBackup(folder);
+  if (only === undefined) markUnfinished(folder);
+  try {
+    using target = new FolderTarget(folder);
+    const reader = crypto.randomUUID();
+    await using copier = new Copier(reach, target, {
+      reader,
+      only,
+      signal,
+      graceMs: 500,
+      onCopied,
+      onDamage: onProgress,
+    });
+    const point = await copyPatiently(copier, () => copied, options).finally(() =>
+      copier.unsubscribe()
+    );
+    target.finish(point);
+    if (only !== undefined) return point;
+    await seal(folder);
+    await copier.acknowledge(point);
+    return point;
+  } catch (error) {
+    if (!(error instanceof Unavailable) || error.kind !== "outdated") throw error;
+    for (const each of foldersIn(folder)) await Deno.remove(each, { recursive: true });
+    // The release of those boxes must be able to restore it.
+    markBackup(folder, 1);
+    await copyWhole(reach, folder, signal, onCopied);
+    await seal(folder);
+  }
+}
+
+async function copyPatiently(
+  copier: Copier,
+  copied: () => number,
+  { waitMs, signal, onProgress }: SingleOptions,
+): Promise<Point> {
+  const tell = sometimes(onProgress);
+  for (let [since, setbacks] = [performance.now(), 0];; await pause(retryMs, signal)) {
+    const before = copied();
+    const outcome = await copier.copyPoint().catch(onlyUnavailable);
+    if (!(outcome instanceof Unavailable)) return outcome;
+    if (copied() > before && ++setbacks <= setbacksMax) since = performance.now();
+    // A salvage ends by itself, but takes as long as a copy of its store.
+    if (outcome.kind === "salvage" && waitMs === undefined) since = performance.now();
+    const isBegun = copied() > 0;
+    const lasts = outcome.kind === "lasting" || outcome.kind === "refused";
+    const isHopeless = outcome.kind === "outdated" || (lasts && !isBegun && waitMs === undefined);
+    const patienceMs = waitMs ?? waitMsDefault[isBegun ? "later" : "first"];
+    if (isHopeless || performance.now() >= since + patienceMs) throw outcome;
+    tell(() => `waiting for ${outcome.what}: ${outcome.why}`);
+  }
+}
+
+/** Reads a copy as its boxes would, makes it durable, and writes its checksums. */
+async function seal(folder: string): Promise<void> {
+  const files = [markerName];
+  // The first error of each agent or group; null once one of its stores fits. A restore needs no more than that.
+  const errors = new Map<string, unknown>();
+  for (const journal of journalsIn(folder)) {
+    for (const [agent, image] of await readData(realFiles, journal)) {
+      const name = storeInUse(image);
+      if (name === undefined || isStoreOmitted(journal, agent, image)) continue;
+      const owner = replicaPartOf(agent)?.group ?? agent;
+      try {
+        using open = new DisposableStack();
+        requireInStep(image, open.adopt(viewStore(journal, name), (view) => view.close()), name);
+        errors.set(owner, null);
+      } catch (error) {
+        errors.getOrInsert(owner, error);
+      }
+    }
+    for (const name of await realFiles.list(journal)) {
+      const file = await realFiles.open(join(journal, name), "existing");
+      await file.sync().finally(() => file.close());
+      files.push(`${basename(dirname(journal))}/journal/${name}`);
+    }
+    for (const each of [journal, dirname(journal)]) await syncNames(realFiles, each);
+  }
+  for (const error of errors.values()) if (error !== null) throw error;
+  await writeSums(folder, files);
+}

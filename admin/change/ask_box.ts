@@ -1,0 +1,49 @@
+// Asks running boxes which grid they run, and whether it has the box that asks. A link between boxes could not do that:
+// only one of two boxes dials, and only boxes of the same grid link.
+
+import type { BoxId } from "../../core/id.ts";
+import type { Transport } from "../../transport/transport.ts";
+import type { AddressBook } from "../address_book.ts";
+import { type Testimony, testimonyOf } from "./testimony.ts";
+import { greet } from "../greet.ts";
+
+/** How long another box may take to answer. Mostly it answers at once, or nothing listens there. */
+const answerMsMax = 1000;
+
+/** How one box reaches the others as a client. */
+export interface Asker {
+  readonly self: BoxId;
+  readonly transport: Transport;
+  /** Undefined if the transport goes by the names of boxes. */
+  readonly book: AddressBook | undefined;
+}
+
+/** What a box says of itself when it asks. */
+export interface Question {
+  /** That of the version that it runs, or is about to. A box that runs another one sends its text. */
+  readonly fingerprint: string;
+  /** Whether it runs a grid that has the other box. One that does not link to it then asks back. */
+  readonly expects?: boolean | undefined;
+  /** Where the other box has said that it listens. */
+  readonly told?: string | undefined;
+  /** The boxes of its grid. A connection that had the port of one would keep that box from starting. */
+  readonly boxes: readonly BoxId[];
+}
+
+/** Undefined if the box does not answer. */
+export async function askBox(
+  box: BoxId,
+  { self, transport, book }: Asker,
+  { fingerprint, expects = false, told, boxes }: Question,
+): Promise<Testimony | undefined> {
+  const addressOf = book?.addressOf ?? ((each: BoxId) => each);
+  // Boxes of a release know `expects` as `isChanged`.
+  const hello = { starts: self, at: addressOf(self), fingerprint, isChanged: expects };
+  const taken = [self, ...boxes].map(addressOf);
+  for (const address of book?.candidatesFor(box, told) ?? [box]) {
+    const answer = await greet({ transport, address, boxes: taken, hello, ms: answerMsMax });
+    if (!("hello" in answer) || answer.hello.box !== box) continue;
+    book?.found(box, address);
+    return testimonyOf(box, answer.hello);
+  }
+}

@@ -1,0 +1,104 @@
+// Finds the version that a box must go on with, because its grid file would separate an agent from its data. The rule is in
+// agents/config_agent/displaced.ts. This file gathers the evidence: from the boxes that run, and from the data folders.
+
+import { join } from "@std/path";
+import {
+  type Displaced,
+  displacedBy,
+  noEvidence,
+  withData,
+} from "../../agents/config_agent/displaced.ts";
+import { displacedAtStart, evidenceOf } from "../../agents/config_agent/starting.ts";
+import { fingerprintOf, type GridVersion } from "../../core/grid/change.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { entryOfData } from "../../core/grid/parts.ts";
+import { isFolder } from "../../box/if_there.ts";
+import { realFiles } from "../../box/journal/files.ts";
+import { readData } from "../../box/journal/recovery.ts";
+import { dataFolder } from "../folders.ts";
+import type { LoadedGrid } from "../load.ts";
+import { type Testimony, versionIn } from "./testimony.ts";
+
+/** A version that runs in place of a file. */
+export interface Kept {
+  readonly version: GridVersion;
+  readonly displaced: readonly Displaced[];
+  /** Whether a running box has told of it. */
+  readonly isHeard: boolean;
+}
+
+export interface KeptOptions {
+  /** The versions that the data on this machine have run last. */
+  readonly stored: readonly GridVersion[];
+  /** Only of boxes of the same grid. */
+  readonly heard: readonly Testimony[];
+  /** The box that is about to start, and the agents that have data on its disk. */
+  readonly own?: { readonly box: BoxId; readonly agents: ReadonlySet<AgentId> } | undefined;
+  /** Whether the folders of the boxes are in the default place. */
+  readonly isAtHome: boolean;
+}
+
+/** The grid of another version, without its code; undefined if it cannot be read. */
+export function gridOfVersion(file: LoadedGrid, { text }: GridVersion): Grid | undefined {
+  const services = file.written?.draft.services;
+  return parseGrid(text, file.path, { ...services && { services } }).grid;
+}
+
+/** Undefined if the boxes may run the file. */
+export async function findKeptVersion(
+  file: LoadedGrid,
+  options: KeptOptions,
+): Promise<Kept | undefined> {
+  const { stored, heard } = options;
+  const told = heard.flatMap((each) => versionIn(each) ?? []);
+  const versions = new Map([...told, ...stored].map((each) => [each.fingerprint, each]));
+  versions.delete(fingerprintOf(file.grid));
+  for (const [fingerprint, version] of versions) {
+    const running = gridOfVersion(file, version);
+    if (running === undefined) continue;
+    const witnesses = heard.filter(({ grid }) => grid?.fingerprint === fingerprint);
+    const displaced = [
+      ...await displacedIn(file, running, witnesses, options),
+      ...witnesses.flatMap((each) => leftAt(each, file, running)),
+    ];
+    if (displaced.length > 0) return { version, displaced, isHeard: witnesses.length > 0 };
+  }
+}
+
+async function displacedIn(
+  { path, grid, definitions }: LoadedGrid,
+  running: Grid,
+  witnesses: readonly Testimony[],
+  { heard, own, isAtHome }: KeptOptions,
+): Promise<Displaced[]> {
+  const fingerprint = fingerprintOf(grid);
+  const findings = {
+    own,
+    runVersion: witnesses.map(({ box }) => box),
+    runFile: heard.filter((each) => each.grid?.fingerprint === fingerprint).map(({ box }) => box),
+  };
+  const { isInUse } = evidenceOf(findings);
+  // Mostly this spares reading the journals.
+  if (displacedBy(grid, running, definitions, { ...noEvidence, isInUse }).length === 0) return [];
+  const disks = new Map<BoxId, ReadonlySet<AgentId>>();
+  for (const box of isAtHome ? new Set([...running.boxes, ...grid.boxes]) : []) {
+    const journal = join(dataFolder(path, box), "journal");
+    if (box === own?.box || !isFolder(journal)) continue;
+    // A box reports itself what is wrong with its journal.
+    const images = await readData(realFiles, journal).catch(() => undefined);
+    if (images !== undefined) disks.set(box, new Set(images.keys()));
+  }
+  return displacedAtStart(grid, running, definitions, { ...findings, disks });
+}
+
+/** The data that a box has kept of an agent which was taken out of the file, and which the file now puts elsewhere. */
+function leftAt({ box, grid }: Testimony, file: LoadedGrid, running: Grid): Displaced[] {
+  const named = (each: Grid) =>
+    Map.groupBy(withData(each, file.definitions), ({ id }) => entryOfData(id));
+  const [before, after] = [named(running), named(file.grid)];
+  return (grid?.left ?? [])
+    .filter((name) => !before.has(name) && after.get(name)?.every((each) => each.box !== box))
+    .map((name) => ({ name, box }));
+}

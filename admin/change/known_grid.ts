@@ -1,0 +1,112 @@
+// Keeps the record of a box's grid (box/journal/grid_record.ts) up to date, as the box meets others and changes.
+
+import { type GridVersion, isFinished, type Progress } from "../../core/grid/change.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
+import { type GridId, isSameGrid, joinIds } from "../../core/grid/grid_id.ts";
+import type { BoxId } from "../../core/id.ts";
+import { type GridRecord, writeGridRecord } from "../../box/journal/grid_record.ts";
+import type { Claim } from "./testimony.ts";
+
+/** @param hasData Whether the box has data from before there were ids. */
+export function drawGridId(hasData: boolean): GridId {
+  const id = crypto.getRandomValues(new Uint8Array(6)).toHex();
+  return { id, foundedAt: hasData ? 0 : Date.now(), aliases: [] };
+}
+
+export class KnownGrid {
+  /** Called when another box has named the legacy agents. */
+  onLegacyAgents: () => void = () => {};
+  readonly #folder: string;
+  #record: GridRecord;
+  /** Undefined while the box has never run a grid. */
+  #written: string | undefined;
+  /** The boxes of the same grid that this one has been linked to since it started. */
+  readonly #linked: Set<string>;
+
+  /** @param stored What the journal `folder` has. Without that, nothing is written before {@linkcode run}. */
+  constructor(box: BoxId, folder: string, record: GridRecord, stored: GridRecord | undefined) {
+    this.#folder = folder;
+    this.#record = record;
+    this.#written = stored && JSON.stringify(stored);
+    this.#linked = new Set([box]);
+  }
+
+  get record(): GridRecord {
+    return this.#record;
+  }
+
+  get claim(): Claim {
+    const { id, foundedAt, aliases, met, number, version: { fingerprint } } = this.#record;
+    const { legacyAgents = [] } = this.#record;
+    const claim = { id, foundedAt, aliases, hasMet: met !== undefined, number, fingerprint };
+    return legacyAgents.length === 0 ? claim : { ...claim, legacyAgents };
+  }
+
+  /** Whether both boxes have been linked to all boxes of their grids, and never had the same id. */
+  isForeign(other: Claim): boolean {
+    return other.hasMet && this.#record.met !== undefined && !isSameGrid(this.#record, other);
+  }
+
+  /**
+   * Takes the id of another box of the same grid, if that is the earlier one.
+   *
+   * @param other Undefined for a box of a release without ids.
+   * @param isAhead Whether that box runs another version, which this one is about to take.
+   */
+  join(other: Claim | undefined, isAhead: boolean): void {
+    const own = this.#record;
+    const { id, foundedAt, aliases } = other === undefined ? own : joinIds(own, other);
+    const isLate = other === undefined ? own.foundedAt > 0 : id !== own.id;
+    // The other has met all of its grid, and so this box with another disk. Clocks have no say in that.
+    const hasLostDisk = other?.hasMet === true && own.met === undefined && own.foundedAt > 0 &&
+      !isSameGrid(own, other);
+    const hasOwnPast = hasLostDisk || (isAhead && isLate);
+    this.update({ id, foundedAt, aliases, ...hasOwnPast && { hasOwnPast } });
+    this.#learn(other?.legacyAgents);
+  }
+
+  /** Takes the id of the grid that a box stands by for. */
+  take({ id, foundedAt, legacyAgents }: Claim): void {
+    if (id !== this.#record.id) this.update({ id, foundedAt, aliases: [], met: undefined });
+    this.#learn(legacyAgents);
+  }
+
+  #learn(legacyAgents: Claim["legacyAgents"]): void {
+    if (legacyAgents === undefined || this.#record.legacyAgents !== undefined) return;
+    this.update({ legacyAgents });
+    this.onLegacyAgents();
+  }
+
+  /** The box runs this version now. */
+  run(number: number, version: GridVersion): void {
+    this.#written ??= "";
+    this.update({ number, version, ...this.#metIn(version) });
+  }
+
+  /** In its first change, a box records which agents have begun empty on it. Later ones arrive with their data. */
+  enterStage(progress: Progress | undefined, present: readonly AgentEntry[]): void {
+    const { emptyStart } = this.#record;
+    if (emptyStart === undefined || progress === undefined || isFinished(progress)) return;
+    const { agents = present.map(({ id }) => id) } = emptyStart;
+    this.update({ emptyStart: { ...emptyStart, agents } });
+  }
+
+  /** There is a link to a box of the same grid. */
+  linked(peer: BoxId): void {
+    this.#linked.add(peer);
+    if (this.#written !== undefined) this.update(this.#metIn(this.#record.version));
+  }
+
+  /** @throws {Error} if the disk fails. */
+  update(fields: Partial<GridRecord>): void {
+    this.#record = { ...this.#record, ...fields };
+    if (this.#written === undefined) return;
+    const text = JSON.stringify(this.#record);
+    if (text !== this.#written) writeGridRecord(this.#folder, this.#record);
+    this.#written = text;
+  }
+
+  #metIn({ boxes }: GridVersion): Pick<GridRecord, "met"> {
+    return boxes.every((box) => this.#linked.has(box)) ? { met: boxes } : {};
+  }
+}

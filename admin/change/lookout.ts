@@ -1,0 +1,94 @@
+// Decides when a running box asks others for their grid, where no link can tell it. The others keep a link to a removed box
+// only until their next change, and all boxes that this one knows may have left. And a missing box may come back with an
+// empty disk and a file that lacks this one: it must hear from this box before it serves (first_contact.ts).
+
+import type { BoxId } from "../../core/id.ts";
+import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
+
+/** After how long it asks first, and at the latest again. */
+const askMs = { least: 2000, most: 60_000 } as const;
+
+/** How often it dials a box of its grid that is down. In a grid of more than {@linkcode pollersMax}, less often. */
+export const pollMs = 150;
+const pollersMax = 16;
+
+/** How many boxes are asked at a time. */
+const askedMax = 8;
+
+/** At most {@linkcode askedMax} of some boxes. They are spread over the list, in which new ones mostly stand together. */
+export function sampleOf(boxes: readonly BoxId[], round = 0): BoxId[] {
+  const step = Math.ceil(boxes.length / askedMax);
+  return boxes.filter((_, index) => index % step === round % step);
+}
+
+export interface LookoutOptions {
+  /** How many boxes the grid has. */
+  readonly size: () => number;
+  /** The boxes that may know more than this one. */
+  readonly unsure: () => readonly BoxId[];
+  /** Those that have been a part of the grid, and are not linked. */
+  readonly missing: () => readonly BoxId[];
+  /** Asks a box, and resolves to whether it has answered. It never rejects. */
+  readonly ask: (box: BoxId, told?: string) => Promise<boolean>;
+}
+
+export class Lookout {
+  readonly #options: LookoutOptions;
+  readonly #asking = new Map<BoxId, Promise<void>>();
+  /** A box that has answered is up, and need not be polled for a while. */
+  readonly #answeredAt = new Map<BoxId, number>();
+  #askTimer: Timer | undefined;
+  #pollTimer: Timer | undefined;
+  #round = 0;
+  #isClosed = false;
+
+  constructor(options: LookoutOptions) {
+    this.#options = options;
+    this.#wait(askMs.least);
+    this.poll();
+  }
+
+  /** Asks a box, unless it is being asked already. */
+  ask(box: BoxId, told?: string): void {
+    if (this.#isClosed || this.#asking.has(box)) return;
+    const asking = this.#options.ask(box, told).then((hasAnswered) => {
+      if (hasAnswered) this.#answeredAt.set(box, performance.now());
+      this.#asking.delete(box);
+    });
+    this.#asking.set(box, asking);
+  }
+
+  /** Polls the missing boxes, as long as there are any. */
+  poll(): void {
+    const { missing, size } = this.#options;
+    if (this.#isClosed || this.#pollTimer !== undefined) return;
+    this.#pollTimer = startTimer(pollMs * Math.ceil(size() / pollersMax), () => {
+      this.#pollTimer = undefined;
+      const boxes = missing();
+      const due = performance.now() - askMs.least;
+      const silent = boxes.filter((box) => (this.#answeredAt.get(box) ?? -Infinity) < due);
+      for (const box of sampleOf(silent, this.#round++)) this.ask(box);
+      if (boxes.length > 0) this.poll();
+    });
+  }
+
+  /** The link to a box has ended. */
+  lost(box: BoxId): void {
+    this.#answeredAt.delete(box);
+    this.poll();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    stopTimer(this.#askTimer);
+    stopTimer(this.#pollTimer);
+    await Promise.all(this.#asking.values());
+  }
+
+  #wait(ms: number): void {
+    this.#askTimer = startTimer(ms, () => {
+      for (const box of sampleOf(this.#options.unsure(), this.#round++)) this.ask(box);
+      this.#wait(Math.min(2 * ms, askMs.most));
+    });
+  }
+}

@@ -1,0 +1,284 @@
+// What a running box makes of the grids that other boxes run: whether they are its own, whether it has missed a change,
+// and whether two of them have an agent in different places.
+
+import { disputedBy } from "../../agents/config_agent/displaced.ts";
+import {
+  gridTextLengthMax,
+  type GridVersion,
+  nameVersion,
+  type Progress,
+} from "../../core/grid/change.ts";
+import { readBox } from "../../core/config/address.ts";
+import type { Json } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { messageOf } from "../../core/error.ts";
+import { agentsOf } from "../../core/grid/grid.ts";
+import type { BoxId } from "../../core/id.ts";
+import { dials } from "../../transport/peer.ts";
+import type { BoxLog, Deployment } from "../../box/box_options.ts";
+import { askBox, type Asker } from "./ask_box.ts";
+import type { LoadedGrid } from "../load.ts";
+import { versionOf } from "../versions.ts";
+import { findKeptVersion, gridOfVersion } from "./kept_version.ts";
+import type { KnownGrid } from "./known_grid.ts";
+import { Lookout, sampleOf } from "./lookout.ts";
+import { mayHaveGoOvid, newsIn } from "./starting_point.ts";
+import {
+  type Account,
+  isLatecomer,
+  isOfOwnGrid,
+  namesIn,
+  readClaim,
+  type Testimony,
+  versionIn,
+} from "./testimony.ts";
+import { describeDispute, describeForeign } from "./version_news.ts";
+
+/** What the box runs at one time. */
+export interface Present extends Pick<Deployment, "grid" | "definitions"> {
+  /** What its config agent has stored. */
+  readonly progress: Progress | undefined;
+  readonly standsBy: boolean;
+  readonly isChanging: boolean;
+  /** Whether it goes on with another version than that of its file, which would leave data behind. */
+  readonly keepsVersion: boolean;
+  readonly alive: readonly BoxId[];
+}
+
+export interface PeersOptions {
+  readonly box: BoxId;
+  /** Its journal. */
+  readonly folder: string;
+  /** Its grid file. */
+  readonly file: LoadedGrid;
+  readonly known: KnownGrid;
+  readonly asker: Asker;
+  /** Whether its disk was empty when it started. */
+  readonly hasNoData: boolean;
+  /** The entries whose data it keeps, though its grid no longer has them. */
+  readonly left: readonly string[];
+  readonly log: BoxLog;
+  readonly present: () => Present;
+  /** It has missed this change. */
+  readonly learn: (progress: Progress) => void;
+  /** It is to run this version, without a change. With `from`, it gives way to that grid. */
+  readonly take: (version: GridVersion, from?: Account) => void;
+}
+
+export class Peers {
+  readonly #options: PeersOptions;
+  /** The boxes that have data in other places than this one, each with what to say of that. */
+  readonly #disputes = new Map<BoxId, string>();
+  /** The linked boxes that run another file, until they have been asked for it. */
+  readonly #differing = new Set<BoxId>();
+  /** Those that have asked this one, and are only asked back. Two boxes that lack each other must not go on for ever. */
+  readonly #callers = new Set<BoxId>();
+  #lookout: Lookout | undefined;
+
+  constructor(options: PeersOptions) {
+    this.#options = options;
+  }
+
+  /** What needs an operator, in words. */
+  get objections(): string[] {
+    return [...this.#disputes.values()];
+  }
+
+  start(): void {
+    const { present, file } = this.#options;
+    const unlinked = () => {
+      const { grid, alive, progress, standsBy } = present();
+      if (progress === undefined && mayHaveGoOvid(grid) && !standsBy) return [];
+      return grid.boxes.filter((box) => !alive.includes(box));
+    };
+    this.#lookout = new Lookout({
+      size: () => present().grid.boxes.length,
+      unsure: () =>
+        [
+          ...new Set([
+            ...unlinked(),
+            ...this.#differing,
+            ...this.#disputes.keys(),
+            ...present().keepsVersion ? file.grid.boxes : [],
+          ]),
+        ].filter((box) => box !== this.#options.box),
+      missing: () => present().standsBy ? [] : unlinked().filter((box) => this.#knows(box)),
+      ask: (box, told) =>
+        this.#askAndConsider(box, told).finally(() => this.#callers.delete(box)).catch((error) => {
+          const cannot = `cannot ask ${box} for the version of the grid`;
+          this.#options.log.warn(`${cannot}: ${messageOf(error)}`);
+          return true;
+        }),
+    });
+  }
+
+  /** The box runs another grid now. */
+  follow(): void {
+    this.#disputes.clear();
+    this.#lookout?.poll();
+  }
+
+  /**
+   * Compares the hello of a box that has linked. Returns the objection if that box belongs to another grid.
+   *
+   * @throws {Error} if the disk fails.
+   */
+  meet(peer: BoxId, hello: Json | undefined): string | undefined {
+    const { known, present, folder } = this.#options;
+    const { grid, changes = 0 } = fieldsOf(hello);
+    const [claim, own] = [readClaim(grid), known.claim];
+    const { progress, standsBy } = present();
+    this.#disputes.delete(peer);
+    this.#differing.delete(peer);
+    if (claim !== undefined && standsBy) known.take(claim);
+    else if (claim !== undefined && known.isForeign(claim)) return describeForeign(peer, folder);
+    else if (claim?.number === own.number && claim.fingerprint !== own.fingerprint) {
+      this.#differing.add(peer);
+      return void this.#lookout?.ask(peer);
+    } else known.join(claim, Number(changes) > (progress?.change.number ?? 0) && !standsBy);
+    // A box of a release has no id yet, and may draw another one.
+    if (claim !== undefined || "changes" in fieldsOf(hello)) known.linked(peer);
+  }
+
+  lost(peer: BoxId): void {
+    this.#differing.delete(peer);
+    this.#lookout?.lost(peer);
+  }
+
+  /** What to tell a box that asks, and has proved who it is. */
+  accountFor(by: string, hello: Json | undefined): Account {
+    const { known, present, left } = this.#options;
+    const { grid, progress } = present();
+    const { claim, record: { version } } = known;
+    const isNews = progress === undefined && version.text.length <= gridTextLengthMax &&
+      fieldsOf(hello).fingerprint !== version.fingerprint;
+    const knows = grid.boxes.some((box) => box === by && this.#knows(box));
+    return { ...claim, knows, names: namesIn(grid.agents.keys()), left, ...isNews && { version } };
+  }
+
+  /** A box that takes this one for a part of its grid has asked. */
+  asked(by: string, told: string | undefined): void {
+    const { box } = readBox(by);
+    const { standsBy, alive } = this.#options.present();
+    if (box === undefined || standsBy || alive.includes(box)) return;
+    this.#callers.add(box);
+    // One that it has been linked to is where it was, whatever that box thinks.
+    this.#lookout?.ask(box, this.#options.known.record.met?.includes(box) ? undefined : told);
+  }
+
+  /** Looks for the boxes of a change where they have said that they listen. Returns those that it must dial, and cannot. */
+  async reach(addresses: ReadonlyMap<BoxId, string | undefined>): Promise<BoxId[]> {
+    const { box: self, present } = this.#options;
+    const open = new Set(addresses.keys()).difference(new Set([self, ...present().alive]));
+    const unreached: BoxId[] = [];
+    while (open.size > 0) {
+      await Promise.all(
+        sampleOf([...open]).map(async (box) => {
+          open.delete(box);
+          const answer = await this.#ask(box, { told: addresses.get(box) });
+          if (answer === undefined && dials(self, box)) unreached.push(box);
+        }),
+      );
+    }
+    return unreached;
+  }
+
+  /**
+   * Whether the box's file would leave data behind, in the version `last` or in one that another box runs.
+   *
+   * @param peer A box that runs the file.
+   */
+  async wouldDisplace(last: GridVersion | undefined, peer: BoxId): Promise<boolean> {
+    const { box, file, present } = this.#options;
+    const { grid } = present();
+    const others = [...new Set([...grid.boxes, ...file.grid.boxes])].filter((each) => each !== box);
+    const asked = new Set([peer, ...sampleOf(others)]);
+    const answers = await Promise.all(Array.from(asked, (each) => this.#ask(each)));
+    const kept = await findKeptVersion(file, {
+      stored: last === undefined ? [] : [last],
+      heard: answers.flatMap((each) => each && this.#isOwn(each) ? each : []),
+      own: { box, agents: new Set(agentsOf(grid, box).map(({ id }) => id)) },
+      isAtHome: false,
+    });
+    return kept !== undefined;
+  }
+
+  async close(): Promise<void> {
+    await this.#lookout?.close();
+  }
+
+  #knows(box: BoxId): boolean {
+    const { known, present } = this.#options;
+    return present().progress !== undefined || known.record.met?.includes(box) === true;
+  }
+
+  async #ask(box: BoxId, more: { told?: string | undefined; expects?: boolean } = {}) {
+    const { asker, known, present } = this.#options;
+    const { fingerprint } = known.claim;
+    const answer = await askBox(box, asker, { ...more, fingerprint, boxes: present().grid.boxes });
+    if (answer !== undefined && asker.book) known.update({ addresses: asker.book.stored });
+    return answer;
+  }
+
+  #isOwn(testimony: Testimony): boolean {
+    const { known, present } = this.#options;
+    const runs = { grid: present().grid, fingerprint: known.claim.fingerprint };
+    return present().standsBy || isOfOwnGrid(testimony, known.record, runs);
+  }
+
+  async #askAndConsider(box: BoxId, told: string | undefined): Promise<boolean> {
+    const { known, present, learn } = this.#options;
+    const expects = !present().standsBy && present().grid.boxes.includes(box) &&
+      !this.#callers.has(box);
+    const answer = await this.#ask(box, { told, expects });
+    const dispute = this.#disputes.get(box);
+    this.#disputes.delete(box);
+    if (answer === undefined) return false;
+    this.#differing.delete(box);
+    if (!this.#isOwn(answer)) return true;
+    const { progress, standsBy, isChanging, keepsVersion } = present();
+    const news = newsIn([answer], { ...this.#options, version: known.record.version, progress });
+    if (news !== undefined) {
+      if (standsBy && answer.grid) known.take(answer.grid);
+      else known.join(answer.grid, !standsBy);
+      learn(news);
+    } else if (!standsBy && !isChanging && answer.grid?.number === known.claim.number) {
+      if (keepsVersion && await this.#takesFile(answer)) return true;
+      this.#compare(answer, answer.grid, dispute);
+    }
+    return true;
+  }
+
+  /** A box whose address has changed has brought its data along, which this one could not know while that was down. */
+  async #takesFile(answer: Testimony): Promise<boolean> {
+    const { box, file, known, take } = this.#options;
+    const version = versionOf(file);
+    if (answer.grid?.fingerprint !== version.fingerprint || !file.grid.boxes.includes(box)) {
+      return false;
+    }
+    if (await this.wouldDisplace(known.record.version, answer.box)) return false;
+    take(version);
+    return true;
+  }
+
+  /** @param said What it has said of this box before. */
+  #compare(answer: Testimony, other: Account, said: string | undefined): void {
+    const { box, file, known, present, take, log } = this.#options;
+    const { grid, definitions, alive, progress } = present();
+    const version = other.fingerprint === known.claim.fingerprint ? undefined : versionIn(answer);
+    const theirs = version && gridOfVersion(file, version);
+    const disputed = theirs ? disputedBy([grid, theirs], definitions, [box, answer.box]) : [];
+    if (version === undefined || disputed.length === 0) {
+      if (!alive.includes(answer.box)) return;
+      known.join(other, false);
+      known.linked(answer.box);
+      if (version === undefined) return;
+      const name = nameVersion(other.number, other.fingerprint);
+      return log.info(`${answer.box} runs another file: ${name} of the grid`);
+    }
+    if (progress === undefined && isLatecomer(known.record, other)) return take(version, other);
+    const objection = describeDispute(answer.box, other, disputed);
+    this.#disputes.set(answer.box, objection);
+    if (objection !== said) log.error(objection);
+  }
+}

@@ -1,0 +1,223 @@
+// Decides what a starting box runs: its grid file, the version that the other boxes run, or nothing yet. It asks
+// its own data, the folders of the other boxes of this machine, and the boxes that run.
+
+import { dirname } from "@std/path";
+import { withData } from "../../agents/config_agent/displaced.ts";
+import { readConfigAgent, relationOf } from "../../agents/config_agent/on_box.ts";
+import type { Stored } from "../../agents/config_agent/protocol.ts";
+import {
+  missedChange,
+  type Runs,
+  runsCompared,
+  runsRegardless,
+} from "../../agents/config_agent/starting.ts";
+import {
+  boxesOfChange,
+  configAgentOn,
+  type GridVersion,
+  isFinished,
+  type Progress,
+  standingBy,
+} from "../../core/grid/change.ts";
+import type { Json } from "../../core/data/data.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { OvidError } from "../../core/error.ts";
+import { type AgentEntry, byPresentNames, type Grid } from "../../core/grid/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { entryOfData } from "../../core/grid/parts.ts";
+import { isFolder } from "../../box/if_there.ts";
+import type { GridRecord } from "../../box/journal/grid_record.ts";
+import { Origin, readRestored } from "../../box/journal/origin.ts";
+import { readEntered } from "../../box/journal/version.ts";
+import { fileNameOf, gridFolder } from "../folders.ts";
+import { foldersIn, journalsIn } from "../offline/journals.ts";
+import type { LoadedGrid } from "../load.ts";
+import type { FirstContactOptions } from "./first_contact.ts";
+import { findKeptVersion, type Kept } from "./kept_version.ts";
+import { sampleOf } from "./lookout.ts";
+import { type Account, isOfOwnGrid, type Testimony } from "./testimony.ts";
+import { ifPermitted } from "../../box/owner_only.ts";
+
+/** What a starting box knows of the versions of its grid. */
+export interface StartingPoint {
+  /** It runs its file, the version of `kept`, the stage of `stored.progress`, or no agent. */
+  readonly runs: Runs;
+  /** Why it does not run a file that was edited by hand. */
+  readonly kept?: Kept | undefined;
+  /** What a running box of its grid has said of that. */
+  readonly witness?: Account | undefined;
+  /** The data of its config agent. */
+  readonly stored: Readonly<Stored>;
+  /** Whether their progress comes from another box, and is not on the disk yet. */
+  readonly isLearned: boolean;
+  /** Whether it has been started to join a grid that lacks it. */
+  readonly waits: boolean;
+  /** A running box whose grid lacks this one. */
+  readonly stranger?: BoxId | undefined;
+}
+
+/** A box that is about to start. */
+export interface Starting {
+  readonly box: BoxId;
+  /** Its grid file. */
+  readonly file: LoadedGrid;
+  readonly version: GridVersion;
+  /** Its journal, and what that has. */
+  readonly folder: string;
+  readonly images: ReadonlyMap<AgentId, DurableImage>;
+  readonly record: GridRecord | undefined;
+  /** Whether the folders of other boxes lie beside its own. */
+  readonly isAtHome: boolean;
+  /** See `StartBoxOptions`. */
+  readonly join: boolean | undefined;
+  readonly isNew: boolean;
+  readonly ask: (box: BoxId, told?: string) => Promise<Testimony | undefined>;
+  /** Opens the box's port, and waits as first_contact.ts says. */
+  readonly listen: (options: FirstContactOptions) => Promise<Testimony[]>;
+}
+
+/** How a file relates to a change. The text counts too, since another release may expand the same file otherwise. */
+export function relationOfFile({ text, fingerprint }: GridVersion, progress?: Progress) {
+  const { from, to } = progress?.change ?? {};
+  const same = [to, from].find((each) => each?.text === text);
+  return relationOf(same?.fingerprint ?? fingerprint, progress);
+}
+
+export async function findStartingPoint(starting: Starting): Promise<StartingPoint> {
+  const { box, file, version, folder, images, record, isAtHome, join } = starting;
+  const { grid } = file;
+  const own = readConfigAgent(box, images.get(configAgentOn(box)));
+  const answers = await askOthers(starting, own.progress);
+  const heard = answers.filter((each) => isOfOwnGrid(each, record, { grid, ...version }));
+  const beside = isAtHome ? testimoniesIn(gridFolder(grid.file)) : [];
+  const hasNoData = images.keys().every((id) => id === configAgentOn(box));
+  const hearer = { box, version, folder, progress: own.progress, hasNoData };
+  const news = newsIn([...heard, ...beside], hearer);
+  const stored = news === undefined ? own : { ...own, progress: news };
+  const { progress } = stored;
+  // One that has run before is no new box of another grid, whatever address its file has got.
+  const asked = hasNoData ? record === undefined ? answers : heard : [];
+  const stranger = asked.find(({ expects }) => expects === false)?.box;
+  // A restore has put the box into a grid that begins at version 0.
+  const waits = (join === true && readRestored(folder) === undefined) || stranger !== undefined;
+  const witness = heard.find((each) => news ? each.progress === news : each.expects)?.grid;
+  const found = { stored, isLearned: news !== undefined, waits, stranger, witness };
+  const isEdited = relationOfFile(version, progress) === "edited";
+  const situation = { box, file: grid, progress, isEdited, hasNoData, waits };
+  const runs = runsRegardless(situation);
+  if (runs !== undefined) return { ...found, runs };
+  const last = progress?.change.to ?? record?.version;
+  const displacing = await findKeptVersion(file, {
+    stored: last === undefined ? [] : [last],
+    // The others may have missed the change that this box has made.
+    heard: heard.filter((each) => each.grid?.number === (progress?.change.number ?? 0)),
+    own: { box, agents: new Set(images.keys()) },
+    isAtHome,
+  });
+  // Only a change removes a box.
+  const isLacked = last !== undefined && !grid.boxes.includes(box);
+  const kept = displacing ??
+    (isLacked ? { version: last, displaced: [], isHeard: false } : undefined);
+  const { isKept, ...choice } = runsCompared(situation, kept?.version.boxes);
+  if (!isKept && kept?.isHeard) requireNoCopy(starting, kept);
+  return { ...found, ...choice, ...isKept && { kept } };
+}
+
+/** A box that has data, and that the running version lacks, can neither keep that version nor stand by. */
+function requireNoCopy(starting: Starting, { displaced }: Kept): void {
+  const own = new Set(dataAgentsOf(starting).map(({ id }) => entryOfData(id)));
+  const copied = displaced.find(({ name }) => own.has(name));
+  if (copied === undefined) return;
+  throw new OvidError(
+    "journal.elsewhere",
+    `Cannot start agent "${copied.name}" on ${starting.box}: its data are on ${copied.box}. ` +
+      `Let it live there in ${starting.file.path}, start the box, and then move it with ovid apply`,
+  );
+}
+
+/** What the boxes that run say, as far as the starting box needs to know. */
+async function askOthers(starting: Starting, progress?: Progress): Promise<Testimony[]> {
+  const { box, file: { grid }, version, record, ask, listen } = starting;
+  const known = progress ? boxesOfChange(progress.change) : record?.version.boxes as BoxId[] ?? [];
+  const others = [...new Set([...grid.boxes, ...known])].filter((each) => each !== box);
+  const asked = shouldAsk(starting, others)
+    ? Promise.all(sampleOf(others).map((each) => ask(each)))
+      .then((answers) => answers.flatMap((each) => each ?? []))
+    : Promise.resolve([]);
+  if (!shouldListen(starting)) return await asked;
+  // A box that has never met all others may have lost its disk as well.
+  const isEnough = (testimony: Testimony) =>
+    testimony.expects !== undefined && isOfOwnGrid(testimony, record, { grid, ...version }) &&
+    (testimony.progress !== undefined || testimony.grid?.hasMet !== false);
+  return await listen({ asked, ask, isEnough });
+}
+
+/** A box that hears what others know. */
+export interface Hearer extends Pick<Starting, "box" | "version" | "folder"> {
+  readonly progress: Progress | undefined;
+  readonly hasNoData: boolean;
+}
+
+/** The latest change that a box has missed, as told by boxes whose data go together with its own. */
+export function newsIn(heard: readonly Testimony[], hearer: Hearer): Progress | undefined {
+  const { box, version, folder, progress: own, hasNoData } = hearer;
+  if (heard.every(({ progress }) => progress === undefined)) return undefined;
+  const isAgreed = own !== undefined && own.stage !== standingBy;
+  const origin = new Origin(folder, isAgreed || !hasNoData);
+  return missedChange(
+    heard.filter(({ progress, restored }) => progress && origin.meet({ restored } as Json)),
+    { box, fingerprint: version.fingerprint, progress: own },
+  );
+}
+
+/** The types that GoOvid has. */
+const goOvidType = /^(chat|dummy|kvs_(client|replica|tty)|paxos_(client|controller|replica))$/;
+
+/** Whether some boxes of a grid may be GoOvid's. These know no clients, so they are not asked. */
+export const mayHaveGoOvid = ({ agents }: Grid): boolean =>
+  agents.values().every(({ type }) => goOvidType.test(type));
+
+const dataAgentsOf = ({ box, file: { grid, definitions } }: Starting): AgentEntry[] =>
+  withData(grid, definitions).filter((each) => each.box === box);
+
+/** Whether a box would serve data from an empty disk. A replica that is not new waits for its group anyway. */
+function shouldListen(starting: Starting): boolean {
+  const { file: { grid, definitions }, images, record, join, isNew } = starting;
+  if (join !== undefined || record !== undefined || images.size > 0) return false;
+  return !mayHaveGoOvid(grid) &&
+    dataAgentsOf(starting).some(({ type }) => isNew || !definitions.get(type)?.replica);
+}
+
+/**
+ * A box that has run this very file, and has data for all of its agents, starts at once. If it has missed a change, it
+ * hears of it later.
+ */
+function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
+  const { box, file: { grid }, version, images, record, join } = starting;
+  if (join === false || others.length === 0) return false;
+  if (join || images.has(configAgentOn(box))) return true;
+  const named = byPresentNames(images, grid);
+  const fits = named.keys().every((id) => grid.agents.get(id)?.box === box);
+  // Data of a release do not say which file they have run.
+  const isEdited = record === undefined
+    ? images.size > 0
+    : record.version.fingerprint !== version.fingerprint;
+  const isEmpty = dataAgentsOf(starting).some(({ id }) => !named.has(id));
+  if (!mayHaveGoOvid(grid) && (isEdited || isEmpty || !fits)) return true;
+  if (images.size > 0 && fits) return false;
+  // Little is at stake, so it asks only if another grid file beside its own has run the other boxes.
+  const home = gridFolder(grid.file);
+  return foldersIn(dirname(home)).some((folder) =>
+    folder !== home && others.some((other) => isFolder(`${folder}/${fileNameOf(other)}`))
+  );
+}
+
+/** What the boxes in the folder of a grid have entered. Those that have left may outlive the data of all others. */
+export function testimoniesIn(folder: string): Testimony[] {
+  return journalsIn(folder).flatMap((journal) => {
+    const { box, progress } = ifPermitted(() => readEntered(journal)) ?? {};
+    if (box === undefined || progress === undefined) return [];
+    if (isFinished(progress) && !progress.change.to.boxes.includes(box)) return [];
+    return { box: box as BoxId, progress, restored: readRestored(journal) ?? "" };
+  });
+}

@@ -1,0 +1,179 @@
+// Takes all boxes of a running grid through the phases of a compaction. A box that fails is reported, and the others go on.
+//
+// A box closes the link of a client that it has not heard for two seconds, which happens under load. The compaction then
+// begins again with its first phase, since the box may also have restarted, and lost the work of the earlier ones.
+
+import { ClientLink } from "../client/link.ts";
+import { compactionPhases } from "../core/contract/compaction.ts";
+import { type AgentId, agentId, type BoxId } from "../core/id.ts";
+import type { Transport } from "../transport/transport.ts";
+import {
+  type CompactionRequest,
+  makeAnswerSchema,
+  type PhaseReport,
+} from "../box/compaction/protocol.ts";
+import type { OnProgress } from "./progress.ts";
+
+/** How long a box may be silent. */
+const silenceMs = 30_000;
+
+/** How often one compaction begins. */
+const attemptsMax = 3;
+
+export interface CompactOptions {
+  readonly transport: Transport;
+  readonly addressOf: (box: BoxId) => string;
+  readonly onProgress?: OnProgress;
+}
+
+export interface CompactedBox extends Pick<PhaseReport, "bytes"> {
+  readonly box: BoxId;
+  /** Empty if the box has compacted all its data. */
+  readonly missed: ReadonlySet<string>;
+}
+
+export interface Compaction {
+  readonly boxes: readonly CompactedBox[];
+  /** What the agents have to keep, each with the time of day at which it expires, if it has one. */
+  readonly kept: ReadonlyMap<string, number | undefined>;
+}
+
+/** @param boxes Those of the grid file. If the grid has changed since, those of the running version count. */
+export async function compactBoxes(
+  boxes: readonly BoxId[],
+  options: CompactOptions,
+): Promise<Compaction> {
+  for (let count = 1;; count++) {
+    const compaction = await attempt(boxes, options, count === attemptsMax);
+    if (compaction !== undefined) return compaction;
+    options.onProgress?.("lost the link to a box; starting again");
+  }
+}
+
+/** Resolves to undefined once a link has broken, unless this attempt is the last. */
+async function attempt(
+  boxes: readonly BoxId[],
+  options: CompactOptions,
+  isLast: boolean,
+): Promise<Compaction | undefined> {
+  await using stack = new AsyncDisposableStack();
+  const known = new Map<BoxId, BoxLink>();
+  const linkTo = async (wanted: readonly BoxId[]) => {
+    const links = wanted.map((box) =>
+      known.getOrInsertComputed(box, () => stack.use(new BoxLink(box, options)))
+    );
+    await Promise.all(links.map(({ linked }) => linked));
+    return links;
+  };
+  const running = new Set((await linkTo(boxes)).flatMap((link) => link.running));
+  const links = await linkTo(running.size > 0 ? [...running] : boxes);
+  const positions = new Map<string, number>();
+  const kept = new Map<string, number | undefined>();
+  const isAbandoned = () => !isLast && links.some(({ isBroken }) => isBroken);
+  const run = async (link: BoxLink, phase: CompactionRequest["phase"]) => {
+    if (isAbandoned()) return;
+    const report = await link.ask({
+      type: "compact",
+      phase,
+      at: Date.now(),
+      positions: [...positions],
+    });
+    for (const [replica, position] of report?.positions ?? []) positions.set(replica, position);
+    for (const { text, until } of report?.kept ?? []) {
+      kept.set(text, until && Math.max(until, kept.get(text) ?? 0));
+    }
+  };
+  for (const phase of compactionPhases) await Promise.all(links.map((link) => run(link, phase)));
+  // One at a time, so that a majority of each group has its disks to itself.
+  for (const link of links) await run(link, "rewrite");
+  return isAbandoned() ? undefined : { boxes: links, kept };
+}
+
+class BoxLink implements CompactedBox, AsyncDisposable {
+  readonly box: BoxId;
+  readonly missed = new Set<string>();
+  bytes: PhaseReport["bytes"];
+  /** Resolves once the box is linked, or has failed. */
+  readonly linked: Promise<unknown>;
+  /** The boxes of the grid that it runs. */
+  running: readonly BoxId[] = [];
+  /** Whether the link was up, and has ended before the box was done. */
+  isBroken = false;
+  readonly #client: AgentId = agentId(`compact-${crypto.randomUUID()}`);
+  readonly #link: ClientLink;
+  #answer = Promise.withResolvers<PhaseReport | undefined>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isOver = false;
+
+  constructor(box: BoxId, { transport, addressOf, onProgress }: CompactOptions) {
+    this.box = box;
+    this.linked = this.#answer.promise;
+    this.#expectAnswer();
+    const schema = makeAnswerSchema();
+    let shown = "";
+    this.#link = new ClientLink({
+      transport,
+      address: addressOf(box),
+      client: this.#client,
+      hello: { compact: true },
+      silenceMs,
+      random: Math.random,
+      receive: ({ message }) => {
+        const { data } = schema.safeParse(message);
+        if (data === undefined || this.#isOver) return;
+        if (data.type === "compact_done") return this.#resolve(data);
+        this.#expectAnswer();
+        if (data.text !== shown) onProgress?.(`${box}: ${shown = data.text}`);
+      },
+      up: (_name, { compacts }) => {
+        if (!Array.isArray(compacts)) {
+          return this.#fail("its Ovid is too old to compact; upgrade it");
+        }
+        this.running = compacts as BoxId[];
+        this.#resolve(undefined);
+      },
+      down: (reason) => {
+        this.isBroken ||= !this.#isOver && this.running.length > 0;
+        this.#fail(reason);
+      },
+    });
+  }
+
+  /** Resolves to undefined if the box cannot be reached. */
+  async ask(message: CompactionRequest): Promise<PhaseReport | undefined> {
+    if (this.#isOver) return undefined;
+    this.#answer = Promise.withResolvers();
+    this.#expectAnswer();
+    this.#link.send({ from: this.#client, to: agentId(this.box), message });
+    const report = await this.#answer.promise;
+    for (const text of report?.missed ?? []) this.missed.add(text);
+    this.bytes = report?.bytes;
+    this.#isOver ||= message.phase === "rewrite";
+    return report;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isOver = true;
+    clearTimeout(this.#timer);
+    await this.#link.close();
+  }
+
+  #expectAnswer(): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(
+      () => this.#fail(`it has not answered for ${silenceMs / 1000} s`),
+      silenceMs,
+    );
+  }
+
+  #resolve(report: PhaseReport | undefined): void {
+    clearTimeout(this.#timer);
+    this.#answer.resolve(report);
+  }
+
+  #fail(why: string): void {
+    if (!this.#isOver) this.missed.add(why);
+    this.#isOver = true;
+    this.#resolve(undefined);
+  }
+}

@@ -1,0 +1,86 @@
+// Turns a loaded grid into what one box runs of it.
+
+import { withConfigAgents } from "../agents/config_agent/on_box.ts";
+import type { ConfigAgentAttrs } from "../agents/config_agent/protocol.ts";
+import { configAgent } from "../agents/config_agent/config_agent.ts";
+import { configAgentType, type Progress } from "../core/grid/change.ts";
+import { assert } from "../core/error.ts";
+import { type Grid, ownNameOf } from "../core/grid/grid.ts";
+import type { BoxId } from "../core/id.ts";
+import { requireActivities } from "../box/activity_code.ts";
+import type { BoxLog, BoxOptions, Deployment } from "../box/box_options.ts";
+import type { ActivitiesByAgent } from "../box/devices/activities.ts";
+import type { SandboxedType } from "../box/sandbox/type.ts";
+import { loadActivities, type RemoteLoader } from "./activities.ts";
+import { withGatewayHost } from "./gateway_host.ts";
+import { withTokens } from "./gateway_tokens.ts";
+import { type LoadedGrid, sourcesOf } from "./load.ts";
+import { withLegacyRules } from "./legacy/format4_agents.ts";
+
+/** What a program adds to each grid of its box. */
+export interface DeployOptions {
+  readonly gatewayHost?: string | undefined;
+  readonly activities?: ActivitiesByAgent | undefined;
+  /** Without it, modules with activities run in the box. */
+  readonly loadRemotely?: RemoteLoader | undefined;
+  /** The agents that have the rules of release 0.1.0 by default. A running box may still learn of them. */
+  readonly legacyAgents?: (() => readonly string[] | undefined) | undefined;
+  readonly log?: BoxLog | undefined;
+}
+
+/**
+ * Loads the activities of a box.
+ *
+ * @throws {Error} if they do not fit its agents.
+ */
+export async function deploy(
+  written: LoadedGrid,
+  box: BoxId,
+  { gatewayHost, activities: given, log, loadRemotely, legacyAgents }: DeployOptions,
+): Promise<Deployment> {
+  const loaded = { ...written, ...withLegacyRules(written.grid, legacyAgents?.()) };
+  const { definitions, types, legacyRemark } = loaded;
+  const grid = withTokens({ grid: withGatewayHost(loaded, gatewayHost), definitions }, box);
+  const activities = await loadActivities({ ...loaded, activities: given }, box, log, loadRemotely);
+  const deployment = {
+    grid,
+    definitions,
+    activities,
+    legacyRemark,
+    sources: sourcesOf(types),
+    ...sandboxesOf(loaded),
+  };
+  requireActivities({ ...deployment, box });
+  return deployment;
+}
+
+/** Those of `activities` that belong to agents of a grid. Another version may have the others. */
+export function activitiesFor(
+  { agents }: Grid,
+  activities: ActivitiesByAgent = {},
+): ActivitiesByAgent {
+  const names = new Set<string>(agents.values().map(ownNameOf));
+  return Object.fromEntries(Object.entries(activities).filter(([name]) => names.has(name)));
+}
+
+/** The same with config agents. */
+export function stewarded(
+  deployment: Deployment,
+  own: ConfigAgentAttrs,
+  progress?: Progress,
+): Deployment {
+  return {
+    ...deployment,
+    definitions: new Map([...deployment.definitions, [configAgentType, configAgent]]),
+    wholeGrid: withConfigAgents(deployment.grid, own, progress),
+  };
+}
+
+/** The plugins that run in sandboxes, and how, if there are any. */
+function sandboxesOf({ types, sandbox }: LoadedGrid): Pick<BoxOptions, "sandboxes"> {
+  const sandboxed = new Map<string, SandboxedType>();
+  for (const [type, found] of types) if (found.sandboxed) sandboxed.set(type, found.sandboxed);
+  if (sandboxed.size === 0) return {};
+  assert(sandbox !== undefined, "a grid with sandboxed types was loaded with a way to start them");
+  return { sandboxes: { ...sandbox, types: sandboxed } };
+}

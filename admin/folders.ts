@@ -1,0 +1,112 @@
+// Where the boxes of a grid keep their data.
+
+import { basename, dirname, join, relative, resolve } from "@std/path";
+import { unlessThrown } from "../core/error.ts";
+import type { BoxId } from "../core/id.ts";
+import { exists, foldersAbove, isFolder } from "../box/if_there.ts";
+import { gridError } from "./error.ts";
+
+/** The usual name of the link to the release that runs, as in `current -> releases/2`. */
+const releaseLink = "current";
+
+const isLink = (path: string) => unlessThrown(() => Deno.lstatSync(path).isSymlink) ?? false;
+
+/** A box must keep its folder when a link in the path is turned elsewhere. */
+export const realOf = (path: string): string => unlessThrown(() => Deno.realPathSync(path)) ?? path;
+
+const stemOf = (gridFile: string) => basename(gridFile).replace(/\.json$/, "");
+
+/** The folder beside a grid file that has its name. It may be a link, or missing. */
+export const namedAfter = (gridFile: string): string =>
+  join(realOf(dirname(resolve(gridFile))), ".ovid", stemOf(gridFile));
+
+/**
+ * The folder of a grid file that lies behind a link `current`. It is beside that link, since releases come and go. The
+ * path need not have the link: a process whose working folder is `current` knows only where that leads.
+ */
+function acrossReleases(gridFile: string): string | undefined {
+  const named = namedAfter(gridFile);
+  // Its user has chosen another place.
+  if (isLink(dirname(named))) return undefined;
+  const folder = dirname(dirname(named));
+  for (const root of new Set([...foldersAbove(resolve(gridFile)), ...foldersAbove(folder)])) {
+    if (!isLink(join(root, releaseLink))) continue;
+    const release = realOf(join(root, releaseLink));
+    const isWithin = (path: string) => [path, ...foldersAbove(path)].includes(release);
+    if (!isWithin(folder) || isWithin(realOf(root))) continue;
+    const name = fileNameOf(join(relative(release, folder), stemOf(gridFile)));
+    return join(realOf(root), ".ovid", `${releaseLink}@${name}`);
+  }
+}
+
+/** The default data folder of a grid's boxes. That of a later version is a link to that of the first. */
+export function gridFolder(gridFile: string): string {
+  const named = namedAfter(gridFile);
+  let folder = unlessThrown(() => exists(named)) ? named : acrossReleases(gridFile) ?? named;
+  // By hand, since the folder at the end may have been moved away.
+  for (const seen = new Set<string>(); !seen.has(folder) && isLink(folder);) {
+    seen.add(folder);
+    const target = resolve(dirname(folder), Deno.readLinkSync(folder));
+    // A link to another disk is the user's own.
+    if (basename(dirname(target)) !== ".ovid") break;
+    folder = target;
+  }
+  return folder;
+}
+
+/** Makes `link` lead to the folder `target`. */
+export function linkFolder(link: string, target: string): void {
+  Deno.mkdirSync(dirname(link), { recursive: true });
+  // A junction needs no privilege.
+  if (Deno.build.os === "windows") Deno.symlinkSync(target, link, { type: "junction" });
+  else Deno.symlinkSync(relative(realOf(dirname(link)), realOf(target)), link);
+}
+
+/**
+ * Makes sure that boxes find the data of a grid file, now and from the next release. Call it before they start.
+ *
+ * @throws {OvidError} `folder.missing` if the folder of the file is a link to one that is gone. A user who tidies up after
+ * a change may take the first file's folder for an old one. `folder.exists` if a release has data beside those of `current`.
+ */
+export function settleFolder(gridFile: string): void {
+  const [named, shared] = [namedAfter(gridFile), acrossReleases(gridFile)];
+  const link = [named, shared].find((each) => each !== undefined && isLink(each));
+  const folder = gridFolder(gridFile);
+  if (link !== undefined && link !== folder && !isFolder(folder) && folder !== named) {
+    throw gridError(
+      "folder.missing",
+      `Cannot find the data of ${basename(gridFile)}: ${link} is a link to ${folder}, which is ` +
+        "gone. Put that folder back, or delete the link to start without its data",
+    );
+  }
+  if (shared === undefined) return;
+  if ([named, shared].every(isFolder) && realOf(named) !== realOf(shared)) {
+    throw gridError(
+      "folder.exists",
+      `Cannot tell which data belong to ${
+        basename(gridFile)
+      }: there are both ${shared}, from earlier ` +
+        `releases, and ${named}. Move the one away that is not wanted`,
+    );
+  }
+  // The folder of a release may be read-only, and so may the one above. Other boxes do the same at the same time.
+  unlessThrown(() => Deno.mkdirSync(folder, { recursive: true }));
+  if (!isFolder(folder)) return Deno.mkdirSync(named, { recursive: true });
+  for (const each of [named, shared]) unlessThrown(() => exists(each) || linkFolder(each, folder));
+}
+
+/** A box's address as a part of a file's name: without colons, which Windows and many archive tools do not accept. */
+export function fileNameOf(box: string): string {
+  return box.replaceAll(/[^\w.-]/g, "_");
+}
+
+export function dataFolder(gridFile: string, box: BoxId): string {
+  const folder = gridFolder(gridFile);
+  const [name = "", ...olderNames] = folderNames(box).map((name) => join(folder, name));
+  return olderNames.find(isFolder) ?? name;
+}
+
+/** The folder names of a box. Older versions used the plain address, so data under that name is still found. */
+export function folderNames(box: BoxId): readonly string[] {
+  return [fileNameOf(box), ...Deno.build.os === "windows" ? [] : [box]];
+}

@@ -1,0 +1,43 @@
+// The files of the certificates of a grid.
+
+import { dirname } from "@std/path";
+import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
+import type { OptionNamer } from "../../core/text/option_name.ts";
+import { draftOf, replaceFile } from "../../box/journal/replace_file.ts";
+import { gridError } from "../error.ts";
+import { describeFileError } from "../files.ts";
+import { authorityKeyOf, securityFiles } from "./security.ts";
+
+/** Where the certificates of a grid are, and how to speak of them. */
+export interface KeyFiles {
+  /** The grid file. */
+  readonly path: string;
+  readonly grid: Grid;
+  readonly security: GridSecurity;
+  readonly nameOption: OptionNamer;
+  readonly warn: (text: string) => void;
+}
+
+export const clientName = /^[\w-][\w.-]{0,39}$/;
+
+/** The files of a box or client, which are not those of the authority. */
+export function ownFiles({ path, security }: KeyFiles, file: string): GridSecurity {
+  const files = securityFiles(path, security, file);
+  if (files.cert !== files.ca && files.key !== authorityKeyOf(files.ca)) return files;
+  const name = JSON.stringify(file);
+  throw gridError(
+    "option.invalid",
+    `Cannot use the name ${name}: ${files.ca} is that of the authority`,
+  );
+}
+
+/** Replaces a file in one step, so that a box never reads half of it. */
+export async function writePem(path: string, text: string, mode: number): Promise<void> {
+  try {
+    await Deno.mkdir(dirname(path), { recursive: true });
+    await Deno.remove(draftOf(path)).catch(() => {});
+    replaceFile(path, text, { mode, createNew: true });
+  } catch (error) {
+    throw gridError("keys.failed", `Cannot write ${path}: ${describeFileError(error, "folder")}`);
+  }
+}

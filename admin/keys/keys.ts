@@ -1,0 +1,143 @@
+// Writes and revokes the certificates that the "security" of a grid names.
+
+import { readBox } from "../../core/config/address.ts";
+import { formatRevocation, type Right } from "../../transport/identity.ts";
+import { exists } from "../../box/if_there.ts";
+import { gridError } from "../error.ts";
+import { describeFileError } from "../files.ts";
+import { fileNameOf } from "../folders.ts";
+import { clientName, type KeyFiles, ownFiles, writePem } from "./key_files.ts";
+import { type CheckedGrid, checkGridFile } from "../load.ts";
+import { authorityKeyOf, securityFiles } from "./security.ts";
+
+export const daysDefault = 365;
+export const authorityDays = 3650;
+
+export const securityExample =
+  `"security": { "ca": "keys/ca.crt", "cert": "keys/{name}.crt", "key": "keys/{name}.key" }`;
+
+/** Which certificates to write. */
+export interface WriteKeysOptions {
+  /** Writes only the certificate of this client. Default: those of all boxes, and of a client named `client`. */
+  readonly client?: string | undefined;
+  /** What that client may do. Default: what it may now, or `write`. */
+  readonly may?: Right | undefined;
+  /** Replaces certificates that exist; each client keeps its right. Default: they are kept. */
+  readonly renew?: boolean | undefined;
+  /** How long the certificates are valid, from 1 to 3650; default 365. */
+  readonly days?: number | undefined;
+  /** Gets what the operator should know, such as that there is a new authority. Default: it is dropped. */
+  readonly warn?: ((text: string) => void) | undefined;
+}
+
+/** What {@linkcode writeKeys} has done. */
+export interface WrittenKeys {
+  /** The boxes and clients that have got a new certificate. */
+  readonly written: readonly string[];
+  /** Those that have kept theirs. */
+  readonly kept: readonly string[];
+  /** Why some of the certificates that are there cannot be used. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * Writes the files that the "security" of a grid names: an authority, unless there is one, and certificates that it signs.
+ *
+ * @example
+ * ```ts ignore
+ * import { writeKeys } from "ovid/grid";
+ *
+ * await writeKeys("grid.json");
+ * await writeKeys("grid.json", { client: "viewer", may: "read" });
+ * ```
+ *
+ * @param grid A loaded grid, or the path of a grid file, whose plugins are not run.
+ * @throws {OvidError} with a {@linkcode GridErrorCode}, such as `grid.invalid` for a grid without "security".
+ */
+export async function writeKeys(
+  grid: CheckedGrid | string,
+  options: WriteKeysOptions = {},
+): Promise<WrittenKeys> {
+  const { client, may, renew = false, days = daysDefault, warn = () => {} } = options;
+  const files = await keyFilesOf(grid, warn);
+  if (!Number.isInteger(days) || days < 1 || days > authorityDays) {
+    const expected = `a whole number from 1 to ${authorityDays}`;
+    throw gridError("option.invalid", `Cannot write keys for ${days} days, expected ${expected}`);
+  }
+  if (client === undefined && may !== undefined) {
+    const needed = files.nameOption("client", "NAME");
+    throw gridError("option.invalid", `Cannot use ${files.nameOption("may")} without ${needed}`);
+  }
+  // The library that signs takes long to load.
+  const { issueKeys } = await import("./issue_keys.ts");
+  return await issueKeys(files, { client, may, renew, days, authorityDays });
+}
+
+/**
+ * Revokes all certificates that a box or client has had so far, and deletes its files. It need not be in the grid any
+ * more. A machine refuses them once it has the changed certificate of the authority.
+ *
+ * @param grid A loaded grid, or the path of a grid file, whose plugins are not run.
+ * @param name The address of a box, or the name of a client.
+ * @throws {OvidError} with a {@linkcode GridErrorCode}.
+ */
+export async function revokeKeys(
+  grid: CheckedGrid | string,
+  name: string,
+  { warn = () => {} }: Pick<WriteKeysOptions, "warn"> = {},
+): Promise<void> {
+  const files = await keyFilesOf(grid, warn);
+  const { box } = readBox(name);
+  if (box === undefined && !clientName.test(name)) {
+    const found = JSON.stringify(name);
+    throw gridError(
+      "option.invalid",
+      `Cannot revoke ${found}, expected the address of a box or a client's name`,
+    );
+  }
+  const owner = box === undefined
+    ? { role: "control", name } as const
+    : { role: "box", name: box } as const;
+  const { ca, cert, key } = ownFiles(files, box === undefined ? name : fileNameOf(box));
+  const authority = await Deno.readTextFile(ca).catch((error) => {
+    throw gridError("keys.failed", `Cannot read ${ca}: ${describeFileError(error)}`);
+  });
+  // Certificates count in seconds. What is written from now on is valid from this one on.
+  const now = new Date(Math.floor(Date.now() / 1000) * 1000);
+  await writePem(ca, `${authority.trimEnd()}\n${formatRevocation(owner, now)}\n`, 0o644);
+  if (!exists(cert)) warn(`there is no ${cert}; is ${name} the right name?`);
+  for (const file of [cert, key]) await Deno.remove(file).catch(() => {});
+}
+
+async function keyFilesOf(given: CheckedGrid | string, warn: KeyFiles["warn"]): Promise<KeyFiles> {
+  const { path, grid, nameOption } = typeof given === "string"
+    ? await checkGridFile("write keys for", given)
+    : given;
+  const { security } = grid;
+  if (security === undefined) {
+    throw gridError(
+      "grid.invalid",
+      `Cannot write keys for grid ${
+        JSON.stringify(path)
+      }: it does not say where; add ${securityExample}`,
+    );
+  }
+  const places = securityFiles(path, security, "{name}");
+  if (new Set([...Object.values(places), authorityKeyOf(places.ca)]).size < 4) {
+    throw gridError(
+      "grid.invalid",
+      `Cannot write keys: "security" has one file for two purposes, expected ${securityExample}`,
+    );
+  }
+  for (const key of ["ca", "cert", "key"] as const) {
+    const isOwn = key !== "ca";
+    if (security[key].includes("{name}") !== isOwn) {
+      const found = `security.${key} is ${JSON.stringify(security[key])}`;
+      throw gridError(
+        "grid.invalid",
+        `Cannot write keys: ${found}, expected a path ${isOwn ? "with" : "without"} {name}`,
+      );
+    }
+  }
+  return { path, grid, security, nameOption, warn };
+}

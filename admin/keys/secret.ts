@@ -1,0 +1,113 @@
+// The shared secret of a grid's boxes on one machine. Other users cannot read it, so they can neither act as a box or its
+// agents nor read their mail.
+
+import { dirname, join } from "@std/path";
+import { unlessThrown } from "../../core/error.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { drawSecret, withSecret } from "../../transport/secret.ts";
+import type { Transport } from "../../transport/transport.ts";
+import { ifThere } from "../../box/if_there.ts";
+import {
+  type Content,
+  damaged,
+  readWithSumFile,
+  sumFileOf,
+  writeSumFile,
+  writeWithSumFile,
+} from "../../box/journal/checked_file.ts";
+import { gridFolder, realOf } from "../folders.ts";
+
+const name = "secret";
+
+const ownerOnly = { mode: 0o600 };
+
+/**
+ * The secret in the folder of a grid, if any. Releases use the whole text, so the checksum is in a second file.
+ *
+ * @throws {OvidError} `journal.corrupt` or `format.newer`
+ */
+export function readSecret(folder: string): Content<string> | undefined {
+  const path = join(folder, name);
+  const advice =
+    "Stop all boxes of the grid, delete it, and start them with ovid box GRID, which draws a new one";
+  const found = readWithSumFile(path, advice);
+  if (found === undefined || found.isChecked) return found;
+  // A full disk may have left an empty file to an earlier version.
+  if (found.value === "") return undefined;
+  if (/^[\da-f]{64}$/.test(found.value)) return found;
+  throw damaged(path, advice);
+}
+
+/** Deletes the secret in the folder of a grid, and its checksum. */
+export function removeSecret(folder: string): void {
+  const path = join(folder, name);
+  for (const file of [path, sumFileOf(path)]) ifThere(() => Deno.removeSync(file));
+}
+
+/** Creates the secret of a grid, unless there is one. */
+export function makeSecret(grid: Grid): void {
+  if (grid.security !== undefined || findSecret(grid) !== undefined) return;
+  const folder = gridFolder(grid.file);
+  Deno.mkdirSync(folder, { recursive: true });
+  // Boxes that start together must not each draw their own.
+  using lock = Deno.openSync(join(dirname(folder), ".lock"), { write: true, create: true });
+  lock.lockSync(true);
+  if (findSecret(grid) !== undefined) return;
+  removeSecret(folder);
+  writeWithSumFile(join(folder, name), drawSecret(), ownerOnly);
+}
+
+function secretOf(grid: Grid): Content<string> | undefined {
+  // Certificates prove more than a secret.
+  return grid.security === undefined ? readSecret(gridFolder(grid.file)) : undefined;
+}
+
+/**
+ * The secret for a box, if there is one. That of a release gets its checksum here.
+ *
+ * @throws {OvidError} `journal.corrupt` or `format.newer`
+ */
+export function findSecret(grid: Grid): string | undefined {
+  const found = secretOf(grid);
+  if (found?.isChecked !== false) return found?.value;
+  try {
+    writeSumFile(join(gridFolder(grid.file), name), found.value, ownerOnly);
+  } catch {
+    // A box with a data folder of its own must start even if that of the grid is read-only.
+  }
+  return found.value;
+}
+
+/**
+ * Wraps the connections of a client that reads all mail. The secret may exist only once the grid runs.
+ *
+ * @param grids Versions of one grid. Its boxes may have been started from any of their files.
+ * @throws {OvidError} `journal.corrupt` or `format.newer`
+ */
+export function withGridSecret(transport: Transport, ...grids: readonly Grid[]): Transport {
+  const secret = () => grids.values().map(secretOf).find((found) => found !== undefined)?.value;
+  // An error while dialling would look like a box that is down.
+  secret();
+  return {
+    listen: (address) => transport.listen(address),
+    dial: (address, signal) => withSecret(transport, secret()).dial(address, signal),
+  };
+}
+
+/**
+ * The secret of a box that starts now. A box that starts later may create it, and a new box gets that of the running grid
+ * when a change joins their folders.
+ */
+export function followSecret(grid: Grid): () => string | undefined {
+  let [folder, secret] = [gridFolder(grid.file), findSecret(grid)];
+  return () => {
+    const now = gridFolder(grid.file);
+    // Only the name of its file may have gone to another grid, or to another release.
+    if (now !== folder && realOf(folder) === realOf(now)) {
+      [folder, secret] = [now, findSecret(grid)];
+    }
+    // A damaged file is reported by the next start or command.
+    if (grid.security === undefined) secret ??= unlessThrown(() => readSecret(folder))?.value;
+    return secret;
+  };
+}

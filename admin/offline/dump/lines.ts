@@ -1,0 +1,97 @@
+// The entities of an agent in a folder of boxes, as JSON lines. One shard is open at a time, and one entity is decoded.
+
+import { encodeData, encodePart } from "../../../core/data/data.ts";
+import { Sharing } from "../../../core/data/sharing.ts";
+import { messageOf } from "../../../core/error.ts";
+import { describeGroup } from "../../../core/grid/parts.ts";
+import { type OnProgress, sometimes } from "../../progress.ts";
+import type { DumpedAgent } from "./agent.ts";
+import type { Place, Places } from "./places.ts";
+import { type States, statesInGroup, statesOnBox } from "./states.ts";
+
+export interface DumpOptions {
+  /** Is told of each entity or shard that the dump lacks. */
+  readonly onMissing: (text: string) => void;
+  /** Is told of each state that is dumped though it does not fit its schema. */
+  readonly onMisfit: (text: string) => void;
+  readonly onProgress?: OnProgress | undefined;
+}
+
+/** Yields `{"key":…,"state":…}` for each entity, or undefined in place of one that cannot be read. */
+export function* dumpLines(
+  agent: DumpedAgent,
+  { single, groups }: Places,
+  options: DumpOptions,
+): Generator<string | undefined, void> {
+  let hasTold = false;
+  const tell = sometimes((text) => {
+    hasTold = true;
+    options.onProgress?.(text);
+  });
+  for (const group of groups.length > 0 ? groups : [undefined]) {
+    const name = describeGroup(group?.name ?? agent.entry.id);
+    using open = new DisposableStack();
+    let count = 0;
+    try {
+      const { size, entries } = openStates(agent, {
+        group,
+        single: groups.length > 1 ? undefined : single,
+      }, open);
+      const progress = () => `dumped ${count} of ${size} entities of ${name}`;
+      for (const [key, load] of entries) {
+        yield lineOf(agent, key, load, options);
+        count++;
+        tell(progress);
+      }
+      if (hasTold) options.onProgress?.(progress());
+      if (count !== size) throw new Error(`its store has ${count} entities, expected ${size}`);
+    } catch (error) {
+      options.onMissing(
+        `Cannot read ${count > 0 ? "the rest of " : ""}${name}: ${messageOf(error)}`,
+      );
+    }
+  }
+}
+
+/** The data of an agent's former box count until its group has taken them. */
+function openStates(
+  agent: DumpedAgent,
+  { group, single }: Readonly<Record<"group" | "single", Place | undefined>>,
+  open: DisposableStack,
+): States {
+  const committed = group && statesInGroup(agent, group, open);
+  if (committed !== undefined) return committed;
+  if (single === undefined && agent.hasFormer) {
+    throw new Error('the data of its "box" are missing, and its "boxes" have not taken them yet');
+  }
+  return statesOnBox(agent, single?.images.get(agent.entry.id), open);
+}
+
+function lineOf(
+  { definition }: DumpedAgent,
+  key: string | null,
+  load: () => unknown,
+  { onMissing, onMisfit }: DumpOptions,
+): string | undefined {
+  const quoted = JSON.stringify(key);
+  const what = key === null ? "the state" : `entity ${quoted}`;
+  try {
+    const state = load();
+    if (state === undefined) throw new Error("its store lists it, but has no state for it");
+    const misfit = definition["~updates"]?.findMisfit(state);
+    if (misfit !== undefined) onMisfit(`${what} does not fit its schema: ${misfit}`);
+    return `{"key":${quoted},"state":${encodeState(state)}}`;
+  } catch (error) {
+    onMissing(`Cannot read ${what}: ${messageOf(error)}`);
+  }
+}
+
+/** Other programs cannot follow references, so an entity gets them only if it contains itself. */
+function encodeState(state: unknown): string {
+  try {
+    return encodeData(state);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return encodePart(state, 0, new Sharing());
+  }
+}

@@ -1,0 +1,196 @@
+// Opens the states that an agent has in one place, with its code. Files are only read: the records that a store lacks
+// are applied in memory.
+
+import { NoMajority, type OfflineOptions } from "../../../agents/group/offline.ts";
+import { requireRunnable } from "../../../agents/replay_log.ts";
+import { withParts } from "../../../agents/replicated/definitions.ts";
+import { layoutOf, positionOf } from "../../../agents/replicated/log/journal.ts";
+import { DraftStores } from "../../../agents/replicated/restore/draft_stores.ts";
+import {
+  type AgreedLogs,
+  agreedLogs,
+  formerReplicas,
+  journalIn,
+  keepOperations,
+} from "../../../agents/replicated/restore/refounded.ts";
+import { hasTakenPart, type Survivor, survivorOf } from "../../../agents/stored_replica.ts";
+import { finish } from "../../../core/data/capture.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import { assert, messageOf, OvidError } from "../../../core/error.ts";
+import type { AgentEntry } from "../../../core/grid/grid.ts";
+import { describeGroup, executorName, partType, replicaPartOf } from "../../../core/grid/parts.ts";
+import { AgentInstance } from "../../../core/host/instance.ts";
+import { type EntityCache, entityKeysIn } from "../../../core/host/store/entity_cache.ts";
+import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
+import type { DurableImage } from "../../../core/messages/envelope.ts";
+import { isStoreError, storeError } from "../../../core/store.ts";
+import { drawSeed } from "../../seed.ts";
+import type { DumpedAgent } from "./agent.ts";
+import { mixedVersions, type Place, requireVersion } from "./places.ts";
+
+export interface States {
+  readonly size: number;
+  /** Each key, and a function that loads its state or throws. The key is null for an agent without `keyedBy`. */
+  readonly entries: Iterable<readonly [key: string | null, load: () => unknown]>;
+}
+
+type Entities = Pick<EntityCache, "size" | "keys" | "peek">;
+
+/** The states of an agent on a single box. They can be read until `open` is disposed. */
+export function statesOnBox(
+  agent: DumpedAgent,
+  image: DurableImage | undefined,
+  open: DisposableStack,
+): States {
+  const stores = open.use(new DraftStores(image?.stores));
+  const instance = new AgentInstance(agent.entry, agent.definition, () => 0, { stores });
+  finish(instance.rebuild(image));
+  const [data] = instance.stores;
+  return data?.hasEntities
+    ? inStore(data.entities)
+    : inMemory(agent, fieldsOf(instance.state).durable);
+}
+
+/** The states that a group has committed; undefined if it has none yet. They can be read until `open` is disposed. */
+export function statesInGroup(
+  agent: DumpedAgent,
+  place: Place,
+  open: DisposableStack,
+): States | undefined {
+  const group = offlineGroupOf(agent, place);
+  const { replicas, definitions } = group;
+  const isUnborn = !replicas.some((entry) => hasTakenPart(entry, definitions, group.images));
+  if (isUnborn && replicas.every(({ id }) => place.images.has(id))) return undefined;
+  const { current, images, until } = agree(group, place);
+  const [first] = current;
+  assert(first !== undefined, "a group that agrees has a replica with its last commit");
+  const logged = survivorOf(first, definitions, images.get(first.id), { until });
+  const journal = journalIn(logged);
+  requireVersion(agent.definition.version, Math.max(journal.version, journal.agreed ?? 1));
+  if (journal.arrival !== undefined) {
+    throw new Error("its data have not arrived from its old place");
+  }
+  if (journal.version === 0) return undefined;
+  if (layoutOf(journal).stored === undefined) {
+    return inMemory(
+      agent,
+      requireRunnable(agent.definition, logged.durable.checkpoint.application),
+    );
+  }
+  if (agent.definition.keyedBy === undefined) throw new Error("its data were written with keyedBy");
+  const donors = current.filter(({ id }) => place.images.get(id) !== undefined);
+  if (donors.length === 0) {
+    throw new Error(
+      `no replica of ${describeGroup(place.name)} has a store with its latest changes`,
+    );
+  }
+  return inStore(fromAnyReplica(donors, (entry) => {
+    const image = images.get(entry.id);
+    const stores = open.use(new DraftStores(image?.stores));
+    return entitiesOf(survivorOf(entry, definitions, image, { stores, until }));
+  }));
+}
+
+function inStore(entities: Entities): States {
+  return {
+    size: entities.size,
+    entries: entityKeysIn(entities).map((key) => [key, () => entities.peek(key)]),
+  };
+}
+
+/** The replicas of early releases have their entities in a Map. */
+function inMemory({ definition }: DumpedAgent, whole: unknown): States {
+  if (whole === undefined) {
+    throw new Error('its schema "attrs" refuses the attrs that its data were written with');
+  }
+  if (definition.keyedBy === undefined) return { size: 1, entries: [[null, () => whole]] };
+  if (!(whole instanceof Map)) throw new Error("its data were written without keyedBy");
+  return {
+    size: whole.size,
+    entries: [...whole.keys()].sort().map((key) => [key, () => whole.get(key)]),
+  };
+}
+
+function offlineGroupOf({ entry, definition }: DumpedAgent, place: Place): OfflineOptions {
+  const images = new Map(
+    place.images.entries().flatMap(([id, image]) => image ? [[id, image] as const] : []),
+  );
+  const [id = ""] = [...images.keys(), ...place.images.keys()];
+  const part = replicaPartOf(id);
+  if (part === undefined) throw new Error(`no box has data of ${describeGroup(place.name)}`);
+  const { founders, all } = formerReplicas(part, images.keys());
+  const other = images.keys().find((each) => !all.includes(each));
+  if (other !== undefined) throw mixedVersions(id, other);
+  const attrs = { replicas: founders, machine: "journal", bootstrap: false, keepOperations };
+  const replicas = all.map((id) => ({
+    ...entry,
+    id,
+    type: partType(entry.type, part.consensus),
+    attrs,
+  }));
+  // Replicas take the agent's attrs from its executor.
+  const executor = {
+    ...entry,
+    id: executorName(place.name, 0),
+    type: partType(entry.type, "executor"),
+    attrs: { name: entry.id, agent: entry.attrs },
+  };
+  const agents = new Map([executor, ...replicas].map((each) => [each.id, each]));
+  const grid = { file: "", agents, boxes: [entry.box], plugins: new Map() };
+  const definitions = withParts(new Map([[entry.type, definition]]), grid);
+  return { replicas, definitions, images, wallNow: Date.now(), seed: drawSeed() };
+}
+
+function agree(group: OfflineOptions, { name, images }: Place): AgreedLogs {
+  try {
+    return agreedLogs(group);
+  } catch (error) {
+    if (!(error instanceof NoMajority)) throw error;
+    throw new Error(
+      `the data of ${[...images.keys()].join(", ")} are no majority of ${describeGroup(name)}. ` +
+        "Add the folders of the other boxes. If they are lost, restore the grid first, as docs/recovery.md says",
+    );
+  }
+}
+
+/** The entities of a replica, or the reason why its store is of no use. Single rows may still be damaged. */
+function entitiesOf(survivor: Survivor): Entities | OvidError {
+  const data = replicaStoreOf(survivor.durable)?.data;
+  assert(data !== undefined, "a replica of an agent has a store");
+  if (data.isStopped) return new OvidError("store.corrupt", data.damage ?? "");
+  if (data.position < (positionOf(journalIn(survivor)) ?? 0)) {
+    return storeError(data.store.name, "it is older than its log");
+  }
+  const missing = data.missingUpgrade();
+  if (missing !== undefined) throw missing;
+  return data.entities;
+}
+
+/** Reads from the first replica, and opens a further one only for what is damaged in those before it. */
+function fromAnyReplica(
+  replicas: readonly AgentEntry[],
+  open: (replica: AgentEntry) => Entities | OvidError,
+): Entities {
+  const opened = new Map<AgentEntry, Entities | OvidError>();
+  function tryEach<T>(read: (entities: Entities) => T): T {
+    let damage: unknown;
+    for (const replica of replicas) {
+      const entities = opened.getOrInsertComputed(replica, open);
+      if (entities instanceof OvidError) continue;
+      try {
+        return read(entities);
+      } catch (error) {
+        if (!isStoreError(error)) throw error;
+        damage ??= error;
+      }
+    }
+    // A backup has the store of only one replica, so the absence of the others is not the reason.
+    throw damage ??
+      new OvidError("store.corrupt", Array.from(opened.values(), messageOf).join(". "));
+  }
+  return {
+    size: tryEach(({ size }) => size),
+    keys: (from, limit) => tryEach((entities) => entities.keys(from, limit)),
+    peek: (key) => tryEach((entities) => entities.peek(key)),
+  };
+}

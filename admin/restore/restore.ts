@@ -1,0 +1,306 @@
+// Writes the data of a grid's boxes from a backup. Data belong to agents by their names, so the boxes may
+// have other addresses than before.
+
+import { dirname, join } from "@std/path";
+import { fingerprintOf, isFinished } from "../../core/grid/change.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { groupName, groupsOf } from "../../box/groups.ts";
+import { exists } from "../../box/if_there.ts";
+import { markFounders } from "../../box/journal/founders.ts";
+import { type GridRecord, writeGridRecord } from "../../box/journal/grid_record.ts";
+import { addHeard } from "../../box/journal/heard.ts";
+import {
+  enrol,
+  isNamed,
+  type Manifest,
+  readManifest,
+  requireOwn,
+  requireUndivided,
+  unnamedIn,
+} from "../../box/journal/manifest.ts";
+import { drawRestoreName, markRestored } from "../../box/journal/origin.ts";
+import { forgetEntered } from "../../box/journal/version.ts";
+import { isStoreOmitted } from "../backup/marker.ts";
+import { openBackup } from "../backup/open.ts";
+import { inDraft } from "../draft.ts";
+import { gridError, type GridErrorCode } from "../error.ts";
+import { dataFolder, fileNameOf, gridFolder } from "../folders.ts";
+import { journalsIn, recordsIn } from "../offline/journals.ts";
+import { type LoadedGrid, loadGrid, type RunnableGrid } from "../load.ts";
+import type { OnProgress } from "../progress.ts";
+import { findDamage, fitGroups } from "./restore_groups.ts";
+import { describeMissing, restoreLosses } from "./restore_losses.ts";
+import { chooseCopies, type Copy, leftOut } from "./restore_places.ts";
+import { drawSeed } from "../seed.ts";
+import { readBoxes } from "../offline/stored_boxes.ts";
+import { versionOf } from "../versions.ts";
+import { writeImages } from "../offline/write_images.ts";
+import { foldersSetAside } from "../change/set_aside.ts";
+import { describeVersion, type StoredBox, storedVersionOf } from "../change/stored_version.ts";
+import { legacyAgentsIn } from "../legacy/format4_agents.ts";
+import { drawGridId } from "../change/known_grid.ts";
+
+/** How to restore a grid. */
+export interface RestoreGridOptions {
+  /** Goes on without the data of a majority of a group, or from the middle of a change. Acknowledged changes may be lost. */
+  readonly fromSurvivor?: boolean | undefined;
+  /** Deletes the entities of agents with `boxes` that an incomplete backup has lost. Default: each request for them fails. */
+  readonly dropLost?: boolean | undefined;
+  /** Of a continuous backup, takes the last point that is not later than this. Default: the last of all. */
+  readonly until?: Date | undefined;
+  /** Ends the restore, and removes what it has written. */
+  readonly signal?: AbortSignal | undefined;
+  /** Is told every few seconds how much has been copied. */
+  readonly onProgress?: OnProgress | undefined;
+}
+
+/** What {@linkcode restoreGrid} has done. */
+export interface RestoredGrid {
+  /** The agents that have got data. */
+  readonly agents: readonly AgentId[];
+  /** The groups of replicas that have no data yet. If there are any, start all boxes as new, this once. */
+  readonly newGroups: readonly string[];
+  /** What may have been lost. */
+  readonly warnings: readonly string[];
+  /** The time of the point, if it is one of a continuous backup. */
+  readonly time?: Date;
+}
+
+/**
+ * Writes the default data folder of each box from a backup, or from a copy of the data of a stopped grid. Agents get their
+ * data by their names, so boxes may have other addresses than before. No box may have data yet, on any machine.
+ * The restored grid is that of the file, as version 0, whatever changes had led to the backup.
+ *
+ * @example
+ * ```ts ignore
+ * import { restoreGrid, startBox } from "ovid/grid";
+ *
+ * const { newGroups } = await restoreGrid("grid.json", "backups/monday");
+ * await using running = await startBox("grid.json", "127.0.0.1:5001", { isNew: newGroups.length > 0 });
+ * ```
+ *
+ * @param grid A loaded grid, or the path of a grid file.
+ * @throws {OvidError} with a {@linkcode GridErrorCode}, such as `folder.exists` or `restore.no_majority`.
+ */
+export async function restoreGrid(
+  grid: LoadedGrid | string,
+  backup: string,
+  options: RestoreGridOptions = {},
+): Promise<RestoredGrid> {
+  const { until, signal, onProgress } = options;
+  const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
+  requireNoData(loaded.path, loaded.grid);
+  // The disk for the data is more likely to have room than the temporary folder.
+  const dir = dirname(gridFolder(loaded.path));
+  await using opened = await openBackup(backup, { until, dir, signal, onProgress });
+  const { folder, time } = opened;
+  const boxes = await readBoxes(folder, (why) => refusal(backup, why));
+  const { images: all, warnings } = await restoredImages({ name: backup, boxes }, loaded, options);
+  const { begun = [], unborn = [] } = Object.groupBy(
+    groupsOf(loaded),
+    (group) => group.some(({ id }) => all.has(id)) ? "begun" : "unborn",
+  );
+  await writeBoxes(loaded, all, {
+    begun,
+    record: await recordAfter(folder, loaded),
+    signal,
+    onProgress,
+  });
+  return {
+    agents: [...all.keys()],
+    newGroups: unborn.map(groupName),
+    warnings,
+    ...time && { time },
+  };
+}
+
+/** The grid keeps its id, so that a box which has no data to restore still belongs to it. */
+async function recordAfter(backup: string, loaded: LoadedGrid): Promise<GridRecord | undefined> {
+  const legacyAgents = await legacyAgentsIn(backup, loaded);
+  const found = recordsIn(backup)[0] ?? (legacyAgents.length > 0 ? drawGridId(true) : undefined);
+  if (found === undefined || loaded.written === undefined) return undefined;
+  const { id, foundedAt, aliases } = found;
+  return { id, foundedAt, aliases, number: 0, version: versionOf(loaded), legacyAgents };
+}
+
+/** Gives each box its folder. `begun` are the groups that have data. */
+async function writeBoxes(
+  { path, grid, definitions }: LoadedGrid,
+  all: ReadonlyMap<AgentId, DurableImage>,
+  { begun, record, signal, onProgress }: {
+    readonly begun: readonly AgentEntry[][];
+    readonly record: GridRecord | undefined;
+    readonly signal: AbortSignal | undefined;
+    readonly onProgress: OnProgress | undefined;
+  },
+): Promise<void> {
+  const boxes = grid.boxes.map((box) => {
+    const agents = agentsOf(grid, box).flatMap(({ id }) => {
+      const image = all.get(id);
+      return image === undefined ? [] : [[id, image] as const];
+    });
+    return { grid, box, definitions, images: new Map(agents) };
+  });
+  const home = gridFolder(path);
+  await Deno.mkdir(home, { recursive: true });
+  const name = drawRestoreName();
+  // With the data of only some boxes the grid would start, and the rest would be missing.
+  await inDraft({ dir: home, prefix: ".restored-", signal }, async (draft) => {
+    for (const options of boxes) {
+      const journal = join(draft, fileNameOf(options.box), "journal");
+      await writeImages(journal, options.images, { signal, onProgress });
+      await enrol(journal, options);
+      markRestored(journal, name);
+      markBegun(journal, options.box, begun);
+      if (record !== undefined) writeGridRecord(journal, record);
+      signal?.throwIfAborted();
+    }
+    // A box or another restore may have begun meanwhile.
+    requireNoData(path, grid);
+    // Those of boxes that the grid no longer has.
+    for (const journal of journalsIn(home)) forgetEntered(journal);
+    for (const { box } of boxes) {
+      Deno.renameSync(join(draft, fileNameOf(box)), dataFolder(path, box));
+    }
+  });
+}
+
+/** Records that the groups of a box have begun, so that no replica whose data are missing can start as a new one. */
+function markBegun(journal: string, box: BoxId, groups: readonly AgentEntry[][]): void {
+  const { here = [], there = [] } = Object.groupBy(
+    groups.filter((group) => group.some((replica) => replica.box === box)).flat(),
+    (replica) => replica.box === box ? "here" : "there",
+  );
+  addHeard(journal, there.map(({ id }) => id));
+  markFounders(journal, { beginning: [], withData: here, now: Date.now() });
+}
+
+function requireNoData(path: string, { boxes }: Grid): void {
+  for (const box of boxes) {
+    const folder = dataFolder(path, box);
+    if (!exists(folder)) continue;
+    throw gridError(
+      "folder.exists",
+      `Cannot restore box ${box}: it has data in ${folder}; stop the box, and move that folder away`,
+    );
+  }
+}
+
+function refusal(backup: string, why: string, code: GridErrorCode = "restore.unfit"): Error {
+  return gridError(code, `Cannot restore ${JSON.stringify(backup)}: ${why}`);
+}
+
+/** The data with which each agent of a grid begins after a restore, and what may be missing from them. */
+export async function restoredImages(
+  backup: { readonly name: string; readonly boxes: readonly StoredBox[] },
+  file: LoadedGrid,
+  { fromSurvivor = false, dropLost = false, signal, onProgress }: RestoreGridOptions,
+): Promise<{ images: Map<AgentId, DurableImage>; warnings: string[] }> {
+  const { grid, definitions, nameOption } = file;
+  const option = nameOption("fromSurvivor");
+  const { progress, boxes } = storedVersionOf(backup.boxes);
+  const warnings = boxes.flatMap(({ journal }) => foldersSetAside(journal))
+    .map((folder) => `left out the data that were set aside in ${folder}: see docs/recovery.md`);
+  if (progress !== undefined && !isFinished(progress)) {
+    const data = `its data ${describeVersion(progress)}`;
+    const advice =
+      `Start its boxes until that is finished. If it never can be, ${option} gives it up`;
+    if (!fromSurvivor) throw refusal(backup.name, `${data}. ${advice}`);
+    warnings.push(`${data}: what only a missing box had is lost, even if it was acknowledged`);
+  }
+  const isOther = progress !== undefined && progress.change.to.fingerprint !== fingerprintOf(grid);
+  const refuse = (why: string, code?: GridErrorCode) =>
+    refusal(backup.name, isOther ? `${why}. Its data ${describeVersion(progress)}` : why, code);
+  const choice = await chooseCopies(boxes, progress, { file, refuse });
+  const { images, manifest, omitted, removed } = await collect(choice.copies, grid, refuse);
+  const omissions = [...choice.warnings, ...leftOut(removed, "the grid no longer has them")];
+  if (images.size === 0) throw refuse(["it has no data of any agent", ...omissions].join("; "));
+  warnings.push(...omissions);
+  for (const box of grid.boxes) {
+    const own = new Map([...images].filter(([id]) => grid.agents.get(id)?.box === box));
+    await requireOwn(backup.name, { grid, definitions, box, images: own }, manifest);
+  }
+  const withStores = new Map(images.entries().filter(([id]) => !omitted.has(id)));
+  warnings.push(...fitGroups(file, images, {
+    goesOn: fromSurvivor,
+    omitted,
+    unsettled: choice.unsettled,
+    damaged: await findDamage(withStores, { signal, onProgress }),
+    option,
+    refuse: (why, code) => refuse(why, code ?? "restore.no_majority"),
+  }));
+  const strange = [...images.keys()].filter((id) => !grid.agents.has(id));
+  for (const box of grid.boxes) requireUndivided(backup.name, { grid, box }, strange);
+  if (strange.length > 0) {
+    const names = unnamedIn({ images, grid }).join(", ") || strange.join(", ");
+    throw refuse(
+      `it has data of ${names}, which the grid does not have; remove an agent from the grid file only after the restore`,
+    );
+  }
+  warnings.push(...describeMissing(file, images, { progress, boxes }));
+  warnings.push(...restoreLosses(images, { drops: dropLost, option: nameOption("dropLost") }));
+  return { images: new Map([...images, ...await restoreGobby(file, images)]), warnings };
+}
+
+/** Copies by the names that a grid has for them. */
+interface Collected {
+  readonly images: Map<AgentId, DurableImage>;
+  readonly manifest: Manifest;
+  /** The replicas whose stores the backup has left out. */
+  readonly omitted: ReadonlySet<AgentId>;
+  /** The copies of agents that the grid lacks, and that their boxes have run without. */
+  readonly removed: readonly Copy[];
+}
+
+async function collect(
+  copies: readonly Copy[],
+  grid: Grid,
+  refuse: (why: string) => Error,
+): Promise<Collected> {
+  const images = new Map<AgentId, DurableImage>();
+  const writers: [string, Manifest[string]][] = [];
+  const omitted = new Set<AgentId>();
+  const removed: Copy[] = [];
+  for (const [journal, own] of Map.groupBy(copies, ({ box }) => box.journal)) {
+    const manifest = await readManifest(journal, grid);
+    for (const [id, copy] of byPresentNames(own.map((copy) => [copy.id, copy] as const), grid)) {
+      const writer = manifest[id];
+      if (writer?.left === true && !isNamed(id, grid)) {
+        removed.push(copy);
+        continue;
+      }
+      if (images.has(id)) throw refuse(`two of its boxes have data of agent "${id}"`);
+      images.set(id, copy.image);
+      if (!copy.isRebuilt && isStoreOmitted(journal, id, copy.image)) omitted.add(id);
+      if (writer !== undefined) writers.push([id, writer]);
+    }
+  }
+  return { images, manifest: Object.fromEntries(writers), omitted, removed };
+}
+
+/** The data of the replicas of every Gobby that the backup has. */
+async function restoreGobby(
+  { grid, definitions }: RunnableGrid,
+  images: ReadonlyMap<AgentId, DurableImage>,
+): Promise<[AgentId, DurableImage][]> {
+  const replicas = [...grid.agents.values()].filter(({ attrs }) =>
+    attrs["machine"] === "gobby_service"
+  );
+  if (replicas.length === 0) return [];
+  const { markedName } = await import("../../agents/gobby/legacy/readings.ts");
+  const { restoredStore } = await import("../../agents/gobby/restored.ts");
+  const groups = Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs["replicas"]));
+  return [...groups.values()].filter((group) => group.some(({ id }) => images.has(id)))
+    .flatMap((group) => [
+      ...restoredStore({
+        replicas: group,
+        definitions,
+        images,
+        wallNow: Date.now(),
+        store: markedName(`restored/${crypto.randomUUID()}`),
+        seed: drawSeed(),
+      }),
+    ]);
+}

@@ -1,0 +1,107 @@
+// What a restore does about the data that a backup lacks: single rows, or all of an agent.
+
+import { DraftStores } from "../../agents/replicated/restore/draft_stores.ts";
+import { keepsData } from "../../core/contract/keeps_data.ts";
+import { finish } from "../../core/data/capture.ts";
+import { isFinished } from "../../core/grid/change.ts";
+import { describeGroup, entryOfData, groupOf, replicaPartOf } from "../../core/grid/parts.ts";
+import {
+  dropLost,
+  listLost,
+  lossesIn,
+  type LostRow,
+  noteOf,
+} from "../../core/host/store/lost_rows.ts";
+import { readMeta } from "../../core/host/store/meta.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import type { Change } from "../../core/store.ts";
+import { readGridRecord } from "../../box/journal/grid_record.ts";
+import { gridOfVersion } from "../change/kept_version.ts";
+import { isFolderOf, type StoredVersion } from "../change/stored_version.ts";
+import { storeInUse } from "../offline/image_store.ts";
+import type { LoadedGrid } from "../load.ts";
+
+/** The lost rows in the store of an image. */
+export function lossesOf(image: DurableImage | undefined): LostRow[] {
+  const name = image && storeInUse(image);
+  using drafts = new DraftStores(image?.stores);
+  return name === undefined ? [] : lossesIn(drafts.open(name));
+}
+
+/**
+ * Returns a warning for each agent that has lost rows. With `drops`, it deletes the lost entities of replicas from `images`.
+ * Their groups must have been founded again, so that no log has a record of such an entity.
+ *
+ * @param option The name of the option `drops`.
+ */
+export function restoreLosses(
+  images: Map<AgentId, DurableImage>,
+  { drops, option }: { readonly drops: boolean; readonly option: string },
+): string[] {
+  const warnings = new Set<string>();
+  for (const [id, image] of images) {
+    const [lost, name] = [lossesOf(image), storeInUse(image)];
+    if (name === undefined || lost.length === 0) continue;
+    if (replicaPartOf(id) === undefined) {
+      warnings.add(
+        `${id} has lost ${
+          listLost(lost)
+        }. What is lost fails until its box drops it, as ovid status will say`,
+      );
+      continue;
+    }
+    const { kept, deleted = [] } = Object.groupBy(
+      lost,
+      ([table]) => table === "entity" && !drops ? "kept" : "deleted",
+    );
+    const warn = (rows: LostRow[], outcome: string) =>
+      warnings.add(`${groupOf(id)} has lost ${listLost(rows)}. ${outcome}`);
+    if (kept !== undefined) {
+      warn(kept, `Each request for a lost entity fails; a restore with ${option} deletes them`);
+    }
+    if (deleted.length > 0) warn(deleted, "The restore has deleted them");
+    using stores = new DraftStores(image.stores);
+    const store = stores.open(name);
+    store.commit(
+      drops
+        ? finish(dropLost(store, readMeta(store, name), lost))
+        : deleted.map((row): Change => ["meta", noteOf(row), null]),
+    );
+    images.set(id, { ...image, stores });
+  }
+  return [...warnings];
+}
+
+/** The warning for an agent or a shard whose only data are those of an unfinished handover. */
+export function describeCutShort(name: string): string {
+  return `"${name}" goes on from an unfinished copy: the entities and writes that had not arrived are lost`;
+}
+
+/** A warning for each agent or shard that has no data, and had a box whose folder is missing. */
+export function describeMissing(
+  file: LoadedGrid,
+  images: ReadonlyMap<AgentId, DurableImage>,
+  { boxes, progress }: StoredVersion,
+): string[] {
+  const versions = progress === undefined
+    ? boxes.flatMap(({ journal }) => readGridRecord(journal)?.version ?? []).slice(0, 1)
+    : [progress.change.to, ...isFinished(progress) ? [] : [progress.change.from]];
+  const placeOf = (id: AgentId) => entryOfData(id) === id ? id : groupOf(id);
+  const keepers = [...file.grid.agents.values()].filter(({ type }) =>
+    keepsData(file.definitions.get(type))
+  );
+  const empty = new Set(keepers.map(({ id }) => placeOf(id))).difference(
+    new Set(images.keys().map(placeOf)),
+  );
+  const missing = versions.flatMap((
+    version,
+  ) => [...gridOfVersion(file, version)?.agents.values() ?? []])
+    .filter(({ id, box }) =>
+      empty.has(placeOf(id)) && !boxes.some((each) => isFolderOf(box, each))
+    );
+  return Array.from(Map.groupBy(missing, ({ id }) => placeOf(id)), ([place, entries]) => {
+    const homes = [...new Set(entries.map(({ box }) => box))].join(", ");
+    return `${describeGroup(place)} starts empty: there is no folder of ${homes}`;
+  });
+}

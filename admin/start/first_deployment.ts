@@ -1,0 +1,331 @@
+// What a starting box runs first, and whether its data allow that. ../change/starting_point.ts decides which grid it is.
+
+import { join } from "@std/path";
+import {
+  boxItself,
+  configAgentOn,
+  type GridVersion,
+  isConfigAgent,
+  isFinished,
+  standingBy,
+} from "../../core/grid/change.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { agentsOf, byPresentNames } from "../../core/grid/grid.ts";
+import { discarding } from "../../core/host/records/discard.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import type { BoxLog, BoxOptions, Deployment } from "../../box/box_options.ts";
+import type { GridRecord } from "../../box/journal/grid_record.ts";
+import type { OpenedJournal } from "../../box/journal/journal.ts";
+import {
+  requireAtHome,
+  requireOwn,
+  requireUndivided,
+  unnamedIn,
+} from "../../box/journal/manifest.ts";
+import { readEntered } from "../../box/journal/version.ts";
+import { silent } from "../../box/logger.ts";
+import { askBox, type Asker } from "../change/ask_box.ts";
+import { claimData } from "../data_owner.ts";
+import { activitiesFor, deploy, type DeployOptions } from "../deploy.ts";
+import { beginReplicas, requireNew } from "./first_start.ts";
+import { folderNames } from "../folders.ts";
+import type { LoadedGrid } from "../load.ts";
+import type { Witnesses } from "./lost_disk.ts";
+import { drawGridId, KnownGrid } from "../change/known_grid.ts";
+import { describeSetAside, foldersSetAside, setAside } from "../change/set_aside.ts";
+import { type BoxStage, Stages, withoutAgents } from "../change/stages.ts";
+import { loadPlacedAfter } from "../placed.ts";
+import { hasCopies } from "../../core/config/change/placed.ts";
+import { readConfigAgent } from "../../agents/config_agent/on_box.ts";
+import {
+  findStartingPoint,
+  relationOfFile,
+  type Starting,
+  type StartingPoint,
+} from "../change/starting_point.ts";
+import { BoxStageDriver, type StageDriverOptions } from "../change/stage_driver.ts";
+import { describeKept, describeStartingPoint } from "../change/version_news.ts";
+import { versionOf } from "../versions.ts";
+
+type Images = Map<AgentId, DurableImage>;
+
+/** A box that is about to start. Most of this is as in `StartBoxOptions`. */
+export interface Start extends DeployOptions, Partial<Pick<StageDriverOptions, "onNews">> {
+  readonly box: BoxId;
+  /** Its data folder, and the journal in it. */
+  readonly folder: string;
+  readonly journal: OpenedJournal;
+  readonly witnesses: Witnesses;
+  /** What the folder says of its grid. */
+  readonly record: GridRecord | undefined;
+  readonly asker: Asker;
+  readonly listen: Starting["listen"];
+  readonly log?: BoxLog;
+  readonly isNew?: boolean | undefined;
+  readonly join?: boolean | undefined;
+  readonly dataFolder?: string | undefined;
+  readonly claimData?: boolean | string | undefined;
+}
+
+/** @param own What the box runs by its own grid file. */
+export async function firstDeployment(
+  file: LoadedGrid,
+  own: Deployment,
+  start: Start,
+): Promise<Deployment & Pick<BoxOptions, "stageDriver">> {
+  const loaded = await withOwnPlacement(file, start);
+  return await deployFirst(
+    loaded,
+    loaded === file ? own : await deploy(loaded, start.box, start),
+    start,
+  );
+}
+
+/** A file leaves its shards where the box's last version has them. An older file is not run, so it stays as it is. */
+async function withOwnPlacement(
+  file: LoadedGrid,
+  { box, journal, record }: Start,
+): Promise<LoadedGrid> {
+  if (file.written === undefined || !hasCopies(file.written.draft)) return file;
+  const { progress } = readConfigAgent(box, journal.images.get(configAgentOn(box)));
+  const last = progress?.change.to ?? record?.version;
+  const isOlder = progress !== undefined && relationOfFile(versionOf(file), progress) !== "edited";
+  return last?.source === undefined || isOlder ? file : await loadPlacedAfter(last.text, file);
+}
+
+async function deployFirst(
+  loaded: LoadedGrid,
+  own: Deployment,
+  start: Start,
+): Promise<Deployment & Pick<BoxOptions, "stageDriver">> {
+  const { box, journal, record, asker, log = silent, onNews } = start;
+  // An agent may have had such a name before there were config agents.
+  const isFixed = loaded.grid.agents.keys().some((id) => id === boxItself || isConfigAgent(id));
+  if (isFixed || loaded.written === undefined) return await startFromFile(loaded, own, start);
+  const stages = new Stages(loaded);
+  stages.code.remember(loaded, box, own.activities);
+  const disk = {
+    box,
+    folder: join(start.folder, "journal"),
+    isAtHome: start.dataFolder === undefined,
+  };
+  const fileVersion = versionOf(loaded);
+  const question = { fingerprint: fileVersion.fingerprint, boxes: loaded.grid.boxes };
+  const startingPoint = await findStartingPoint({
+    ...disk,
+    file: loaded,
+    version: fileVersion,
+    images: journal.images,
+    record,
+    join: start.join,
+    isNew: start.isNew ?? false,
+    ask: (other, told) => askBox(other, asker, { ...question, told }),
+    listen: start.listen,
+  });
+  const { runs, kept, stored: { progress } } = startingPoint;
+  if (kept !== undefined) log.warn(describeKept(kept, progress?.change.number ?? 0, loaded.path));
+  const version = runs === "kept version" && kept ? kept.version : fileVersion;
+  const known = knownAtStart(startingPoint, version, start);
+  const hasLearned = known.record.legacyAgents !== start.legacyAgents?.();
+  start = { ...start, legacyAgents: () => known.record.legacyAgents };
+  if (hasLearned) own = await deploy(loaded, box, start);
+  const stage = runs === "stage"
+    ? progress && await stages.stage(progress, box, readEntered(disk.folder))
+    : undefined;
+  const running = stage?.loaded ?? await stages.version(version);
+  if (running !== loaded) stages.run(running);
+  const first = stage !== undefined
+    ? await startInStage(loaded, stage, startingPoint, { ...start, known })
+    : runs === "nothing"
+    ? await deploy(withoutAgents(loaded, loaded.grid.boxes).loaded, box, {})
+    : running === loaded
+    ? await startFromFile(loaded, own, start, progress?.change.to.boxes)
+    : await startKept(running, startingPoint, start);
+  known.enterStage(progress, agentsOf(first.grid, box));
+  stages.code.remember(running, box, first.activities);
+  await storeStartingPoint(startingPoint, first, start);
+  const news = describeStartingPoint(startingPoint, box, fileVersion);
+  if (news !== undefined) log.info(news);
+  for (const aside of foldersSetAside(disk.folder)) log.error(describeSetAside(aside));
+  const blank = { ...start, journal: { ...journal, images: new Map() } };
+  const stageDriver = new BoxStageDriver({
+    ...disk,
+    gatewayHost: start.gatewayHost,
+    activities: start.activities,
+    loadRemotely: start.loadRemotely,
+    legacyAgents: start.legacyAgents,
+    file: loaded,
+    journal: journal.journal,
+    release: start.join === true ? undefined : () => startFromFile(loaded, own, blank),
+    version,
+    startingPoint,
+    known,
+    stages,
+    first,
+    founded: stage?.founded ?? new Set(),
+    asker,
+    hasNoData: journal.images.size === 0,
+    left: unnamedIn({ images: journal.images, grid: first.grid }),
+    log,
+    onNews,
+  });
+  return { ...stageDriver.first, stageDriver };
+}
+
+/** The id that a box has had, or else that of the running grid, or else a new one. */
+function knownAtStart(
+  { witness, isLearned, stored: { progress } }: StartingPoint,
+  version: GridVersion,
+  { box, folder, journal, record, asker, legacyAgents }: Start,
+): KnownGrid {
+  const { id, foundedAt } = witness ?? drawGridId(journal.images.size > 0);
+  // The witness may have missed a change, too.
+  const hasOwnPast = witness?.knows === true && journal.images.size === 0 &&
+    (progress === undefined || isFinished(progress));
+  const own = record ??
+    { id, foundedAt, aliases: [], number: 0, version, ...hasOwnPast && { hasOwnPast } };
+  const addresses = asker.book?.stored;
+  // A start that has failed leaves an empty journal, and no record.
+  const isEmpty = journal.isNew || (record === undefined && journal.images.size === 0);
+  const emptyStart = isEmpty ? { id: crypto.randomUUID(), at: Date.now() } : record?.emptyStart;
+  const known = new KnownGrid(
+    box,
+    join(folder, "journal"),
+    { ...own, addresses, emptyStart },
+    record,
+  );
+  // At once, since the start makes the data look like those of a later release.
+  known.update({ legacyAgents: legacyAgents?.() ?? witness?.legacyAgents });
+  if (record !== undefined && isLearned && witness !== undefined) known.join(witness, true);
+  return known;
+}
+
+/** Starts a version that runs in place of the file. `isNew` was meant for that file. */
+async function startKept(running: LoadedGrid, { kept }: StartingPoint, start: Start) {
+  const activities = activitiesFor(running.grid, start.activities);
+  const plain = await deploy(running, start.box, { ...start, activities });
+  const isNew = start.isNew === true && kept?.isHeard === false;
+  return await startFromFile(running, plain, { ...start, isNew });
+}
+
+/** @param changed The boxes of the last change, if there was one. */
+async function startFromFile(
+  loaded: LoadedGrid,
+  own: Deployment,
+  start: Start,
+  changed?: readonly string[],
+): Promise<Deployment> {
+  const { box, folder, isNew = false, log = silent } = start;
+  const { grid, definitions } = loaded;
+  const images = byPresentNames(start.journal.images, grid);
+  requireOwnData(own, images, start);
+  if (start.dataFolder === undefined) {
+    const names = changed && [...changed as BoxId[], ...grid.boxes].flatMap(folderNames);
+    const counts = (name: string) => names?.includes(name) ?? true;
+    const warnings = await requireAtHome(join(folder, "journal"), {
+      grid,
+      box,
+      definitions,
+      images,
+    }, counts);
+    for (const text of warnings.values()) log.warn(text);
+  }
+  warnOfUnnamed(own, images, start);
+  if (!isNew) requireNew(loaded, box, images);
+  return await begin(own, images, start);
+}
+
+/** The plan has moved the data that had to move, so the folders of other boxes are no matter. */
+async function startInStage(
+  own: LoadedGrid,
+  stage: BoxStage,
+  { stored, isLearned }: StartingPoint,
+  start: Start & { readonly known: KnownGrid },
+): Promise<Deployment> {
+  const { box, journal: { journal, images: onDisk }, known: { record }, log = silent } = start;
+  const { progress } = stored;
+  const { grid, definitions } = stage.loaded;
+  const activities = activitiesFor(grid, start.activities);
+  const plain = await deploy(stage.loaded, box, { ...start, activities });
+  if (progress === undefined || progress.stage === standingBy) return plain;
+  const { discardedOf, endedIn, founding, markReplicas, pastOf } = await import(
+    "../change/stage_data.ts"
+  );
+  const { hasTakenPart } = await import("../../agents/stored_replica.ts");
+  const disk = { box, folder: join(start.folder, "journal") };
+  const past = await pastOf(disk, progress, { grid: own.grid, version: versionOf(own) }, grid);
+  const stray = record.hasOwnPast ? [...onDisk.keys()].filter((id) => !isConfigAgent(id)) : [];
+  const discarded = [...discardedOf(stage, box, onDisk.keys(), past), ...endedIn(grid, box, stray)];
+  const images = byPresentNames([...onDisk].filter(([id]) => !discarded.includes(id)), grid, box);
+  // Nothing is deleted in a folder that turns out to be foreign.
+  requireOwnData(plain, images, start);
+  await requireOwn(disk.folder, { grid, box, definitions, images });
+  warnOfUnnamed(plain, images, start);
+  if (record.hasOwnPast) await setAside(discarded, record, { ...disk, journal, log });
+  journal.append(discarding(discarded));
+  for (const id of discarded) onDisk.delete(id);
+  const isNew = start.isNew === true && isFinished(progress) && !isLearned;
+  const { deployment, beginning } = founding(
+    await begin(plain, images, { ...start, isNew }),
+    stage,
+    {
+      box,
+      stored,
+      hasTakenPart: (replica) => hasTakenPart(replica, definitions, images),
+    },
+  );
+  markReplicas(disk, [own.grid, ...stage.earlier], grid, beginning);
+  return deployment;
+}
+
+/**
+ * Writes what the box has learned. If its folder has the config agent of an address that has left the grid, the box has
+ * taken that one's place, and deletes it.
+ */
+async function storeStartingPoint(
+  { stored: { progress }, isLearned }: StartingPoint,
+  { grid }: Deployment,
+  start: Start,
+) {
+  const { box, journal: { journal, images } } = start;
+  const agent = configAgentOn(box);
+  const isForeign = (id: AgentId) =>
+    ![box, ...grid.boxes].some((each) => configAgentOn(each) === id);
+  const foreign = grid.agents.size === 0
+    ? []
+    : [...images.keys()].filter(isConfigAgent).filter(isForeign);
+  journal.append(discarding(foreign));
+  for (const id of foreign) images.delete(id);
+  if (isLearned) {
+    const record = JSON.stringify({ progress });
+    const { snapshot, records = [] } = images.get(agent) ?? {};
+    journal.append([{ agent, record }]);
+    images.set(agent, { snapshot, records: [...records, record] });
+  }
+  await journal.commit();
+}
+
+async function begin(deployment: Deployment, images: Images, start: Start): Promise<Deployment> {
+  const { box, folder, isNew = false, log = silent, witnesses } = start;
+  const grid = await beginReplicas(
+    deployment,
+    { box, folder: join(folder, "journal"), images, isNew, warn: (text) => log.warn(text) },
+    witnesses,
+  );
+  return { ...deployment, grid };
+}
+
+/** Refuses data that belong to another box, or to other parts of an agent. */
+function requireOwnData({ grid }: Deployment, images: Images, start: Start): void {
+  const { box, folder, claimData: claim = false } = start;
+  if (claim !== false) {
+    claimData(folder, grid, box, images.keys(), claim === true ? undefined : claim);
+  }
+  requireUndivided(folder, { grid, box }, images.keys());
+}
+
+function warnOfUnnamed({ grid }: Deployment, images: Images, { folder, log = silent }: Start) {
+  const unnamed = unnamedIn({ images, grid }).join(", ");
+  if (unnamed === "") return;
+  log.warn(`keeps the data of ${unnamed}, which the grid file no longer names, in ${folder}`);
+}

@@ -1,0 +1,151 @@
+// The first start of a group of replicas: when a box must be started as new, and which of its replicas may then begin.
+
+import { join } from "@std/path";
+import { asNew, strangersIn } from "../../agents/new_group.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
+import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
+import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { formerOf, groupOf, roleOf } from "../../core/grid/parts.ts";
+import { exists } from "../../box/if_there.ts";
+import { realFiles } from "../../box/journal/files.ts";
+import { foundersOf, markFounders } from "../../box/journal/founders.ts";
+import { forgetHeard, readHeard } from "../../box/journal/heard.ts";
+import { readData } from "../../box/journal/recovery.ts";
+import { gridError } from "../error.ts";
+import { dataFolder } from "../folders.ts";
+import type { CheckedGrid, LoadedGrid, RunnableGrid } from "../load.ts";
+import type { Witnesses } from "./lost_disk.ts";
+
+type Images = ReadonlyMap<AgentId, DurableImage>;
+
+/** It brings VR, Paxos and Gobby's machine with it, so only a box with data of a replica loads it. */
+const loadStoredReplica = () => import("../../agents/stored_replica.ts");
+
+const notMoved = (name: string, isNew: string) =>
+  `"${name}" has not moved to its "boxes" yet; use ${isNew} for their first start, which keeps all data`;
+
+/**
+ * Fails if the replicas of a grid would wait forever unless they start as new: all of them, or those of an agent that moves to
+ * several boxes.
+ *
+ * @throws {OvidError} `start.needs_new` in that case.
+ */
+export async function requireBegun(
+  loaded: LoadedGrid,
+): Promise<void> {
+  const { path, grid, definitions, nameOption } = loaded;
+  const isNew = nameOption("isNew");
+  const refuse = (why: string) =>
+    gridError(
+      "start.needs_new",
+      `Cannot start grid ${JSON.stringify(path)} without ${isNew}: ${why}`,
+    );
+  const members = strangersIn(grid, definitions);
+  if (members.length === 0) return;
+  for (const former of grid.agents.values().filter(({ type }) => roleOf(type) === "former")) {
+    const name = groupOf(former.id);
+    if (await hasBegun(loaded, name, members)) continue;
+    if ((await dataOf(loaded, former.box)).has(former.id)) throw refuse(notMoved(name, isNew));
+  }
+  if (members.some(({ box }) => exists(dataFolder(path, box)))) return;
+  throw refuse(`its replicas have no data yet; use ${isNew} for the first start only`);
+}
+
+/**
+ * Whether a grid whose boxes are all on this machine has gained an agent with replicas, which may then start as new.
+ *
+ * @param mayLackFolders Whether a box without a folder counts as new. Otherwise it may have lost the agent's data.
+ */
+export async function hasAddedGroup(loaded: LoadedGrid, mayLackFolders: boolean): Promise<boolean> {
+  const members = strangersIn(loaded.grid, loaded.definitions);
+  if (!mayLackFolders && !members.every(({ box }) => exists(journalOf(loaded, box)))) return false;
+  for (const name of new Set(members.map(({ id }) => groupOf(id)))) {
+    if (name !== "" && !await hasBegun(loaded, name, members)) return true;
+  }
+  return false;
+}
+
+/** Whether the folders of this machine show that a replica of the agent `name` has taken part in its group. */
+async function hasBegun(
+  loaded: LoadedGrid,
+  name: string,
+  members: readonly AgentEntry[],
+): Promise<boolean> {
+  const replicas = members.filter(({ id }) => groupOf(id) === name);
+  // Mostly this spares reading the journals.
+  const heard = replicas.flatMap(({ box }) => readHeard(journalOf(loaded, box)));
+  if (heard.some((id) => groupOf(id) === name)) return true;
+  const { hasTakenPart } = await loadStoredReplica();
+  for (const each of replicas) {
+    if (hasTakenPart(each, loaded.definitions, await dataOf(loaded, each.box))) return true;
+  }
+  return false;
+}
+
+const journalOf = ({ path }: LoadedGrid, box: BoxId): string =>
+  join(dataFolder(path, box), "journal");
+
+/** A box reports itself what is wrong with its journal. */
+async function dataOf(loaded: LoadedGrid, box: BoxId): Promise<Images> {
+  const images = await readData(realFiles, journalOf(loaded, box)).catch(() => []);
+  return byPresentNames(images, loaded.grid);
+}
+
+/**
+ * For a box that does not start as new: refuses an agent that moves to several boxes and has its old data here, since
+ * its replicas would wait forever.
+ */
+export function requireNew({ grid, nameOption }: CheckedGrid, box: BoxId, images: Images): void {
+  const isNew = nameOption("isNew");
+  for (const { id, type } of agentsOf(grid, box)) {
+    if (roleOf(type) !== "replica" || images.has(id)) continue;
+    const name = agentId(groupOf(id));
+    if (!images.has(formerOf(name))) continue;
+    throw gridError(
+      "start.needs_new",
+      `Cannot start box ${box} without ${isNew}: ${notMoved(name, isNew)}`,
+    );
+  }
+}
+
+/** A box that is about to start. */
+interface Start {
+  readonly box: BoxId;
+  /** Its journal, and the data in it. */
+  readonly folder: string;
+  readonly images: Images;
+  readonly isNew: boolean;
+  readonly warn: (text: string) => void;
+}
+
+/** Marks the founders of a box, and returns the grid that it runs: with `isNew`, replicas that are really new may begin. */
+export async function beginReplicas(
+  { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
+  { box, folder, images, isNew, warn }: Start,
+  witnesses: Witnesses,
+): Promise<Grid> {
+  const here = strangersIn(grid, definitions).filter((replica) => replica.box === box);
+  const stored = here.some(({ id }) => images.has(id)) ? await loadStoredReplica() : undefined;
+  const { withData = [], empty = [] } = Object.groupBy(
+    here,
+    (replica) => stored?.hasTakenPart(replica, definitions, images) ? "withData" : "empty",
+  );
+  // A replica that has only waited relies on no promise, but earlier releases have counted the requests that it got.
+  forgetHeard(folder, foundersOf(empty.filter(({ id }) => images.has(id))));
+  const lost = isNew && empty.length > 0
+    ? await (await import("./lost_disk.ts")).findLost(
+      { grid, definitions },
+      empty,
+      folder,
+      witnesses,
+    )
+    : new Set<AgentId>();
+  for (const id of lost) {
+    warn(`agent ${id} is not new, but has lost its disk: other boxes have heard from it`);
+  }
+  const beginning = isNew ? empty.filter(({ id }) => !lost.has(id)) : [];
+  markFounders(folder, { beginning, withData, now: Date.now() });
+  return isNew
+    ? asNew(grid, definitions, new Set([...lost, ...withData.map(({ id }) => id)]))
+    : grid;
+}

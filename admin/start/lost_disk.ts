@@ -1,0 +1,52 @@
+// Finds replicas that have lost their disk, although their box is started as one of a new group. Other boxes have heard
+// from them: those that run say so, and those of this machine have it in their folders.
+
+import { strangersIn } from "../../agents/new_group.ts";
+import type { AgentEntry } from "../../core/grid/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import type { Transport } from "../../transport/transport.ts";
+import { readFounders } from "../../box/journal/founders.ts";
+import { readHeard } from "../../box/journal/heard.ts";
+import { askStatus } from "../ask_status.ts";
+import type { RunnableGrid } from "../load.ts";
+import { ifPermitted } from "../../box/owner_only.ts";
+
+/** How long another box may take to answer. Mostly it answers at once, or nothing listens there. */
+const answerMsMax = 1000;
+
+/** How to ask the other boxes. */
+export interface Witnesses {
+  readonly transport: Transport;
+  readonly addressOf: (box: BoxId) => string;
+  /** The journal of a box, if it is on this machine. */
+  readonly journalOf: (box: BoxId) => string;
+}
+
+/** Those of the replicas without data in the journal `folder` that have begun before. */
+export async function findLost(
+  { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
+  empty: readonly AgentEntry[],
+  folder: string,
+  { transport, addressOf, journalOf }: Witnesses,
+): Promise<Set<AgentId>> {
+  const { marks, drawn } = readFounders(folder);
+  const others = new Set(strangersIn(grid, definitions).map(({ box }) => box));
+  for (const { box } of empty) others.delete(box);
+  const heard: string[] = [];
+  const begun: string[] = [...marks.keys()];
+  await Promise.all(Array.from(others, async (other) => {
+    const answer = await askStatus(transport, other, addressOf(other), {
+      ms: answerMsMax,
+      asWitness: true,
+    });
+    const status = "status" in answer ? answer.status : undefined;
+    heard.push(...ifPermitted(() => readHeard(journalOf(other))) ?? [], ...status?.heard ?? []);
+    begun.push(
+      ...ifPermitted(() => readFounders(journalOf(other)).marks.keys()) ?? [],
+      ...status?.founders ?? [],
+    );
+  }));
+  // A founder that was killed before its first record has its mark on this disk, and has promised nothing.
+  const isLost = (id: AgentId) => heard.includes(id) || (begun.includes(id) && !drawn.has(id));
+  return new Set(empty.map(({ id }) => id).filter(isLost));
+}

@@ -1,0 +1,282 @@
+// Starts one box of a grid safely: with its own data, its certificates and its links, and with no replica that has
+// forgotten what it promised.
+
+import { join } from "@std/path";
+import { boxesOfChange } from "../../core/grid/change.ts";
+import { readBox } from "../../core/config/address.ts";
+import type { BoxId } from "../../core/id.ts";
+import { listenWhenFree } from "../../transport/listen.ts";
+import type { Listener } from "../../transport/transport.ts";
+import { Box } from "../../box/box.ts";
+import type { BoxEnd, BoxLog, BoxOptions } from "../../box/box_options.ts";
+import { readFounders } from "../../box/journal/founders.ts";
+import { readGridRecord } from "../../box/journal/grid_record.ts";
+import { readHeard } from "../../box/journal/heard.ts";
+import { type OpenedJournal, openJournal } from "../../box/journal/journal.ts";
+import { exists } from "../../box/if_there.ts";
+import { Reserve } from "../../box/journal/reserve.ts";
+import { readEntered } from "../../box/journal/version.ts";
+import { silent } from "../../box/logger.ts";
+import { linksOf } from "../../box/network.ts";
+import { AddressBook } from "../address_book.ts";
+import { addressesOf, boxOf, findBox, type ReachOptions, validateAddress } from "../addresses.ts";
+import { deploy, type DeployOptions } from "../deploy.ts";
+import { firstDeployment } from "./first_deployment.ts";
+import { dataFolder, gridFolder, settleFolder } from "../folders.ts";
+import { type LoadedGrid, loadGrid } from "../load.ts";
+import { groupNews } from "./news.ts";
+import { followSecret } from "../keys/secret.ts";
+import { openLinks, openTransport } from "../keys/security.ts";
+import { awaitFirstContact } from "../change/first_contact.ts";
+import { testimoniesIn } from "../change/starting_point.ts";
+import type { GridNews } from "../change/stage_driver.ts";
+import { openTelemetry } from "./telemetry.ts";
+import { restrictData } from "./restrict_data.ts";
+import { findLegacyAgents } from "../legacy/format4_agents.ts";
+
+/** How to start a box. Those options that {@linkcode BoxOptions} has as well go to the box as they are. */
+export interface StartBoxOptions extends
+  ReachOptions,
+  Pick<
+    BoxOptions,
+    | "acting"
+    | "activities"
+    | "debug"
+    | "dropLost"
+    | "holdWork"
+    | "interactive"
+    | "log"
+    | "loss"
+    | "masterPort"
+    | "metrics"
+    | "out"
+    | "seed"
+    | "starter"
+    | "version"
+  > {
+  /**
+   * Lets replicas begin with an empty disk; only for the very first start of their group. Without it they wait until a
+   * group takes them in. A replica that other boxes have heard from is not new, whatever this says.
+   */
+  readonly isNew?: boolean | undefined;
+  /**
+   * With true, a box that is not a part of a running grid yet runs no agent until a change adds it. By default, a box
+   * without data asks the other boxes of its file, and does the same if they run a grid that lacks it. It also listens
+   * for 750 ms for boxes that its file lacks. With false, it neither asks nor listens.
+   */
+  readonly join?: boolean | undefined;
+  /**
+   * Is told which boxes the grid needs.
+   *
+   * @internal
+   */
+  readonly onNews?: ((news: GridNews) => void) | undefined;
+  /** The address on which its agents of type `gateway` listen, such as `0.0.0.0` in a container. Default: their `hostname`. */
+  readonly gatewayHost?: string | undefined;
+  /** The folder for the box's data. Default: one in `.ovid/` beside the grid file. */
+  readonly dataFolder?: string | undefined;
+  /** Marks the data folder as this box's, and refuses that of another box. A text is the advice that the error gives. */
+  readonly claimData?: boolean | string | undefined;
+}
+
+/** A box that {@linkcode startBox} has started. `await using` stops it. */
+export interface RunningBox extends AsyncDisposable {
+  /** The box itself, for its status and for clients. */
+  readonly box: Box;
+  /** Resolves when every other box of the grid is linked, or the time to wait for links is over. */
+  readonly linked: Promise<void>;
+  /** Resolves when the box has ended, for any reason, and its ports and its data folder are free. It never rejects. */
+  readonly ended: Promise<BoxEnd>;
+  /** Hands over what the box leads, and ends it. Everything that it has acknowledged is on disk then. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Starts one box of a grid in this process, as `ovid box GRID BOX` does. It listens for no signal and logs only to `log`.
+ * If the grid has been changed since its file was written, or the file would part an agent from its data, the box runs
+ * the version that the grid has.
+ * With `OTEL_DENO=true` it exports traces and metrics.
+ *
+ * @example
+ * ```ts ignore
+ * import { startBox } from "ovid/grid";
+ *
+ * await using running = await startBox("grid.json", "127.0.0.1:5001", { log: console });
+ * Deno.addSignalListener("SIGINT", () => running.stop());
+ * console.log(await running.ended);
+ * ```
+ *
+ * @param grid A loaded grid, or the path of a grid file.
+ * @param box The address of the box in the grid.
+ * @throws {OvidError} with a {@linkcode GridErrorCode}, or the code of what is wrong with the data.
+ * @throws {Error} if its port is taken. After any error, nothing is left open.
+ */
+export async function startBox(
+  grid: LoadedGrid | string,
+  box: string,
+  options: StartBoxOptions = {},
+): Promise<RunningBox> {
+  const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
+  return runningBox(
+    await Box.start(
+      await prepareBox(
+        loaded,
+        findOwnBox(loaded, box, options) ?? boxOf(loaded.grid, box),
+        options,
+      ),
+    ),
+  );
+}
+
+/** The box that `text` names: one of the grid file, one of the version that it has run, or any that is to join. */
+export function findOwnBox(
+  { path, grid }: LoadedGrid,
+  text: string,
+  { join: joins, dataFolder: given }: Pick<StartBoxOptions, "join" | "dataFolder">,
+): BoxId | undefined {
+  const { box } = readBox(text);
+  if (box === undefined || joins === true || findBox(grid, text) !== undefined) return box;
+  const journal = join(given ?? dataFolder(path, box), "journal");
+  if (readGridRecord(journal)?.version.boxes.includes(box)) return box;
+  const own = readEntered(journal);
+  const known = [own ?? [], given === undefined ? testimoniesIn(gridFolder(path)) : []].flat();
+  return known.some(({ progress }) => progress && boxesOfChange(progress.change).includes(box))
+    ? box
+    : undefined;
+}
+
+/**
+ * Whether a box may be given addresses of boxes that its file lacks. One that joins needs those of the boxes that leave.
+ * And a supervisor restarts a box with its old command line, though the file has been edited.
+ */
+export function mayKnowOthers(
+  path: string,
+  box: BoxId,
+  { join: joins, dataFolder: given }: Pick<StartBoxOptions, "join" | "dataFolder">,
+): boolean {
+  return joins === true ||
+    readGridRecord(join(given ?? dataFolder(path, box), "journal")) !== undefined;
+}
+
+function runningBox(box: Box): RunningBox {
+  let stopping: Promise<void> | undefined;
+  const stop = () => stopping ??= box.stop().then(() => box.close());
+  const ended = box.ended.then(async (end): Promise<BoxEnd> => {
+    // A box that has ended by itself has nothing to hand over.
+    stopping ??= box.close();
+    try {
+      await box.close();
+      return end;
+    } catch (error) {
+      return end.why === "failed" ? end : { why: "failed", error };
+    }
+  });
+  return { box, linked: box.linked, ended, stop, [Symbol.asyncDispose]: stop };
+}
+
+/** Does all that comes before `Box.start`, and returns the options for it. The box closes the journal and the links. */
+export async function prepareBox(
+  loaded: LoadedGrid,
+  box: BoxId,
+  options: StartBoxOptions & Pick<DeployOptions, "loadRemotely">,
+): Promise<BoxOptions> {
+  const { path, grid } = loaded;
+  const { log = silent, useSecret = !loaded.insecure, addressOfNew = (id) => id } = options;
+  const named = Object.keys(options.addresses ?? {}).flatMap((name) => readBox(name).box ?? []);
+  const boxes = [...grid.boxes, ...mayKnowOthers(path, box, options) ? named : []];
+  const given = addressesOf({ ...loaded, grid: { ...grid, boxes } }, options);
+  if (options.dataFolder === undefined) settleFolder(path);
+  const folder = options.dataFolder ?? dataFolder(path, box);
+  const note = (text: string) => log.info(text);
+  const activities = { ...loaded.activities, ...options.activities };
+  // Before the modules of activities run, so that the spans of their first requests are redacted too.
+  const telemetry = await openTelemetry(box);
+  const legacy = await findLegacyAgents(join(folder, "journal"), loaded);
+  const deploying = { ...options, activities, legacyAgents: () => legacy };
+  // Before anything is written, since a refused first start must not count as one.
+  const own = await deploy(loaded, box, deploying);
+  await using opened = new AsyncDisposableStack();
+  const transport = await openTransport(grid, box, note);
+  const links = await openLinks(grid, box, note);
+  opened.defer(() => links?.close?.());
+  const journal = await openData(folder, log);
+  opened.defer(() => journal.journal.close());
+  const record = readGridRecord(join(folder, "journal"));
+  const mayBeRemote = loaded.insecure || grid.security !== undefined;
+  const book = new AddressBook({
+    given,
+    byDefault: addressOfNew,
+    mayDial: (address) => validateAddress(address, mayBeRemote, loaded.nameOption) === undefined,
+    stored: record?.addresses,
+  });
+  const { addressOf } = book;
+  const presentSecret = useSecret ? followSecret(grid) : undefined;
+  const mesh = linksOf({ box, links, presentSecret, addressOf }, transport);
+  let listener: Listener | undefined;
+  opened.defer(() => listener?.close());
+  const first = await firstDeployment(loaded, own, {
+    ...deploying,
+    box,
+    folder,
+    journal,
+    witnesses: { transport, addressOf, journalOf: (id) => join(dataFolder(path, id), "journal") },
+    record,
+    asker: { self: box, transport: mesh.transport, book: links === undefined ? book : undefined },
+    async listen(contact) {
+      const address = mesh.addressOf(box);
+      const waits = () => log.info(`waits for ${address}: an old connection holds the port`);
+      const port = await listenWhenFree(
+        mesh.transport,
+        address,
+        new AbortController().signal,
+        waits,
+      );
+      const first = awaitFirstContact(port, contact, namesNoReplica(join(folder, "journal")));
+      listener = first.listener;
+      return await first.heard;
+    },
+  });
+  opened.move();
+  return {
+    ...options,
+    ...groupNews(loaded.nameOption),
+    ...first,
+    box,
+    transport,
+    ...links === undefined ? {} : { links },
+    ...presentSecret && { presentSecret },
+    ...listener && { listener },
+    ...telemetry === undefined ? { journal } : {
+      journal: { ...journal, journal: telemetry.journal(journal.journal) },
+      telemetry: telemetry.box,
+    },
+    addressOf,
+    filesFolder: join(folder, "files"),
+  };
+}
+
+function namesNoReplica(journal: string): boolean {
+  return readHeard(journal).length === 0 && readFounders(journal).marks.size === 0;
+}
+
+/** Opens the journal in a data folder, and warns of what was wrong with it. */
+async function openData(folder: string, log: BoxLog): Promise<OpenedJournal> {
+  restrictData(folder, log);
+  const reserve = new Reserve(folder);
+  // A folder that is still to be made cannot be measured, and the attempt would load Node's library.
+  if (exists(folder)) await reserve.awaitRoom((text) => log.warn(text));
+  const journal = await openJournal(join(folder, "journal"), {
+    streams: true,
+    files: reserve.protect(),
+  });
+  if (journal.repaired !== undefined) {
+    log.warn(`cut a torn tail off the journal: ${JSON.stringify(journal.repaired)}`);
+  }
+  if (journal.syncsFolder === false) {
+    log.warn(`the file system of ${folder} cannot sync folders: a power failure may lose data`);
+  }
+  for (const place of journal.mended ?? []) {
+    log.warn(`put a wrong bit right in ${place}: the disk may be failing`);
+  }
+  return { ...journal, reserve };
+}

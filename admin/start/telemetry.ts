@@ -1,0 +1,131 @@
+// OpenTelemetry of a box, through Deno's own support: traces and metrics are exported as OTEL_DENO=true and the other
+// OTEL_ variables say. Without them the library is not loaded.
+
+import type { Histogram, Meter } from "@opentelemetry/api";
+import type { BoxId } from "../../core/id.ts";
+import type { Journal } from "../../box/journal/journal.ts";
+import { exporterTo } from "../../box/metrics/open_telemetry.ts";
+import type { BoxTelemetry } from "../../box/telemetry.ts";
+import { BoxSpans } from "../../box/spans/box_spans.ts";
+import { hasTelemetry, startSpan } from "../../box/spans/runtime.ts";
+import { redactSpans } from "../../box/spans/redact_spans.ts";
+
+export interface Telemetry {
+  readonly box: BoxTelemetry;
+  /** Wraps a journal to measure its syncs. */
+  journal(journal: Journal): Journal;
+}
+
+/** The telemetry of a box; undefined if it is disabled. */
+export async function openTelemetry(box: BoxId): Promise<Telemetry | undefined> {
+  if (!hasTelemetry()) return undefined;
+  redactSpans();
+  return measure(box, await import("@opentelemetry/api"));
+}
+
+type Api = typeof import("@opentelemetry/api");
+
+function measure(box: BoxId, api: Api): Telemetry {
+  const meter = api.metrics.getMeter("ovid");
+  const here = { "ovid.box": box };
+  const metrics = exporterTo(meter, box);
+  const steps = durations(meter, "ovid.step", "How long a step of the box's agents took");
+  const syncs = durations(meter, "ovid.journal.sync", "How long a commit of the journal took");
+  const spans = new BoxSpans(box);
+  return {
+    box: {
+      metrics,
+      spans,
+      started() {},
+      mail(envelope) {
+        metrics.countMessage(envelope.message.type);
+        return spans.mail(envelope);
+      },
+      stepped(begunAt, endedAt) {
+        steps.record(endedAt - begunAt, here);
+        const origin = originOfTime();
+        spans.stepped(origin + begunAt, origin + endedAt);
+      },
+    },
+    journal: (journal) =>
+      timed(journal, (begunAt, endedAt) => {
+        syncs.record(endedAt - begunAt, here);
+        const origin = originOfTime();
+        startSpan("journal.sync", { startTime: origin + begunAt, attributes: here })
+          .end(origin + endedAt);
+      }),
+  };
+}
+
+/** The bounds of the buckets: a step may take 10 µs, and a sync on a busy disk several seconds. */
+const boundsMs = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5].concat(
+  // OpenTelemetry's default bounds, which users' queries may name.
+  [5, 10, 25, 50, 75, 100, 250, 500, 750, 1000, 2500, 5000, 7500, 10_000],
+);
+
+/** Takes durations in milliseconds. */
+type Durations = Pick<Histogram, "record">;
+
+/** Two histograms: `NAME.duration` in seconds, by OpenTelemetry's conventions, and `NAME.time` in milliseconds. */
+function durations(meter: Meter, name: string, description: string): Durations {
+  const histogram = (suffix: string, unit: string, explicitBucketBoundaries: number[]) =>
+    meter.createHistogram(`${name}.${suffix}`, {
+      unit,
+      description,
+      advice: { explicitBucketBoundaries },
+    });
+  // By way of the text, since a division could give a bound with 17 digits.
+  const seconds = histogram("duration", "s", boundsMs.map((ms) => Number(`${ms}e-3`)));
+  const milliseconds = histogram("time", "ms", [0, ...boundsMs]);
+  return {
+    record(ms, attributes) {
+      seconds.record(ms / 1000, attributes);
+      milliseconds.record(ms, attributes);
+    },
+  };
+}
+
+function timed(journal: Journal, synced: (begunAt: number, endedAt: number) => void): Journal {
+  return {
+    stores: journal.stores,
+    append: (records) => journal.append(records),
+    read: (agent) => journal.read(agent),
+    compact: (snapshot) => journal.compact(snapshot),
+    close: () => journal.close(),
+    get bytesSinceSnapshot() {
+      return journal.bytesSinceSnapshot;
+    },
+    get snapshotBytes() {
+      return journal.snapshotBytes;
+    },
+    get stats() {
+      return journal.stats;
+    },
+    async commit() {
+      const begunAt = performance.now();
+      await journal.commit();
+      synced(begunAt, performance.now());
+    },
+  };
+}
+
+/** How far the two clocks may drift apart before the offset is measured again, in milliseconds. */
+const driftMsMax = 2;
+
+/**
+ * Measures the time of day at which the monotonic clock was 0. It changes only when the system clock is set, so spans keep
+ * their order.
+ *
+ * @param now The monotonic clock: `performance.now`.
+ * @param date The time of day: `Date.now`.
+ */
+export function originClock(now: () => number, date: () => number): () => number {
+  let originMs = -Infinity;
+  return () => {
+    const measuredMs = date() - now();
+    if (Math.abs(measuredMs - originMs) > driftMsMax) originMs = measuredMs;
+    return originMs;
+  };
+}
+
+const originOfTime = originClock(() => performance.now(), () => Date.now());

@@ -1,0 +1,89 @@
+// How a state differs from the one before, so that a report holds each part of it once.
+
+import type { Json } from "../../core/data/data.ts";
+import { isShown, keysOf, nameOf, outline, partOf, wholeState } from "../../core/data/outline.ts";
+import { isObject, type JsonObject } from "../../sim/checker/history.ts";
+
+/** A change at a path. Without a value, what was there is gone; a change of `length` cuts a list short. */
+export type Change = readonly [path: readonly (string | number)[], value?: Json];
+
+/**
+ * Adds to `changes` what leads from `before` to `state`, and returns `state` as JSON. States are large and change little,
+ * so that parts are copied only where they differ: what is the same is that of `before`.
+ */
+export function followState(
+  before: Json | undefined,
+  state: unknown,
+  changes: Change[],
+  path: (string | number)[] = [],
+): Json {
+  if (before !== undefined && state === before) return before;
+  if (typeof state === "object" && state !== null && path.length < wholeState.depthMax) {
+    const isList = Array.isArray(state) || state instanceof Set;
+    if (isList && Array.isArray(before)) return followList(before, state, changes, path);
+    if (!isList && before !== undefined && isObject(before)) {
+      return followObject(before, state, changes, path);
+    }
+  }
+  const after = outline(state, wholeState, path.length);
+  if (after !== before) changes.push([[...path], after]);
+  return after;
+}
+
+function followList(
+  before: readonly Json[],
+  state: Iterable<unknown>,
+  changes: Change[],
+  path: (string | number)[],
+): Json {
+  let after: Json[] | undefined;
+  let index = 0;
+  for (const part of state) {
+    path.push(index);
+    const now = followState(before[index], part, changes, path);
+    path.pop();
+    if (now !== before[index]) after ??= before.slice(0, index);
+    after?.push(now);
+    index++;
+  }
+  if (index >= before.length) return after ?? before;
+  changes.push([[...path, "length"], index]);
+  return after ?? before.slice(0, index);
+}
+
+function followObject(
+  before: JsonObject,
+  state: object,
+  changes: Change[],
+  path: (string | number)[],
+): Json {
+  // Without a prototype, so that a key such as __proto__ is like any other.
+  const copy = (): { [key: string]: Json | undefined } => ({ __proto__: null, ...before });
+  let after: ReturnType<typeof copy> | undefined;
+  let known = 0;
+  for (const key of keysOf(state)) {
+    const part = partOf(state, key);
+    if (!isShown(part)) continue;
+    const name = typeof key === "string" ? key : nameOf(key);
+    const was = before[name];
+    if (was !== undefined) known++;
+    // Most parts are as they were.
+    if (part === was) continue;
+    path.push(name);
+    const now = followState(was, part, changes, path);
+    path.pop();
+    if (now === was) continue;
+    after ??= copy();
+    after[name] = now;
+  }
+  if (known === Object.keys(before).length) return after ?? before;
+  const shown = [...keysOf(state)].filter((key) => isShown(partOf(state, key)));
+  const names = new Set(shown.map(nameOf));
+  after ??= copy();
+  for (const name in before) {
+    if (names.has(name)) continue;
+    changes.push([[...path, name]]);
+    delete after[name];
+  }
+  return after;
+}

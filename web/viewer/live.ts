@@ -1,0 +1,343 @@
+// A running grid as a trace. It is built from what the boxes tell, and forgets the oldest events, so that a page can stay
+// open for days.
+
+import type { Json } from "../../core/data/data.ts";
+import { type Change, followState } from "./changes.ts";
+import { spansIn } from "../../sim/diagram/layout.ts";
+import { States } from "./replay.ts";
+import { readRun, replicaLinks, type Run, stepMin } from "./run.ts";
+import type { Homes, StateChanges, TraceEvent, TraceHead } from "./trace.ts";
+import { ownHead } from "./own.ts";
+import { readBody } from "./words.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import type { AgentId } from "../../core/id.ts";
+import { fieldIn, groupOf } from "../../core/grid/parts.ts";
+import { shardOf } from "../../core/grid/shard.ts";
+import { askingShardOf } from "../../core/contract/tags.ts";
+
+/** What `ovid watch` tells its page of a box. Times are milliseconds since 1970. */
+export type Told =
+  & { readonly box: string; readonly at: number }
+  & (
+    | { readonly kind: "up" | "pause" | "resume" }
+    | { readonly kind: "down"; readonly why: string }
+    | { readonly kind: "missed"; readonly count: number }
+    | {
+      readonly kind: "state";
+      readonly agent: string;
+      readonly state: string;
+      readonly own?: string | undefined;
+    }
+    | {
+      readonly kind: "mail";
+      readonly from: string;
+      readonly to: string;
+      readonly mail: string;
+      readonly body: string;
+      readonly id: string;
+      readonly cause?: string | undefined;
+    }
+  );
+
+/** Where all programs are that are not agents of the grid. */
+const outside = "clients";
+
+/** At so many events the oldest ones are forgotten, until `eventsKept` are left. */
+const eventsMax = 6000;
+const eventsKept = 3000;
+
+/** The width of a column without heartbeats: there are few messages, and their labels have values. */
+const wideStep = 60;
+
+/** How many types of messages are known. */
+const typesMax = 40;
+
+type ToldMail = Extract<Told, { readonly kind: "mail" }>;
+
+/** The two kinds of states that events carry. */
+type Field = "changes" | "ownChanges";
+
+/** The last events of a running grid. Without internals it is a trace of its own, since heartbeats would crowd out all else. */
+export class LiveTrace {
+  /** How many events are no longer in the trace. */
+  forgotten = 0;
+  /** How many were told since it began. */
+  told = 0;
+  /** Rises with each event, and each change of one. */
+  version = 0;
+  /** The types of messages so far, and whether they are left out. */
+  readonly types = new Map<string, boolean>();
+  readonly #head: TraceHead;
+  readonly #homes: ReadonlyMap<string, string>;
+  readonly #wholes: WholeAgents;
+  readonly #beganAt: number;
+  #events: TraceEvent[] = [];
+  readonly #down: Set<string>;
+  /** The boxes that have neither answered nor refused yet. They count as down, but have not crashed. */
+  readonly #unheard: Set<string>;
+  readonly #paused = new Set<string>();
+  readonly #links = new Map<string, readonly [string, string]>();
+  /** The state of each agent, as far as it is known. */
+  readonly #states = { changes: new Map<string, Json>(), ownChanges: new Map<string, Json>() };
+  /** The number of each message since the trace began, by its id. */
+  readonly #mails = new Map<string, number>();
+  /** The last message that an executor gave to a proxy, and the box of that executor. */
+  #handed: { readonly id: string; readonly box: string | undefined } | undefined;
+
+  /** @param beganAt When it begins, in milliseconds since 1970. */
+  constructor(name: string, homes: Homes, beganAt: number, hidesInternals = false) {
+    const { boxes } = homes;
+    const head: TraceHead = {
+      ovid: "trace",
+      version: 1,
+      scenario: name,
+      seed: "",
+      hash: "",
+      verdict: "fine",
+      ...homes,
+    };
+    this.#head = hidesInternals ? ownHead(head) : head;
+    this.#homes = new Map(
+      Object.entries(boxes).flatMap(([box, agents]) => agents.map((agent) => [agent, box])),
+    );
+    this.#wholes = new WholeAgents(Array.from(this.#homes, ([id, box]) => ({ id, box })));
+    for (const link of replicaLinks(homes)) this.#links.set(JSON.stringify(link), link);
+    this.#beganAt = beganAt;
+    this.#down = new Set(Object.keys(boxes));
+    this.#unheard = new Set(this.#down);
+    this.#add({ kind: "note", atUs: 0, box: "", text: "The page begins to watch" });
+  }
+
+  /** Whether a box is not linked, or stands still because somebody has paused it. */
+  stateOf(box: string): "down" | "paused" | undefined {
+    return this.#paused.has(box) ? "paused" : this.#down.has(box) ? "down" : undefined;
+  }
+
+  add(told: Told): void {
+    const { kind, box, at } = told;
+    const atUs = Math.max(1000 * (at - this.#beganAt), this.#events.at(-1)?.atUs ?? 0);
+    switch (kind) {
+      case "up":
+        this.#unheard.delete(box);
+        if (this.#down.delete(box)) {
+          this.#add({ kind: "start", atUs, box, text: `${box} is up` });
+        }
+        return;
+      case "down":
+        // A box that stands still does not answer.
+        if (this.#paused.has(box) || (this.#down.has(box) && !this.#unheard.delete(box))) return;
+        this.#down.add(box);
+        return this.#add({
+          kind: "crash",
+          atUs,
+          box,
+          text: `${box} is down: ${told.why}`,
+          changes: this.#forgetStates(box, "changes"),
+          ownChanges: this.#forgetStates(box, "ownChanges"),
+        });
+      case "pause":
+        this.#paused.add(box);
+        return this.#add({ kind, atUs, box, text: `${box} stands still` });
+      case "resume":
+        this.#paused.delete(box);
+        return this.#add({ kind, atUs, box, text: `${box} goes on` });
+      case "missed":
+        return this.#add({
+          kind: "note",
+          atUs,
+          box,
+          text: `${box} *  ${told.count} messages are missing here: there were too many`,
+        });
+      case "state":
+        return this.#recordStates(told, atUs);
+      case "mail":
+        return this.#head.hidesInternals ? this.#deliverOwn(told, atUs) : this.#deliver(told, atUs);
+    }
+  }
+
+  /** The last events, as the page looks at them. */
+  read(): Run {
+    const run = readRun({ head: this.#head, calls: [], events: this.#events }, "");
+    const links = [...this.#links.values()];
+    const boxes = Object.keys(this.#head.boxes);
+    const hasServices = this.#head.hidesInternals === true && this.#wholes.names.size > 0;
+    const hasClients = links.some((link) => link.includes(outside));
+    return {
+      ...run,
+      // All of them keep their places, even those that are silent at present.
+      boxes: hasClients ? [...boxes, outside] : boxes,
+      people: new Set([outside]),
+      links,
+      step: hasServices ? wideStep : stepMin,
+      ...hasServices && { byAgents: this.#byAgents(run) },
+      beganAt: this.#beganAt,
+      unheard: new Set(this.#unheard),
+    };
+  }
+
+  /** An agent with `boxes` has one lane, wherever it runs. A box has one only if it has failed. */
+  #byAgents({ events: all, spans }: Run): NonNullable<Run["byAgents"]> {
+    const laneOf = (name = "") =>
+      this.#homes.has(name) || this.#wholes.names.has(name) ? name : outside;
+    const lanes = new Set<string>();
+    const events = all.map((event): TraceEvent => {
+      const [sender, arrow, receiver] = event.text.split(" ", 3);
+      if (arrow !== "->") return event;
+      const { box: _box, ...rest } = event;
+      const [from, to] = [laneOf(sender), laneOf(receiver)];
+      lanes.add(from).add(to);
+      return from === to ? { ...rest, kind: "note", box: to } : { ...rest, kind: "mail", from, to };
+    });
+    const { names } = this.#wholes;
+    const others = [...lanes].filter((lane) => !names.has(lane)).sort();
+    const failed = new Set(spans.map(({ about }) => about).sort());
+    return { events, boxes: [...others, ...names, ...failed] };
+  }
+
+  #deliverOwn(told: ToldMail, atUs: number): void {
+    const message: AnyMessage = { ...fieldsOf(readBody(told.body)), type: told.mail };
+    const envelope = { from: told.from as AgentId, to: told.to as AgentId, message };
+    const own = this.#wholes.ownMail(envelope, "deliveries");
+    if (own === undefined) return this.#passOver(told);
+    const body = own.message === message ? told.body : JSON.stringify(own.message);
+    const sender = this.#handed?.id === told.cause ? this.#handed?.box : undefined;
+    const shown = { ...told, mail: own.message.type, body };
+    this.#deliver(shown, atUs, sender, this.#runnerOf(told.to, message));
+  }
+
+  /** What follows from an internal message has that message's own cause. */
+  #passOver({ id, from, mail, cause = "" }: ToldMail): void {
+    if (mail === "ovid.hand") this.#handed = { id, box: this.#homes.get(from) };
+    const number = this.#mails.get(cause);
+    if (number !== undefined) this.#mails.set(id, number);
+  }
+
+  /** The box that runs the agent with `boxes`, or the shard of it, that a message is for. */
+  #runnerOf(agent: string, message: AnyMessage): string | undefined {
+    const executors = Object.keys(this.#head.actors?.[agent] ?? {});
+    const shards = [...Map.groupBy(executors, groupOf)];
+    const by = fieldIn(shards[0]?.[0] ?? "", agent);
+    const shard = by === undefined
+      ? 0
+      : askingShardOf(message) ?? shardOf(message[by], shards.length);
+    const termOf = (executor: string) =>
+      Number(fieldsOf(this.#states.ownChanges.get(executor)).term ?? 0);
+    const [runner = ""] = (shards[shard]?.[1] ?? []).filter((executor) => termOf(executor) > 0)
+      .sort((a, b) => termOf(b) - termOf(a));
+    return this.#homes.get(runner);
+  }
+
+  #deliver(
+    told: ToldMail,
+    atUs: number,
+    sender = this.#homeOf(told.from, told.box),
+    receiver = this.#homeOf(told.to, told.box),
+  ): void {
+    const { from, to, mail, body, id } = told;
+    if (this.types.get(mail) === true) return;
+    if (this.types.size < typesMax) this.types.set(mail, false);
+    const cause = this.#mails.get(told.cause ?? "");
+    const isLocal = sender === receiver;
+    if (!isLocal) {
+      const link = [sender, receiver].sort() as [string, string];
+      this.#links.set(JSON.stringify(link), link);
+    }
+    // The type stands in front. A body that was cut short cannot be read.
+    const { type, ...others } = fieldsOf(readBody(body));
+    const rest = type === undefined ? body : JSON.stringify(others);
+    this.#add({
+      ...isLocal ? { kind: "note", box: receiver } : { kind: "mail", from: sender, to: receiver },
+      atUs,
+      text: `${from} -> ${to}  ${mail} ${rest}`,
+      ...cause === undefined ? {} : { cause: cause - this.forgotten },
+    });
+    this.#mails.set(id, this.forgotten + this.#events.length - 1);
+  }
+
+  /** An agent on several boxes has its own name on each of them. */
+  #homeOf(name: string, box: string): string {
+    return this.#homes.get(name) ?? (this.#wholes.names.has(name) ? box : outside);
+  }
+
+  #recordStates(told: Extract<Told, { readonly kind: "state" }>, atUs: number): void {
+    const { box, agent, state, own } = told;
+    const isHidden = this.#head.hidesInternals && (own !== undefined || this.#wholes.isPart(agent));
+    this.#recordState("changes", box, atUs, agent, isHidden ? null : JSON.parse(state));
+    if (!this.#head.hidesInternals) return;
+    this.#recordState("ownChanges", box, atUs, agent, JSON.parse(own ?? "null"));
+  }
+
+  /** States come now and then, between events, and belong to the last one. */
+  #recordState(field: Field, box: string, atUs: number, agent: string, state: Json): void {
+    const found: Change[] = [];
+    const states = this.#states[field];
+    states.set(agent, followState(states.get(agent) ?? null, state, found));
+    if (found.length === 0) return;
+    const last = this.#events.at(-1);
+    if (last === undefined || Object.hasOwn(last[field] ?? {}, agent)) {
+      const name = this.#head.hidesInternals ? this.#wholes.nameOf(agent) : agent;
+      const text = `${name} *  has a new state`;
+      this.#add({ kind: "note", atUs, box, text, [field]: { [agent]: found } });
+    } else {
+      const changes = { ...last[field], [agent]: found };
+      this.#events[this.#events.length - 1] = { ...last, [field]: changes };
+      this.version++;
+    }
+  }
+
+  #forgetStates(box: string, field: Field): StateChanges {
+    const gone = [...this.#homes].filter(([agent, home]) =>
+      home === box && this.#states[field].delete(agent)
+    );
+    return Object.fromEntries(gone.map(([agent]) => [agent, [[[], null]]]));
+  }
+
+  #add(event: TraceEvent): void {
+    this.told++;
+    this.version++;
+    this.#events.push(event);
+    if (this.#events.length >= eventsMax) this.#forget();
+  }
+
+  /** Replaces the oldest events by a few that say what they have led to. */
+  #forget(): void {
+    const count = this.#events.length - eventsKept;
+    const old = this.#events.slice(0, count);
+    const atUs = old.at(-1)?.atUs ?? 0;
+    const known = (field: Field): StateChanges => {
+      const states = new States(old, field);
+      return Object.fromEntries(
+        states.agents.map((agent) => [agent, [[[], states.at(agent, count)?.state ?? null]]]),
+      );
+    };
+    const opening: TraceEvent[] = [
+      {
+        kind: "note",
+        box: "",
+        atUs,
+        text: "Older events are forgotten",
+        changes: known("changes"),
+        ownChanges: known("ownChanges"),
+      },
+      ...spansIn(old).filter(({ to }) => to === count).map(({ about: box, what }): TraceEvent => ({
+        kind: what === "down" ? "crash" : "pause",
+        atUs,
+        box,
+        text: `${box} is ${what}`,
+      })),
+    ];
+    const gone = count - opening.length;
+    this.#events = [
+      ...opening,
+      ...this.#events.slice(count).map(({ cause = -1, ...event }) =>
+        cause < count ? event : { ...event, cause: cause - gone }
+      ),
+    ];
+    this.forgotten += gone;
+    for (const [id, mail] of this.#mails) {
+      if (mail < this.forgotten + opening.length) this.#mails.delete(id);
+    }
+  }
+}

@@ -1,0 +1,266 @@
+// What the page says in words: the state of an agent, what can be done to its box, and the list of events.
+
+import { type ComponentChild, h } from "preact";
+import { countBefore } from "../../core/data/binary_search.ts";
+import type { Json } from "../../core/data/data.ts";
+import { count } from "../../core/config/wording.ts";
+import { runningAt, shardCountOf } from "./own.ts";
+import { isObject } from "../../sim/checker/history.ts";
+import { isLost, named, nameOf, timeOf, unsyncedOf } from "./run.ts";
+import { bandAt, chosenBoxOf } from "./stage.ts";
+import type { TraceEvent } from "./trace.ts";
+import { type ActKind, button, type View } from "./view.ts";
+import { typeOf } from "./words.ts";
+
+/** More than a box sends of a running agent's map or list. */
+const partsMax = 60;
+
+/** A state as a nested list; parts on a path that has just changed are marked. */
+function tree(value: Json, paths: readonly (readonly (string | number)[])[]): ComponentChild {
+  if (typeof value !== "object" || value === null) return h("code", null, JSON.stringify(value));
+  const entries = Object.entries(value);
+  if (entries.length === 0) return h("code", null, Array.isArray(value) ? "[]" : "{}");
+  const hidden = Math.max(0, entries.length - partsMax);
+  return h(
+    "ul",
+    null,
+    hidden > 0 && h("li", null, `${hidden} more before`),
+    entries.slice(hidden).map(([key, part = null]) => {
+      const inner = paths.filter(([first]) => String(first) === key).map(([, ...rest]) => rest);
+      const isNew = inner.some((path) => path.length === 0 || isSmall(part));
+      return h(
+        "li",
+        { class: isNew ? "new" : "" },
+        h("b", null, key),
+        " ",
+        isSmall(part) ? h("code", null, inLine(part)) : tree(part, inner),
+      );
+    }),
+  );
+}
+
+/** A small value, with fewer quotation marks than JSON has: `{ value: 5 }`. */
+function inLine(value: Json | undefined): string {
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(inLine).join(", ")}]`;
+  const fields = Object.entries(value).map(([key, part]) => `${key}: ${inLine(part)}`);
+  return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
+}
+
+const isSmall = (value: Json): boolean => JSON.stringify(value).length < 60;
+
+/** The agent that is shown: the chosen one, or the one that the event is about. At a client, the one that it heard from. */
+function agentOf({ run, cursor, agent }: View): string {
+  if (agent !== undefined) return agent;
+  const boxOf = (event?: TraceEvent) => event?.box ?? event?.to ?? "";
+  const serving = (box = "") => run.people.has(box) ? [] : run.head.boxes[box] ?? [];
+  const event = run.events[cursor];
+  const cause = run.events[event?.cause ?? -1];
+  const near = [boxOf(event), event?.from, cause?.from, ...run.boxes].flatMap(serving);
+  const namedIn = ({ text = "" }: Partial<TraceEvent> = {}) => text.split(/ +/, 3).reverse();
+  return [event, cause].flatMap(namedIn).find((word) => near.includes(word)) ?? near[0] ?? "";
+}
+
+/** The box that the buttons and keys act on. */
+export const homeOf = (view: View): string | undefined =>
+  chosenBoxOf({ ...view, agent: agentOf(view) });
+
+/** The state of an agent, and what a crash would take of it. */
+export function statePanel(view: View): ComponentChild {
+  const { run, cursor } = view;
+  const agent = agentOf(view);
+  const home = homeOf(view);
+  const waiting = unsyncedOf(run, home, cursor);
+  const names = new Set(Object.values(run.head.boxes).flat());
+  return h(
+    "section",
+    { "aria-label": "State" },
+    view.hands !== undefined && home !== undefined && actButtons(view, home),
+    h(
+      "label",
+      null,
+      "State of ",
+      h(
+        "select",
+        {
+          value: view.agent ?? "",
+          onChange: (change: Event) =>
+            view.choose((change.target as HTMLSelectElement).value || undefined),
+        },
+        h(
+          "option",
+          { value: "" },
+          `${view.agent === undefined ? agent : "the agent"}, at this event`,
+        ),
+        Array.from(names, (name) => h("option", { value: name }, name)),
+      ),
+    ),
+    waiting.length > 0 && h(
+      "div",
+      { class: "unsynced" },
+      "A crash now would take back:",
+      h("ul", null, waiting.map((text) => h("li", null, text))),
+    ),
+    stateOf(view, agent),
+  );
+}
+
+const dateOf = (ms: number) => new Date(ms).toJSON()?.replace(/T(.*)\..*/, " $1 UTC") ?? "never";
+
+/** The state of an agent, or of each of its shards. */
+function stateOf({ run, cursor }: View, agent: string): ComponentChild {
+  const running = runningAt(run, agent, cursor);
+  const shards = run.head.hidesInternals ? shardCountOf(run.head, agent) : 0;
+  const missing = Math.max(1, shards) - running.length;
+  const absent = shards === 0
+    ? "It is not running."
+    : `No box runs ${running.length === 0 ? "it" : count(missing, "shard")} at this moment.`;
+  return [
+    missing > 0 && h("p", null, absent),
+    running.map(({ group, box, state, changed, pending }) => [
+      box !== undefined && h(
+        "p",
+        { class: "where" },
+        shards === 1 ? "Runs" : `Shard ${group.replace(/.*\/(\d+)of/, "$1 of ")},`,
+        ` on ${nameOf(run, box)}`,
+      ),
+      // Most services have only a durable state.
+      shards > 0 && isObject(state) && Object.keys(state).join() === "durable"
+        ? tree(state.durable ?? null, changed.map((path) => path.slice(1)))
+        : tree(state, changed),
+      pending.length > 0 && h(
+        "ul",
+        { class: "pending", "aria-label": "Pending" },
+        pending.map(({ text, dueAt }) => h("li", null, text, dueAt && `, due ${dateOf(dueAt)}`)),
+      ),
+    ]),
+  ];
+}
+
+/** What can be done to a box: the name of each act, what it does, and its key. */
+const acts: Readonly<Record<ActKind, readonly [name: string, title: string, key: string]>> = {
+  kill: ["Kill", "Its process ends; what it wrote stays", "k"],
+  powerCut: ["Cut the power", "It loses everything that is not on its disk", "u"],
+  lostDisk: ["Lose its disk", "It comes back with an empty disk", "l"],
+  partition: ["Cut it off", "No message reaches it or leaves it", "x"],
+  pause: ["Pause", "It stands still while time goes on", "p"],
+  jump: ["Fire its timers", "Its clock jumps ahead by 200 ms", "t"],
+  call: ["Call now", "Its client asks something", "c"],
+};
+
+const crashes = ["kill", "powerCut", "lostDisk"] as const;
+
+const endings: Partial<Record<ActKind, string>> = { pause: "Let it go on", partition: "Reconnect" };
+
+/** What can be done to a box at the moment, with the keys for it. */
+export function actsFor(view: View, box: string) {
+  const { run, cursor, hands } = view;
+  if (hands === undefined || (run.events[cursor]?.atUs ?? 0) >= hands.untilUs) return [];
+  const cause = crashes.find((kind) => hands.isOn(kind, box));
+  // What is done to a running grid happens now, whatever moment is shown.
+  const state = view.isLive ? undefined : bandAt(run, box, cursor);
+  const kinds: readonly ActKind[] = cause !== undefined
+    ? [cause]
+    : state === "down"
+    ? []
+    : [...run.people.has(box) ? ["call"] as const : [], ...crashes, "pause", "jump"];
+  return [...kinds, "partition" as const].filter((kind) => hands.kinds.includes(kind))
+    .map((kind) => {
+      const [name, title, key] = kind === cause
+        ? ["Restart", "It starts with what its disk holds", "k"]
+        : acts[kind];
+      const isOn = kind !== cause && hands.isOn(kind, box);
+      const act = () => {
+        // An agent with `boxes` moves away from a box that is struck; the buttons stay with the box.
+        view.choose(agentOf(view), box);
+        hands.toggle(kind, box);
+      };
+      return { name: isOn ? endings[kind] ?? name : name, title, key, isOn, act };
+    });
+}
+
+function actButtons(view: View, box: string): ComponentChild {
+  const { run, hands } = view;
+  const possible = actsFor(view, box);
+  if (possible.length === 0) {
+    return h("p", { class: "acts" }, "The faults are over: all is repaired.");
+  }
+  const links = run.links.filter((link) => link.includes(box));
+  const event = run.events[view.cursor];
+  return h(
+    "div",
+    { class: "acts" },
+    h("b", null, `Box ${nameOf(run, box)}`),
+    possible.map(({ name, title, key, isOn, act }) =>
+      button(name, act, {
+        title: `${title} (${key})`,
+        "aria-pressed": isOn,
+      })
+    ),
+    !view.isPlaying && event?.kind === "mail" && event.fate === undefined && [
+      hands?.lose && button(`Lose "${typeOf(event)}"`, () => hands.lose?.(), {
+        title: "As if it had never arrived (m)",
+      }),
+      hands?.delay && button(`Delay "${typeOf(event)}"`, () => hands.delay?.(), {
+        title: "It takes 50 ms longer, and what was sent after it waits behind it (d)",
+      }),
+    ],
+    links.length > 0 && hands?.kinds.includes("partition") && h(
+      "span",
+      null,
+      "Cut the link to ",
+      links.map(([a, b]) =>
+        button(nameOf(run, a === box ? b : a), () => hands?.toggle("partition", a, b), {
+          "aria-pressed": hands?.isOn("partition", a, b),
+        })
+      ),
+    ),
+  );
+}
+
+/** The events around the cursor: of those that were chosen, or of all. */
+export function eventList(view: View, chosen: ReadonlySet<number> | undefined): ComponentChild {
+  const { run, cursor, traced, other, goTo } = view;
+  const sorted = chosen ? [...chosen].sort((a, b) => a - b) : [...run.events.keys()];
+  const [before, most] = chosen ? [30, 60] : [view.isLive ? 29 : 5, 30];
+  const at = countBefore(sorted.length, (index) => (sorted[index] ?? 0) < cursor);
+  const first = Math.max(0, Math.min(at - before, sorted.length - most));
+  const indexes = sorted.slice(first, first + most);
+  if (view.isLive && !chosen) indexes.reverse();
+  return h(
+    "section",
+    { "aria-label": "Events" },
+    h("p", null, headingOf(view, sorted.length)),
+    h(
+      "ol",
+      null,
+      indexes.map((index) => {
+        const event = run.events[index];
+        const isNew = index === other?.difference;
+        return h(
+          "li",
+          { key: index, class: isNew ? "new" : event && isLost(event) ? "lost" : "" },
+          button(
+            [
+              h("time", null, timeOf(run, index).replace(" ms", "")),
+              ` ${event?.kind === "mail" ? event.text : named(run, event?.text ?? "")}`,
+            ],
+            () => goTo(index, traced),
+            { "aria-current": index === cursor ? "true" : undefined },
+          ),
+        );
+      }),
+    ),
+  );
+}
+
+function headingOf({ run, traced, query, other, isLive }: View, found: number): string {
+  if (traced.length > 0) return "How this came about";
+  if (query !== "") {
+    return found === 0
+      ? `No events with "${query}"`
+      : `Events with "${query}", and what did not arrive`;
+  }
+  if (other === undefined) return isLive ? "Events, latest first" : "Events";
+  return run === other.run ? "The other run" : "This run";
+}

@@ -1,0 +1,263 @@
+// The boxes of a run at one moment, with the messages that are on their way. Positions are shares of the stage; only the
+// labels of messages need to know where the boxes have ended up.
+
+/// <reference lib="dom" />
+
+import { type ComponentChild, h } from "preact";
+import type { Span } from "../../sim/diagram/layout.ts";
+import { type Area, labelHeight, Room, widthOf } from "./labels.ts";
+import { runningAt, shardCountOf } from "./own.ts";
+import { briefly } from "./replay.ts";
+import {
+  isLost,
+  nameOf,
+  personOf,
+  type Role,
+  roleOf,
+  type Run,
+  sentIn,
+  unsyncedOf,
+} from "./run.ts";
+import type { TraceCall, TraceEvent } from "./trace.ts";
+import type { View } from "./view.ts";
+import { mailWords } from "./words.ts";
+
+interface Place {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** How many events ahead a message is looked for that is on its way now. */
+const flightMax = 300;
+
+/** A message that gets lost is shown for at least so many events. */
+const lossEvents = 4;
+
+/** For how long a message is shown at least. */
+const flightSeconds = 0.15;
+
+/** How far a message comes that gets lost. */
+const lossReach = 0.55;
+
+const isNarrow = () => innerWidth < 700;
+
+/** People on the left, or above on narrow screens, and a ring of the boxes that serve them. */
+function placesOf({ boxes, people }: Run): ReadonlyMap<string, Place> {
+  const narrow = isNarrow();
+  const places = new Map<string, Place>();
+  const asking = boxes.filter((box) => people.has(box));
+  for (const [index, box] of asking.entries()) {
+    const share = 100 * (index + 0.5) / asking.length;
+    const row = asking.length > 3 ? 6 + 11 * (index % 2) : 8;
+    places.set(
+      box,
+      narrow ? { x: share, y: row } : { x: 11, y: asking.length > 3 ? share : 2 + 0.8 * share },
+    );
+  }
+  const serving = boxes.filter((box) => !people.has(box));
+  const [left, top] = asking.length === 0 ? [0, 0] : narrow ? [0, 20] : [23, 0];
+  const ring = serving.map((_, index) => 2 * Math.PI * index / serving.length - Math.PI / 2);
+  // An odd ring has no box at its bottom, and is stretched to fill the stage.
+  const lowest = Math.max(...ring.map(Math.sin));
+  for (const [index, box] of serving.entries()) {
+    const angle = ring[index] ?? 0;
+    const down = serving.length === 1 ? 0.5 : (Math.sin(angle) + 1) / (lowest + 1);
+    places.set(box, {
+      x: (100 + left) / 2 + (narrow ? 31 : 26) * Math.cos(angle),
+      y: top + 15 + (70 - top) * down,
+    });
+  }
+  return places;
+}
+
+/** The boxes and their links. */
+export function stage(view: View): ComponentChild {
+  const { run, cursor, hands } = view;
+  const places = placesOf(run);
+  const cuts = new Set(
+    run.spans.flatMap((span) => span.what === "cut" && isAt(span, cursor) ? span.about : []),
+  );
+  const links = run.links.map(([a, b]) => {
+    const [from, to] = [places.get(a), places.get(b)];
+    const ends = { x1: `${from?.x}%`, y1: `${from?.y}%`, x2: `${to?.x}%`, y2: `${to?.y}%` };
+    const isCut = cuts.has(`${a} ${b}`) || cuts.has(`${b} ${a}`);
+    const isThin = run.people.has(a) || run.people.has(b);
+    const toggle = hands?.kinds.includes("partition")
+      ? () => hands.toggle("partition", a, b)
+      : undefined;
+    return h(
+      "g",
+      { class: `link${isCut ? " cut" : ""}${isThin ? " thin" : ""}`, onClick: toggle },
+      h("line", ends),
+      toggle && h("line", { class: "wide", ...ends }),
+      h("title", null, `${nameOf(run, a)} and ${nameOf(run, b)}${isCut ? ", cut off" : ""}`),
+    );
+  });
+  return h(
+    "section",
+    { id: "stage", "aria-label": "Boxes", class: run.people.size > 6 ? "crowded" : "" },
+    h("svg", { "aria-hidden": "true" }, links),
+    // Below the boxes, so that their names can always be read.
+    h("div", { id: "mail", "aria-hidden": "true" }),
+    run.boxes.map((box) => boxShape(view, box, places.get(box))),
+  );
+}
+
+const isAt = ({ from, to }: Span, cursor: number) => from <= cursor && cursor < to;
+
+/** Whether a box is down or stands still at a moment. */
+export const bandAt = ({ spans }: Run, box: string, cursor: number): Span["what"] | undefined =>
+  spans.find((span) => span.about === box && isAt(span, cursor))?.what;
+
+function boxShape(view: View, box: string, place: Place | undefined): ComponentChild {
+  const { run, cursor } = view;
+  const event = run.events[cursor];
+  const band = bandAt(run, box, cursor);
+  const isPerson = run.people.has(box);
+  const roles = rolesOf(run, box, cursor);
+  const role = roles.find(({ leads }) => leads) ?? roles[0];
+  const waiting = unsyncedOf(run, box, cursor).length;
+  const isChosen = chosenBoxOf(view) === box;
+  const classes = {
+    person: isPerson,
+    leads: role?.leads && band === undefined,
+    now: (event?.box ?? event?.to) === box,
+    chosen: isChosen,
+    [band ?? "up"]: true,
+  };
+  const said = run.unheard?.has(box)
+    ? "no answer yet"
+    : band ?? role?.text ?? (callText(run, box, cursor) || printedAt(run, box, cursor));
+  const idle = view.isLive ? "outside the grid" : "idle";
+  const quiet = isPerson ? idle : "up";
+  return h(
+    "button",
+    {
+      type: "button",
+      class: `box ${Object.entries(classes).flatMap(([name, has]) => has ? name : []).join(" ")}`,
+      style: { left: isPerson && !isNarrow() ? "14px" : `${place?.x}%`, top: `${place?.y}%` },
+      "aria-pressed": isChosen,
+      title: `${box}: ${run.head.boxes[box]?.join(", ") ?? "programs that are not agents"}`,
+      onClick: () => isChosen && !view.isLive ? view.choose(undefined) : chooseBox(view, box),
+    },
+    h("b", null, nameOf(run, box)),
+    h("small", null, said || quiet),
+    waiting > 0 && h(
+      "i",
+      { title: `${waiting} records are not on its disk yet` },
+      "□".repeat(Math.min(4, waiting)),
+    ),
+  );
+}
+
+/** The box that the reader has chosen, or that of the chosen agent: where it runs, if it has several. */
+export function chosenBoxOf({ run, cursor, agent, box }: View): string | undefined {
+  if (box !== undefined || agent === undefined) return box;
+  return runningAt(run, agent, cursor)[0]?.box ??
+    run.boxes.find((each) => run.head.boxes[each]?.includes(agent));
+}
+
+/** Chooses a box, and its first agent unless it has the chosen one. */
+export function chooseBox({ run, agent, choose }: View, box: string): void {
+  const agents = run.head.boxes[box];
+  if (agents !== undefined) {
+    choose(agents.find((each) => each === agent) ?? agents[0] ?? agent, box);
+  }
+}
+
+/** Which agents a box runs at a moment, if it has any with `boxes`. */
+function dutyOf(run: Run, box: string, cursor: number): Role[] {
+  const agents = run.head.boxes[box] ?? [];
+  const isWhole = (agent: string) => shardCountOf(run.head, agent) > 0;
+  if (!agents.some(isWhole)) return [];
+  const here = agents.filter((agent) =>
+    !isWhole(agent) || runningAt(run, agent, cursor).some((running) => running.box === box)
+  );
+  const text = here.length > 0 ? `runs ${here.join(", ")}` : "keeps a copy";
+  return [{ text, leads: here.some(isWhole) }];
+}
+
+/** What the agents of a box are at a moment. */
+export function rolesOf(run: Run, box: string, cursor: number): Role[] {
+  const roles = (run.head.boxes[box] ?? []).flatMap((agent) => {
+    const state = run.states.at(agent, cursor)?.state ?? null;
+    const role = roleOf(agent, state);
+    return role === undefined || role.text === "" ? [] : role;
+  });
+  return [...dutyOf(run, box, cursor), ...roles];
+}
+
+/** What a box has printed last, not long ago. */
+function printedAt({ events }: Run, box: string, cursor: number): string {
+  const printed = events.slice(Math.max(0, cursor - flightMax), cursor + 1).findLast((event) =>
+    event.box === box && event.kind === "output" && / {2}print /.test(event.text)
+  );
+  return printed?.text.replace(/^.*? {2}print /, "") ?? "";
+}
+
+/** What the client of a box has asked last, and the answer if there is one. */
+function callText(run: Run, box: string, cursor: number): string {
+  const client = nameOf(run, box);
+  const nowUs = run.events[cursor]?.atUs ?? 0;
+  let latest: TraceCall | undefined;
+  for (const call of run.calls) {
+    if (call.invokeUs > nowUs || call.invokeUs < (latest?.invokeUs ?? 0)) continue;
+    if (personOf(call) === client) latest = call;
+  }
+  if (latest === undefined) return "";
+  const isOpen = (latest.returnUs ?? Infinity) > nowUs;
+  return isOpen ? briefly(latest).replace(/→.*/s, "…") : briefly(latest);
+}
+
+/** The messages that are on their way across the stage, drawn anew for each frame. */
+export function flyingMail(view: View, stage: Element): ComponentChild {
+  const { run, cursor, part, pace, isPlaying } = view;
+  const frame = stage.getBoundingClientRect();
+  const areas = Array.from(stage.querySelectorAll(".box"), (box): Area => {
+    const { x, y, width, height } = box.getBoundingClientRect();
+    return { x: x - frame.x - 4, y: y - frame.y - 4, width: width + 8, height: height + 8 };
+  });
+  const room = new Room({ x: 0, y: 0, width: frame.width, height: frame.height }, areas);
+  const spotOf = (box = "") => {
+    const place = places.get(box);
+    return place && { x: place.x * frame.width / 100, y: place.y * frame.height / 100 };
+  };
+  const places = placesOf(run);
+  const at = cursor + part;
+  const shown: ComponentChild[] = [];
+  // Where many pass in a moment, each must still be seen.
+  const flight = isPlaying ? Math.max(1, pace * flightSeconds) : 1;
+  const first = Math.max(0, cursor - lossEvents);
+  for (const [offset, event] of run.events.slice(first, cursor + flightMax).entries()) {
+    const index = first + offset;
+    const from = Math.min(sentIn(run, index), index - flight);
+    if (event.kind !== "mail" || from > at) continue;
+    const to = isLost(event) ? Math.max(index, from + lossEvents) : index;
+    const [start, end] = [spotOf(event.from), spotOf(event.to)];
+    if (at >= to || start === undefined || end === undefined) continue;
+    shown.push(mailShape(event, [start, end], (at - from) / (to - from), room));
+  }
+  return shown;
+}
+
+/** A dot on its link, with a label beside it where there is room. */
+function mailShape(
+  event: TraceEvent,
+  [from, to]: readonly [Place, Place],
+  share: number,
+  room: Room,
+): ComponentChild {
+  const way = isLost(event) ? Math.min(share, lossReach) : share;
+  const [x, y] = [from.x + (to.x - from.x) * way, from.y + (to.y - from.y) * way];
+  const text = mailWords(event, 24);
+  const width = widthOf(text);
+  const [above, below] = [y - labelHeight - 5, y + 5];
+  // Those that go the other way have their labels on the other side.
+  const rows = from.x < to.x ? [above, below] : [below, above];
+  const area = room.take(width, rows.map((y) => ({ x: x - width / 2, y })));
+  const name = isLost(event) && share > lossReach ? "lost" : "";
+  return [
+    h("i", { class: name, style: { left: `${x}px`, top: `${y}px` } }),
+    area && h("span", { class: name, style: { left: `${area.x}px`, top: `${area.y}px` } }, text),
+  ];
+}

@@ -1,0 +1,35 @@
+// The few words that stand for a message in a picture. They are read from the event's text, which is all that a trace has.
+
+import type { Json } from "../../core/data/data.ts";
+import { columnsOf, shorten } from "../../sim/diagram/mermaid.ts";
+import { valuesOf } from "./replay.ts";
+import type { TraceEvent } from "./trace.ts";
+
+const mailPattern = /^\S+ (?:->|x ) \S+ {2}(\S+) (\{.*\})?/;
+
+/** The type of a message; empty for other events. */
+export const typeOf = ({ kind, text }: TraceEvent): string =>
+  kind === "mail" || kind === "note" ? mailPattern.exec(text)?.[1] ?? "" : "";
+
+/** More values than this, or two numbers, say nothing without the names of their fields. */
+const valuesMax = 3;
+
+/** The type of a message, and its values if they are few and fit: `add 2`. */
+export function mailWords(event: TraceEvent, columnsMax: number): string {
+  const [, type = "", body = "{}"] = mailPattern.exec(event.text) ?? [];
+  const values = valuesOf(readBody(body));
+  const words = [type, ...values].join(" ");
+  const isPlain = values.length <= valuesMax && values.filter(isNumber).length <= 1;
+  return isPlain && columnsOf(words) <= columnsMax ? words : shorten(type, 24);
+}
+
+const isNumber = (value: string) => /^-?[\d.]+$/.test(value);
+
+/** The fields of a message; none if its text was cut short. */
+export function readBody(text: string): Json {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,132 @@
+// What the page shows of an action: the question before it, its progress, and its outcome.
+
+/// <reference lib="dom" />
+
+import { type ComponentChild, h } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Json } from "../../core/data/data.ts";
+import { messageOf } from "../../core/error.ts";
+import { button } from "../viewer/view.ts";
+import {
+  asksFirst,
+  carryOut,
+  describeOutcome,
+  describePlan,
+  type Intent,
+  type Plan,
+  planOf,
+  verbOf,
+} from "./actions.ts";
+import { userText } from "./elements.ts";
+import type { Place } from "./place.ts";
+
+interface Actions {
+  readonly act: (intent: Intent) => void;
+  /** Rises with each action. */
+  readonly revision: number;
+  readonly panel: ComponentChild;
+}
+
+/** The notice of a success goes when the operator leaves `place`. That of a failure stays until it is closed. */
+export function useActions(place: Place): Actions {
+  const [revision, setRevision] = useState(0);
+  const [asked, setAsked] = useState<Plan>();
+  const [notice, setNotice] = useState<{ words: ComponentChild; isFailure?: boolean }>();
+  useLayoutEffect(() => setNotice((shown) => shown?.isFailure ? shown : undefined), [place]);
+  async function run(plan: Plan, value?: Json): Promise<string | undefined> {
+    const say = (words: string, isFailure = false) =>
+      setNotice({ words: [userText(describePlan(plan)), ": ", userText(words, 1000)], isFailure });
+    const outcome = await carryOut(
+      plan,
+      value,
+      (done) => say(plan.isAll ? `${done} so far; keep this page open` : "sending…"),
+    );
+    say(describeOutcome(plan, outcome), outcome.problem !== undefined);
+    setRevision((before) => before + 1);
+    return outcome.done === 0 ? outcome.problem : undefined;
+  }
+  async function act(intent: Intent): Promise<void> {
+    try {
+      if (intent.isAll) setNotice({ words: "Listing the failing work…" });
+      const plan = await planOf(intent);
+      setNotice(undefined);
+      // A slow list must not replace the question that the operator is reading.
+      if (asksFirst(plan)) setAsked((open) => open ?? plan);
+      else await run(plan);
+    } catch (error) {
+      setNotice({ words: userText(messageOf(error), 1000), isFailure: true });
+    }
+  }
+  const close = () => setAsked(undefined);
+  const panel = [
+    asked && h(Confirmation, { plan: asked, run, close }),
+    h(
+      "div",
+      { role: "status", class: notice?.isFailure ? "notice failed" : "notice" },
+      notice && !(asked && notice.isFailure) &&
+        [h("span", null, notice.words), button("Close", () => setNotice(undefined))],
+    ),
+  ];
+  return { act, revision, panel };
+}
+
+interface ConfirmationProps {
+  readonly plan: Plan;
+  /** Returns the problem if nothing was accepted, so that the value can be corrected. */
+  readonly run: (plan: Plan, value?: Json) => Promise<string | undefined>;
+  readonly close: () => void;
+}
+
+function Confirmation({ plan, run, close }: ConfirmationProps): ComponentChild {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [problem, setProblem] = useState<string>();
+  const [isBusy, setBusy] = useState(false);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  async function confirm(): Promise<void> {
+    if (isBusy) return;
+    const text = dialog.current?.querySelector("textarea")?.value.trim();
+    let value: Json | undefined;
+    try {
+      value = text ? JSON.parse(text) : undefined;
+    } catch (error) {
+      return setProblem(`Expected JSON, such as "text" or {"id": 7}: ${messageOf(error)}`);
+    }
+    setBusy(true);
+    const refusal = await run(plan, value);
+    setBusy(false);
+    setProblem(refusal);
+    if (refusal === undefined) dialog.current?.close();
+  }
+  return h(
+    "dialog",
+    { ref: dialog, onClose: close, "aria-labelledby": "question" },
+    h("h2", { id: "question" }, userText(describePlan(plan), 300), "?"),
+    h("p", null, consequenceOf(plan), " This cannot be undone."),
+    plan.action === "resolve" && plan.work.kind !== "alarm" && h(
+      "label",
+      null,
+      plan.work.kind === "question" ? "Fields of the answer, as JSON" : "Result, as JSON",
+      h("textarea", { rows: 4, spellcheck: false }),
+    ),
+    problem !== undefined && h("p", { role: "alert", class: "failed" }, userText(problem, 1000)),
+    h(
+      "div",
+      { class: "buttons" },
+      button(isBusy ? "Hide" : "Go back", () => dialog.current?.close()),
+      button(`${verbOf(plan)} ${plan.isAll ? "them" : "it"}`, confirm, {
+        class: "final",
+        "aria-disabled": isBusy,
+      }),
+    ),
+  );
+}
+
+function consequenceOf({ action, isAll, work: { kind, status } }: Plan): string {
+  if (status === "givenUp") return "It has given up, and is taken off the list.";
+  if (kind === "alarm" && action === "resolve") return "The alarm fires now, before its time.";
+  if (kind === "alarm") return `${isAll ? "These alarms" : "The alarm"} will not fire.`;
+  if (action === "resolve") {
+    return `The agent goes on as if ${isAll ? "each" : "it"} had succeeded with this value.`;
+  }
+  return "The agent is told that the work was cancelled. An earlier attempt may have had an effect.";
+}

@@ -1,0 +1,101 @@
+// Takes an operator's action. The work is listed first, so an action changes only the items that the operator has
+// confirmed, and none that fails later.
+
+import { count } from "../../core/config/wording.ts";
+import type { Json } from "../../core/data/data.ts";
+import { messageOf } from "../../core/error.ts";
+import { pageLimits, type WorkAction, type WorkView } from "../../core/messages/inspection.ts";
+import { ask } from "./ask.ts";
+import { batchSize, type Outcome, type WorkItem } from "./protocol.ts";
+
+export interface Intent {
+  readonly agent: string;
+  readonly action: WorkAction;
+  readonly work: WorkView;
+  /** Whether it is for all failing work with the kind and name of `work`. */
+  readonly isAll: boolean;
+}
+
+export type Plan = Intent & { readonly items: readonly WorkItem[] };
+
+const itemsMax = 100_000;
+
+export const asksFirst = ({ action }: Intent): boolean =>
+  action === "cancel" || action === "resolve";
+
+export function verbOf({ action, work, isAll }: Intent): string {
+  if (work.status === "givenUp") return "Dismiss";
+  if (action === "retry" && work.status === "held" && work.error === undefined && !isAll) {
+    return "Release";
+  }
+  if (action === "resolve" && work.kind === "alarm") return "Fire";
+  return { retry: "Retry", hold: "Hold", cancel: "Cancel", resolve: "Resolve" }[action];
+}
+
+/** Such as `Retry charge of o-17`. */
+export function describePlan(plan: Plan): string {
+  const { agent, work: { name, key = agent }, isAll, items } = plan;
+  return `${verbOf(plan)} ${name} of ${
+    isAll ? `${agent} (${count(items.length, "failing item")})` : key
+  }`;
+}
+
+const itemOf = ({ id, key }: WorkView): WorkItem => ({ work: id, ...key !== undefined && { key } });
+
+export async function planOf(intent: Intent): Promise<Plan> {
+  const { agent, work, isAll } = intent;
+  if (!isAll) return { ...intent, items: [itemOf(work)] };
+  const items: WorkItem[] = [];
+  let after: string | undefined;
+  do {
+    const page = await ask({
+      type: "failing",
+      agent,
+      name: work.name,
+      limit: pageLimits.most,
+      after,
+    });
+    items.push(
+      ...page.items.filter(({ kind, status }) => kind === work.kind && status !== "givenUp").map(
+        itemOf,
+      ),
+    );
+    if (items.length > itemsMax) {
+      throw new RangeError(
+        `Cannot act on more than ${count(itemsMax, "item")} here; use ovid work`,
+      );
+    }
+    after = page.next;
+  } while (after !== undefined);
+  return { ...intent, items };
+}
+
+/** Stops after the first batch that has a problem. */
+export async function carryOut(
+  { agent, action, items, isAll }: Plan,
+  value: Json | undefined,
+  progress: (done: number) => void,
+): Promise<Outcome> {
+  let total: Outcome = { done: 0, gone: 0 };
+  for (let at = 0; at < items.length && total.problem === undefined; at += batchSize) {
+    progress(at);
+    const batch = {
+      agent,
+      action,
+      items: items.slice(at, at + batchSize),
+      ifFailing: isAll,
+      ...value !== undefined && { value },
+    };
+    const outcome = await ask({ type: "work", ...batch })
+      .catch((error) => ({ done: 0, gone: 0, problem: messageOf(error) }));
+    total = { ...outcome, done: total.done + outcome.done, gone: total.gone + outcome.gone };
+  }
+  return total;
+}
+
+export function describeOutcome({ isAll }: Plan, { done, gone, problem }: Outcome): string {
+  if (!isAll) return problem ?? (done > 0 ? "accepted" : "it had already ended");
+  return `${done} accepted` +
+    (gone > 0 ? `, ${gone} skipped, since they had ended or had a result` : "") +
+    (problem === undefined ? "" : `, then it stopped: ${problem}`);
+}

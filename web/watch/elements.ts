@@ -1,0 +1,154 @@
+// What the views of the page share: links, tables, times and paging.
+
+/// <reference lib="dom" />
+
+import { type ComponentChild, h } from "preact";
+import { useRef } from "preact/hooks";
+import { printable, printableLines } from "../../core/text/escape.ts";
+import { button } from "../viewer/view.ts";
+import type { Followed } from "./ask.ts";
+import { formatPlace, type Place } from "./place.ts";
+
+/** How many rows a table has at once. */
+export const pageSize = 50;
+
+export const link = (place: Place, label: ComponentChild, more: object = {}): ComponentChild =>
+  h("a", { href: formatPlace(place), ...more }, label);
+
+/** Goes to a place without a new entry in the browser's history. */
+export function replacePlace(place: Place): void {
+  history.replaceState(null, "", formatPlace(place));
+  dispatchEvent(new Event("hashchange"));
+}
+
+/** A user's text on one line. Hidden characters are spelled out, and it cannot reorder the words around it. */
+export function userText(text: string, lengthMax = 120): ComponentChild {
+  const shown = text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
+  return h("bdi", null, printable(text.trim() === "" ? `"${shown}"` : shown));
+}
+
+/** A longer text is folded. */
+const lineLengthMax = 200;
+
+/** The start of a user's text, which unfolds if there is more. */
+export function foldedText(text: string, className = ""): ComponentChild {
+  const [line = ""] = text.split("\n", 1);
+  const start = h("span", { class: className }, userText(line, lineLengthMax));
+  if (line === text && line.length <= lineLengthMax) return start;
+  return h("details", null, h("summary", null, start), h("pre", null, printableLines(text)));
+}
+
+export const entityLink = (agent: string, key: string): ComponentChild =>
+  link({ view: "entities", agent, key }, userText(key), { class: "entity" });
+
+export const quiet = (...words: ComponentChild[]): ComponentChild =>
+  h("p", { class: "quiet" }, ...words);
+
+export const formatNumber = (amount: number): string => amount.toLocaleString("en-US");
+
+export function formatDuration(ms: number): string {
+  const units = [[86_400_000, "days"], [3_600_000, "h"], [60_000, "min"]] as const;
+  const [size, unit] = units.find(([size]) => ms >= 2 * size) ?? [1000, "s"];
+  return `${formatNumber(Math.round(ms / size))} ${unit}`;
+}
+
+/** A time of day, by its distance from now and in UTC. */
+export function moment(at: number): ComponentChild {
+  const ms = at - Date.now();
+  // Null for a time that no date can hold.
+  const date: string | null = new Date(at).toJSON();
+  return [
+    ms > 0 ? `in ${formatDuration(ms)}` : `${formatDuration(-ms)} ago`,
+    h("small", null, date?.replace("T", " ").replace(/\.\d+Z/, " UTC")),
+  ];
+}
+
+export type Row = { readonly id: string; readonly cells: readonly ComponentChild[] };
+
+/** On a narrow screen each row is a block, whose cells have the names of their columns. */
+export function table(
+  label: string,
+  columns: readonly string[],
+  rows: readonly Row[],
+): ComponentChild {
+  const cell = (content: ComponentChild, at: number) =>
+    at === 0
+      ? h("th", { scope: "row" }, content)
+      : h("td", { "data-column": columns[at] }, content);
+  return h(
+    "div",
+    { class: "table" },
+    h(
+      "table",
+      { "aria-label": label },
+      h("thead", null, h("tr", null, columns.map((name) => h("th", { scope: "col" }, name)))),
+      h("tbody", null, rows.map(({ id, cells }) => h("tr", { key: id }, cells.map(cell)))),
+    ),
+  );
+}
+
+/** Draws an answer, and says if it is missing or out of date. */
+export function answered<Answer>(
+  { answer, problem, isBusy }: Followed<Answer>,
+  draw: (answer: Answer) => ComponentChild,
+): ComponentChild {
+  return [
+    problem !== undefined &&
+    h(
+      "div",
+      { class: "note failed", role: "alert" },
+      userText(problem, 2000),
+      answer !== undefined && quiet("What follows is out of date."),
+    ),
+    answer === undefined ? problem === undefined && quiet("Loading…") : h(
+      "div",
+      { "aria-busy": isBusy, class: problem === undefined ? "" : "stale" },
+      draw(answer),
+    ),
+  ];
+}
+
+/** A cursor only leads forward, so this remembers the way back. */
+export function Pager(
+  { place, next }: { readonly place: Place; readonly next: string | undefined },
+): ComponentChild {
+  const earlier = useRef(new Map<string | undefined, string | undefined>()).current;
+  const { after } = place;
+  if (after === undefined && next === undefined) return null;
+  const go = (after: string | undefined) => location.hash = formatPlace({ ...place, after });
+  const back = after === undefined || earlier.has(after) ? "Previous page" : "First page";
+  return h(
+    "p",
+    { class: "buttons pager" },
+    button(back, () => go(earlier.get(after)), { disabled: after === undefined }),
+    button("Next page", () => {
+      earlier.set(next, after);
+      go(next);
+    }, { disabled: next === undefined || next === after }),
+  );
+}
+
+/** A labelled field of a search. */
+export function searchField(
+  label: string,
+  value: string,
+  change: (value: string) => void,
+  more: object = {},
+): ComponentChild {
+  const onInput = ({ currentTarget }: { currentTarget: HTMLInputElement }) =>
+    change(currentTarget.value);
+  return h(
+    "label",
+    { key: label },
+    userText(label),
+    h("input", {
+      type: "search",
+      autocomplete: "off",
+      autocapitalize: "off",
+      spellcheck: false,
+      value,
+      onInput,
+      ...more,
+    }),
+  );
+}

@@ -1,0 +1,150 @@
+// The view "Entities": a table of the entities of one agent, with a search and filters.
+
+import { type ComponentChild, h } from "preact";
+import { useRef } from "preact/hooks";
+import { valuesOf } from "../../core/contract/index_fields.ts";
+import type { EntitySummary, FailedEntity } from "../../core/messages/inspection.ts";
+import { useAnswer } from "./ask.ts";
+import { Counts } from "./counts.ts";
+import {
+  answered,
+  entityLink,
+  foldedText,
+  Pager,
+  pageSize,
+  quiet,
+  searchField,
+  table,
+  userText,
+} from "./elements.ts";
+import { changeSearch, ListOptions } from "./list_options.ts";
+import { conditionsIn, formatPlace, type Place } from "./place.ts";
+import type { AgentProps } from "./work.ts";
+
+/** Entities may differ in their index fields. So many get a column. */
+const fieldsMax = 32;
+
+export function Entities(props: AgentProps): ComponentChild {
+  const { agent, revision } = props;
+  const place = { ...props.place, agent };
+  const { prefix = "", failing = false, after, orderBy, ask, count } = place;
+  const conditions = conditionsIn(place);
+  // A cursor is already past the skipped entities.
+  const offset = after === undefined ? place.offset : undefined;
+  const search = { prefix, conditions, failing, orderBy, offset, after, ask };
+  const found = useAnswer({ type: "entities", agent, ...search, limit: pageSize }, revision);
+  // The controls stay in their places when a search fails or finds nothing.
+  const known = useRef<Record<"fields" | "sortable", readonly string[]>>({
+    fields: [],
+    sortable: [],
+  });
+  const { items = [], failed = [], sortable = known.current.sortable } = found.answer ?? {};
+  const named = [
+    ...items.flatMap(({ index = {} }) => Object.keys(index)),
+    ...conditions.map(([field]) => field),
+    ...sortable,
+  ];
+  const fields = [...new Set([...known.current.fields, ...named])].slice(0, fieldsMax);
+  known.current = { fields, sortable };
+  const isFiltered = prefix !== "" || failing || (after ?? offset) !== undefined ||
+    conditions.length > 0;
+  return [
+    filters(place, fields, items),
+    h(ListOptions, { place, fields, sortable }),
+    count !== undefined && h(Counts, { ...props, key: count }),
+    answered(found, ({ next }) => [
+      items.length + failed.length === 0 &&
+      quiet(isFiltered ? "No entity matches." : "No entities yet."),
+      failed.length > 0 && tableOfFailed(agent, failed),
+      items.length > 0 && table(
+        "Entities",
+        ["Key", ...fields, ...items[0]?.answer === undefined ? [] : ["Answer"], "Failing work"],
+        items.map((item) => ({ id: item.key, cells: cellsOf(agent, item, fields) })),
+      ),
+      h(Pager, { place, next }),
+    ]),
+  ];
+}
+
+function tableOfFailed(agent: string, failed: readonly FailedEntity[]): ComponentChild {
+  const rows = failed.map(({ key, code, why }) => (
+    { id: key, cells: [entityLink(agent, key), foldedText(`${code}: ${why}`, "failed")] }
+  ));
+  return table("Unanswered", ["Key", "Why it has no answer"], rows);
+}
+
+function valueIn(index: EntitySummary["index"] = {}, field: string): string | undefined {
+  if (!Object.hasOwn(index, field)) return undefined;
+  return Array.isArray(index[field]) ? JSON.stringify(index[field]) : String(index[field]);
+}
+
+function cellsOf(
+  agent: string,
+  { key, index, failing, problem, answer }: EntitySummary,
+  fields: readonly string[],
+): ComponentChild[] {
+  return [
+    entityLink(agent, key),
+    ...fields.map((field) => valueIn(index, field)).map((value) => value && userText(value)),
+    ...answer === undefined ? [] : [foldedText(JSON.stringify(answer))],
+    problem !== undefined ? h("span", { class: "failed" }, userText(problem)) : failing &&
+      h(
+        "span",
+        { class: failing.status === "givenUp" ? "warned" : "failed" },
+        userText(`${failing.name}: ${failing.error}`),
+      ),
+  ];
+}
+
+function filters(
+  place: Place,
+  fields: readonly string[],
+  items: readonly EntitySummary[],
+): ComponentChild {
+  const { agent, prefix = "", where = {}, failing = false } = place;
+  const change = (changed: Place) => changeSearch(place, changed);
+  const filter = (field: string) => (value: string) => {
+    const { [field]: _, ...others } = where;
+    change({ where: value === "" ? others : { ...others, [field]: value } });
+  };
+  const suggestions = (field: string) =>
+    Array.from(
+      new Set(items.flatMap(({ index = {} }) => valuesOf(index, field).map(String))).values().take(
+        pageSize,
+      ),
+      (value) => h("option", { value }),
+    );
+  const onKeyDown = (
+    { key, currentTarget: { value } }: { key: string; currentTarget: HTMLInputElement },
+  ) => {
+    if (key === "Enter" && value !== "") {
+      location.hash = formatPlace({ view: "entities", agent, key: value });
+    }
+  };
+  return h(
+    "div",
+    { role: "search" },
+    searchField("Key begins with", prefix, (text) => change({ prefix: text || undefined }), {
+      id: "search",
+      placeholder: "Enter opens a whole key",
+      onKeyDown,
+    }),
+    fields.map((field, at) => [
+      searchField(field, valueIn(where, field) ?? "", filter(field), {
+        list: `values${at}`,
+        placeholder: "any",
+      }),
+      h("datalist", { id: `values${at}` }, suggestions(field)),
+    ]),
+    h(
+      "label",
+      { class: "check" },
+      h("input", {
+        type: "checkbox",
+        checked: failing,
+        onChange: () => change({ failing: !failing }),
+      }),
+      "Only failing",
+    ),
+  );
+}

@@ -1,0 +1,60 @@
+// The view of one entity: its work, its alarms, its steps and its state.
+
+import { type ComponentChild, h } from "preact";
+import { printableLines } from "../../core/text/escape.ts";
+import type { EntityView } from "../../core/messages/inspection.ts";
+import { useAnswer } from "./ask.ts";
+import { answered, link, quiet, userText } from "./elements.ts";
+import { stepTable, waitNote } from "./steps.ts";
+import { type AgentProps, controlHint, workTable } from "./work.ts";
+
+export function Entity(props: AgentProps): ComponentChild {
+  const { agent, place: { key = "" }, revision } = props;
+  const found = useAnswer({ type: "entity", agent, key }, revision);
+  return [
+    h(
+      "h2",
+      { class: "title" },
+      link({ view: "entities", agent }, agent),
+      " / ",
+      userText(key, Infinity),
+    ),
+    answered(found, (entity) => {
+      const { alarms, others } = Object.groupBy(
+        entity.work,
+        ({ kind }) => kind === "alarm" ? "alarms" : "others",
+      );
+      const { timeline = [], timelineProblem } = entity;
+      const hasSteps = timeline.length > 0;
+      return [
+        waitNote(entity),
+        (others || !hasSteps) && [
+          h("h3", null, "Work"),
+          others ? workTable("Work", others, props) : quiet("No activity or question is pending."),
+        ],
+        alarms && [h("h3", null, "Alarms"), workTable("Alarms", alarms, props)],
+        entity.hasMoreWork &&
+        quiet("It has more work than is shown. Work with an error comes first."),
+        entity.work.length > 0 && controlHint(props),
+        hasSteps && [h("h3", null, "Steps"), stepTable(timeline)],
+        timelineProblem !== undefined &&
+        h("p", { class: "note warned" }, userText(timelineProblem, Infinity)),
+        h("h3", null, "State"),
+        hasSteps
+          ? h("details", null, h("summary", null, "Stored data"), stateOf(entity))
+          : stateOf(entity),
+        !entity.exists &&
+        link({ view: "entities", agent, prefix: key }, "Find keys that begin with it"),
+      ];
+    }),
+  ];
+}
+
+function stateOf({ exists, state, problem, excerpt }: EntityView): ComponentChild {
+  if (!exists) return quiet("Nothing is stored under this key.");
+  const text = state === undefined ? excerpt && `${excerpt}…` : JSON.stringify(state, null, 2);
+  return [
+    problem !== undefined && h("p", { class: "note warned" }, userText(problem, Infinity)),
+    text !== undefined && h("pre", { class: "state" }, printableLines(text)),
+  ];
+}

@@ -1,0 +1,143 @@
+// The second row of the search for entities: the order, a count, a query to ask, and conditions beyond one value.
+
+import { type ComponentChild, h } from "preact";
+import { useState } from "preact/hooks";
+import { queryLimits } from "../../core/messages/list_query.ts";
+import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
+import { printable } from "../../core/text/escape.ts";
+import { button } from "../viewer/view.ts";
+import { replacePlace, searchField, userText } from "./elements.ts";
+import type { Place } from "./place.ts";
+
+export interface ListOptionsProps {
+  readonly place: Place;
+  readonly fields: readonly string[];
+  readonly sortable: readonly string[];
+}
+
+const operatorWords = {
+  in: "is one of",
+  gt: "is above",
+  gte: "is at least",
+  lt: "is below",
+  lte: "is at most",
+  startsWith: "begins with",
+};
+
+/** A changed search begins at its first page. */
+export const changeSearch = (place: Place, changed: Place): void =>
+  replacePlace({ ...place, after: undefined, ...changed });
+
+export function ListOptions(props: ListOptionsProps): ComponentChild {
+  const { place, place: { orderBy = "", count = "", offset = "", ask = "" }, fields, sortable } =
+    props;
+  const setter = (option: keyof Place) => (text: string) =>
+    changeSearch(place, { [option]: text || undefined });
+  const orders = sortable.flatMap((field): Choice[] => [
+    [`${field}:desc`, `${field}, descending`],
+    [`${field}:asc`, `${field}, ascending`],
+  ]);
+  const counts = fields.map((field): Choice => [`by:${field}`, `by ${field}`]);
+  return [
+    h(
+      "div",
+      { class: "options" },
+      (orders.length > 0 || orderBy !== "") &&
+        selectField("Order", orderBy, [["", "by key"], ...orders], setter("orderBy")),
+      fields.length > 0 &&
+        selectField(
+          "Count",
+          count,
+          [["", "off"], ["all", "all matches"], ...counts],
+          setter("count"),
+        ),
+      searchField("Skip", offset, setter("offset"), {
+        type: "number",
+        min: 0,
+        max: queryLimits.offset,
+        placeholder: "0",
+      }),
+      searchField("Ask each", ask, setter("ask"), { placeholder: "query name or JSON" }),
+      fields.length > 0 && h(ConditionForm, props),
+    ),
+    addedConditions(place),
+  ];
+}
+
+function ConditionForm({ place, fields, sortable }: ListOptionsProps): ComponentChild {
+  const [draft, setDraft] = useState<{ field?: string; operator?: string; value?: string }>({});
+  const { field = fields[0] ?? "", value = "" } = draft;
+  const offered = textOperators.filter((each) => each === "in" || sortable.includes(field));
+  const operator = offered.find((each) => each === draft.operator) ?? "in";
+  const onSubmit = (event: Event) => {
+    event.preventDefault();
+    // A field has any number of values, but each bound only once.
+    const others = (place.conditions ?? []).filter((each) =>
+      each[0] !== field || each[1] !== operator || (operator === "in" && each[2] !== value)
+    );
+    changeSearch(place, { conditions: [...others, [field, operator, value]] });
+    setDraft({ field, operator });
+  };
+  const setter = (part: keyof typeof draft) => (text: string) =>
+    setDraft({ ...draft, [part]: text });
+  return h(
+    "form",
+    { onSubmit },
+    selectField("Field", field, fields.map((each) => [each, each]), setter("field")),
+    selectField(
+      "Comparison",
+      operator,
+      offered.map((each) => [each, operatorWords[each]]),
+      setter("operator"),
+    ),
+    searchField("Value", value, setter("value")),
+    h("button", null, "Add filter"),
+  );
+}
+
+/** A button for each condition, which removes it. The values of one field share a button. */
+function addedConditions(place: Place): ComponentChild {
+  const { conditions = [] } = place;
+  const groups = Map.groupBy(
+    conditions,
+    ([field, operator]) => `${field} ${operatorWords[operator]}`,
+  );
+  const remover = ([words, own]: [string, TextCondition[]]) =>
+    button(
+      [
+        userText(words),
+        own.map(([, , value], at) => [at === 0 ? " " : ", ", userText(value)]),
+        " ×",
+      ],
+      () => changeSearch(place, { conditions: conditions.filter((each) => !own.includes(each)) }),
+      { title: "Remove this filter" },
+    );
+  return groups.size > 0 && h("p", { class: "buttons conditions" }, Array.from(groups, remover));
+}
+
+type Choice = readonly [value: string, words: string];
+
+function selectField(
+  label: string,
+  value: string,
+  choices: readonly Choice[],
+  change: (value: string) => void,
+): ComponentChild {
+  const onChange = ({ currentTarget }: { currentTarget: HTMLSelectElement }) =>
+    change(currentTarget.value);
+  // The address may have a value that is not offered.
+  const all: readonly Choice[] = choices.some(([each]) => each === value)
+    ? choices
+    : [...choices, [value, value]];
+  const id = `select${label}`;
+  return h(
+    "div",
+    { key: label },
+    h("label", { for: id }, label),
+    h(
+      "select",
+      { id, value, onChange },
+      all.map(([value, words]) => h("option", { value }, printable(words))),
+    ),
+  );
+}

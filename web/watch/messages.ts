@@ -1,0 +1,174 @@
+// The view "Messages": shows a running grid as its boxes tell of it, and kills, pauses and starts them if it may. The
+// boxes are traced only while this view is open.
+
+/// <reference lib="dom" />
+
+import { type ComponentChild, h } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { count } from "../../core/config/wording.ts";
+import { isPartOf } from "../../core/grid/parts.ts";
+import { LiveTrace } from "../viewer/live.ts";
+import type { Run } from "../viewer/run.ts";
+import {
+  type ActKind,
+  button,
+  formatInternals,
+  type Hands,
+  readInternals,
+} from "../viewer/view.ts";
+import { Viewer } from "../viewer/viewer.ts";
+import { formatPlace } from "./place.ts";
+import type { Settings } from "./protocol.ts";
+
+/** How often the page takes in what has happened. */
+const lookMs = 200;
+
+export function Messages(settings: Settings): ComponentChild {
+  const root = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const closing = new AbortController();
+    if (root.current !== null) new LiveView(settings, root.current, closing.signal);
+    return () => closing.abort();
+  }, []);
+  return h("div", { id: "messages", ref: root });
+}
+
+class LiveView {
+  readonly #whole: LiveTrace;
+  readonly #own: LiveTrace;
+  readonly #viewer: Viewer;
+  #live: LiveTrace;
+  /** How much of the trace the page shows. */
+  #shown = { told: 0, forgotten: 0, version: 0 };
+  #trouble = "";
+
+  constructor(
+    { grid, homes, subject, mayControl }: Settings,
+    root: HTMLElement,
+    signal: AbortSignal,
+  ) {
+    this.#whole = new LiveTrace(grid, homes, Date.now());
+    this.#own = new LiveTrace(grid, homes, Date.now(), true);
+    this.#live = readInternals(location.hash) ? this.#whole : this.#own;
+    for (const type of new URLSearchParams(location.hash.slice(1)).getAll("without")) {
+      this.#leaveOut(type, true);
+    }
+    const viewer = this.#viewer = new Viewer(this.#live.read(), {
+      isLive: true,
+      root,
+      signal,
+      header: () => this.#toolbar(),
+      internals: () => ({
+        areShown: this.#live === this.#whole,
+        toggle: () => this.#toggleInternals(),
+      }),
+      ...mayControl ? { hands: this.#hands } : {},
+    });
+    const agents = Object.values(viewer.run.head.boxes).flat();
+    viewer.agent = agents.find((agent) => agent === subject || isPartOf(agent, subject)) ??
+      agents[0];
+    viewer.open();
+    viewer.play();
+    this.#follow(signal);
+  }
+
+  #follow(signal: AbortSignal): void {
+    const source = new EventSource("events");
+    source.onmessage = ({ data }) => {
+      const told = JSON.parse(data);
+      for (const each of [this.#whole, this.#own]) each.add(told);
+    };
+    source.onopen = () => this.#say("");
+    source.onerror = () => this.#say("No messages arrive. The page is trying to reconnect.");
+    const timer = setInterval(() => {
+      if (this.#live.version === this.#shown.version) return;
+      if (!this.#viewer.isPlaying) return this.#viewer.show();
+      const gone = this.#live.forgotten - this.#shown.forgotten;
+      this.#viewer.extend(this.#read(), gone);
+    }, lookMs);
+    signal.addEventListener("abort", () => {
+      source.close();
+      clearInterval(timer);
+    });
+  }
+
+  get #leftOut(): string[] {
+    return [...this.#live.types].flatMap(([type, isLeftOut]) => isLeftOut ? type : []);
+  }
+
+  #leaveOut(type: string, isLeftOut: boolean): void {
+    for (const each of [this.#whole, this.#own]) each.types.set(type, isLeftOut);
+  }
+
+  #writeAddress(): void {
+    const without = this.#leftOut.map((type) => `without=${encodeURIComponent(type)}`);
+    const fields = [...formatInternals(this.#live === this.#whole), ...without].join("&");
+    history.replaceState(
+      null,
+      "",
+      fields === "" ? formatPlace({ view: "messages" }) : `#${fields}`,
+    );
+  }
+
+  /** The present trace, which the page is about to show. */
+  #read(): Run {
+    const { told, forgotten, version } = this.#live;
+    this.#shown = { told, forgotten, version };
+    return this.#live.read();
+  }
+
+  #toggleInternals(): void {
+    this.#live = this.#live === this.#whole ? this.#own : this.#whole;
+    this.#viewer.exchange(this.#read());
+    this.#writeAddress();
+  }
+
+  #say(trouble: string): void {
+    this.#trouble = trouble;
+    this.#viewer.show();
+  }
+
+  readonly #hands: Hands = {
+    kinds: ["kill", "pause"],
+    untilUs: Infinity,
+    isOn: (kind, box) =>
+      kind === "kill" && this.#live.stateOf(box) === "down" ||
+      kind === "pause" && this.#live.stateOf(box) === "paused",
+    toggle: (kind, box) => {
+      const endings: Partial<Record<ActKind, string>> = { kill: "start", pause: "resume" };
+      const act = this.#hands.isOn(kind, box) ? endings[kind] : kind;
+      fetch(`act/${act}/${encodeURIComponent(box)}`, { method: "POST" })
+        .then(async (answer) => this.#say(answer.ok ? "" : await answer.text()))
+        .catch((error) => this.#say(String(error)));
+      if (!this.#viewer.isPlaying) this.#viewer.play();
+    },
+  };
+
+  #toolbar(): ComponentChild {
+    const held = this.#live.told - this.#shown.told;
+    const types = Array.from(this.#live.types, ([type, isLeftOut]) =>
+      button(type, () => {
+        this.#leaveOut(type, !isLeftOut);
+        this.#writeAddress();
+        this.#viewer.show();
+      }, { "aria-pressed": isLeftOut }));
+    return h(
+      "div",
+      { class: "toolbar" },
+      h(
+        "details",
+        null,
+        h("summary", null, `Leave out ${this.#leftOut.join(", ") || "messages by type"}`),
+        h("p", { class: "did" }, types.length === 0 ? "No messages yet." : types),
+      ),
+      !this.#viewer.isPlaying &&
+        h(
+          "span",
+          null,
+          "The picture stands still; Play goes on with the present.",
+          held > 0 && ` ${count(held, "event")} since.`,
+        ),
+      this.#trouble !== "" && h("span", { role: "alert", class: "failed" }, this.#trouble),
+    );
+  }
+}

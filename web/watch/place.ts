@@ -1,0 +1,82 @@
+// What the page shows, as the part of its address from `#` on.
+
+import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
+
+const views = ["health", "entities", "failing", "messages"] as const;
+const texts = [
+  "agent",
+  "key",
+  "prefix",
+  "name",
+  "after",
+  "orderBy",
+  "offset",
+  "ask",
+  "count",
+  "plot",
+] as const;
+const wherePrefix = "where.";
+
+export type Place =
+  & {
+    /** Missing until the page has chosen its first view. */
+    readonly view?: typeof views[number] | undefined;
+    readonly where?: Readonly<Record<string, string>>;
+    /** The filters that were added to those of `where`. */
+    readonly conditions?: readonly TextCondition[];
+    readonly failing?: boolean;
+  }
+  & { readonly [Field in typeof texts[number]]?: string | undefined };
+
+/** All filters on fields of the index. */
+export function conditionsIn({ where = {}, conditions = [] }: Place): TextCondition[] {
+  return [
+    ...Object.entries(where).map(([field, value]) => [field, "in", value] as const),
+    ...conditions,
+  ];
+}
+
+/** A URL cannot hold half of a surrogate pair, but a key can. */
+const escapeText = (text: string): string =>
+  text.replace(
+    /\p{Cs}|\\(?=u)/gu,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+
+const unescapeText = (text: string): string =>
+  text.replace(/\\u([\da-f]{4})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
+
+export function formatPlace(place: Place): string {
+  const fields = new URLSearchParams();
+  for (const field of ["view", ...texts] as const) {
+    if (place[field] !== undefined) fields.set(field, escapeText(place[field]));
+  }
+  for (const [field, value] of Object.entries(place.where ?? {})) {
+    fields.set(wherePrefix + field, escapeText(value));
+  }
+  for (const [field, operator, value] of place.conditions ?? []) {
+    fields.append(`${operator}.${field}`, escapeText(value));
+  }
+  if (place.failing) fields.set("failing", "on");
+  return `#${fields}`;
+}
+
+export function parsePlace(hash: string): Place {
+  const fields = new URLSearchParams(hash.slice(1));
+  const all = Array.from(fields, ([field, value]) => [field, unescapeText(value)] as const);
+  const isMessages = fields.has("internals") || fields.has("without");
+  return {
+    ...Object.fromEntries(all.filter(([field]) => texts.some((each) => each === field))),
+    view: isMessages ? "messages" : views.find((view) => view === fields.get("view")),
+    where: Object.fromEntries(
+      all.filter(([field]) => field.startsWith(wherePrefix)).map((
+        [field, value],
+      ) => [field.slice(wherePrefix.length), value]),
+    ),
+    conditions: all.flatMap(([name, value]) =>
+      textOperators.filter((operator) => name.startsWith(`${operator}.`))
+        .map((operator) => [name.slice(operator.length + 1), operator, value] as const)
+    ),
+    failing: fields.has("failing"),
+  };
+}

@@ -1,0 +1,141 @@
+// What the page of `ovid watch` asks its server, and the answers.
+
+import type { Json } from "../../core/data/data.ts";
+import type { Paging, Results, WorkAction } from "../../core/messages/inspection.ts";
+import type { ValueCount } from "../../core/messages/list_steps.ts";
+import type { TextCondition } from "../../core/messages/list_text.ts";
+import type { Homes } from "../viewer/trace.ts";
+
+/** What the server puts in front of the program. */
+export interface Settings {
+  readonly grid: string;
+  readonly homes: Homes;
+  /** The agent whose state is shown first. */
+  readonly subject: string;
+  readonly mayControl: boolean;
+  /** The flag that allows it. */
+  readonly controlFlag: string;
+}
+
+/** How many items of work one question may act on. */
+export const batchSize = 100;
+
+/** The id of some work, and the key of its entity. */
+export type WorkItem = { readonly work: string; readonly key?: string };
+
+export type Question =
+  | { readonly type: "health" }
+  | { readonly type: "traffic"; readonly agent?: string | undefined }
+  | { readonly agent: string }
+    & (
+      | Paging & {
+        readonly type: "entities";
+        readonly prefix: string;
+        readonly conditions: readonly TextCondition[];
+        readonly failing: boolean;
+        /** These three are as the user has typed them. */
+        readonly orderBy?: string | undefined;
+        readonly offset?: string | undefined;
+        readonly ask?: string | undefined;
+      }
+      | {
+        readonly type: "count";
+        readonly conditions: readonly TextCondition[];
+        readonly by?: string | undefined;
+        readonly limit: number;
+      }
+      | { readonly type: "entity"; readonly key: string }
+      | Paging & { readonly type: "failing"; readonly name?: string }
+      | {
+        readonly type: "work";
+        readonly action: WorkAction;
+        readonly items: readonly WorkItem[];
+        readonly value?: Json;
+        readonly ifFailing?: boolean;
+      }
+    );
+
+export interface Answers {
+  readonly health: Health;
+  readonly traffic: Traffic;
+  readonly entities: Results["ovid.entities"];
+  /** With `by`, it has the largest counts, and the number of distinct values. */
+  readonly count: {
+    readonly count: number;
+    readonly counts: readonly ValueCount[];
+    readonly distinct: number;
+  };
+  readonly entity: Results["ovid.entity"];
+  readonly failing: Results["ovid.failing"];
+  readonly work: Outcome;
+}
+
+/** How many items an action has changed, how many had ended before, and why the first of the others has failed. */
+export type Outcome = { readonly done: number; readonly gone: number; readonly problem?: string };
+
+export interface Health {
+  readonly boxes: readonly {
+    readonly box: string;
+    readonly condition: "up" | "not ready" | "down";
+    readonly version?: string;
+    readonly upMs?: number;
+    /** What is wrong with its disk, as an adjective. */
+    readonly disk?: string | undefined;
+  }[];
+  readonly agents: readonly AgentHealth[];
+  /** What needs an operator, and what one should know, in the words of `ovid status`. */
+  readonly troubles: readonly string[];
+  readonly remarks: readonly string[];
+  /** The agents with a handler that keeps throwing. Each has one of the troubles. */
+  readonly throwing: readonly string[];
+  /** See `Warning` in cli/operate/warnings.ts. */
+  readonly warnings: readonly {
+    readonly kind: string;
+    readonly agent?: string;
+    readonly amount?: number | undefined;
+    readonly summary: string;
+    readonly text: string;
+  }[];
+}
+
+/** Its numbers are sums over the shards that were reached. An agent without `shard` counts as one. */
+export interface AgentHealth {
+  readonly agent: string;
+  readonly shards: number;
+  readonly runsOn: readonly string[];
+  readonly unreached: readonly string[];
+  /** Missing without `keyedBy`, and if no shard was reached. */
+  readonly entities?: number;
+  readonly pending: number;
+  readonly failing: number;
+  readonly held: number;
+  readonly givenUp: number;
+  /** How many entities `upgrade` has failed for. */
+  readonly outdated: number;
+  readonly holdsWork: boolean;
+  readonly isIndexing: boolean;
+}
+
+/** How far the plots go back, and over how long each of their points is averaged. */
+export const plottedMs = 300_000;
+export const averagedMs = 10_000;
+
+export interface Traffic {
+  /** The oldest first. A time at which no box told its counts has no point. */
+  readonly points: readonly TrafficPoint[];
+  /** The agents that have had requests. */
+  readonly agents: readonly string[];
+  /** The boxes that told no counts at the last look. */
+  readonly uncounted: readonly { readonly box: string; readonly reason: string }[];
+}
+
+export interface TrafficPoint {
+  readonly ageMs: number;
+  /** Requests a second: all, those whose handler threw, and those that an overloaded or unavailable agent refused. */
+  readonly answered: number;
+  readonly failed: number;
+  readonly refused: number;
+  /** Missing if no request has run. */
+  readonly medianMs?: number | undefined;
+  readonly p99Ms?: number | undefined;
+}

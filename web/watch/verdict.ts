@@ -1,0 +1,66 @@
+// What the header says of the health of a grid.
+
+import { count } from "../../core/config/wording.ts";
+import type { Place } from "./place.ts";
+import type { Health } from "./protocol.ts";
+
+export interface Finding {
+  readonly level: "failed" | "warned";
+  readonly words: string;
+  /** Where to see more. */
+  readonly place: Place;
+}
+
+/** What is not as it should be, the worst first. Empty if the grid is healthy. */
+export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Health): Finding[] {
+  const found: Finding[] = [];
+  const add = (level: Finding["level"], words: string, view: Place["view"] = "health") =>
+    found.push({ level, words, place: { view } });
+  const [givenUp = 0, held = 0] = (["givenUp", "held"] as const)
+    .map((field) => agents.reduce((sum, each) => sum + each[field], 0));
+  const unreached = agents.filter((each) => each.unreached.length > 0);
+  const down = boxes.filter(({ condition }) => condition === "down").length;
+  const ofKind = Map.groupBy(warnings, ({ kind }) => kind);
+  const failing = ofKind.get("failing")?.reduce((sum, { amount = 0 }) => sum + amount, 0) ?? 0;
+  const throws = throwing.map((agent) => `${agent} keeps throwing`);
+  const disks = boxes.flatMap(({ box, disk }) => disk ? [`The disk of ${box} is ${disk}`] : []);
+  const unnamed = troubles.length - throws.length - disks.length;
+  for (const all of [throws, disks]) if (all.length > 0) add("failed", firstOf(all));
+  if (failing > 0) add("failed", `${count(failing, "work item")} failing`, "failing");
+  for (const { agent } of agents.filter(({ outdated }) => outdated > 0)) {
+    const place: Place = { view: "entities", agent, failing: true };
+    found.push({ level: "failed", words: `The upgrade of ${agent} is failing`, place });
+  }
+  if (down > 0) add("failed", `${down} ${down === 1 ? "box" : "boxes"} down`);
+  if (unreached.length > 0) {
+    const names = unreached.flatMap((each) =>
+      each.unreached.length === 1 ? each.unreached : each.agent
+    );
+    add(
+      "failed",
+      `Cannot reach ${names.length > 2 ? count(names.length, "agent") : names.join(" and ")}`,
+    );
+  } else if (down === 0 && unnamed > 0) add("failed", count(unnamed, "problem"));
+  for (const [kind, all] of ofKind) {
+    const words = firstOf(all.map(({ summary }) => summary));
+    if (kind === "stuck") {
+      found.push({ level: "failed", words, place: { view: "failing", agent: all[0]?.agent } });
+    } else if (kind !== "failing") add("warned", words);
+  }
+  if (givenUp > 0) add("warned", `${count(givenUp, "work item")} given up`, "failing");
+  if (agents.some(({ holdsWork }) => holdsWork)) add("warned", "Work is on hold");
+  else if (held > 0) add("warned", `${count(held, "work item")} held`);
+  return found.sort((a, b) => Number(b.level === "failed") - Number(a.level === "failed"));
+}
+
+/** The header has room for one finding of each kind. */
+const firstOf = ([first = "", ...others]: readonly string[]): string =>
+  others.length === 0 ? first : `${first} (and ${others.length} more)`;
+
+/** The view that the page opens with; undefined while an agent that may have entities cannot be reached. */
+export function firstViewOf({ agents }: Health): Place["view"] {
+  if (agents.some((each) => each.entities !== undefined || each.pending + each.givenUp > 0)) {
+    return "health";
+  }
+  return agents.some(({ unreached }) => unreached.length > 0) ? undefined : "messages";
+}

@@ -1,0 +1,122 @@
+// Pending work as a table, with the actions that each item allows.
+
+import { type ComponentChild, h } from "preact";
+import { printableLines } from "../../core/text/escape.ts";
+import { workActions, type WorkView } from "../../core/messages/inspection.ts";
+import { button } from "../viewer/view.ts";
+import { asksFirst, type Intent, verbOf } from "./actions.ts";
+import {
+  entityLink,
+  foldedText,
+  formatNumber,
+  moment,
+  quiet,
+  table,
+  userText,
+} from "./elements.ts";
+import type { Place } from "./place.ts";
+
+/** What each view of an agent gets. */
+export interface AgentProps {
+  readonly agent: string;
+  readonly place: Place;
+  /** Rises with each action. */
+  readonly revision: number;
+  /** Undefined if the page may only look. */
+  readonly act: ((intent: Intent) => void) | undefined;
+  readonly controlFlag: string;
+}
+
+export const controlHint = ({ act, controlFlag }: AgentProps): ComponentChild =>
+  act === undefined &&
+  quiet(
+    "To retry, hold, cancel or resolve work, start ",
+    h("code", null, "ovid watch"),
+    " with ",
+    h("code", null, controlFlag),
+    ".",
+  );
+
+export function workTable(
+  label: "Work" | "Alarms" | "Failing work",
+  all: readonly WorkView[],
+  props: AgentProps,
+): ComponentChild {
+  const byKey = label === "Failing work" && all.some(({ key }) => key !== undefined);
+  const columns = [
+    byKey ? "Key" : "Name",
+    "Last error",
+    "Failed attempts",
+    label === "Alarms" ? "Due" : "Next attempt",
+  ];
+  const rows = all.map((work) => ({
+    id: work.id,
+    cells: [
+      byKey && work.key !== undefined ? entityLink(props.agent, work.key) : detailsOf(work),
+      work.error !== undefined && foldedText(work.error, "error"),
+      work.attempts > 0 && formatNumber(work.attempts),
+      nextOf(work),
+      ...props.act ? [actionButtons(work, props)] : [],
+    ],
+  }));
+  return h(
+    "div",
+    { class: "work" },
+    table(label, props.act ? [...columns, "Actions"] : columns, rows),
+  );
+}
+
+function detailsOf({ id, kind, name, to, since, input, queue }: WorkView): ComponentChild {
+  return h(
+    "details",
+    null,
+    h("summary", null, userText(name), to !== undefined && [" to ", userText(to)]),
+    quiet(`${kind} `, h("code", null, userText(id, Infinity))),
+    queue !== undefined && quiet("queue ", h("code", null, userText(queue))),
+    quiet("began ", moment(since)),
+    input !== undefined && h("pre", null, printableLines(JSON.stringify(input, null, 2))),
+  );
+}
+
+function nextOf({ status, nextAt, waitsFor }: WorkView): ComponentChild {
+  if (status === "running") return "running now";
+  if (status === "held" || status === "givenUp") {
+    return h("span", { class: "warned" }, status === "held" ? "held" : "given up");
+  }
+  return [
+    nextAt === undefined ? "waiting" : moment(nextAt),
+    waitsFor !== undefined && h("small", null, "for ", userText(waitsFor, Infinity)),
+    status === "ending" && h("small", null, "its result waits for the handler"),
+  ];
+}
+
+/** @param isAll Whether they act on all failing work with the name of this one. */
+export function actionButtons(
+  work: WorkView,
+  { agent, act }: AgentProps,
+  isAll = false,
+): ComponentChild {
+  if (act === undefined) return null;
+  const { kind, status, error } = work;
+  const isOffered = {
+    // An alarm that has not failed keeps its time.
+    retry: kind !== "alarm" || error !== undefined || status === "held",
+    hold: true,
+    cancel: true,
+    resolve: kind !== "alarm" || error === undefined,
+  };
+  const actions = workActions.filter((action) =>
+    status === "givenUp" ? action === "cancel" : isOffered[action]
+  );
+  return h(
+    "div",
+    { class: "buttons" },
+    actions.map((action) => {
+      const intent = { agent, action, work, isAll };
+      const label = verbOf(intent) + (isAll ? " all" : "") + (asksFirst(intent) ? "…" : "");
+      // A button that is really disabled would lose the focus.
+      const isDone = action === "hold" && status === "held" && !isAll;
+      return button(label, () => isDone || act(intent), { key: action, "aria-disabled": isDone });
+    }),
+  );
+}
