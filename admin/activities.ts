@@ -9,13 +9,13 @@ import {
   activityUsers,
   validateActivities,
   validateUser,
-} from "../box/activity_code.ts";
+} from "../box/start/activity_code.ts";
 import type { BoxLog } from "../box/box_options.ts";
 import type { ActivitiesByAgent, ActivityCode } from "../box/devices/activities.ts";
 import { importCatchingStrays } from "../box/devices/strays.ts";
 import { exists } from "../box/if_there.ts";
-import { findBelow } from "../box/loader.ts";
-import { silent, strayLogger } from "../box/logger.ts";
+import { findBelow } from "../box/start/loader.ts";
+import { silent, strayLogger } from "../box/telemetry/logger.ts";
 import type { ImportedModule, LoadedPlugin, LoadOptions } from "../box/plugins/load.ts";
 import { gridError } from "./error.ts";
 import type { LoadedGrid } from "./load.ts";

@@ -1,6 +1,6 @@
 // Asks one running box for its status.
 
-import { type BoxStatus, makeStatusSchema } from "../box/status.ts";
+import { type BoxStatus, makeStatusSchema } from "../box/operator/status.ts";
 import { ClientLink } from "../client/link.ts";
 import { agentId, type BoxId } from "../core/id.ts";
 import { startTimer, stopTimer } from "../transport/timer.ts";

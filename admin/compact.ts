@@ -11,7 +11,7 @@ import {
   type CompactionRequest,
   makeAnswerSchema,
   type PhaseReport,
-} from "../box/compaction/protocol.ts";
+} from "../box/operator/compaction/protocol.ts";
 import type { OnProgress } from "./progress.ts";
 
 /** How long a box may be silent. */

@@ -36,9 +36,9 @@ import {
   type Loaded,
   type LoaderOptions,
   loadTypes,
-} from "../box/loader.ts";
-import type { SandboxOptions } from "../box/sandbox/type.ts";
-import { builtInTypes, loadBuiltIns } from "../box/built_ins.ts";
+} from "../box/start/loader.ts";
+import type { SandboxOptions } from "../box/isolation/sandbox/type.ts";
+import { builtInTypes, loadBuiltIns } from "../box/start/built_ins.ts";
 import { gridError } from "./error.ts";
 import { describeFileError, readBytes } from "./files.ts";
 

@@ -6,9 +6,9 @@ import type { Grid } from "../core/grid/grid.ts";
 import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import { roleOf, wholeType } from "../core/grid/parts.ts";
 import type { ActivitiesByAgent } from "../box/devices/activities.ts";
-import { definitionsOf, type Loaded, type LoaderOptions } from "../box/loader.ts";
+import { definitionsOf, type Loaded, type LoaderOptions } from "../box/start/loader.ts";
 import type { PluginSource } from "../box/plugins/source.ts";
-import type { SandboxOptions } from "../box/sandbox/type.ts";
+import type { SandboxOptions } from "../box/isolation/sandbox/type.ts";
 import { gridError } from "./error.ts";
 import { inspectGrid, type LoadGridOptions, type ReadGridOptions, refused } from "./grid_file.ts";
 

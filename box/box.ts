@@ -16,31 +16,31 @@ import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts"
 import type { Mesh } from "../transport/mesh.ts";
 import { tcp } from "../transport/tcp.ts";
 import { pause } from "../transport/pause.ts";
-import { activitiesOf, leadsActivities, requireActivities } from "./activity_code.ts";
+import { activitiesOf, leadsActivities, requireActivities } from "./start/activity_code.ts";
 import type { BoxEnd, BoxLog, BoxOptions, Guest, Regrid, Replacement } from "./box_options.ts";
-import { Clients } from "./clients.ts";
-import { Lineage } from "./lineage.ts";
-import { BoxLogger, silent } from "./logger.ts";
+import { Clients } from "./links/clients.ts";
+import { Lineage } from "./links/lineage.ts";
+import { BoxLogger, silent } from "./telemetry/logger.ts";
 import { Devices, standardOutput } from "./devices/devices.ts";
 import { DiskRoom } from "./disk_room.ts";
 import { Driver } from "./driver.ts";
 import { Garbage } from "./garbage.ts";
 import { GracefulStop } from "./graceful_stop.ts";
-import { ClientTable } from "./client_table.ts";
+import { ClientTable } from "./links/client_table.ts";
 import type { Journal, OpenedJournal } from "./journal/journal.ts";
-import { LinksAwaited } from "./links_awaited.ts";
-import { MasterPort } from "./master_port.ts";
-import { Metrics } from "./metrics/metrics.ts";
-import { type OwnGridOptions, withOwnGrid } from "./own_grid.ts";
-import { Peers } from "./peers.ts";
-import { Post } from "./post.ts";
+import { LinksAwaited } from "./links/links_awaited.ts";
+import { MasterPort } from "./links/master_port.ts";
+import { Metrics } from "./telemetry/metrics/metrics.ts";
+import { type OwnGridOptions, withOwnGrid } from "./start/own_grid.ts";
+import { Peers } from "./links/peers.ts";
+import { Post } from "./links/post.ts";
 import { hostGridOf, keepingCode, keptAfter, readForStart, wholeGridOf } from "./regrid.ts";
 import { memoryJournal } from "./journal/memory.ts";
 import { prepareEnrolment } from "./journal/manifest.ts";
-import type { Sandboxes } from "./sandbox/sandboxes.ts";
-import { type BoxStatus, describeHold, statusOf } from "./status.ts";
+import type { Sandboxes } from "./isolation/sandbox/sandboxes.ts";
+import { type BoxStatus, describeHold, statusOf } from "./operator/status.ts";
 import { TimeOfDay } from "./time_of_day.ts";
-import type { Network } from "./network.ts";
+import type { Network } from "./links/network.ts";
 
 /** How long a closing box waits for a reader that has stopped reading its output. */
 const lastOutputMs = 1000;
@@ -309,7 +309,7 @@ export class Box {
       requireActivities(options);
       box = new Box(
         options,
-        options.sandboxes && (await import("./sandbox/sandboxes.ts")).Sandboxes,
+        options.sandboxes && (await import("./isolation/sandbox/sandboxes.ts")).Sandboxes,
       );
       await box.#begin();
       return box;
@@ -416,7 +416,7 @@ export class Box {
    */
   async regrid({ discarded, ...next }: Regrid, switched: () => void): Promise<void> {
     const { box, activities = {} } = this.#options;
-    const make = next.sandboxes && (await import("./sandbox/sandboxes.ts")).Sandboxes;
+    const make = next.sandboxes && (await import("./isolation/sandbox/sandboxes.ts")).Sandboxes;
     const paused = await this.#sandboxes?.endFor(next.grid) ?? [];
     const { kept } = this.#driver;
     await this.#driver.storesAtRest();

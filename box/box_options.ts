@@ -1,6 +1,6 @@
 // The options and results of a box: the types around box.ts.
 
-import type { Limiter } from "./time_limit/limiter.ts";
+import type { Limiter } from "./isolation/time_limit/limiter.ts";
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Progress } from "../core/grid/change.ts";
 import type { Json } from "../core/data/data.ts";
@@ -17,10 +17,10 @@ import type { TextWriter } from "./devices/devices.ts";
 import type { Collector } from "./garbage.ts";
 import type { OpenedJournal } from "./journal/journal.ts";
 import type { PluginSource } from "./plugins/source.ts";
-import type { BoxTelemetry } from "./telemetry.ts";
+import type { BoxTelemetry } from "./telemetry/telemetry.ts";
 import type { BoxStarter } from "./devices/processes.ts";
-import type { SandboxedType } from "./sandbox/type.ts";
-import type { BoxSandboxes } from "./sandbox/sandboxes.ts";
+import type { SandboxedType } from "./isolation/sandbox/type.ts";
+import type { BoxSandboxes } from "./isolation/sandbox/sandboxes.ts";
 import type { OptionNamer } from "../core/text/option_name.ts";
 
 /** A box's log. The console fits, and so do the loggers of the standard library. */

@@ -90,8 +90,8 @@ export { gridSchema } from "../core/config/schema.ts";
 export type { AgentShape, LookUp } from "../core/config/shape.ts";
 export { summariseGrid } from "../core/config/summary.ts";
 export type { BoxEnd, BoxLog, Replacement } from "./box_options.ts";
-export type { BoxStatus } from "./status.ts";
-export type { OwnAgent, OwnGridOptions } from "./own_grid.ts";
+export type { BoxStatus } from "./operator/status.ts";
+export type { OwnAgent, OwnGridOptions } from "./start/own_grid.ts";
 export { TextWriter } from "./devices/devices.ts";
 export {
   type Journal,
@@ -109,7 +109,7 @@ export {
   loadTypes,
   type NamedType,
   type TypeNames,
-} from "./loader.ts";
+} from "./start/loader.ts";
 export { memoryJournal, MemoryStore } from "./journal/memory.ts";
 export type { Clock, ClockTimer } from "../transport/clock.ts";
 export { MemoryNetwork, type MemoryNetworkOptions } from "../transport/memory.ts";
@@ -139,12 +139,12 @@ export type { JournalFile, JournalFiles } from "./journal/files.ts";
 export type { Repair } from "./journal/contract.ts";
 export type { LoadedPlugin, LoadOptions } from "./plugins/load.ts";
 export type { PluginSource } from "./plugins/source.ts";
-export type { BoxSandboxes } from "./sandbox/sandboxes.ts";
-export type { SandboxedType, SandboxOptions } from "./sandbox/type.ts";
-export type { BoxGauges, BoxTelemetry } from "./telemetry.ts";
+export type { BoxSandboxes } from "./isolation/sandbox/sandboxes.ts";
+export type { SandboxedType, SandboxOptions } from "./isolation/sandbox/type.ts";
+export type { BoxGauges, BoxTelemetry } from "./telemetry/telemetry.ts";
 export type { Path } from "../core/config/wording.ts";
 export type { Snapshot, SnapshotContent } from "../core/host/journal/journal_format.ts";
-export type { SandboxLimits } from "./sandbox/limits.ts";
+export type { SandboxLimits } from "./isolation/sandbox/limits.ts";
 export type {
   ActivityCall,
   ActivityEnd,

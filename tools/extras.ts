@@ -33,7 +33,7 @@ const EXTRAS: Readonly<Record<string, readonly string[]>> = {
 
 /** The files of the core that may load an extra with `import()`, once a grid or a command line names it. */
 const LAZY_LOADERS = [
-  "box/built_ins.ts",
+  "box/start/built_ins.ts",
   "admin/restore/restore.ts",
   "cli/commands.ts",
   "cli/project/check.ts",

@@ -24,7 +24,7 @@ const ALLOWED = [
   "agents/gobby/a.ts -> agents/paxos/b.ts",
   "transport/tcp.ts -> core/messages/envelope.ts",
   "box/box.ts -> transport/tcp.ts",
-  "box/loader.ts -> agents/registry.ts",
+  "box/start/loader.ts -> agents/registry.ts",
   "sim/world/world.ts -> core/config/parse.ts",
   "admin/backup/backup.ts -> client/link.ts",
   "sim/mod.ts -> sim/scenarios/vr/cast.ts",
@@ -172,7 +172,7 @@ Deno.test("findExtrasInCore() lets extras, entry points and tests import anythin
 });
 
 Deno.test("findExtrasInCore() allows only a listed loader to load an extra, and only lazily", () => {
-  const listed = graphOf("box/built_ins.ts -> agents/goovid/chat.ts");
+  const listed = graphOf("box/start/built_ins.ts -> agents/goovid/chat.ts");
   assertEquals(findExtrasInCore(listed, graphOf()), []);
   assertEquals(findExtrasInCore(listed, listed).length, 1);
   assertEquals(

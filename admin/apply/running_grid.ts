@@ -5,7 +5,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { isSameGrid, readGridId } from "../../core/grid/grid_id.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
-import type { GridStatus } from "../../box/grid_status.ts";
+import type { GridStatus } from "../../box/operator/grid_status.ts";
 import type { Addresses, GridRecord } from "../../box/journal/grid_record.ts";
 import type { ReachOptions } from "../addresses.ts";
 import { answerMsMax, askStatus } from "../ask_status.ts";

@@ -10,7 +10,7 @@ import {
   type InputOf,
   makeCallSchemas,
   type ResultOf,
-} from "../../box/backup/protocol.ts";
+} from "../../box/operator/backup/protocol.ts";
 
 /** How long a box may take for a call, while it answers pings. */
 const callMsMax = 20_000;

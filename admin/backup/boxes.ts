@@ -9,7 +9,7 @@ import {
   holdMsMax,
   type InputOf,
   type ResultOf,
-} from "../../box/backup/protocol.ts";
+} from "../../box/operator/backup/protocol.ts";
 import { BoxLink, Unavailable } from "./box_link.ts";
 import { type Answers, leadingIn } from "./survey.ts";
 

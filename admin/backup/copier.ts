@@ -1,11 +1,11 @@
-// Brings a target up to date with a running grid, one point after another. box/backup/protocol.ts has the steps. Whatever
+// Brings a target up to date with a running grid, one point after another. box/operator/backup/protocol.ts has the steps. Whatever
 // fails, it keeps what it has copied, and the next attempt goes on from there.
 
 import { isSameGrid } from "../../core/grid/grid_id.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import type { BoxId } from "../../core/id.ts";
 import { faultEventOf, tables } from "../../core/store.ts";
-import type { Cursor, ResultOf } from "../../box/backup/protocol.ts";
+import type { Cursor, ResultOf } from "../../box/operator/backup/protocol.ts";
 import { loadModules } from "../../box/store/sqlite.ts";
 import { gridError } from "../error.ts";
 import { allEnded, Unavailable } from "./box_link.ts";

@@ -4,7 +4,7 @@
 import { isMajority } from "../../core/grid/majority.ts";
 import { describeGroup } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { Description } from "../../box/backup/protocol.ts";
+import type { Description } from "../../box/operator/backup/protocol.ts";
 import { Unavailable } from "./box_link.ts";
 import type { FoundGroup, Survey } from "./survey.ts";
 import type { Disk, Point } from "./target.ts";

@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import { isLostEntity, lostField } from "../../core/host/records/entity_row.ts";
 import { countsAsLoss, listLost, type LostRow } from "../../core/host/store/lost_rows.ts";
-import type { InputOf } from "../../box/backup/protocol.ts";
+import type { InputOf } from "../../box/operator/backup/protocol.ts";
 import {
   checksumOfLost,
   isMarkedLost,

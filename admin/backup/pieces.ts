@@ -7,7 +7,7 @@ import { z } from "zod";
 import { messageOf, type OvidError } from "../../core/error.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import { tables } from "../../core/store.ts";
-import { filePattern } from "../../box/backup/protocol.ts";
+import { filePattern } from "../../box/operator/backup/protocol.ts";
 import { ifThere } from "../../box/if_there.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { giveName, writeAll } from "../../box/journal/recovery.ts";

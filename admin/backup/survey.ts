@@ -4,7 +4,7 @@ import { isSameGrid } from "../../core/grid/grid_id.ts";
 import { isMajority } from "../../core/grid/majority.ts";
 import { describeGroup, isPartOf } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { Description } from "../../box/backup/protocol.ts";
+import type { Description } from "../../box/operator/backup/protocol.ts";
 import { Unavailable } from "./box_link.ts";
 
 /** What each box has said, or why it has not. */

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import type { BoxId } from "../../core/id.ts";
-import type { Description } from "../../box/backup/protocol.ts";
+import type { Description } from "../../box/operator/backup/protocol.ts";
 import { Unavailable } from "./box_link.ts";
 import { disksOf, requireNotEmptied } from "./emptied.ts";
 import { surveyOf } from "./survey.ts";

@@ -1,7 +1,7 @@
 // What a point consists of, and the place to which a backup writes it.
 
 import type { LostRow } from "../../core/host/store/lost_rows.ts";
-import type { Description } from "../../box/backup/protocol.ts";
+import type { Description } from "../../box/operator/backup/protocol.ts";
 import type { LogPosition } from "../../box/store/change_log.ts";
 
 /** A file or a store of a box. */

@@ -3,7 +3,7 @@
 
 import type { BoxId } from "../../core/id.ts";
 import type { ActivitiesByAgent } from "../../box/devices/activities.ts";
-import type { LoadedType } from "../../box/loader.ts";
+import type { LoadedType } from "../../box/start/loader.ts";
 import type { LoadedGrid } from "../load.ts";
 import { type CodeHashes, hashOf, modulesOf, textsOf } from "../versions.ts";
 

@@ -6,7 +6,7 @@ import { boxesOfChange, type GridVersion, isFinished, standingBy } from "../../c
 import type { BoxId } from "../../core/id.ts";
 import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { readEntered } from "../../box/journal/version.ts";
-import { isOnThisMachine } from "../../box/tracing.ts";
+import { isOnThisMachine } from "../../box/telemetry/tracing.ts";
 import { dataFolder, gridFolder } from "../folders.ts";
 import { recordsIn } from "../offline/journals.ts";
 import type { LoadedGrid } from "../load.ts";

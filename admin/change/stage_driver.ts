@@ -31,7 +31,7 @@ import type {
   StewardedBox,
 } from "../../box/box_options.ts";
 import type { ActivitiesByAgent } from "../../box/devices/activities.ts";
-import { earlyMsMax } from "../../box/post.ts";
+import { earlyMsMax } from "../../box/links/post.ts";
 import { dismiss, enrolMore, readManifest } from "../../box/journal/manifest.ts";
 import { readEntered, writeEntered } from "../../box/journal/version.ts";
 import { activitiesFor, deploy, stewarded } from "../deploy.ts";

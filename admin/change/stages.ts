@@ -17,7 +17,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import type { Replacement } from "../../box/box_options.ts";
 import type { Entered } from "../../box/journal/version.ts";
-import { definitionsOf, type LoadedType } from "../../box/loader.ts";
+import { definitionsOf, type LoadedType } from "../../box/start/loader.ts";
 import { gridError, hasCode } from "../error.ts";
 import { type LoadedGrid, loadGridWith } from "../load.ts";
 import { isWrittenSince, writtenOf } from "../versions.ts";

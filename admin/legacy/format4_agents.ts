@@ -16,7 +16,7 @@ import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { decodeWriter, type Manifest, readWriters } from "../../box/journal/manifest_file.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { reserveName } from "../../box/journal/reserve.ts";
-import { builtInTypes } from "../../box/built_ins.ts";
+import { builtInTypes } from "../../box/start/built_ins.ts";
 import { markerName, markerText } from "../backup/checksums.ts";
 import { journalsIn, recordsIn } from "../offline/journals.ts";
 

@@ -23,7 +23,7 @@ import {
   unnamedIn,
 } from "../../box/journal/manifest.ts";
 import { readEntered } from "../../box/journal/version.ts";
-import { silent } from "../../box/logger.ts";
+import { silent } from "../../box/telemetry/logger.ts";
 import { askBox, type Asker } from "../change/ask_box.ts";
 import { claimData } from "../data_owner.ts";
 import { activitiesFor, deploy, type DeployOptions } from "../deploy.ts";

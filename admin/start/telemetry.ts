@@ -4,11 +4,11 @@
 import type { Histogram, Meter } from "@opentelemetry/api";
 import type { BoxId } from "../../core/id.ts";
 import type { Journal } from "../../box/journal/journal.ts";
-import { exporterTo } from "../../box/metrics/open_telemetry.ts";
-import type { BoxTelemetry } from "../../box/telemetry.ts";
-import { BoxSpans } from "../../box/spans/box_spans.ts";
-import { hasTelemetry, startSpan } from "../../box/spans/runtime.ts";
-import { redactSpans } from "../../box/spans/redact_spans.ts";
+import { exporterTo } from "../../box/telemetry/metrics/open_telemetry.ts";
+import type { BoxTelemetry } from "../../box/telemetry/telemetry.ts";
+import { BoxSpans } from "../../box/telemetry/spans/box_spans.ts";
+import { hasTelemetry, startSpan } from "../../box/telemetry/spans/runtime.ts";
+import { redactSpans } from "../../box/telemetry/spans/redact_spans.ts";
 
 export interface Telemetry {
   readonly box: BoxTelemetry;

@@ -8,7 +8,7 @@ import { resultLengthMax } from "../../core/activities/attempt_outcome.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { Box } from "../box.ts";
-import { silent } from "../logger.ts";
+import { silent } from "../telemetry/logger.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { type ActivityCode, ActivityRunner } from "./activities.ts";
 import { type AttemptRequest, remoteCode } from "./attempt.ts";

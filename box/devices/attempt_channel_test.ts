@@ -8,7 +8,7 @@ import { agentId } from "../../core/id.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { speaker, subscription } from "../../tests/rigs/speaker.ts";
 import { Box } from "../box.ts";
-import { silent } from "../logger.ts";
+import { silent } from "../telemetry/logger.ts";
 import { emitLimits } from "./attempt_channel.ts";
 
 async function start(speak: Activities<typeof speaker>["speak"], text = "") {

@@ -14,7 +14,7 @@ import { AttemptChannel, type AttemptChannelOptions } from "./attempt_channel.ts
 import { type Catcher, catchingStrays, outsideActivities } from "./strays.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { redact, withoutSecrets } from "../../transport/redaction.ts";
-import { AttemptSpan } from "../spans/attempt_span.ts";
+import { AttemptSpan } from "../telemetry/spans/attempt_span.ts";
 
 export interface LocalAttemptOptions extends AttemptChannelOptions {
   /** Gets what the code throws where nothing awaits it. */

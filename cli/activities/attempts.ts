@@ -2,12 +2,16 @@
 // against an attempt. Promise hooks tell whose code runs; they do not see plain callbacks.
 
 import v8 from "node:v8";
-import { type Report, sampleMs, type StartCommand } from "../../box/activity_process/protocol.ts";
+import {
+  type Report,
+  sampleMs,
+  type StartCommand,
+} from "../../box/isolation/activity_process/protocol.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { type RunningAttempt, timeoutOf } from "../../box/devices/attempt.ts";
 import { LocalAttempt } from "../../box/devices/local_attempt.ts";
 import { type Catcher, currentCatcher } from "../../box/devices/strays.ts";
-import { strayLogger } from "../../box/logger.ts";
+import { strayLogger } from "../../box/telemetry/logger.ts";
 import type { ActivityStart } from "../../core/contract/activity.ts";
 import type { Json } from "../../core/data/data.ts";
 import { readInput } from "../../core/host/work/stored_work.ts";

@@ -1,7 +1,7 @@
 // Loads modules in an activity process, as its box has pinned them. The runtime imports those whose files are unchanged.
 // The others are bundled from their pinned texts.
 
-import type { PinnedModule, Program } from "../../box/activity_process/protocol.ts";
+import type { PinnedModule, Program } from "../../box/isolation/activity_process/protocol.ts";
 import { activitiesIn, runActivityModule } from "../../admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import type { ActivityCode } from "../../box/devices/attempt.ts";

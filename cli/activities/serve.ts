@@ -9,7 +9,7 @@ import {
   type Program,
   type Report,
   unbatching,
-} from "../../box/activity_process/protocol.ts";
+} from "../../box/isolation/activity_process/protocol.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { onActivityCode, outsideActivities } from "../../box/devices/strays.ts";
 import { messageOf, OvidError, unlessThrown } from "../../core/error.ts";
@@ -22,8 +22,8 @@ import { Attempts } from "./attempts.ts";
 import { ModuleSignals } from "./module_signals.ts";
 import { Programs } from "./programs.ts";
 import { Watchdog, writing } from "./watchdog.ts";
-import { redactSpans } from "../../box/spans/redact_spans.ts";
-import { hasTelemetry } from "../../box/spans/runtime.ts";
+import { redactSpans } from "../../box/telemetry/spans/redact_spans.ts";
+import { hasTelemetry } from "../../box/telemetry/spans/runtime.ts";
 
 /** By this time, a process has usually loaded its modules. */
 const startMs = 5000;

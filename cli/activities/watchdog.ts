@@ -1,7 +1,7 @@
 // The second thread of an activity process. While the main thread is stalled, it tells the box whose code runs, and it
 // kills the process group if the box is gone. The threads share a few numbers in memory.
 
-import { pipes, type Sample, sampleMs } from "../../box/activity_process/protocol.ts";
+import { pipes, type Sample, sampleMs } from "../../box/isolation/activity_process/protocol.ts";
 import { startThread } from "../shell/thread.ts";
 
 /** The places of the shared numbers. `Sample` explains all but `beats`, which rises while the event loop turns. */

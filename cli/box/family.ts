@@ -2,7 +2,7 @@
 // which ones it needs.
 
 import type { GridNews } from "../../admin/change/stage_driver.ts";
-import { isOnThisMachine } from "../../box/tracing.ts";
+import { isOnThisMachine } from "../../box/telemetry/tracing.ts";
 import { readBox } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";
 import { type Clock, type ClockTimer, systemClock } from "../../transport/clock.ts";

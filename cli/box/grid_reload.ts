@@ -6,7 +6,7 @@ import { requireModules } from "../../admin/activities.ts";
 import { versionEntered } from "../../admin/change/running_version.ts";
 import type { LoadedGrid } from "../../admin/load.ts";
 import { FileWatch } from "../../box/file_watch.ts";
-import { findBelow } from "../../box/loader.ts";
+import { findBelow } from "../../box/start/loader.ts";
 import { BundleError, bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";

@@ -10,7 +10,7 @@ import { Box } from "../../box/box.ts";
 import type { BoxEnd, BoxLog, BoxOptions } from "../../box/box_options.ts";
 import { standardOutput } from "../../box/devices/devices.ts";
 import { onActivityCode } from "../../box/devices/strays.ts";
-import { masterPortMin } from "../../box/master_port.ts";
+import { masterPortMin } from "../../box/links/master_port.ts";
 import { messageOf } from "../../core/error.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { makeGrid } from "../../tests/rigs/hosts.ts";
-import { silent } from "../../box/logger.ts";
+import { silent } from "../../box/telemetry/logger.ts";
 import { watchPlugins } from "./plugin_reload.ts";
 
 Deno.test("--watch names a plugin that it cannot reload", async () => {

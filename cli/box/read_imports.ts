@@ -1,7 +1,7 @@
 // Reads what a module is made of, so that a later process can run the same code. It searches texts, since starting the
 // bundler would slow the start of every box.
 
-import type { PinnedModule } from "../../box/activity_process/protocol.ts";
+import type { PinnedModule } from "../../box/isolation/activity_process/protocol.ts";
 import { importsIn } from "../../box/plugins/own_files.ts";
 import { isRemote, Resolver } from "../../box/plugins/resolver.ts";
 import { textOf } from "../../box/plugins/shortcut.ts";

@@ -1,7 +1,7 @@
 // Loads the activities of `ovid box` into its activity process, and keeps their code for the processes that follow.
 
-import { Pool } from "../../box/activity_process/pool.ts";
-import type { PinnedModule, Program } from "../../box/activity_process/protocol.ts";
+import { Pool } from "../../box/isolation/activity_process/pool.ts";
+import type { PinnedModule, Program } from "../../box/isolation/activity_process/protocol.ts";
 import type { RemoteLoader } from "../../admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { type ActivityCode, remoteCode } from "../../box/devices/attempt.ts";

@@ -1,9 +1,9 @@
 // Puts users' code in this process under its time limits.
 
 import type { BoxLog } from "../../box/box_options.ts";
-import { Limiter } from "../../box/time_limit/limiter.ts";
-import { runFor } from "../../box/time_limit/interrupt.ts";
-import { isOverrun } from "../../box/time_limit/overruns.ts";
+import { Limiter } from "../../box/isolation/time_limit/limiter.ts";
+import { runFor } from "../../box/isolation/time_limit/interrupt.ts";
+import { isOverrun } from "../../box/isolation/time_limit/overruns.ts";
 import { describeOverrun, setTimeLimits } from "../../core/contract/time_limit.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { exitCodes } from "../shell/command.ts";

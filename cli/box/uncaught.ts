@@ -3,7 +3,7 @@
 
 import type { BoxLog, BoxOptions } from "../../box/box_options.ts";
 import { catcherOf, isBrokenBelief, thrownIn, uncaughtEvents } from "../../box/devices/strays.ts";
-import { strayLogger } from "../../box/logger.ts";
+import { strayLogger } from "../../box/telemetry/logger.ts";
 import { messageOf } from "../../core/error.ts";
 
 /** Of the sources, or of the bundled program. */

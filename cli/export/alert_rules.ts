@@ -1,4 +1,4 @@
-// The alert rules for Prometheus, over the metrics of box/metrics/catalog.ts.
+// The alert rules for Prometheus, over the metrics of box/telemetry/metrics/catalog.ts.
 //
 // Leaders and executors move between boxes. So a rule about an agent or a group drops the labels of the box, or each
 // move would restart its wait.

@@ -1,7 +1,7 @@
 // `ovid chatroom`: runs one server of the numeric chatroom, a box without agents whose peers have numbers.
 
 import { standardOutput } from "../../box/devices/devices.ts";
-import { masterPortMin } from "../../box/master_port.ts";
+import { masterPortMin } from "../../box/links/master_port.ts";
 import { memoryJournal } from "../../box/journal/memory.ts";
 import type { BoxId } from "../../core/id.ts";
 import { tcp } from "../../transport/tcp.ts";

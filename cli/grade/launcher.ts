@@ -2,7 +2,7 @@
 // supervised, as a box or as a numeric server.
 
 import { join } from "@std/path";
-import { masterPortMin } from "../../box/master_port.ts";
+import { masterPortMin } from "../../box/links/master_port.ts";
 import { isLoopback } from "../../core/config/address.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { decodeSavedJson } from "../../core/config/saved_json.ts";

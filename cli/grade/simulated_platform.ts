@@ -1,7 +1,7 @@
 // The machine of `ovid grade --simulated`: its servers are simulated boxes, and its time is virtual, so a sleep takes no
 // real time.
 
-import { masterPortMin } from "../../box/master_port.ts";
+import { masterPortMin } from "../../box/links/master_port.ts";
 import { readBox } from "../../core/config/address.ts";
 import type { ServerConnection } from "../../master/conversation.ts";
 import type { GradeOptions } from "../../master/grader.ts";

@@ -2,7 +2,7 @@
 
 import { type GridFile, inspectGrid, type LoadGridOptions } from "../../admin/grid_file.ts";
 import { type LoadedGrid, loadGridWith } from "../../admin/load.ts";
-import type { LoaderOptions } from "../../box/loader.ts";
+import type { LoaderOptions } from "../../box/start/loader.ts";
 import { printable } from "../../core/text/escape.ts";
 import type { Call, Flags } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";

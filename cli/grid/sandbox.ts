@@ -1,8 +1,8 @@
 // The flags that run plugins in sandboxes, and the processes of these sandboxes.
 
-import type { LoaderOptions } from "../../box/loader.ts";
-import { type SandboxLimits, sandboxLimits } from "../../box/sandbox/limits.ts";
-import type { SandboxOptions } from "../../box/sandbox/type.ts";
+import type { LoaderOptions } from "../../box/start/loader.ts";
+import { type SandboxLimits, sandboxLimits } from "../../box/isolation/sandbox/limits.ts";
+import type { SandboxOptions } from "../../box/isolation/sandbox/type.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type Call, exitCodes, type Flags, UsageError } from "../shell/command.ts";
 import { childDebugger } from "../shell/debugger.ts";
@@ -49,7 +49,7 @@ export async function definitionFrom(
     const { loadPlugin } = await import("../../box/plugins/load.ts");
     return (await loadPlugin(file)).definition;
   }
-  const { bundleConfined, describeConfined } = await import("../../box/sandbox/type.ts");
+  const { bundleConfined, describeConfined } = await import("../../box/isolation/sandbox/type.ts");
   return (await describeConfined(await bundleConfined(file), [], sandbox)).definition;
 }
 
@@ -67,9 +67,9 @@ export function startSandbox({ heapMegabytes }: SandboxLimits): Deno.ChildProces
 
 /** Runs the process of a sandbox, until its box has gone or its plugin must be stopped. */
 export async function runSandboxed(heapMegabytes: number): Promise<number> {
-  const { watchSandbox } = await import("../../box/sandbox/watchdog.ts");
+  const { watchSandbox } = await import("../../box/isolation/sandbox/watchdog.ts");
   await watchSandbox({
-    worker: new URL("../../box/sandbox/worker.ts", import.meta.url),
+    worker: new URL("../../box/isolation/sandbox/worker.ts", import.meta.url),
     input: Deno.stdin.readable,
     output: Deno.stdout,
     memoryBytesMax: (heapMegabytes + besideHeapMegabytes) * 1024 * 1024,

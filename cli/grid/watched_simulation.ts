@@ -1,7 +1,7 @@
 // Puts all of a user's code in a simulation under a watch: agents, invariants, stand-ins and scripted clients.
 
 import { sourcesOf } from "../../admin/load.ts";
-import { definitionsOf, type Loaded } from "../../box/loader.ts";
+import { definitionsOf, type Loaded } from "../../box/start/loader.ts";
 import type { Rehearsed } from "../../sim/change/rehearsal.ts";
 import type { ScriptedClient } from "../../sim/grid/scripted_client.ts";
 import type { GridSimulation } from "../../sim/grid/scenario.ts";

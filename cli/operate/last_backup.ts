@@ -2,7 +2,7 @@
 
 import { format as formatDuration } from "@std/fmt/duration";
 import type { StatusAnswer } from "../../admin/ask_status.ts";
-import { type PointAge, saveEveryMs } from "../../box/backup/last_point.ts";
+import { type PointAge, saveEveryMs } from "../../box/operator/backup/last_point.ts";
 import { inSeconds } from "./pending.ts";
 
 /** A continuous backup is overdue this long after it has missed two points. A box that crashes forgets less. */

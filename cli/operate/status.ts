@@ -2,7 +2,7 @@
 
 import { format as formatBytes } from "@std/fmt/bytes";
 import { z } from "zod";
-import type { BoxStatus } from "../../box/status.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";

@@ -1,6 +1,6 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { AgentStatus } from "../../core/contract/agent.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { BoxId } from "../../core/id.ts";
 import { asText } from "./status.ts";

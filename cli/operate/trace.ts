@@ -1,7 +1,7 @@
 // `ovid trace`: prints the mail of a running grid as it is delivered.
 
 import { cyan, dim } from "@std/fmt/colors";
-import { type TraceFilter, type TraceMessage, traceQueueMax } from "../../box/tracing.ts";
+import { type TraceFilter, type TraceMessage, traceQueueMax } from "../../box/telemetry/tracing.ts";
 import { ClientLink, type ClientLinkOptions } from "../../client/link.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { printable } from "../../core/text/escape.ts";

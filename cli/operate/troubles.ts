@@ -2,7 +2,7 @@
 // page of `ovid watch` red. warnings.ts has the lesser findings.
 
 import type { StatusAnswer } from "../../admin/ask_status.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import { quote } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { replicaPartOf } from "../../core/grid/parts.ts";

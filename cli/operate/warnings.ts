@@ -2,7 +2,7 @@
 // Unlike a trouble, a warning changes the exit code only with --strict: scripts that restart boxes must go on.
 
 import type { StatusAnswer } from "../../admin/ask_status.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import { count } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { describeGroup, groupOf } from "../../core/grid/parts.ts";

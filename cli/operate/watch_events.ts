@@ -1,6 +1,6 @@
 // The messages and states of a grid, for the page of `ovid watch`. Boxes are traced only while a page reads them.
 
-import { processSpace } from "../../box/tracing.ts";
+import { processSpace } from "../../box/telemetry/tracing.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Told } from "../../web/viewer/live.ts";
 import type { Transport } from "../../transport/transport.ts";

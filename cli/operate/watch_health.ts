@@ -12,7 +12,7 @@ import { failingIn, type LineOf } from "./pending.ts";
 import { requestsByAgent, troublesOf } from "./troubles.ts";
 import { warningsOf } from "./warnings.ts";
 import type { AgentStatus } from "../../core/contract/agent.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 
 type Statuses = ReadonlyMap<string, BoxStatus>;
 

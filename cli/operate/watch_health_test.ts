@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import type { StatusAnswer } from "../../admin/ask_status.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";

@@ -2,8 +2,8 @@
 // so this keeps the differences between its answers. The server keeps them, so that they outlast a reload of the page.
 
 import type { StatusAnswer } from "../../admin/ask_status.ts";
-import { boundsMs } from "../../box/metrics/histogram.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import { boundsMs } from "../../box/telemetry/metrics/histogram.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import {
   averagedMs,
   plottedMs,

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { StatusAnswer } from "../../admin/ask_status.ts";
-import { Histogram } from "../../box/metrics/histogram.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import { Histogram } from "../../box/telemetry/metrics/histogram.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import type { BoxId } from "../../core/id.ts";
 import { TrafficHistory } from "./watch_traffic.ts";
 

@@ -2,7 +2,7 @@
 // shard, with what it says of itself, and with those of its replicas that need attention.
 
 import type { StatusAnswer } from "../../admin/ask_status.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";

@@ -15,7 +15,7 @@ import {
 import { pluginsFlag } from "../grid/file.ts";
 import { definitionFrom, readSandbox, sandboxFlags } from "../grid/sandbox.ts";
 import { join, resolve } from "@std/path";
-import { listPlugins, loadTypes, type TypeNames } from "../../box/loader.ts";
+import { listPlugins, loadTypes, type TypeNames } from "../../box/start/loader.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { decodeSavedJson } from "../../core/config/saved_json.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";

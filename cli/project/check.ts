@@ -1,6 +1,6 @@
 // `ovid check`: validates a grid file, and shows what it would run.
 
-import { definitionsOf } from "../../box/loader.ts";
+import { definitionsOf } from "../../box/start/loader.ts";
 import { compareProblems, describeProblem } from "../../core/config/problem.ts";
 import { describeFields } from "../../core/config/field_report.ts";
 import { type FieldReport, isRefused } from "../../core/field_check/tally.ts";

@@ -1,11 +1,11 @@
 // Checks what a box would need to run the activities of a grid. Reading a grid does not, since a simulation has
 // stand-ins for them, and a program may bring them as code.
 
-import { noActivitiesInSandbox } from "../../box/activity_code.ts";
+import { noActivitiesInSandbox } from "../../box/start/activity_code.ts";
 import { loadEnvFile } from "../grid/env_file.ts";
 import { importActivities } from "../../admin/activities.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
-import { findBelow, repeatsPluginError } from "../../box/loader.ts";
+import { findBelow, repeatsPluginError } from "../../box/start/loader.ts";
 import { bundlePlugin } from "../../box/plugins/bundle.ts";
 import { declaredActivities, withOwners } from "../../core/config/check.ts";
 import { collectProblems, type Problem } from "../../core/config/problem.ts";

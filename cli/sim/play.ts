@@ -9,7 +9,7 @@ import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
 import { refuseSandbox } from "../grid/sandbox.ts";
 import { findScenario } from "./call.ts";
 import { resolve, toFileUrl } from "@std/path";
-import { findBelow } from "../../box/loader.ts";
+import { findBelow } from "../../box/start/loader.ts";
 import { encodeData } from "../../core/data/data.ts";
 import type { Show } from "../../web/viewer/play.ts";
 import { readScenarioFile } from "./grid_scenario.ts";

@@ -1,7 +1,7 @@
 // Checks the source of a grid's workflows, for `ovid check` and `ovid sim`. Only a grid with a workflow loads the parser.
 
 import { relative } from "@std/path";
-import type { Loaded } from "../../box/loader.ts";
+import type { Loaded } from "../../box/start/loader.ts";
 import type { Problem } from "../../core/config/problem.ts";
 import { printable } from "../../core/text/escape.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";

@@ -1,5 +1,5 @@
 // The time limit of users' code, as hosts and stores see it. They have no clock, so the program that owns the thread
-// enforces it: see box/time_limit/. Without such a program, code runs for as long as it takes.
+// enforces it: see box/isolation/time_limit/. Without such a program, code runs for as long as it takes.
 
 import type { AnyMessage } from "./message.ts";
 

@@ -8,7 +8,7 @@ import {
   refused,
 } from "../../admin/grid_file.ts";
 import { sourcesOf } from "../../admin/load.ts";
-import { definitionsOf, type Loaded } from "../../box/loader.ts";
+import { definitionsOf, type Loaded } from "../../box/start/loader.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { type ChangeRehearsal, rehearsalOfChange, type Rehearsed } from "../change/rehearsal.ts";
 import type { Changes } from "../runs/plan.ts";

@@ -3,7 +3,7 @@
 import { fromFileUrl, relative } from "@std/path";
 import { inspectGrid } from "../../admin/grid_file.ts";
 import { sourcesOf } from "../../admin/load.ts";
-import { definitionsOf } from "../../box/loader.ts";
+import { definitionsOf } from "../../box/start/loader.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { plural, show } from "../../core/config/wording.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";

@@ -2,7 +2,7 @@
 
 import { basename, resolve } from "@std/path";
 import { type GridFile, refused } from "../../admin/grid_file.ts";
-import { findBelow, repeatsPluginError } from "../../box/loader.ts";
+import { findBelow, repeatsPluginError } from "../../box/start/loader.ts";
 import { importDefault, type LoadOptions } from "../../box/plugins/load.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
 import { modelNames, type Simulation } from "../../core/config/simulation.ts";

@@ -6,7 +6,7 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { Box } from "../../box/box.ts";
 import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
-import type { BoxStatus } from "../../box/status.ts";
+import type { BoxStatus } from "../../box/operator/status.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";

@@ -11,8 +11,12 @@ import { fromFileUrl, join } from "@std/path";
 import { Box } from "../../box/box.ts";
 import { TextWriter } from "../../box/devices/devices.ts";
 import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
-import { bundleConfined, describeConfined, type SandboxOptions } from "../../box/sandbox/type.ts";
-import { type SandboxLimits, sandboxLimits } from "../../box/sandbox/limits.ts";
+import {
+  bundleConfined,
+  describeConfined,
+  type SandboxOptions,
+} from "../../box/isolation/sandbox/type.ts";
+import { type SandboxLimits, sandboxLimits } from "../../box/isolation/sandbox/limits.ts";
 import { startSandbox } from "../../cli/grid/sandbox.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { faultsMax } from "../../core/host/host.ts";

@@ -1,5 +1,5 @@
 // Peers, terminals and watching clients that stop reading. The data that waits for them is limited, and holds up no
-// others. (A master that does not read: box/master_port_test.ts; one by HTTP: box/devices/http_test.ts.)
+// others. (A master that does not read: box/links/master_port_test.ts; one by HTTP: box/devices/http_test.ts.)
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { gobbyServer } from "../../agents/gobby/server/server.ts";

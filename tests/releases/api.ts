@@ -32,13 +32,17 @@ export async function describeApi(root: string): Promise<Node> {
   // What clients read: the messages of their agents, and the results that they parse.
   const messagesOf = (type: string, names: string[]) =>
     names.map((name) => [`${type} ${name}`, builtIns.get(type).protocol[name]]);
-  const backup = await load("box/backup/legacy/whole_copies.ts").catch(() => load("box/backup.ts"));
+  // Releases have these modules in other places.
+  const status = await load("box/operator/status.ts").catch(() => load("box/status.ts"));
+  const backup = await load("box/operator/backup/legacy/whole_copies.ts")
+    .catch(() => load("box/backup/legacy/whole_copies.ts"))
+    .catch(() => load("box/backup.ts"));
   const answers = [
     ...messagesOf("gobby_client", ["master", "reply", "staleReply", "keptAlive"]),
     ...messagesOf("gobby_client", ["following", "news", "followEnded"]),
     ...messagesOf("vr_client", ["reply", "group"]),
     ["kv", (await load("agents/machine/kv.ts")).kvResult],
-    ["status", (await load("box/status.ts")).makeStatusSchema?.()],
+    ["status", status.makeStatusSchema?.()],
     ["backup", backup.makeBackupSchema?.()],
   ].flatMap(([name, schema]) => schema ? [[name, schemas.ofZod(schema, false)] as const] : []);
   return nodeOf([

@@ -9,7 +9,7 @@ import type { Transport } from "../../transport/transport.ts";
 import { Box } from "../../box/box.ts";
 import type { BoxOptions } from "../../box/box_options.ts";
 import { TextWriter } from "../../box/devices/devices.ts";
-import type { TypeNames } from "../../box/loader.ts";
+import type { TypeNames } from "../../box/start/loader.ts";
 import { memoryJournal, MemoryStore } from "../../box/journal/memory.ts";
 
 /** A box, with its output and its log. */

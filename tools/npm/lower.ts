@@ -20,7 +20,7 @@ const ofBoxes = [
   "admin/offline/image_store.ts",
   "admin/offline/write_images.ts",
   "admin/start/start.ts",
-  "box/backup/",
+  "box/operator/backup/",
   "box/journal/journal.ts",
   "box/journal/reading.ts",
   "box/store/",

@@ -7,7 +7,7 @@ import { backupGrid, loadGrid, restoreGrid, type RunningBox, startBox } from "ov
 import { z } from "zod";
 import { freePorts } from "../../../tests/ports.ts";
 import { assertCode, temporary } from "../../../tests/rigs/embedded.ts";
-import { Session } from "../../../box/backup/session.ts";
+import { Session } from "../../../box/operator/backup/session.ts";
 import { gridFolder } from "../../folders.ts";
 
 const protocol = { ping: z.object({}), pong: z.object({}) };

@@ -6,7 +6,7 @@ import { ClientLink } from "../../../client/link.ts";
 import { OvidError } from "../../../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../../../core/id.ts";
 import type { Transport } from "../../../transport/transport.ts";
-import { makeBackupSchema } from "../../../box/backup/legacy/whole_copies.ts";
+import { makeBackupSchema } from "../../../box/operator/backup/legacy/whole_copies.ts";
 import { StoreCopy } from "../../../box/store/copy.ts";
 import { storePattern } from "../../../box/store/folder.ts";
 import { gridError } from "../../error.ts";

@@ -1,7 +1,7 @@
 // Counts the lines of the user's agents that runs reach. It rewrites their modules as they load, so that each statement
 // sets a flag in one global array. No run can see that array, so a seed does the same with and without it.
 
-import type { Loaded } from "../../../box/loader.ts";
+import type { Loaded } from "../../../box/start/loader.ts";
 import { realPath } from "../../../box/plugins/project.ts";
 import { Resolver } from "../../../box/plugins/resolver.ts";
 import type { Rewriter, Rewritten, Script } from "../../../box/plugins/rewriter.ts";

@@ -1,0 +1,263 @@
+// The activity processes of a box. There is one while the box leads an agent with activities, and more only in trouble:
+//
+//   - While a process is blocked, the attempts that have not begun go to another.
+//   - If a process ends and no attempt is known to be guilty, each half of its attempts runs again in a process of its
+//     own. An attempt that then ends a process alone is guilty.
+//   - A module that has failed to load is tried again in a new process.
+//   - Only a guilty attempt fails, and its retries run alone.
+
+import { messageOf, OvidError } from "../../../core/error.ts";
+import { startTimer, stopTimer, type Timer } from "../../../transport/timer.ts";
+import { type AttemptRequest, type RunningAttempt, timeoutOf } from "../../devices/attempt.ts";
+import { Child, type ChildEnd, type ChildOptions, type Job, type Quarantine } from "./child.ts";
+import type { Program } from "./protocol.ts";
+
+/** By kind, so that guilty attempts cannot take the room of the others. */
+const processesMax = { shared: 4, suspect: 8, guilty: 2 } as const;
+
+/** How long a shared process stays without work: a further one, and any on a box that leads no agent with activities. */
+const idleSecondsMax = { further: 10, unneeded: 3 } as const;
+
+/** After how long a module that is still loading needs an operator. */
+const loadingSecondsMax = 20;
+
+/** The longest wait before a program that has failed to load is tried again. */
+const retrySecondsMax = 16;
+
+/** How many guilty activities are remembered. */
+const guiltyMax = 10_000;
+
+export type PoolOptions = Pick<ChildOptions, "command" | "listens" | "log">;
+
+export class Pool {
+  /** Whether the box leads an agent with activities. A box that is still starting may. */
+  isNeeded: () => boolean = () => true;
+  readonly #options: PoolOptions;
+  /** The oldest first. */
+  #children: Child[] = [];
+  /** Processes that were told to exit. */
+  readonly #closing = new Map<Child, Promise<void>>();
+  /** The jobs that have no process yet. Their timeouts have not begun. */
+  #waiting = new Set<Job>();
+  /** By activity id. */
+  readonly #guilty = new Set<string>();
+  /** The programs that have failed to load, with the last wait and what is left of it. */
+  readonly #failing = new Map<
+    Program,
+    { readonly why: string; readonly seconds: number; secondsLeft: number }
+  >();
+  /** By the file of its activities: the id of the program that was loaded last. */
+  readonly #latest = new Map<string, number>();
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(options: PoolOptions) {
+    this.#options = options;
+  }
+
+  /** Why attempts cannot run, for the status of the box. */
+  get objections(): string[] {
+    const programs = new Set(this.#waiting.values().map(({ program }) => program));
+    return [...programs].flatMap((program) => {
+      const isStuck = this.#children.some((child) =>
+        child.isLoading(program) && child.loadingSeconds >= loadingSecondsMax
+      );
+      const why = isStuck
+        ? `${program.activities.file} is still loading; see what it awaits at its top level`
+        : this.#failing.get(program)?.why;
+      return why === undefined ? [] : [`cannot run activities. ${why}`];
+    });
+  }
+
+  /** @throws {OvidError} if the program cannot be loaded. */
+  async load(program: Program): Promise<void> {
+    try {
+      await (this.#freeChild(program) ?? this.#spawn(undefined)).load(program);
+      this.#latest.set(program.activities.file, program.id);
+    } catch (error) {
+      throw loadError(program, error);
+    }
+  }
+
+  start(program: Program, request: AttemptRequest): RunningAttempt {
+    const quarantine = this.#guilty.has(request.start.id) ? { kind: "guilty" } as const : undefined;
+    const job: Job = { request, program, quarantine, wasInterrupted: false, place: undefined };
+    this.#place(job);
+    return {
+      takeReply: (reply) =>
+        job.place?.child.send({ type: "reply", ticket: job.place.ticket, reply }),
+      abort: (why) => {
+        this.#waiting.delete(job);
+        job.place?.child.abort(job.place.ticket, why);
+      },
+    };
+  }
+
+  /** Passes a signal of the box on to the modules that listen for it. */
+  forward(signal: Deno.Signal): void {
+    for (const child of this.#children) child.send({ type: "signal", signal });
+  }
+
+  /** @param signal The modules that listen for it get it before their processes end. */
+  async close(signal: Deno.Signal): Promise<void> {
+    this.#isClosed = true;
+    stopTimer(this.#timer);
+    for (const child of this.#children) this.#retire(child, signal);
+    await Promise.all(this.#closing.values());
+  }
+
+  #freeChild(program: Program, quarantine?: Quarantine): Child | undefined {
+    return this.#children.find((child) =>
+      child.quarantine === quarantine && !child.isBlocked && !child.isEnding &&
+      child.canRun(program)
+    );
+  }
+
+  #hasRoom({ program, quarantine }: Job): boolean {
+    const alike = this.#children.filter((child) =>
+      child.quarantine?.kind === quarantine?.kind && child.canRun(program)
+    );
+    // A process that is being killed may still hold a port or a lock that its successor needs.
+    return alike.length < processesMax[quarantine?.kind ?? "shared"] &&
+      !alike.some((child) => child.isEnding);
+  }
+
+  /** One activity must leave a shared process to the others. */
+  #blocksTooMany(job: Job): boolean {
+    const blocked = this.#children.filter((child) =>
+      !child.quarantine && child.isBlockedByPeerOf(job)
+    );
+    return blocked.length >= processesMax.shared - 1;
+  }
+
+  #spawn(quarantine: Quarantine | undefined): Child {
+    this.#timer ??= startTimer(1000, () => this.#tick());
+    const child: Child = new Child({
+      ...this.#options,
+      quarantine,
+      changed: (returned) => this.#placeAll(returned),
+      ended: (end, interrupted) => this.#onEnd(child, end, interrupted),
+    });
+    this.#children.push(child);
+    return child;
+  }
+
+  #place(job: Job): void {
+    if (this.#isClosed) return;
+    const { program, quarantine } = job;
+    if (quarantine === undefined && this.#blocksTooMany(job)) return void this.#waiting.add(job);
+    let child = this.#freeChild(program, quarantine);
+    if (child?.programs.has(program.id)) return child.start(job);
+    this.#waiting.add(job);
+    if (child?.isLoading(program) || (this.#failing.get(program)?.secondsLeft ?? 0) > 0) return;
+    try {
+      child ??= this.#hasRoom(job) ? this.#spawn(quarantine) : undefined;
+    } catch (error) {
+      return this.#onLoadFailure(program, error);
+    }
+    child?.load(program).then(() => {
+      this.#failing.delete(program);
+      this.#latest.set(program.activities.file, program.id);
+      this.#placeAll();
+    }, (error) => this.#onLoadFailure(program, error));
+  }
+
+  /** Tries again to place the jobs that wait, after these older ones. */
+  #placeAll(older: readonly Job[] = []): void {
+    const jobs = [...older, ...this.#waiting];
+    this.#waiting = new Set();
+    for (const job of jobs) this.#place(job);
+  }
+
+  #onLoadFailure(program: Program, error: unknown): void {
+    if (this.#isClosed) return;
+    const seconds = Math.min(2 * (this.#failing.get(program)?.seconds ?? 1), retrySecondsMax);
+    const { message } = loadError(program, error);
+    const why = `${message}; if Ovid or a package has changed, restart the box`;
+    this.#failing.set(program, { why, seconds, secondsLeft: seconds });
+    this.#options.log.error(
+      `a new activity process cannot run the code of this box, and tries again in ${seconds} s. ${why}`,
+    );
+    // A module that listens on a port can be in only one process.
+    if (!this.#freeChild(program)?.programs.has(program.id)) return;
+    for (const job of this.#waiting) if (job.program === program) job.quarantine = undefined;
+  }
+
+  #onEnd(child: Child, end: ChildEnd, interrupted: readonly Job[]): void {
+    if (this.#closing.delete(child)) return;
+    this.#children = this.#children.filter((each) => each !== child);
+    // The failure of its first load says it all.
+    if (child.programs.size === 0) return this.#placeAll();
+    // The first time, a lone attempt may be the victim of an operator, or of what an earlier one has left behind.
+    const culprit = interrupted.find((job) =>
+      end.culprit
+        ? job === end.culprit
+        : interrupted.length === 1 && (job.wasInterrupted || this.#guilty.has(job.request.start.id))
+    );
+    const others = interrupted.filter((job) => job !== culprit);
+    this.#options.log.warn(describeEnd(end, culprit, others.length));
+    const halves = [{ kind: "suspect" }, { kind: "suspect" }] as const;
+    for (const [index, job] of others.entries()) {
+      if (end.culprit === undefined) job.quarantine = halves[index < others.length / 2 ? 0 : 1];
+      // Otherwise a series of guilty attempts could keep a long one from ever ending.
+      else if (job.wasInterrupted) job.quarantine = halves[0];
+      job.wasInterrupted = true;
+    }
+    this.#placeAll(others);
+    if (culprit !== undefined) this.#fail(culprit, end);
+  }
+
+  #fail({ request }: Job, { why, wasBlocked }: ChildEnd): void {
+    if (this.#guilty.add(request.start.id).size > guiltyMax) {
+      this.#guilty.delete(this.#guilty.values().next().value ?? "");
+    }
+    request.end(
+      wasBlocked
+        ? timeoutOf(request.start)
+        : { type: "failed", error: `its process ${why}`, isFinal: false },
+    );
+  }
+
+  #tick(): void {
+    this.#timer = startTimer(1000, () => this.#tick());
+    const isNeeded = this.isNeeded();
+    const kept = Array.from(
+      isNeeded ? this.#latest.values() : [],
+      (id) => this.#children.find(({ quarantine, programs }) => !quarantine && programs.has(id)),
+    );
+    const sharedSeconds = isNeeded ? idleSecondsMax.further : idleSecondsMax.unneeded;
+    for (const child of this.#children) {
+      child.tick(kept.includes(child));
+      const isReusable = !child.quarantine && child.programs.size > 0;
+      if (child.idleSeconds >= (isReusable ? sharedSeconds : 1)) this.#retire(child, "SIGTERM");
+    }
+    for (const wait of this.#failing.values()) wait.secondsLeft--;
+    this.#placeAll();
+    if (this.#children.length > 0 || this.#waiting.size > 0) return;
+    this.#failing.clear();
+    stopTimer(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #retire(child: Child, signal: Deno.Signal): void {
+    this.#children = this.#children.filter((each) => each !== child);
+    this.#closing.set(child, child.close(signal));
+  }
+}
+
+function loadError({ activities: { file } }: Program, error: unknown): OvidError {
+  return error instanceof OvidError
+    ? error
+    : new OvidError("start.failed", `Cannot load activities ${file}: ${messageOf(error)}`);
+}
+
+function describeEnd({ why }: ChildEnd, culprit: Job | undefined, others: number): string {
+  const parts = [`the activity process ${why}, and is replaced`];
+  if (culprit !== undefined) {
+    const { agent, start: { name, key } } = culprit.request;
+    const entity = key === undefined ? "" : ` for key ${JSON.stringify(key)}`;
+    parts.push(`the cause is activity ${name} of agent ${agent}${entity}`);
+  }
+  if (others > 0) parts.push(`attempts that run again, and do not count as failed: ${others}`);
+  return parts.join("; ");
+}

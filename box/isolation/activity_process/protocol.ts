@@ -1,0 +1,107 @@
+// What a box and its activity process say to each other. Each line is a JSON array of messages. The pipes are not the
+// standard ones, which belong to the activities and to the programs that they start.
+
+import type { Outcome } from "../../../core/activities/attempt_outcome.ts";
+import type {
+  ActivityCall,
+  ActivityReply,
+  ActivityStart,
+} from "../../../core/contract/activity.ts";
+import { assert } from "../../../core/error.ts";
+import { LineDecoder } from "../../../transport/lines.ts";
+import type { BoxLog } from "../../box_options.ts";
+import type { PluginBundle } from "../../plugins/bundle.ts";
+
+/** The file descriptors of the pipes, in the activity process. */
+export const pipes = { commands: 3, reports: 4, samples: 5 } as const;
+
+/** A user's module as the box first saw it. Each process gets this, whatever has become of the files. */
+export interface PinnedModule {
+  readonly id: number;
+  readonly file: string;
+  /** The texts of its own files by their paths, unless it has a bundle. */
+  readonly texts: readonly (readonly [string, string])[];
+  /** The path and text of each package's package.json. Packages are not pinned, but a change is reported. */
+  readonly manifests: readonly (readonly [string, string])[];
+  readonly bundle?: PluginBundle | undefined;
+}
+
+/** What the attempts of one agent need. Its plugin has the schemas of inputs, events and results. */
+export interface Program {
+  readonly id: number;
+  readonly plugin: PinnedModule;
+  readonly activities: PinnedModule;
+  /** The functions that `activities` must have. */
+  readonly declared: readonly string[];
+}
+
+/** A ticket names an attempt within one process. Tickets rise from 1, and attempts begin in their order. */
+export type StartCommand = {
+  readonly type: "start";
+  readonly ticket: number;
+  /** The `epoch` of the latest sample that the box has seen. */
+  readonly epoch: number;
+  readonly program: number;
+  readonly agent: string;
+  readonly start: ActivityStart;
+};
+
+export type Command =
+  | StartCommand
+  | { readonly type: "load"; readonly program: Program }
+  /** Both run the listeners that modules have for the signal. */
+  | { readonly type: "signal" | "exit"; readonly signal: Deno.Signal }
+  | { readonly type: "reply"; readonly ticket: number; readonly reply: ActivityReply }
+  | { readonly type: "abort"; readonly ticket: number; readonly why: string };
+
+export type Report =
+  | {
+    readonly type: "loaded";
+    readonly program: number;
+    readonly error?: { readonly code: string; readonly message: string };
+  }
+  | { readonly type: "log"; readonly level: keyof BoxLog; readonly text: string }
+  | { readonly type: "listens"; readonly signal: Deno.Signal }
+  | { readonly type: "call"; readonly ticket: number; readonly call: Omit<ActivityCall, "run"> }
+  | { readonly type: "end"; readonly ticket: number; readonly outcome: Outcome }
+  /** The code goes on, so an "end" may follow. */
+  | { readonly type: "timeout"; readonly ticket: number }
+  /** The attempt has not begun, since its epoch is over. */
+  | { readonly type: "refused"; readonly ticket: number };
+
+/** What the watchdog thread sees. It reports once a second, and each `sampleMs` while the main thread is stalled. */
+export interface Sample {
+  readonly isStalled: boolean;
+  /** The ticket whose code runs; 0 if that is not known. */
+  readonly running: number;
+  /** Rises when a stall has lasted a second. No earlier command with a ticket above `begun` is carried out then. */
+  readonly epoch: number;
+  readonly begun: number;
+  readonly residentBytes: number;
+}
+
+export const sampleMs = 100;
+
+/** Returns a function that sends a message. Those of one microtask round share a line. */
+export function batching<T>(write: (line: string) => void): (message: T) => void {
+  const batch: T[] = [];
+  const flush = () => {
+    while (batch.length > 0) write(`${JSON.stringify(batch.splice(0, batchMax))}\n`);
+  };
+  return (message) => {
+    if (batch.push(message) === 1) queueMicrotask(flush);
+  };
+}
+
+/** Keeps a line of large inputs below the longest string. */
+const batchMax = 128;
+
+/** Returns a function that takes the bytes of a pipe. */
+export function unbatching<T>(take: (message: T) => void): (bytes: Uint8Array) => void {
+  const decoder = new LineDecoder(2 ** 30);
+  return (bytes) => {
+    const { lines, problem } = decoder.push(bytes);
+    for (const line of lines) for (const message of JSON.parse(line)) take(message);
+    assert(problem === undefined, "the pipes of an activity process carry lines of text");
+  };
+}

@@ -1,0 +1,439 @@
+// An agent that runs in a sandbox. Its inputs wait here until the sandbox has answered the previous step, and its
+// requests become batches of its box. If the sandbox ends, for any reason, that counts as a fault of the agent, which
+// restarts in a new sandbox from its data on disk.
+
+import type { Room } from "../../../core/host/room.ts";
+import type { Carried } from "../../../core/host/commit.ts";
+import type {
+  DurableImage,
+  Envelope,
+  Fault,
+  Input,
+  Note,
+} from "../../../core/messages/envelope.ts";
+import { messageOf } from "../../../core/error.ts";
+import type { AgentEntry } from "../../../core/grid/grid.ts";
+import { faultsMax, faultWindowMs } from "../../../core/host/host.ts";
+import { withoutStore } from "../../../core/host/store/export.ts";
+import type { BoxId } from "../../../core/id.ts";
+import { recheckMs } from "../../../core/host/backpressure.ts";
+import { pause } from "../../../transport/pause.ts";
+import type { Clock } from "../../../transport/clock.ts";
+import { overloadedEvent, OverloadMark } from "../../../core/host/caller_queues.ts";
+import { SandboxInputs } from "./inputs.ts";
+import { Sandbox, SandboxDeath } from "./sandbox.ts";
+import { outputsOf, sendsOf } from "./batch.ts";
+import type { SandboxedType, SandboxOptions } from "./type.ts";
+import type { SandboxAnswer, SandboxBatch, StartRequest } from "./protocol.ts";
+
+export interface SandboxAgentOptions extends SandboxOptions {
+  readonly box: BoxId;
+  readonly entry: AgentEntry;
+  readonly type: SandboxedType;
+  readonly clock: Clock;
+  /** The start request, without the plugin's code and the data on disk. */
+  readonly surroundings: () => Omit<
+    StartRequest,
+    "do" | "code" | "image" | "now" | "agent" | "handlerMs"
+  >;
+  /** Reads the agent's data once all of its appends are on disk. */
+  readonly read: () => Promise<DurableImage>;
+  readonly carry: (batch: Carried) => void;
+  /** Mail goes to the sandbox. */
+  readonly delivered?: (envelope: Envelope) => void;
+  readonly fault: (fault: Fault) => void;
+  readonly note: (note: Note) => void;
+  /** Whether the agent must take no step until the disk has synced. */
+  readonly isDiskBehind: () => boolean;
+  /** See `HostOptions.room`. */
+  readonly room: () => Room;
+  /** The agent wrote to its console. */
+  readonly said: (text: string) => void;
+  readonly revived: () => void;
+  /** The box itself failed, not the agent. */
+  readonly failed: (error: unknown) => void;
+}
+
+/** An agent's durable state as a snapshot holds it; null for an agent without one. */
+export type Part = NonNullable<DurableImage["snapshot"]> | null;
+
+/** A paused agent. */
+export interface Held {
+  readonly part: Part;
+  release(): void;
+}
+
+/** Ends an agent, with the error of the agent or its sandbox. */
+class AgentFault extends Error {
+  constructor(text: string, readonly final: boolean, readonly isOfSender = false) {
+    super(text);
+  }
+}
+
+/** Work to do between two steps, with the current sandbox, which it may replace. */
+interface Errand {
+  run(
+    sandbox: Sandbox,
+  ): Promise<{ readonly sandbox: Sandbox; readonly batch: SandboxBatch } | void>;
+  /** Called instead if the work will not be done. */
+  drop(): void;
+}
+
+/** One agent and its sandboxes, one at a time. */
+export class SandboxAgent {
+  readonly overload: OverloadMark = new OverloadMark();
+  readonly #options: SandboxAgentOptions;
+  #running: Promise<void>;
+  readonly #faultsAt: number[] = [];
+  #hasFaulted = false;
+  /** Whether one of its sandboxes has died. The later ones interrupt calls themselves: see time_limit.ts. */
+  #hasDied = false;
+  /** Whether this life has had mail, or reached its time limit. Only then is its word taken that it failed for a sender: each life costs a process. */
+  #hasWorked = false;
+  #type: SandboxedType;
+  #inputs = this.#newInputs();
+  #dropped = 0;
+  #errands: Errand[] = [];
+  #wake = Promise.withResolvers<void>();
+  readonly #open = new Set<Sandbox>();
+  /** The durable state that it had when it stopped itself. */
+  #last: Part | undefined;
+  #over = false;
+  #closed = false;
+
+  constructor(options: SandboxAgentOptions, image: DurableImage | undefined) {
+    this.#options = options;
+    this.#type = options.type;
+    this.#running = this.#begun(image);
+  }
+
+  #newInputs(): SandboxInputs {
+    return new SandboxInputs({
+      reply: ({ envelope: { from, to } }, message) => {
+        const { box, carry } = this.#options;
+        const sends = [{ box, from: to, to: from, message }];
+        carry({ appends: [], sends, outputs: [], notes: [], faults: [], endings: [] });
+      },
+      overloaded: () => {
+        const { clock, note, entry } = this.#options;
+        if (this.overload.set(clock.now())) note({ agent: entry.id, event: overloadedEvent });
+      },
+    });
+  }
+
+  take(input: Input, isFromCaller = false): void {
+    if (this.#over || this.#closed) return;
+    if (!this.#inputs.add(input, isFromCaller, this.#options.clock.now())) this.#dropped++;
+    this.#wake.resolve();
+  }
+
+  /** Pauses the agent between two steps and returns its state; undefined if it is not running. */
+  async hold(): Promise<Held | undefined> {
+    if (this.#over) {
+      return this.#last === undefined ? undefined : { part: this.#last, release() {} };
+    }
+    const held = Promise.withResolvers<Held | undefined>();
+    this.#errand({
+      run: async (sandbox) => {
+        const part = await this.#snapshot(sandbox);
+        const { promise, resolve } = Promise.withResolvers<void>();
+        held.resolve(part === undefined ? undefined : { part, release: resolve });
+        if (part !== undefined) await promise;
+      },
+      drop: () => held.resolve(undefined),
+    });
+    return await held.promise;
+  }
+
+  /**
+   * Prepares another plugin with the agent's durable state, and pauses the agent until the caller decides whether to
+   * switch to it.
+   *
+   * @throws {Error} if the plugin cannot take the state.
+   */
+  async prepare(type: SandboxedType): Promise<(take: boolean) => Promise<void>> {
+    if (this.#over) return (take) => take ? this.#again(type) : Promise.resolve();
+    const ready = Promise.withResolvers<(take: boolean) => Promise<void>>();
+    this.#errand({
+      run: async (sandbox) => {
+        const next = await this.#successor(sandbox, type).catch((error) => {
+          // If the old sandbox has died meanwhile, the agent's next life tries again.
+          sandbox.check();
+          ready.reject(error);
+        });
+        if (next === undefined) return;
+        const [decided, settled] = [
+          Promise.withResolvers<boolean>(),
+          Promise.withResolvers<void>(),
+        ];
+        ready.resolve((take) => (decided.resolve(take), settled.promise));
+        const taken = await decided.promise;
+        await this.#end(taken ? sandbox : next.sandbox);
+        if (taken) this.#type = type;
+        settled.resolve();
+        return taken ? next : undefined;
+      },
+      drop: () => ready.reject(new Error("its agent has just been stopped")),
+    });
+    return await ready.promise;
+  }
+
+  async #successor(sandbox: Sandbox, type: SandboxedType) {
+    const part = await this.#snapshot(sandbox);
+    if (part === undefined) throw new Error("its state cannot be had");
+    const image = part === null ? undefined : { snapshot: part, records: [] };
+    const next = this.#begin();
+    try {
+      return { sandbox: next, batch: batchOf(await this.#start(next, type, image)) };
+    } catch (error) {
+      await this.#end(next);
+      throw new Error(type.source.messageOf(error));
+    }
+  }
+
+  /** Restarts an ended agent with another plugin. */
+  async #again(type: SandboxedType): Promise<void> {
+    await this.#running;
+    if (this.#closed) return;
+    this.#type = type;
+    this.#over = false;
+    this.#last = undefined;
+    this.#faultsAt.length = 0;
+    this.#hasFaulted = false;
+    this.#running = this.#begun(await this.#options.read());
+  }
+
+  /** Ends the agent with its box. */
+  async close(): Promise<void> {
+    this.#closed = true;
+    this.#wake.resolve();
+    for (const errand of this.#errands.splice(0)) errand.drop();
+    await Promise.all(Array.from(this.#open, (sandbox) => this.#end(sandbox)));
+    await this.#running;
+  }
+
+  /** Runs all lives of the agent; never rejects. */
+  async #begun(first: DurableImage | undefined): Promise<void> {
+    let image = first;
+    try {
+      while (await this.#livesOn(image)) image = await this.#options.read();
+    } catch (error) {
+      if (!this.#closed) this.#options.failed(error);
+    } finally {
+      this.#over = true;
+      this.#inputs = this.#newInputs();
+      for (const errand of this.#errands.splice(0)) errand.drop();
+    }
+  }
+
+  async #livesOn(image: DurableImage | undefined): Promise<boolean> {
+    if (this.#closed) return false;
+    try {
+      await this.#live(image);
+      return false;
+    } catch (error) {
+      // The output of an interrupted step is lost, too.
+      return !this.#closed && !this.#fault(error);
+    }
+  }
+
+  /** Runs one life of the agent: until it stops itself, or throws. */
+  async #live(image: DurableImage | undefined): Promise<void> {
+    let sandbox = this.#begin();
+    this.#hasWorked = false;
+    try {
+      let batch = batchOf(await this.#start(sandbox, this.#type, image), true);
+      if (this.#hasFaulted) this.#options.revived();
+      for (;;) {
+        this.#carryOut(batch);
+        if (batch.ended) {
+          this.#last = await this.#snapshot(sandbox).catch(() => undefined);
+          return;
+        }
+        await this.#something(batch, sandbox);
+        while (!this.#closed && this.#errands.length === 0 && this.#options.isDiskBehind()) {
+          await pause(recheckMs, undefined, this.#options.clock);
+        }
+        if (this.#closed) return;
+        const errand = this.#errands.shift();
+        if (errand === undefined) {
+          batch = await this.#step(sandbox);
+          continue;
+        }
+        const next = await errand.run(sandbox).catch((error) => {
+          this.#errands.unshift(errand);
+          throw error;
+        });
+        batch = { ...batch, ...nothing };
+        if (next !== undefined) ({ sandbox, batch } = next);
+      }
+    } finally {
+      await this.#end(sandbox);
+    }
+  }
+
+  #begin(): Sandbox {
+    const { start, limits } = this.#options;
+    const sandbox = new Sandbox(start(limits));
+    this.#open.add(sandbox);
+    sandbox.over.then(() => this.#wake.resolve());
+    return sandbox;
+  }
+
+  async #end(sandbox: Sandbox): Promise<void> {
+    await sandbox.end();
+    this.#open.delete(sandbox);
+  }
+
+  async #start(
+    sandbox: Sandbox,
+    { bundle }: SandboxedType,
+    image: DurableImage | undefined,
+  ): Promise<SandboxAnswer> {
+    const { entry: { id, attrs, routes, compatibility }, limits, clock, surroundings } =
+      this.#options;
+    const agent = { id, attrs, routes: [...routes], compatibility };
+    const about = {
+      code: bundle.code,
+      agent,
+      image: textsOf(image),
+      now: clock.now(),
+      handlerMs: this.#hasDied ? this.#handlerMs : undefined,
+    };
+    return await sandbox.ask({ do: "start", ...surroundings(), ...about }, limits.loadMs);
+  }
+
+  /** An entry can only lower the limit: the operator of the box may not trust its grid. */
+  get #handlerMs(): number {
+    return Math.min(this.#options.entry.handlerMs ?? Infinity, this.#options.limits.stepMs);
+  }
+
+  async #step(sandbox: Sandbox): Promise<SandboxBatch> {
+    const { limits, clock, surroundings, note, entry } = this.#options;
+    sandbox.check();
+    // Removed from the queue before the step runs, so an input that kills the agent does so only once.
+    const inputs = this.#inputs.forStep(clock.now());
+    for (const input of inputs) {
+      if (input.kind === "mail") this.#options.delivered?.(input.envelope);
+    }
+    this.#hasWorked ||= inputs.some(({ kind }) => kind === "mail");
+    const { untyped, unlisted } = surroundings();
+    const now = clock.now();
+    const batch = batchOf(
+      await sandbox.ask(
+        { do: "step", now, inputs, untyped, unlisted, room: this.#options.room() },
+        this.#hasDied ? limits.stepMs : this.#handlerMs,
+      ),
+    );
+    this.#inputs.stepped(inputs, batch.taken);
+    if (clock.now() - now >= this.#handlerMs) {
+      this.#hasWorked = true;
+      this.#inputs.dropCopiesOf(inputs[batch.taken - 1]);
+    }
+    if (this.#dropped > 0) {
+      note({ agent: entry.id, event: "mail.overflow", detail: this.#dropped });
+      this.#dropped = 0;
+    }
+    return batch;
+  }
+
+  async #snapshot(sandbox: Sandbox): Promise<Part | undefined> {
+    const answer = await sandbox.ask({ do: "snapshot" }, this.#options.limits.stepMs);
+    return "snapshot" in answer ? answer.snapshot : undefined;
+  }
+
+  #carryOut(batch: SandboxBatch): void {
+    const { box, entry, carry, said, note } = this.#options;
+    const agent = entry.id;
+    for (const text of batch.said) said(text);
+    const notes = batch.notes.map(({ event, detail }): Note =>
+      detail === undefined ? { agent, event } : { agent, event, detail }
+    );
+    const outputs = outputsOf(agent, batch, this.#type.definition);
+    for (const refused of outputs.refused) {
+      note({ agent, event: "output.refused", detail: refused });
+    }
+    carry({
+      appends: batch.appends.map((record) => ({ agent, record })),
+      sends: sendsOf(agent, batch).map((envelope) => ({ box, ...envelope })),
+      outputs: outputs.taken,
+      notes,
+      faults: [],
+      endings: batch.ended ? [agent] : [],
+    });
+    for (const { text: error, entity, isOfSender } of batch.entityFaults ?? []) {
+      this.#options.fault({
+        agent,
+        error,
+        then: "rebuild",
+        ...isOfSender && { isOfSender },
+        ...entity !== undefined && { entity },
+      });
+    }
+    if (batch.fault === undefined) return;
+    const { text, final, isOfSender } = batch.fault;
+    throw new AgentFault(text, final, isOfSender === true && this.#hasWorked);
+  }
+
+  /** Resolves when there is work: an input, an errand, a due timer, or the end. */
+  async #something({ busy, wakeAt }: SandboxBatch, sandbox: Sandbox): Promise<void> {
+    if (
+      busy || sandbox.isOver || this.#closed || this.#inputs.size > 0 || this.#errands.length > 0
+    ) return;
+    this.#wake = Promise.withResolvers();
+    const { clock } = this.#options;
+    const ms = wakeAt === undefined ? undefined : Math.max(0, Math.ceil(wakeAt - clock.now()));
+    const timer = ms === undefined ? undefined : clock.startTimer(ms, () => this.#wake.resolve());
+    await this.#wake.promise;
+    timer?.stop();
+  }
+
+  #errand(errand: Errand): void {
+    if (this.#closed) return errand.drop();
+    this.#errands.push(errand);
+    this.#wake.resolve();
+  }
+
+  /** Returns whether this was the agent's last life. */
+  #fault(error: unknown): boolean {
+    const { entry: { id: agent }, fault, clock, note } = this.#options;
+    const at = clock.now();
+    this.#hasFaulted = true;
+    this.#hasDied ||= error instanceof SandboxDeath;
+    if (!(error instanceof AgentFault && error.isOfSender)) this.#faultsAt.push(at);
+    while ((this.#faultsAt[0] ?? at) < at - faultWindowMs) this.#faultsAt.shift();
+    const stopped = (error instanceof AgentFault && error.final) ||
+      this.#faultsAt.length >= faultsMax;
+    const text = messageOf(error);
+    fault({ agent, error: text, then: stopped ? "stopped" : "rebuild" });
+    const [why = ""] = text.split("\n", 1);
+    note({ agent, event: stopped ? "agent.stopped" : "agent.faulted", detail: { why } });
+    return stopped;
+  }
+}
+
+/** An image as plain data. A sandbox can read no file, so it fills a store in memory from this. */
+function textsOf(image: DurableImage | undefined): DurableImage | undefined {
+  const whole = withoutStore(image);
+  return whole && { snapshot: whole.snapshot && { ...whole.snapshot }, records: whole.records };
+}
+
+/** Keeps from a carried-out batch what is still needed. */
+const nothing = {
+  appends: [],
+  sends: [],
+  outputs: [],
+  notes: [],
+  said: [],
+  taken: 0,
+  fault: undefined,
+  entityFaults: [],
+  ended: false,
+} satisfies Partial<SandboxBatch>;
+
+function batchOf(answer: SandboxAnswer, first = false): SandboxBatch {
+  if ("batch" in answer) return answer.batch;
+  const text = "failed" in answer ? answer.failed : "It gave no batch";
+  // A start that failed once would fail again.
+  throw new AgentFault(text, first);
+}

@@ -1,0 +1,88 @@
+// A stand-in definition for a type of agent that runs elsewhere: it describes the type but has no code.
+
+import type { Json } from "../../../core/data/data.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import type { Schema } from "../../../core/schemas/schema.ts";
+import type { SandboxShape } from "./protocol.ts";
+
+/** Replaces the URL of the plugin's code in stacks that come from a sandbox. */
+export const codeUrl = "sandbox:code";
+
+type Issues = SandboxShape["judged"][number];
+
+/**
+ * Validates attrs by the sandbox's verdicts: `judged` has one for each of `known`, in order. It knows no other attrs.
+ */
+export function judgedSchema(
+  json: SandboxShape["attrs"],
+  known: readonly Json[],
+  judged: SandboxShape["judged"],
+): Schema<unknown> {
+  const verdicts = new Map(
+    known.map((attrs, index) => [JSON.stringify(attrs), judged[index] ?? []]),
+  );
+  const unknown = [{ message: "has not been judged by the plugin's sandbox", path: [] }];
+  return schemaOf(json, (value) => verdicts.get(JSON.stringify(value)) ?? unknown);
+}
+
+function schemaOf(json: SandboxShape["attrs"], judge: (value: unknown) => Issues): Schema<unknown> {
+  const validate = (value: unknown) => {
+    const issues = judge(value);
+    return issues.length === 0 ? { value } : { issues };
+  };
+  const given = json === null ? {} : { jsonSchema: { input: () => ({ ...json }) } };
+  return { "~standard": { version: 1, vendor: "ovid", validate, ...given } };
+}
+
+function byInSandbox(): never {
+  throw new TypeError("Cannot call queue.by outside its sandbox");
+}
+
+/** A definition that describes a type and has no code. */
+export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
+  const { type, version, doc, ports, routes, timers, devices, messages } = shape;
+  const { activities, requests, queries, fromClients, asks, keyedBy, indexed } = shape;
+  const declared = activities &&
+    Object.entries(activities).map(([name, { input, output, options, queue }]) => [
+      name,
+      {
+        ...options,
+        ...queue && { queue: { ...queue, by: byInSandbox } },
+        input: schemaOf(input, () => []),
+        output: schemaOf(output, () => []),
+      },
+    ]);
+  const taken = Object.keys(messages).filter((name) => messages[name]?.taken);
+  return {
+    type,
+    version,
+    doc,
+    ports,
+    routes,
+    timers,
+    devices,
+    attrs,
+    "~served": shape.served,
+    ...declared && { activities: Object.fromEntries(declared) },
+    ...requests && { requests },
+    ...queries && { queries },
+    ...fromClients && { fromClients },
+    ...asks && { asks },
+    ...keyedBy !== undefined && { keyedBy },
+    ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
+    ...shape.sortable && { sortable: shape.sortable },
+    ...shape.unique && { unique: shape.unique },
+    ...shape.keyChange !== undefined && { "~keyChange": shape.keyChange },
+    ...shape.unknownFields && { unknownFields: shape.unknownFields },
+    ...shape.unknownOptions && { "~unknownOptions": shape.unknownOptions },
+    ...shape.unsendable && { "~unsendable": shape.unsendable },
+    ...shape.stops ? { onStop: () => undefined } : {},
+    protocol: Object.fromEntries(
+      Object.entries(messages).map(([name, { body }]) => [name, schemaOf(body, () => [])]),
+    ),
+    init() {
+      throw new Error(`Broken belief: ${type} runs in its sandbox`);
+    },
+    on: Object.fromEntries(taken.map((name) => [name, () => undefined])),
+  };
+}

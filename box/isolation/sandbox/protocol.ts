@@ -1,0 +1,252 @@
+// The protocol between a box and a sandbox: one line of JSON for each message, one answer to each request. Any answer
+// may come from the plugin's untrusted code, so the box validates all of it before use.
+
+import { z } from "zod";
+import type { Room } from "../../../core/host/room.ts";
+import type { ServiceAgents, ServiceEntry } from "../../../core/config/composite.ts";
+import { type Json, parseJson } from "../../../core/data/data.ts";
+import { type DeviceName, deviceNames } from "../../../core/contract/devices.ts";
+import type { DurableImage, Input } from "../../../core/messages/envelope.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { oneLine, portMax } from "../../../core/contract/text.ts";
+import type { Compatibility } from "../../../core/contract/compatibility.ts";
+
+/** The longest answer of a sandbox, in bytes: everything that its agent asks for in one step. */
+export const answerBytesMax = 16 * 1024 * 1024;
+
+/** How much untrusted text is shown, in characters. */
+export const textLengthMax = 4000;
+
+/** A type of agent that other agents send to, and the message types it takes; all if unknown. */
+export interface Neighbour {
+  readonly id: AgentId;
+  readonly type: string;
+  readonly box: BoxId;
+}
+
+/** Loads a plugin to describe it, validates attrs with it, and expands the entries of a composite. */
+export interface DescribeRequest {
+  readonly do: "describe";
+  readonly code: string;
+  readonly attrs: readonly Json[];
+  readonly entries: readonly ServiceEntry<Json>[];
+}
+
+/** Loads a plugin and starts an agent of its type. */
+export interface StartRequest {
+  readonly do: "start";
+  readonly code: string;
+  readonly agent: {
+    readonly id: AgentId;
+    readonly attrs: { readonly [name: string]: Json };
+    readonly routes: readonly [
+      string,
+      readonly { readonly agent: AgentId; readonly port: number }[],
+    ][];
+    readonly compatibility: Compatibility | undefined;
+  };
+  readonly box: BoxId;
+  /** All other agents of the grid. */
+  readonly others: readonly Neighbour[];
+  /** The message types that each agent type takes. */
+  readonly takes: { readonly [type: string]: readonly string[] };
+  /** An unsigned 64-bit number, as text. */
+  readonly seed: string;
+  readonly loss: number;
+  readonly holdsWork: boolean;
+  /** Set if the worker is to interrupt a call itself after this time. */
+  readonly handlerMs: number | undefined;
+  readonly image: DurableImage | undefined;
+  readonly now: number;
+  /** The boxes that take only text. */
+  readonly untyped: readonly BoxId[];
+  /** The names that `others` lacks: of agents on several boxes, and of those that the grid has gained since. */
+  readonly unlisted: readonly string[];
+}
+
+/** Advances the time, and delivers inputs. */
+export interface StepRequest {
+  readonly do: "step";
+  readonly now: number;
+  readonly inputs: readonly Input[];
+  readonly room: Room;
+  readonly untyped: readonly BoxId[];
+  readonly unlisted: readonly string[];
+}
+
+export type SandboxRequest =
+  | DescribeRequest
+  | StartRequest
+  | StepRequest
+  /** Asks for the durable state. */
+  | { readonly do: "snapshot" };
+
+const boundedText = z.string().transform((text) => text.slice(0, textLengthMax));
+const name = z.string().max(256);
+const json = z.custom<Json>();
+const schema = z.record(z.string(), json).nullable();
+
+const choices = z.array(z.unknown()).max(1000).optional();
+
+const issue = z.object({
+  message: boundedText,
+  path: z.array(z.union([z.string(), z.number()])).max(100),
+  // What zod adds to the standard's fields.
+  keys: choices,
+  options: choices,
+  values: choices,
+});
+
+/** The options of an activity are null where they are `Infinity`. */
+/** JSON has null for Infinity. */
+const limit = z.number().nullable().transform((value) => value ?? Infinity);
+
+const activity = z.object({
+  input: schema,
+  output: schema,
+  options: z.record(name, limit),
+  queue: z.object({ concurrency: limit }).optional(),
+});
+
+/** A plugin's description, as far as others need it. */
+export const shapeSchema = z.object({
+  type: name,
+  version: z.int().min(1),
+  doc: boundedText,
+  attrs: schema,
+  messages: z.record(name, z.object({ taken: z.boolean(), body: schema })),
+  ports: z.record(z.string().regex(/^\d{1,5}$/), boundedText),
+  routes: z.array(name).max(10_000),
+  timers: z.array(name).max(10_000),
+  served: z.record(z.enum(["requests", "queries", "numbered"]), z.array(z.string()).readonly()),
+  /** Only an agent with `sandboxDevices` alone is started, but any can be described and checked. */
+  devices: z.array(z.enum(deviceNames)),
+  /** A box refuses an agent that has any, but it can be described and checked. */
+  activities: z.record(name, activity).optional(),
+  requests: z.record(name, name).optional(),
+  queries: z.record(name, name).optional(),
+  fromClients: z.array(name).max(10_000).optional(),
+  asks: z.record(name, name).optional(),
+  keyedBy: name.optional(),
+  /** Set if it has `index`: the fields of a new entity. */
+  indexed: z.array(boundedText).max(1000).optional(),
+  sortable: z.array(boundedText).max(1000).optional(),
+  unique: z.array(boundedText).max(1000).optional(),
+  unknownFields: z.enum(["drop", "keep"]).optional(),
+  unknownOptions: z.array(boundedText).max(1000).optional(),
+  unsendable: z.array(z.object({ path: boundedText, kind: boundedText, isOptional: z.boolean() }))
+    .max(1000).optional(),
+  keyChange: z.string().max(1000).optional(),
+  /** Whether it has `onStop`. */
+  stops: z.boolean(),
+  /** The problems of each of the attrs that were sent, in the same order. */
+  judged: z.array(z.array(issue).max(1000)),
+  /** Only for a composite: the agents of each entry. They are read like those of a grid file. */
+  made: z.array(z.custom<ServiceAgents>()).optional(),
+});
+
+/** See {@linkcode shapeSchema}. */
+export type SandboxShape = z.infer<typeof shapeSchema>;
+
+const print = z.object({ type: z.literal("print"), text: z.string() });
+const path = z.string().max(1000);
+const output = z.discriminatedUnion("device", [
+  z.object({
+    device: z.literal("terminal"),
+    output: z.union([print, z.object({ type: z.literal("prompt"), text: z.string() })]),
+  }),
+  z.object({ device: z.literal("console"), output: print }),
+  z.object({
+    device: z.literal("file"),
+    output: z.union([
+      z.object({
+        type: z.literal("append"),
+        path,
+        text: z.string(),
+        stamp: z.boolean().default(false),
+      }),
+      z.object({ type: z.literal("write"), path, lines: z.array(z.string()) }),
+    ]),
+  }),
+]);
+
+export type SandboxOutput = z.infer<typeof output>;
+
+const text = z.object({
+  type: z.literal("text"),
+  port: z.int().min(0).max(portMax),
+  text: z.string().transform(oneLine),
+});
+const message = z.looseObject({ type: name }).pipe(
+  z.custom<{ type: string; [field: string]: Json }>(),
+);
+const sent = z.union([text, message.refine((each) => each.type !== "text")]);
+
+const batch = z.object({
+  /** Records, as JSON. */
+  appends: z.array(z.string().regex(/^[^\r\n]*$/).refine(isJson)),
+  sends: z.array(z.object({ to: name, message: sent })),
+  outputs: z.array(output),
+  notes: z.array(
+    z.object({ event: z.string().max(200).transform(oneLine), detail: json.optional() }),
+  ),
+  /** What the plugin wrote to its console; the box logs it. */
+  said: z.array(boundedText).max(100),
+  /** How many of the inputs it handled. */
+  taken: z.int().min(0),
+  fault: z.object({ text: boundedText, final: z.boolean(), isOfSender: z.boolean().optional() })
+    .optional(),
+  /** The throws after which the agent goes on, since only one entity starts again. */
+  entityFaults: z.array(
+    z.object({
+      text: boundedText,
+      entity: boundedText.optional(),
+      isOfSender: z.boolean().optional(),
+    }),
+  ).max(100).optional(),
+  ended: z.boolean(),
+  wakeAt: z.number().optional(),
+  busy: z.boolean(),
+});
+
+/** Everything that a sandboxed agent asks for in one step. */
+export type SandboxBatch = z.infer<typeof batch>;
+
+const snapshot = z.object({
+  version: z.int().min(1),
+  durable: z.array(z.string().regex(/^[^\t\r\n]*$/)),
+}).nullable();
+
+const answer = z.union([
+  z.strictObject({ shape: shapeSchema }),
+  z.strictObject({ batch }),
+  z.strictObject({ snapshot }),
+  /** The plugin cannot be used, or the agent cannot be started. */
+  z.strictObject({ failed: boundedText }),
+  /** The process ends because of something that the plugin's code did. */
+  z.strictObject({ dead: boundedText }),
+]);
+
+export type SandboxAnswer = z.infer<typeof answer>;
+
+/** Parses a sandbox's answer; undefined if it is not valid. */
+export function parseAnswer(line: string): SandboxAnswer | undefined {
+  try {
+    const read = answer.safeParse(parseJson(line));
+    return read.success ? read.data : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The devices that a sandboxed agent may use. The others open sockets and run processes. */
+export const sandboxDevices: ReadonlySet<DeviceName> = new Set(["terminal", "console", "file"]);
+
+function isJson(text: string): boolean {
+  try {
+    parseJson(text);
+    return true;
+  } catch {
+    return false;
+  }
+}

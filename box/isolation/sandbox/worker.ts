@@ -1,0 +1,289 @@
+// The inside of a sandbox: a worker without permissions, which loads one plugin and runs one agent on a host of its
+// own. It shares its memory with untrusted code, so the box and the watchdog do not trust its answers.
+
+import { limitCalls } from "./time_limit.ts";
+import * as zod from "zod";
+import { isComposite } from "../../../core/config/composite.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import {
+  defineAgent,
+  isAgentDefinition,
+  validateDefinition,
+} from "../../../core/definitions/define.ts";
+import { type Batch, faultsIn, type Input } from "../../../core/messages/envelope.ts";
+import { stackOf } from "../../../core/error.ts";
+import type { AgentEntry } from "../../../core/grid/grid.ts";
+import { Host } from "../../../core/host/host.ts";
+import { type AgentId, type BoxId, virtualId } from "../../../core/id.ts";
+import { indexNamesOf } from "../../../core/contract/index_fields.ts";
+import { readJson } from "../../../core/data/json.ts";
+import { type Schema, stepsOf, toJsonSchema, validate } from "../../../core/schemas/schema.ts";
+import { servedBy } from "../../../core/messages/served.ts";
+import { hostModules, pluginApi } from "../../plugins/api.ts";
+import { ping, pong } from "./watchdog.ts";
+import { codeUrl } from "./definition.ts";
+import {
+  answerBytesMax,
+  type DescribeRequest,
+  type SandboxRequest,
+  type StartRequest,
+  type StepRequest,
+} from "./protocol.ts";
+import { keyChangeOf } from "../../../core/config/key_change.ts";
+import { proxyOn } from "../../../core/grid/parts.ts";
+import { unknownOptionsOf } from "../../../core/config/agent_options.ts";
+import { unsendableIn } from "../../../core/config/unsendable.ts";
+
+/** How long a step keeps taking inputs, and how many handlers run between two looks at the clock. */
+const stepMs = 20;
+const handlersMax = 16;
+const queueMax = 10_000;
+
+const permissions = ["read", "write", "net", "env", "sys", "run", "ffi", "import"] as const;
+
+/** The box of the other local agents, as this host sees it. */
+const elsewhere = "elsewhere" as BoxId;
+
+// Saved before any code of the plugin runs.
+const clock = performance.now.bind(performance);
+const timeOfDay = Date.now;
+const post: (text: string) => void = Reflect.get(globalThis, "postMessage").bind(globalThis);
+
+let said: string[] = [];
+/** The room on the disk of the box, as of the last step. */
+let diskRoom: StepRequest["room"] = "enough";
+let unlistedAgents: readonly string[] = [];
+let running:
+  | { readonly host: Host; readonly agent: AgentId; readonly untyped: Set<BoxId> }
+  | undefined;
+
+close();
+addEventListener("message", (event) => {
+  if (!(event instanceof MessageEvent)) return;
+  if (event.data === ping) post(pong);
+  else void answer(readJson(event.data) as Parameters<typeof answer>[0]);
+});
+
+// Drops all permissions of this process for good, and removes the APIs that need no permission.
+function close(): void {
+  for (const name of permissions) {
+    if (Deno.permissions.revokeSync({ name }).state === "granted") {
+      throw new Error(`Cannot close the sandbox: it still has the permission ${name}`);
+    }
+  }
+  for (const name of ["caches", "postMessage"]) Reflect.deleteProperty(globalThis, name);
+  Reflect.set(globalThis, Symbol.for(hostModules), { ...pluginApi, zod });
+  for (const level of ["debug", "info", "log", "warn", "error"] as const) {
+    console[level] = (...parts: unknown[]) => {
+      if (said.length < 100) said.push(parts.map(String).join(" "));
+    };
+  }
+}
+
+async function answer(request: SandboxRequest): Promise<void> {
+  const text = JSON.stringify(
+    await work(request).catch((error) => ({ failed: describeError(error) })),
+  );
+  // In UTF-8 the text has at most three times as many bytes, which is within the reader's limit.
+  if (text.length <= answerBytesMax / 4) return post(text);
+  const problem = `It asked for more than ${answerBytesMax >> 22} MB in one step`;
+  post(JSON.stringify(request.do === "snapshot" ? { failed: problem } : { dead: problem }));
+}
+
+async function work(request: SandboxRequest): Promise<object> {
+  switch (request.do) {
+    case "describe":
+      return { shape: describe(await load(request.code), request) };
+    case "start":
+      return { batch: start(await load(request.code), request) };
+    case "step":
+      return { batch: step(request) };
+    case "snapshot":
+      return { snapshot: running?.host.snapshot()?.get(running.agent) ?? null };
+  }
+}
+
+let blob = "";
+
+async function load(code: string): Promise<AgentDefinition> {
+  blob = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
+  const { default: value }: { default?: unknown } = await import(blob);
+  const found = value === undefined
+    ? "it has no default export"
+    : isAgentDefinition(value)
+    ? undefined
+    : `its default export is no definition: ${
+      validateDefinition((value ?? {}) as AgentDefinition)
+    }`;
+  if (found !== undefined || !isAgentDefinition(value)) {
+    throw new TypeError(`${found}, expected \`export default defineAgent({ ... })\``);
+  }
+  return value;
+}
+
+function describe(definition: AgentDefinition, { attrs, entries }: DescribeRequest): object {
+  const { type, version, doc, ports = {}, routes = [], timers = [], devices = [] } = definition;
+  const messages = Object.entries(definition.protocol).map(([name, schema]) => [
+    name,
+    { taken: Object.hasOwn(definition.on, name), body: toJsonSchema(schema) ?? null },
+  ]);
+  const activities = Object.entries(definition.activities ?? {}).map(
+    ([name, { input, output, queue, ...options }]) => [
+      name,
+      {
+        input: toJsonSchema(input) ?? null,
+        output: toJsonSchema(output) ?? null,
+        options,
+        queue: queue && { concurrency: queue.concurrency ?? 1 },
+      },
+    ],
+  );
+  return {
+    type,
+    version,
+    doc,
+    ports,
+    routes,
+    timers,
+    devices,
+    served: servedBy(definition),
+    activities: definition.activities && Object.fromEntries(activities),
+    requests: definition.requests,
+    queries: definition.queries,
+    fromClients: definition.fromClients,
+    asks: definition.asks,
+    keyedBy: definition.keyedBy,
+    indexed: indexNamesOf(definition),
+    sortable: definition.sortable,
+    unique: definition.unique,
+    unsendable: unsendableIn(definition),
+    keyChange: keyChangeOf(definition),
+    unknownFields: definition.unknownFields,
+    unknownOptions: unknownOptionsOf(definition),
+    stops: definition.onStop !== undefined,
+    attrs: toJsonSchema(definition.attrs) ?? null,
+    messages: Object.fromEntries(messages),
+    judged: attrs.map((each) => issuesOf(definition.attrs, each)),
+    ...isComposite(definition) ? { made: entries.map((entry) => definition.expand(entry)) } : {},
+  };
+}
+
+function issuesOf(schema: Schema<unknown>, attrs: unknown): object[] {
+  const verdict = validate(schema, attrs);
+  if (verdict.ok) return [];
+  return verdict.issues.map((issue) => {
+    const { keys, options, values }: { [field: string]: unknown } = { ...issue };
+    return { message: issue.message, path: stepsOf(issue), keys, options, values };
+  });
+}
+
+function start(definition: AgentDefinition, request: StartRequest): object {
+  const { box, others, takes, seed, loss, image, now } = request;
+  const { id, attrs, routes, compatibility } = request.agent;
+  unlistedAgents = request.unlisted;
+  const untyped = new Set(request.untyped);
+  const entry: AgentEntry = {
+    id,
+    box,
+    attrs,
+    type: "own",
+    ...compatibility && { compatibility },
+    routes: new Map(routes.map(([name, targets]) => [virtualId(name), targets])),
+  };
+  const neighbours = others.map(({ id, type, box: home }): [AgentId, AgentEntry] => [id, {
+    id,
+    type: `their ${type}`,
+    box: home === box ? elsewhere : home,
+    attrs: {},
+    routes: new Map(),
+  }]);
+  const agents = new Map([[id, entry], ...neighbours]);
+  const definitions = new Map([["own", definition]]);
+  // The host only asks which messages the others take, and which of them are gateways.
+  const other = defineAgent({ type: "other", protocol: {}, on: {} });
+  for (const [type, messages] of Object.entries(takes)) {
+    const on = Object.fromEntries(messages.map((name) => [name, () => undefined]));
+    definitions.set(`their ${type}`, { ...other, type, on });
+  }
+  const host = new Host({
+    box,
+    definitions,
+    loss,
+    holdsWork: request.holdsWork,
+    queueMax,
+    wallNow: timeOfDay,
+    room: () => diskRoom,
+    stepMailMax: handlersMax,
+    seed: BigInt(seed),
+    grid: { file: "", agents, boxes: [], plugins: new Map() },
+    takesTyped: (peer) => !untyped.has(peer),
+    // An agent that is not in the grid may be a client; the box knows.
+    isGuest: (other) => !agents.has(other),
+    discover: (name) => unlistedAgents.includes(name),
+    isClient: (other) =>
+      !agents.has(other) && !agents.has(proxyOn(box, other)) && !unlistedAgents.includes(other),
+  });
+  const images = new Map(image === undefined ? [] : [[id, image]]);
+  running = { host, agent: id, untyped };
+  const batch = host.boot(now, images);
+  // The start has the longer limit of loading.
+  if (request.handlerMs !== undefined) limitCalls(id, request.handlerMs);
+  return merge([batch], 0);
+}
+
+function step({ now, inputs, untyped, unlisted, room }: StepRequest): object {
+  if (running === undefined) throw new Error("Cannot step before the start");
+  const { host } = running;
+  diskRoom = room;
+  unlistedAgents = unlisted;
+  running.untyped.clear();
+  for (const box of untyped) running.untyped.add(box);
+  const batches: Batch[] = [];
+  const until = clock() + stepMs;
+  let taken = 0;
+  let batch: Batch;
+  do {
+    const next: Input[] = inputs.slice(taken, taken + 1);
+    taken += next.length;
+    batch = host.step(now, next);
+    batches.push(batch);
+  } while (
+    faultsIn(batch).length === 0 && batch.endings.length === 0 && clock() < until &&
+    (taken < inputs.length || batch.busy)
+  );
+  return merge(batches, taken);
+}
+
+function merge(batches: readonly Batch[], taken: number): object {
+  const last = batches.at(-1);
+  const faults = batches.flatMap(faultsIn);
+  const fault = last?.faults[0] ?? faults.find(({ then }) => then === "stopped");
+  const console = said;
+  said = [];
+  return {
+    appends: batches.flatMap(({ appends }) => appends.map(({ record }) => record)),
+    sends: batches.flatMap(({ sends }) => sends.map(({ to, message }) => ({ to, message }))),
+    outputs: batches.flatMap(({ outputs }) => outputs.map(({ output }) => output)),
+    notes: batches.flatMap(({ notes }) => notes.map(({ event, detail }) => ({ event, detail }))),
+    said: console,
+    taken,
+    fault: fault &&
+      {
+        text: describeError(fault.error),
+        final: fault.then === "stopped",
+        isOfSender: fault.isOfSender,
+      },
+    entityFaults: faults.filter((each) => each !== fault).map(({ error, entity, isOfSender }) => ({
+      text: describeError(error),
+      entity,
+      isOfSender,
+    })),
+    ended: (last?.endings.length ?? 0) > 0,
+    wakeAt: last?.wakeAt,
+    busy: last?.busy ?? false,
+  };
+}
+
+function describeError(error: unknown): string {
+  return blob === "" ? stackOf(error) : stackOf(error).replaceAll(blob, codeUrl);
+}

@@ -1,0 +1,294 @@
+// Enforces `handlerMs` on a box. docs/decisions/time_limit.md gives the reasons.
+//
+// An ordinary call only tells the watchdog its name, and costs a restart if it does not return. After that, calls of the same
+// code are interrupted in place.
+//
+// A leader that is blocked cannot tell its peers why, and they elect another one, which gets the same request:
+//
+//   1. While a box that fell silent before the takeover stays silent, each call gets only `briefMs`.
+//   2. A call that takes longer is deferred. It is not made again during that silence.
+//   3. The first box ends its call, and reports it to all peers. The call then fails everywhere.
+//   4. Without such a report, the call gets its whole limit.
+
+import {
+  describeCall,
+  describeOverrun,
+  handlerMsDefault,
+  Interruption,
+  type LimitedCall,
+  type TimeLimit,
+  type TimeLimits,
+} from "../../../core/contract/time_limit.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
+import { roleOf, wholeType } from "../../../core/grid/parts.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import type { Envelope } from "../../../core/messages/envelope.ts";
+import { isOverrun, type Overrun, overrunOf, Overruns } from "./overruns.ts";
+import { rulesOf } from "../../../core/contract/compatibility.ts";
+
+/** What a limiter needs of its process. */
+export interface LimiterRuntime {
+  now(): number;
+  /** The processor time of the process so far. */
+  processorMs(): number;
+  logError(text: string): void;
+  /** See interrupt.ts. */
+  runFor<T>(ms: number, act: () => T): { readonly value: T } | undefined;
+  /** Restarts the process if a call does not end. The new process gets the `report` of its subject. */
+  readonly watchdog: {
+    start(): void;
+    register(subject: { text: string; ms: number; report: object }): number;
+    begin(subject: number, key?: string): void;
+    end(): void;
+  };
+}
+
+/** See the same fields of `BoxOptions`. Only the types of plugins have sources. */
+export interface LimitedGrid {
+  readonly grid: Pick<Grid, "agents">;
+  readonly definitions: ReadonlyMap<string, { readonly type: string }>;
+  readonly sources?: ReadonlyMap<string, unknown>;
+}
+
+/** The limit of a call that is suspected not to return. It is well below the election timeout. */
+export const briefMs = 50;
+
+/** How many times longer that limit may become on a box that is short of processor time. */
+const slowdownMax = 16;
+
+/** After so many different overruns of the same code within `ms`, all of its calls are suspected. */
+const series = { count: 3, ms: 60_000 } as const;
+
+/** How long an overrun is remembered, how long peers that link are told of it, and how long copies of its request fail unrun. */
+const overrunMs = { kept: 900_000, reported: 30_000, refused: 5000 } as const;
+
+/** A peer is silent after `least`. Its report is awaited for `grace` beyond the limit, since it may have to restart. */
+const silenceMs = { least: 90, grace: 5000 } as const;
+
+/** The sender, the receiver and the type of a report. No agent gets it. */
+const reportName = "ovid.overrun" as AgentId;
+
+interface Limited extends TimeLimit {
+  readonly agent: string;
+  readonly ms: number;
+  /** The boxes that can run the agent, if it has `boxes`. */
+  readonly boxes: Set<BoxId>;
+  /** The watchdog's numbers for the agent's calls, by kind, name and limit. */
+  readonly subjects: Map<string, Map<string, Map<number, number>>>;
+  /** For each of its instances, the boxes that have been silent since before its first call, and since when. */
+  readonly silences: WeakMap<object, (readonly [BoxId, number])[]>;
+}
+
+/** @internal */
+export class Limiter implements TimeLimits {
+  readonly #runtime: LimiterRuntime;
+  readonly #agents = new Map<string, Limited>();
+  readonly #types = new Map<string, Limited>();
+  readonly #overruns = new Overruns(overrunMs.kept);
+  /** The overruns on this box that peers may not know yet. */
+  readonly #own = new Overruns(overrunMs.reported);
+  readonly #deferred = new Overruns(overrunMs.reported);
+  /** The calls whose time has ended while the process hardly ran. */
+  readonly #suspended = new Overruns(overrunMs.kept);
+  readonly #heardAt = new Map<BoxId, number>();
+  readonly #links = new Map<BoxId, (envelope: Envelope) => void>();
+  #isRunning = false;
+  /** False only if `#overruns` is empty. It spares ordinary calls a look at the clock. */
+  #hasOverruns = false;
+  /** The duration of the latest interrupted call over its processor time, from 1 to {@linkcode slowdownMax}. */
+  #slowdown = 1;
+
+  constructor(runtime: LimiterRuntime) {
+    this.#runtime = runtime;
+  }
+
+  /** Takes the limits from the grid that the box runs. */
+  follow({ grid, definitions, sources }: LimitedGrid): void {
+    const pluginOf = (type: string) => sources?.has(type) ? definitions.get(type)?.type : undefined;
+    this.#agents.clear();
+    this.#types.clear();
+    for (const entry of grid.agents.values()) {
+      const { id, type, box, attrs, handlerMs = rulesOf(entry).handlerMs } = entry;
+      const [role, plugin] = [roleOf(type), pluginOf(wholeType(type))];
+      if (plugin === undefined || ![undefined, "executor", "exporter"].includes(role)) continue;
+      const ms = handlerMs ?? handlerMsDefault[role === "executor" ? "boxes" : "box"];
+      const agent = role === "executor" ? String(attrs["name"]) : id;
+      const limited: Limited = this.#agents.get(agent) ?? {
+        agent,
+        ms,
+        boxes: new Set(),
+        subjects: new Map(),
+        silences: new WeakMap(),
+        run: (call, act, maySkip = false) => this.#run(limited, call, act, maySkip),
+      };
+      this.#agents.set(agent, limited);
+      if (role === "executor") limited.boxes.add(box);
+      if (ms > (this.#types.get(plugin)?.ms ?? 0)) this.#types.set(plugin, limited);
+    }
+    // A leader must not fall silent while the watchdog starts.
+    if (this.#agents.values().some(({ boxes }) => boxes.size > 0)) this.#runtime.watchdog.start();
+  }
+
+  ofAgent(agent: string): TimeLimit | undefined {
+    return this.#agents.get(agent);
+  }
+
+  ofType(type: string): TimeLimit | undefined {
+    return this.#types.get(type);
+  }
+
+  /** The link to a peer is up. */
+  up(peer: BoxId, send: (envelope: Envelope) => void): void {
+    this.#links.set(peer, send);
+    for (const { overrun } of this.#own.all(this.#runtime.now())) send(reportOf(overrun));
+  }
+
+  /** The link to a peer is down. A peer that was not silent until then has ended, and is not blocked. */
+  down(peer: BoxId): void {
+    this.#links.delete(peer);
+    const silentMs = this.#runtime.now() - (this.#heardAt.get(peer) ?? 0);
+    if (silentMs < silenceMs.least) this.#heardAt.delete(peer);
+  }
+
+  /** Sees all mail from peers. Returns whether it was a report, which goes no further. */
+  receive(peer: BoxId, { to, message }: Envelope): boolean {
+    const now = this.#runtime.now();
+    if (to !== reportName || message.type !== reportName) {
+      // Reports come first on a link, so only other mail ends a silence.
+      this.#heardAt.set(peer, now);
+      return false;
+    }
+    if (isOverrun(message.overrun)) this.#remember(message.overrun, now);
+    return true;
+  }
+
+  /** Remembers an overrun on this box, and tells the peers. */
+  report(overrun: Overrun): void {
+    const now = this.#runtime.now();
+    this.#remember(overrun, now);
+    this.#own.add(overrun, now);
+    for (const send of this.#links.values()) send(reportOf(overrun));
+  }
+
+  #run<T>(limited: Limited, call: LimitedCall, act: () => T, maySkip: boolean): T {
+    if (this.#isRunning) return act();
+    const { watchdog } = this.#runtime;
+    const { agent } = limited;
+    const ms = limited.ms * (call.factor ?? 1);
+    const isWaiting = limited.boxes.size > 0 && this.#awaitsReport(limited, call);
+    this.#isRunning = true;
+    try {
+      const isInterruptible = isWaiting || (this.#hasOverruns && this.#mayOverrun(agent, ms, call));
+      // The watchdog never restarts the box for an interruptible call. It still warns, and lets a signal end the box.
+      const watchedMs = isInterruptible ? Infinity : ms;
+      const subject = limited.subjects.get(call.kind)?.get(call.name)?.get(watchedMs);
+      watchdog.begin(subject ?? this.#register(limited, call, watchedMs), call.key);
+      if (!isInterruptible) return act();
+      return this.#runInterruptibly({ agent, ms, call, isWaiting, maySkip }, act);
+    } finally {
+      this.#isRunning = false;
+      watchdog.end();
+    }
+  }
+
+  #register({ agent, subjects }: Limited, { kind, name }: LimitedCall, ms: number): number {
+    const text = describeCall(agent, { kind, name });
+    const subject = this.#runtime.watchdog.register({ text, ms, report: { agent, kind, name } });
+    subjects.getOrInsert(kind, new Map()).getOrInsert(name, new Map()).set(ms, subject);
+    return subject;
+  }
+
+  /** Just after an overrun on this box, any call counts. Otherwise two loops could take turns at restarting it for ever. */
+  #mayOverrun(agent: string, ms: number, call: LimitedCall): boolean {
+    const now = this.#runtime.now();
+    this.#hasOverruns = this.#overruns.all(now).length > 0;
+    return this.#own.all(now).length > 0 || this.#overruns.alike(agent, ms, call, now).length > 0;
+  }
+
+  #remember(overrun: Overrun, now: number): void {
+    this.#overruns.add(overrun, now);
+    this.#hasOverruns = true;
+  }
+
+  #runInterruptibly<T>(attempt: Attempt, act: () => T): T {
+    const { agent, ms, call, isWaiting, maySkip } = attempt;
+    const runtime = this.#runtime;
+    const now = runtime.now();
+    const known = this.#overruns.find(agent, ms, call, now);
+    const requestId = known && now - known.at < overrunMs.refused && known.overrun.requestId;
+    if (maySkip && requestId && requestId === call.requestId?.()) {
+      throw new Interruption(describeOverrun(agent, call, ms), { hasRun: false });
+    }
+    const isSuspected = known !== undefined || this.#isInSeries(attempt, now);
+    if (maySkip && isWaiting && !isSuspected && this.#deferred.find(agent, ms, call, now)) {
+      throw deferral(attempt, silentPeer, false);
+    }
+    const givenMs = isSuspected || isWaiting ? Math.min(ms, briefMs * this.#slowdown) : ms;
+    const usedBeforeMs = runtime.processorMs();
+    const outcome = runtime.runFor(givenMs, act);
+    if (outcome !== undefined) return outcome.value;
+    const usedMs = runtime.processorMs() - usedBeforeMs;
+    this.#slowdown = Math.max(1, Math.min(Math.round(givenMs / usedMs), slowdownMax));
+    const overrun = overrunOf(agent, ms, call);
+    // A call that waits for ever uses no processor either, so each call is excused only once.
+    const wasSuspended = usedMs < givenMs / 4;
+    if (wasSuspended && !this.#suspended.find(agent, ms, call, now)) {
+      this.#suspended.add(overrun, runtime.now());
+      if (call.isPure) return this.#runInterruptibly(attempt, act);
+      throw deferral(attempt, "its time ended while the process was suspended", true);
+    }
+    if (isWaiting && !isSuspected) {
+      this.#deferred.add(overrun, runtime.now());
+      throw deferral(attempt, silentPeer, true);
+    }
+    // A call that has never had its whole limit proves nothing.
+    if (known !== undefined || !isSuspected) this.report(overrun);
+    const earlier = isSuspected ? `. Such a call has lately taken over ${ms} ms` : "";
+    const text = describeOverrun(agent, call, givenMs) + earlier;
+    // A handler is logged as the fault of its agent.
+    if (call.isPure && !isSuspected) runtime.logError(text);
+    throw new Interruption(text);
+  }
+
+  #isInSeries({ agent, ms, call }: Attempt, now: number): boolean {
+    const recent = this.#overruns.alike(agent, ms, call, now)
+      .filter(({ at }) => now - at < series.ms + series.count * ms);
+    return recent.length >= series.count;
+  }
+
+  /** Whether the box that ran the agent before may still be blocked by one of its calls. */
+  #awaitsReport({ boxes, ms, silences }: Limited, { instance }: LimitedCall): boolean {
+    if (instance === undefined) return false;
+    let silent = silences.get(instance);
+    if (silent?.length === 0) return false;
+    const now = this.#runtime.now();
+    silent ??= [...this.#heardAt].filter(([box, at]) =>
+      boxes.has(box) && now - at >= silenceMs.least
+    );
+    silent = silent.filter(([box, at]) =>
+      this.#heardAt.get(box) === at && now - at < ms + silenceMs.grace
+    );
+    silences.set(instance, silent);
+    return silent.length > 0;
+  }
+}
+
+/** A call that is about to be made. `isWaiting`: a peer's report is awaited. */
+interface Attempt {
+  readonly agent: string;
+  readonly ms: number;
+  readonly call: LimitedCall;
+  readonly isWaiting: boolean;
+  readonly maySkip: boolean;
+}
+
+const silentPeer = `it took over ${briefMs} ms, and may be why another box is silent`;
+
+function deferral({ agent, call }: Attempt, why: string, hasRun: boolean): Interruption {
+  const text = `Deferred ${describeCall(agent, call)}: ${why}`;
+  return new Interruption(text, { isFinal: false, hasRun });
+}
+
+function reportOf(overrun: Overrun): Envelope {
+  return { from: reportName, to: reportName, message: { type: reportName, overrun } };
+}

@@ -1,0 +1,250 @@
+// The clients of a box: programs that are not agents of the grid but exchange mail with this box's agents under names of
+// their own. They run inside this program or connect over a link.
+
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { isRepair } from "../../core/contract/is_workflow.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { isConfigAgent } from "../../core/grid/change.ts";
+import { copyJson, isWithinDepth, messageDepthMax } from "../../core/data/data.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
+import { subscribeType, takesSubscribers } from "../../core/messages/events.ts";
+import {
+  type FailureCode,
+  failureOf,
+  failureSender,
+  failureType,
+} from "../../core/messages/failure.ts";
+import { type Grid, isOn } from "../../core/grid/grid.ts";
+import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { isInspection, needsControl } from "../../core/messages/inspection.ts";
+import { exporterOf, groupOf, proxyOn, roleOf } from "../../core/grid/parts.ts";
+import { requestTagOf } from "../../core/contract/tags.ts";
+import {
+  formatIdentity,
+  type Proof,
+  validateOperator,
+  validateRight,
+} from "../../transport/identity.ts";
+import type { Guest } from "../box_options.ts";
+
+/** Receives the mail for a client. */
+export type Receive = (from: AgentId, message: AnyMessage) => void;
+
+export interface ClientTableOptions {
+  readonly box: BoxId;
+  readonly grid: Grid;
+  readonly definitions: ReadonlyMap<
+    string,
+    Partial<Pick<AgentDefinition, "fromClients" | "protocol" | "requests">>
+  >;
+  /** Says which mail was dropped, and why. */
+  readonly dropped: (text: string) => void;
+  /** Whether the grid is changing. A client may then hear of an agent a moment before this box has it, and asks again. */
+  readonly isUnsettled?: () => boolean;
+  /** Mail for an agent of this box. */
+  readonly deliver: (envelope: Envelope) => void;
+}
+
+/** What decides whether an agent takes a client's mail. */
+interface Receiver {
+  readonly type: string;
+  readonly isPart: boolean;
+}
+
+/** What a client has proved, and what it has said in its hello. */
+type Caller = Proof & { readonly hello?: unknown };
+
+/** How many departed clients are remembered. */
+const leftMax = 10_000;
+
+/** How much of the name that an operator claims is logged. */
+const claimLengthMax = 100;
+
+export class ClientTable {
+  #options: ClientTableOptions;
+  readonly #receivers = new Map<AgentId, Receive>();
+  readonly #proofs = new Map<AgentId, Caller>();
+  /** Those that run inside this program. */
+  readonly inProcess = new Set<AgentId>();
+  /** Clients that left most recently, oldest first. */
+  readonly #left = new Set<string>();
+  /** The agents of this box that clients have written to, by name. */
+  readonly #agents = new Map<AgentId, Receiver>();
+
+  constructor(options: ClientTableOptions) {
+    this.#options = options;
+  }
+
+  /** Goes by another grid from now on. Returns the clients that must leave, since agents have got their names. */
+  follow(grid: Grid): AgentId[] {
+    this.#options = { ...this.#options, grid };
+    this.#agents.clear();
+    const displaced = [...this.#receivers.keys()].filter((id) => this.#isAgents(id));
+    for (const id of displaced) this.leave(id);
+    return displaced;
+  }
+
+  has(id: AgentId): boolean {
+    return this.#receivers.has(id);
+  }
+
+  /**
+   * Adds a client. Returns the reason if its name is taken.
+   *
+   * @param proof Decides its rights. Default: it has all.
+   */
+  enter(id: AgentId, receive: Receive, proof: Caller = {}): string | undefined {
+    if (this.#isAgents(id) || this.#receivers.has(id)) {
+      return `its name ${JSON.stringify(id)} is taken`;
+    }
+    this.#receivers.set(id, receive);
+    this.#proofs.set(id, proof);
+    return undefined;
+  }
+
+  /** Whether an agent speaks under this name. An agent on several boxes has the name itself on each box. */
+  #isAgents(id: AgentId): boolean {
+    const { grid: { agents }, box } = this.#options;
+    return agents.has(id) || agents.has(proxyOn(box, id)) || this.#isPart(id);
+  }
+
+  /**
+   * Whether this is the name of a part of an agent on several boxes. The parts believe each other, and let clients change
+   * the agent's state past its own checks.
+   */
+  #isPart(id: AgentId): boolean {
+    const { grid: { agents }, box } = this.#options;
+    const words = id.split("/");
+    const above = words.slice(1).map((_, index) => words.slice(0, index + 1).join("/") as AgentId);
+    // While it leaves a single box, it has parts before it has proxies.
+    return above.some((name) =>
+      agents.has(proxyOn(box, name)) || agents.get(exporterOf(name))?.handover !== undefined
+    );
+  }
+
+  /** Whether a client of this name is here, or left recently. */
+  hasBeen(id: string): boolean {
+    return this.#receivers.has(id as AgentId) || this.#left.has(id);
+  }
+
+  leave(id: AgentId): void {
+    this.#receivers.delete(id);
+    this.#proofs.delete(id);
+    this.inProcess.delete(id);
+    this.#left.add(id);
+    if (this.#left.size <= leftMax) return;
+    for (const oldest of this.#left) return void this.#left.delete(oldest);
+  }
+
+  /** Delivers a client's mail to an agent of this box, or tells the client why that agent does not take it. */
+  hear(envelope: Envelope): void {
+    const { from, to, message } = envelope;
+    const receiver = this.#receiverNamed(to);
+    if (receiver === undefined || isConfigAgent(to)) {
+      // A failure would keep the client from trying its other boxes. The hello has told it: see followers.ts.
+      if (receiver === undefined && this.#options.isUnsettled?.()) return;
+      return this.#options.dropped(`dropped mail of client ${from} for ${to}, which is not here`);
+    }
+    if (!isWithinDepth(message, messageDepthMax)) {
+      return this.#refuse(envelope, `it is nested deeper than ${messageDepthMax}`, "invalid");
+    }
+    const why = isInspection(message.type)
+      ? this.#validateInspector(envelope, receiver)
+      : this.#validateSender(envelope, receiver);
+    if (why !== undefined) return this.#refuse(envelope, why, "forbidden");
+    if (message.type !== "ovid.work") return this.#options.deliver(envelope);
+    const { identity } = this.#proofOf(from);
+    const claim = (typeof message.by === "string" ? message.by : from).slice(0, claimLengthMax);
+    const by = identity === undefined ? `${claim} (claimed)` : formatIdentity(identity);
+    this.#options.deliver({ ...envelope, message: { ...message, by } });
+  }
+
+  #refuse({ from, to, message }: Envelope, why: string, code: FailureCode): void {
+    this.#options.dropped(`refused ${message.type} for ${to}: ${why}`);
+    const failure = { ...failureOf(requestTagOf(message)?.[0] ?? message.id, why), code };
+    this.tell({ from: to, to: from, message: failure });
+  }
+
+  /** Why a client may not ask this question of core/messages/inspection.ts; undefined if it may. */
+  #validateInspector(
+    { from, message: { type } }: Envelope,
+    receiver: Receiver,
+  ): string | undefined {
+    const proof = this.#proofOf(from);
+    if (needsControl(type) || receiver.isPart) {
+      const problem = validateOperator(proof);
+      return problem && `the client needs the right to control, but ${problem}`;
+    }
+    const isOpen = takesSubscribers(this.#options.definitions.get(receiver.type) ?? {});
+    return isOpen ? validateRight(proof, "write") : "the agent takes nothing from clients";
+  }
+
+  #proofOf(client: AgentId): Caller {
+    return this.#proofs.get(client) ?? { trusted: false };
+  }
+
+  /** Why a client may not send any other message; undefined if it may. */
+  #validateSender({ from, message: { type } }: Envelope, receiver: Receiver): string | undefined {
+    if (receiver.isPart && validateOperator(this.#proofOf(from)) !== undefined) {
+      return "the client needs the right to control, or the secret of the grid";
+    }
+    const definition = this.#options.definitions.get(receiver.type);
+    const fromClients = definition?.fromClients;
+    if (fromClients === undefined || fromClients.includes(type)) return undefined;
+    if (type === subscribeType && takesSubscribers({ fromClients })) return undefined;
+    const caller = this.#proofOf(from);
+    // Without a secret every client has an operator's rights, so an operator's command also says that it is one.
+    if (isRepair(definition, type) && fieldsOf(caller.hello).repairs === true) {
+      const problem = validateOperator(caller);
+      return problem && `the client must be an operator, but ${problem}`;
+    }
+    return `it takes ${type} only from agents, since fromClients does not name it`;
+  }
+
+  /** The agent that has this name on this box. */
+  #receiverNamed(name: AgentId): Receiver | undefined {
+    const known = this.#agents.get(name);
+    if (known !== undefined) return known;
+    const { grid: { agents }, box } = this.#options;
+    const entry = agents.get(name) ?? agents.get(proxyOn(box, name));
+    if (entry?.box !== box) return undefined;
+    // During a change, a group may run while its agent has no proxies.
+    const isPart = this.#isPart(name) ||
+      agents.values().some(({ id, type }) =>
+        roleOf(type) === "replica" && groupOf(id) === groupOf(name)
+      );
+    const receiver = { type: entry.type, isPart };
+    this.#agents.set(name, receiver);
+    return receiver;
+  }
+
+  /** Mail for a client, if it is still here. */
+  tell({ from, to, message }: Envelope): void {
+    this.#receivers.get(to)?.(message.type === failureType ? failureSender(from) : from, message);
+  }
+
+  /**
+   * Adds a client that runs inside this program.
+   *
+   * @throws {RangeError} if an agent of the grid or another client has that id.
+   * @throws {SyntaxError} if the id is not valid.
+   */
+  add(id: AgentId, receive: Receive): Guest {
+    const { box, deliver } = this.#options;
+    if (this.enter(agentId(id), receive) !== undefined) {
+      throw new RangeError(`Cannot be a client as ${id}, expected an id that is not in the grid`);
+    }
+    this.inProcess.add(id);
+    return {
+      id,
+      send: (to, message) => {
+        if (!isOn(box, to, this.#options.grid)) {
+          throw new RangeError(`Cannot send to ${to}, expected an agent of box ${box}`);
+        }
+        deliver({ from: id, to, message: copyJson(message) });
+      },
+      leave: () => this.leave(id),
+    };
+  }
+}

@@ -1,0 +1,201 @@
+// The programs that have linked to a box: whether each is let in, and who gets its mail. Most talk to its agents.
+// Others ask the box itself for its status, a trace, a backup or a compaction, or apply a change of its grid.
+
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { configAgentOn, gridTextLengthMax } from "../../core/grid/change.ts";
+import type { Json } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
+import type { Host } from "../../core/host/host.ts";
+import { type AgentId, agentId } from "../../core/id.ts";
+import type { Clock } from "../../transport/clock.ts";
+import { validateBox, validateOperator } from "../../transport/identity.ts";
+import type { Mesh } from "../../transport/mesh.ts";
+import type { ClientCaller } from "../../transport/mesh_options.ts";
+import { Backups } from "../operator/backup/backups.ts";
+import { WholeCopies } from "../operator/backup/legacy/whole_copies.ts";
+import { LastPoint } from "../operator/backup/last_point.ts";
+import type { BoxOptions } from "../box_options.ts";
+import { Compactions } from "../operator/compaction/compactions.ts";
+import type { Driver } from "../driver.ts";
+import { Follower, welcomeFollower } from "./followers.ts";
+import { withAgents } from "../operator/grid_status.ts";
+import type { ClientTable } from "./client_table.ts";
+import { wholeGridOf } from "../regrid.ts";
+import type { BoxStatus } from "../operator/status.ts";
+import { Tracing } from "../telemetry/tracing.ts";
+
+/** How long a status waits for the round trips to other boxes. */
+const roundTripMsMax = 200;
+
+/** What a program that applies a change may send to a config agent. */
+const forConfigAgents: readonly string[] = ["ovid.inquire", "ovid.standBy", "ovid.propose"];
+
+/** The parts of a box that serve its clients. */
+export interface ClientsParts {
+  /** With the grid that the box runs at the time of the call. */
+  readonly options: () => BoxOptions;
+  readonly host: Host;
+  readonly driver: () => Driver;
+  readonly mesh: Mesh;
+  readonly clientTable: ClientTable;
+  readonly clock: Clock;
+  readonly status: () => BoxStatus;
+  /** The name of the restore that the box's data come from, if any. */
+  readonly restored: () => string | undefined;
+  readonly deliver: (envelope: Envelope) => void;
+}
+
+/** The clients of one box. */
+export class Clients {
+  readonly lastPoint: LastPoint;
+  readonly #parts: ClientsParts;
+  readonly #tracing: Tracing;
+  readonly #backups: Backups;
+  readonly #wholeCopies: WholeCopies;
+  readonly #compactions: Compactions;
+  readonly #followers = new Map<AgentId, Follower>();
+  /** Those that may apply changes. */
+  readonly #appliers = new Set<AgentId>();
+  /** Starting boxes that ask for the running version, and have proved who they are. */
+  readonly #boxes = new Set<AgentId>();
+
+  constructor(parts: ClientsParts) {
+    const { options, host, mesh, clock } = parts;
+    const { telemetry, journal, grid, stageDriver } = options();
+    const send = (to: AgentId, message: AnyMessage) => this.#tell(to, message);
+    this.#parts = parts;
+    this.lastPoint = new LastPoint(journal?.folder, clock);
+    this.#tracing = new Tracing({
+      queued: (tracer) => mesh.queuedForClient(tracer),
+      send,
+      date: () => clock.wallNow(),
+      host,
+      always: telemetry && ((envelope) => telemetry.mail(envelope)),
+      grid,
+      watch: (saw) => host.observer = saw,
+    });
+    this.#compactions = new Compactions(parts, send);
+    this.#backups = new Backups({ ...parts, lastPoint: this.lastPoint }, send);
+    this.#wholeCopies = new WholeCopies(journal, send, { stageDriver, clock });
+  }
+
+  /** Lets a client in, and answers it if its hello asks for the status. Returns the reason if it must be refused. */
+  admit(to: AgentId, caller: ClientCaller): string | undefined {
+    const { options, host, mesh, clientTable, clock, status } = this.#parts;
+    const tell = (message: AnyMessage) => this.#tell(to, message);
+    const follower = new Follower(caller.hello, { options, host, now: () => clock.now(), tell });
+    const taken = clientTable.enter(to, (from, message) => {
+      follower.guide();
+      mesh.sendToClient(to, { from, to, message });
+    }, caller);
+    if (taken !== undefined) return taken;
+    const problem = this.#admitApplier(to, caller) ?? this.#tracing.admit(to, caller) ??
+      this.#backups.admit(to, caller) ?? this.#wholeCopies.admit(to, caller) ??
+      this.#compactions.admit(to, caller);
+    if (problem !== undefined) {
+      this.leave(to);
+      return problem;
+    }
+    this.#followers.set(to, follower);
+    const { starts, status: wantsStatus, agents } = fieldsOf(caller.hello);
+    if (typeof starts === "string" && validateBox(caller, starts) === undefined) {
+      this.#boxes.add(to);
+    }
+    if (wantsStatus !== true) return undefined;
+    void mesh.measure(roundTripMsMax).then(() =>
+      tell(agents === true ? withAgents(status(), options()) : status())
+    );
+  }
+
+  #admitApplier(id: AgentId, caller: ClientCaller): string | undefined {
+    if (fieldsOf(caller.hello).steward !== true) return undefined;
+    const problem = validateOperator(caller);
+    if (problem !== undefined) return problem;
+    if (this.#parts.options().stageDriver === undefined) {
+      return "this box was not started from a grid file, so its grid cannot be changed";
+    }
+    this.#appliers.add(id);
+    return undefined;
+  }
+
+  /** What the hello to a client that is let in says besides. */
+  welcome(hello: Json | undefined): { readonly [key: string]: Json } {
+    const options = this.#parts.options();
+    const { steward: configAgent, describes, backsUp, backup, compact, starts, client } = fieldsOf(
+      hello,
+    );
+    const { box, grid: { boxes }, stageDriver, addressOf = (id) => id } = options;
+    const isMember = stageDriver?.standsBy === false;
+    return {
+      ...welcomeFollower(hello, options, this.#parts.restored()),
+      ...configAgent === true && { steward: configAgent, at: addressOf(box) },
+      ...configAgent === true && describes === true && isMember &&
+        stageDriver.running.version.text.length <= gridTextLengthMax && {
+        running: stageDriver.running.version,
+        addresses: Object.fromEntries(boxes.map((each) => [each, addressOf(each)])),
+      },
+      ...compact === true && { compacts: boxes },
+      ...backsUp === true && { backsUp },
+      ...backup === true && isMember &&
+        { boxes, changes: stageDriver.progress?.change.number ?? 0 },
+      ...typeof starts === "string" && isMember && {
+        expects: boxes.some((box) => box === starts),
+        ...this.#boxes.has(client as AgentId) && stageDriver.answer(starts, hello),
+      },
+    };
+  }
+
+  hear(client: AgentId, envelope: Envelope): void {
+    if (this.#backups.hear(client, envelope.message)) return;
+    if (this.#wholeCopies.hear(client) || this.#compactions.hear(client, envelope.message)) return;
+    const { options, clientTable, deliver } = this.#parts;
+    if (!this.#appliers.has(client)) return clientTable.hear(envelope);
+    const { box, stageDriver } = options();
+    const { to, message } = envelope;
+    if (to === agentId(box)) stageDriver?.hear(message, (answer) => this.#tell(client, answer));
+    else if (to === configAgentOn(box) && forConfigAgents.includes(message.type)) deliver(envelope);
+    else clientTable.hear(envelope);
+  }
+
+  leave(client: AgentId): void {
+    this.#parts.clientTable.leave(client);
+    this.#followers.delete(client);
+    this.#appliers.delete(client);
+    this.#boxes.delete(client);
+    this.#tracing.remove(client);
+    this.#backups.remove(client);
+    this.#wholeCopies.remove(client);
+    this.#compactions.remove(client);
+  }
+
+  /** The box runs another grid now. */
+  follow(): void {
+    const { options, clientTable, mesh, restored } = this.#parts;
+    for (const client of clientTable.follow(wholeGridOf(options()))) {
+      mesh.dropClient(client, "an agent has got its name");
+    }
+    this.#tracing.follow(options().grid);
+    for (const follower of this.#followers.values()) follower.follow(restored());
+  }
+
+  tick(): void {
+    for (const follower of this.#followers.values()) {
+      if (follower.isOutdated) follower.follow(this.#parts.restored());
+    }
+    this.#tracing.tick();
+    void this.lastPoint.tick();
+  }
+
+  close(): void {
+    this.#backups.close();
+    this.#wholeCopies.close();
+    this.#compactions.close();
+  }
+
+  /** Sends a message of the box itself to a client. */
+  #tell(to: AgentId, message: AnyMessage): void {
+    const { mesh, options } = this.#parts;
+    mesh.sendToClient(to, { from: agentId(options().box), to, message });
+  }
+}

@@ -1,0 +1,86 @@
+// What a box knows of where its data come from, and which other boxes have data that do not go with them. It joins
+// origin.ts, founders.ts and heard.ts of ../journal/, which each keep one file of the data folder.
+
+import type { Json } from "../../core/data/data.ts";
+import { agentsOf } from "../../core/grid/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { asInCode } from "../../core/text/option_name.ts";
+import type { BoxOptions } from "../box_options.ts";
+import { describeRival, Founders } from "../journal/founders.ts";
+import { HeardReplicas } from "../journal/heard.ts";
+import { describeOrigin, Origin } from "../journal/origin.ts";
+import { OutdatedPeers } from "./outdated_peers.ts";
+
+const replicasOf = ({ grid, box, definitions }: BoxOptions) =>
+  agentsOf(grid, box).filter(({ type }) => definitions.get(type)?.replica);
+
+/** See the top of this file. */
+export class Lineage {
+  heard: HeardReplicas;
+  readonly origin: Origin;
+  founders: Founders;
+  readonly outdated: OutdatedPeers;
+  readonly #box: BoxId;
+  /** What the user calls the option `isNew`. */
+  readonly #isNewName: string;
+  readonly #stageDriver: BoxOptions["stageDriver"];
+  readonly #objections = new Map<BoxId, string>();
+
+  /** @param stored The agents that have data on the disk. */
+  constructor(options: BoxOptions, stored: Iterable<AgentId>) {
+    const { box, grid, definitions, journal, stageDriver, nameOption = asInCode } = options;
+    const folder = journal?.folder;
+    // A box from before a restore must not tell the others of its changes either.
+    const isChanged = stageDriver?.progress !== undefined && !stageDriver.standsBy;
+    const hasReplicatedData = isChanged || [...stored].some((id) => {
+      const definition = definitions.get(grid.agents.get(id)?.type ?? "");
+      return definition?.replica !== undefined || definition?.type === "vr_client";
+    });
+    this.#box = box;
+    this.#stageDriver = stageDriver;
+    this.#isNewName = nameOption("isNew");
+    this.heard = new HeardReplicas(grid, box, folder);
+    this.outdated = new OutdatedPeers(options);
+    this.origin = new Origin(folder, hasReplicatedData);
+    this.founders = new Founders(folder, replicasOf(options));
+  }
+
+  /** Goes by another grid from now on, and by what the files say now. */
+  follow(options: BoxOptions): void {
+    const { box, grid, journal } = options;
+    this.outdated.follow(options);
+    this.heard = new HeardReplicas(grid, box, journal?.folder);
+    this.founders = new Founders(journal?.folder, replicasOf(options));
+  }
+
+  /** What the box tells another when they link. */
+  get hello(): { readonly [key: string]: Json } {
+    return { ...this.origin.hello, ...this.founders.hello };
+  }
+
+  /** The boxes whose data do not go with those of this one, each with the reason. No mail passes. */
+  get objections(): ReadonlyMap<BoxId, string> {
+    return this.#objections;
+  }
+
+  /**
+   * Compares the hello of a box that has linked with the data of this one. Returns the objection, if there is one.
+   *
+   * @throws {Error} if what it has learned cannot be written.
+   */
+  meetPeer(peer: BoxId, hello: Json | undefined): string | undefined {
+    this.outdated.meet(peer, hello);
+    const objection = this.#objectionTo(peer, hello);
+    this.#objections.delete(peer);
+    if (objection !== undefined) this.#objections.set(peer, objection);
+    return objection;
+  }
+
+  #objectionTo(peer: BoxId, hello: Json | undefined): string | undefined {
+    const foreign = this.#stageDriver?.meet(peer, hello);
+    if (foreign !== undefined) return foreign;
+    if (!this.origin.meet(hello)) return describeOrigin(peer, this.#isNewName);
+    const rival = this.founders.meet(hello);
+    return rival && describeRival(this.#box, peer, rival, this.#isNewName);
+  }
+}

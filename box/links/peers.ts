@@ -1,0 +1,163 @@
+// The other boxes as one box sees them: its links to them, and which of them it considers alive.
+
+import type { BoxId } from "../../core/id.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
+import { type Answer, Membership } from "../../core/messages/membership.ts";
+import { deriveSeed, seededRandom } from "../../core/random.ts";
+import { Mesh } from "../../transport/mesh.ts";
+import { type Dialect, wireVersion } from "../../transport/wire.ts";
+import type { BoxLog, BoxOptions } from "../box_options.ts";
+import type { Clients } from "./clients.ts";
+import type { Garbage } from "../garbage.ts";
+import type { Lineage } from "./lineage.ts";
+import type { LinksAwaited } from "./links_awaited.ts";
+import { linksOf, type Network } from "./network.ts";
+import { wholeGridOf } from "../regrid.ts";
+import type { TimeOfDay } from "../time_of_day.ts";
+
+/** The parts of a box that learn what happens on its links. */
+export interface PeersOptions {
+  readonly options: () => BoxOptions;
+  readonly seed: bigint;
+  readonly log: BoxLog;
+  readonly garbage: Garbage;
+  readonly lineage: Lineage;
+  readonly links: LinksAwaited;
+  readonly time: TimeOfDay;
+  readonly clients: () => Clients;
+  readonly mail: (peer: BoxId, envelope: Envelope) => void;
+  /** Logs that something was dropped, which may happen often. */
+  readonly dropped: (text: string) => void;
+  /** Ends the box. */
+  readonly failed: (error: unknown) => void;
+}
+
+export class Peers {
+  readonly mesh: Mesh;
+  readonly #parts: PeersOptions;
+  readonly #membership: Membership;
+
+  constructor(network: Network, parts: PeersOptions) {
+    const { box, dialect = "grid" } = parts.options();
+    this.#parts = parts;
+    this.#membership = new Membership({ self: box, numeric: dialect === "numeric" });
+    this.mesh = this.#createMesh(network, dialect);
+  }
+
+  #createMesh({ transport, backlog, clock }: Network, dialect: Dialect): Mesh {
+    const { box, version, stageDriver, listener, limiter } = this.#parts.options();
+    return new Mesh({
+      self: box,
+      boxes: wholeGridOf(this.#parts.options()).boxes,
+      dialect,
+      clock,
+      ...linksOf(this.#parts.options(), transport),
+      listener: listener && this.#parts.garbage.counted(listener),
+      random: seededRandom(deriveSeed(this.#parts.seed, "mesh")),
+      hello: {
+        ovid: wireVersion,
+        ...version && { version },
+        spans: true, // It takes mail that names its span.
+        flowControl: true,
+        ...this.#parts.lineage.origin.hello,
+      },
+      greeting: () => ({ ...this.#parts.lineage.hello, ...stageDriver?.greeting }),
+      welcome: (hello) => ({
+        ...this.#parts.lineage.origin.hello,
+        ...this.#parts.clients().welcome(hello),
+      }),
+      limits: { backlog },
+      hasLeft: (peer) => !this.#parts.options().grid.boxes.includes(peer),
+      events: {
+        up: (peer) => this.#onUp(peer),
+        heard: (peer) => this.#membership.heard(peer, this.#parts.time.machineNow),
+        down: (peer, reason) => this.#onDown(peer, reason),
+        time: (peer, wallNow) => this.#parts.time.heard(peer, wallNow),
+        mail: (peer, envelope) => {
+          if (!limiter?.receive(peer, envelope)) this.#parts.mail(peer, envelope);
+        },
+        broadcast: (peer, text) => this.#onBroadcast(peer, text),
+        clientCame: (client, caller) => this.#parts.clients().admit(client, caller),
+        clientMail: (client, envelope) => this.#parts.clients().hear(client, envelope),
+        clientLeft: (client) => this.#parts.clients().leave(client),
+        note: (event, detail) => {
+          // A box that has not started yet is not worth a log line, nor one that does not know of this one yet.
+          const isUsual = event === "dial.failed" ||
+            (event === "link.closed" && stageDriver?.standsBy);
+          const level = isUsual ? "debug" : "info";
+          this.#parts.log[level](`${event} ${JSON.stringify(detail)}`);
+        },
+      },
+    });
+  }
+
+  /** Carries out a master's command, and returns the reply. */
+  command(line: string): Answer {
+    this.#parts.garbage.wasActive = true;
+    this.#noteBeats();
+    const answer = this.#membership.command(line, this.#parts.time.machineNow);
+    if (answer.broadcast !== undefined) {
+      this.mesh.broadcastTo(answer.broadcast.to, answer.broadcast.text);
+    }
+    return answer;
+  }
+
+  /** The boxes that this box considers alive. */
+  get alive(): BoxId[] {
+    this.#noteBeats();
+    return this.#membership.alive(this.#parts.time.machineNow);
+  }
+
+  /** Pings quiet peers, and drops silent ones. Returns the machine's time for the next call. */
+  tick(): number {
+    this.#noteBeats();
+    const { ping, drop, nextAt } = this.#membership.tick(
+      this.#parts.time.machineNow,
+      !this.#parts.garbage.wasActive,
+    );
+    for (const peer of drop) this.mesh.drop(peer, "it has been silent for too long");
+    if (ping.length > 0) this.mesh.ping(ping);
+    return nextAt;
+  }
+
+  #onBroadcast(peer: BoxId, text: string): void {
+    this.#parts.garbage.wasActive = true;
+    if (this.#membership.received(text)) return;
+    this.#parts.dropped(`dropped a broadcast of ${peer}: the log is full`);
+  }
+
+  #onUp(peer: BoxId): void {
+    this.#parts.garbage.wasActive = true;
+    this.#membership.up(peer, this.#parts.time.machineNow);
+    this.#parts.log.info(`linked to ${peer}`);
+    try {
+      const { hello } = this.mesh.links().find((link) => link.peer === peer) ?? {};
+      const objection = this.#parts.lineage.meetPeer(peer, hello);
+      if (objection !== undefined) this.#parts.log.error(objection);
+      else this.#parts.options().stageDriver?.linked(peer, hello);
+    } catch (error) {
+      return this.#parts.failed(error);
+    }
+    this.#parts.options().limiter?.up(peer, (envelope) => this.mesh.send(peer, envelope));
+    this.#parts.links.up(peer);
+  }
+
+  #onDown(peer: BoxId, reason: string): void {
+    this.#membership.down(peer);
+    this.#parts.options().limiter?.down(peer);
+    this.#parts.links.down(peer);
+    this.#parts.time.down(peer);
+    this.#parts.lineage.outdated.forget(peer);
+    this.#parts.options().stageDriver?.lost(peer);
+    this.#parts.log.info(`lost the link to ${peer}: ${reason}`);
+  }
+
+  // Beats arrive many at a time, so they are looked at together.
+  #noteBeats(): void {
+    if (this.#parts.options().links?.beat === undefined) return;
+    const at = this.#parts.time.machineNow;
+    for (const [peer, silentMs] of this.mesh.silences()) {
+      this.#membership.heard(peer, at - silentMs);
+    }
+  }
+}

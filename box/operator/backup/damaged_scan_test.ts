@@ -1,0 +1,73 @@
+import { assert, assertEquals, assertThrows } from "@std/assert";
+import { seededRandom } from "../../../core/random.ts";
+import {
+  type Change,
+  isUnavailable,
+  unavailableError,
+  unlessDamaged,
+} from "../../../core/store.ts";
+import { Workspace } from "../../../tests/e2e/support.ts";
+import { FileStore } from "../../store/folder.ts";
+import { isMarkedLost, parseLine } from "../../store/row_lines.ts";
+import { scanDamagedSlice } from "./damaged_scan.ts";
+import type { Cursor } from "./protocol.ts";
+import { scanSlice } from "./scan.ts";
+
+const pageBytes = 4096;
+
+function scanEntities(store: FileStore): Change[] {
+  let lines = "";
+  for (let cursor: Cursor = { table: "entity", from: "" }; cursor.table === "entity";) {
+    const slice = unlessDamaged(() => scanSlice(store, cursor)) ?? scanDamagedSlice(store, cursor);
+    [lines, cursor] = [lines + slice.lines, slice.next];
+  }
+  return lines.split("\n").slice(0, -1).map(parseLine);
+}
+
+Deno.test("after a zeroed page or a wrong bit in a key, a scan has each row right, or marks it as lost", () => {
+  using workspace = new Workspace();
+  const rows = new Map(Array.from({ length: 300 }, (_, at) => [`the key ${at}`, `value ${at}`]));
+  const store = new FileStore(workspace.path, "store-a.sqlite", true);
+  store.commit(Array.from(rows, (row) => ["entity", ...row]));
+  store.release();
+  const sound = Deno.readFileSync(store.path);
+  const places = Array.from(
+    new TextDecoder("latin1").decode(sound).matchAll(/the key/g),
+    ({ index }) => index,
+  );
+  const pages = new Set(places.map((at) => at - at % pageBytes));
+  const random = seededRandom(1n);
+  const below = (count: number) => Math.floor(random() * count);
+  const files = [
+    ...pages.values().map((at) => sound.slice().fill(0, at, at + pageBytes)),
+    ...Array.from({ length: 16 }, () => places[below(places.length)] + below(9)).map((at) =>
+      sound.with(at, sound[at] ^ 1 << below(8))
+    ),
+  ];
+  const losses = files.map((bytes) => {
+    Deno.writeFileSync(store.path, bytes);
+    const found = scanEntities(store);
+    store.release();
+    assertEquals(new Set(rows.keys()).difference(new Set(found.map(([, key]) => key))), new Set());
+    assert(found.every((row) => isMarkedLost(row) || row[2] === rows.get(row[1])));
+    return found.filter(isMarkedLost).length;
+  });
+  assert(losses.includes(0) && losses.includes(1));
+});
+
+Deno.test("a scan of an unavailable store fails, and marks no row as lost", () => {
+  using workspace = new Workspace();
+  using open = new DisposableStack();
+  const store = open.adopt(
+    new FileStore(workspace.path, "store-a.sqlite", true),
+    (store) => store.release(),
+  );
+  store.commit([["entity", "a", "1"]]);
+  const { reader } = store;
+  const read = reader.unchecked.bind(reader);
+  reader.unchecked = (sql, ...values) => {
+    if (sql.includes("value")) throw unavailableError(store.path, "out of memory");
+    return read(sql, ...values);
+  };
+  assert(isUnavailable(assertThrows(() => scanDamagedSlice(store, { table: "entity", from: "" }))));
+});

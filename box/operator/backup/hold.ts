@@ -1,0 +1,68 @@
+// Stops the writes of a box's journal while backups take their cuts. They share one hold: if each waited for its own, two
+// of them could hold different boxes, and wait for each other.
+
+import { basename, join } from "@std/path";
+import { ifThere } from "../../if_there.ts";
+import type { OpenedJournal, SyncedFile } from "../../journal/journal.ts";
+
+/** The journal's files while it is held, and a value from a moment whose records are all in them. */
+export interface Held<T> {
+  readonly files: readonly SyncedFile[];
+  readonly synced: T;
+}
+
+export class Hold<T> {
+  readonly #journal: Pick<Required<OpenedJournal>, "journal" | "freeze">;
+  readonly #sample: () => T;
+  #current: { held: Promise<Held<T>>; holders: Set<object>; end(): void } | undefined;
+
+  constructor(journal: Pick<Required<OpenedJournal>, "journal" | "freeze">, sample: () => T) {
+    this.#journal = journal;
+    this.#sample = sample;
+  }
+
+  /** Resolves once the writes have stopped. They go on when all holders have released it, which may be before that. */
+  acquire(holder: object): Promise<Held<T>> {
+    if (this.#current === undefined) {
+      const [held, ended] = [Promise.withResolvers<Held<T>>(), Promise.withResolvers<void>()];
+      const { journal, freeze } = this.#journal;
+      const synced = this.#sample();
+      journal.commit().then(() =>
+        freeze((files) => {
+          held.resolve({ files, synced });
+          return ended.promise;
+        })
+      ).catch(held.reject);
+      this.#current = { held: held.promise, holders: new Set(), end: ended.resolve };
+    }
+    this.#current.holders.add(holder);
+    return this.#current.held;
+  }
+
+  release(holder: object): void {
+    if (!this.#current?.holders.delete(holder) || this.#current.holders.size > 0) return;
+    this.#current.end();
+    this.#current = undefined;
+  }
+}
+
+/** A file as it was during a hold. It can be read also after the journal has removed it. */
+export interface OpenFile {
+  readonly name: string;
+  readonly bytes: number;
+  readonly file: Deno.FsFile;
+}
+
+export function openHeld({ path, bytes }: SyncedFile, open: DisposableStack): OpenFile {
+  const file = open.use(Deno.openSync(path));
+  // The journal cuts a file that it removes, unless somebody else has locked it.
+  file.lockSync(false);
+  return { name: basename(path), bytes, file };
+}
+
+/** A small file beside the journal, if the box has it. */
+export function fileIn(folder: string, name: string): SyncedFile[] {
+  const path = join(folder, name);
+  const found = ifThere(() => Deno.statSync(path));
+  return found === undefined ? [] : [{ path, bytes: found.size }];
+}

@@ -1,0 +1,82 @@
+// Reads the rows of a store in slices, between the steps of its box. It holds no transaction open, so a backup that pauses
+// makes no file grow.
+
+import { missedRow } from "../../../core/host/records/entity_row.ts";
+import { readMeta } from "../../../core/host/store/meta.ts";
+import {
+  keyAfter,
+  type Store,
+  type StoreReader,
+  tables,
+  unlessDamaged,
+  valueUnlessLost,
+} from "../../../core/store.ts";
+import { lineOf, lostValue } from "../../store/row_lines.ts";
+import { loadModules } from "../../store/sqlite.ts";
+import type { Cursor, InputOf } from "./protocol.ts";
+
+/** A slice ends after so many characters, or rows. That takes about 10 ms. */
+export const sliceMax = { length: 400_000, rows: 2048 };
+
+export interface Slice {
+  readonly lines: string;
+  /** Undefined after the last table. */
+  readonly next: Cursor | undefined;
+}
+
+/** Some keys of a table, ascending. Without `last`, no others follow them. */
+export interface Page {
+  readonly keys: readonly string[];
+  readonly last: string | undefined;
+}
+
+/** @throws {OvidError} `store.corrupt` */
+export function scanSlice(store: StoreReader, cursor: Cursor): Slice {
+  const keys = store.keys(cursor.table, cursor.from, sliceMax.rows);
+  return sliceOf(cursor, { keys, last: keys[sliceMax.rows - 1] }, (key) => {
+    const value = valueUnlessLost(store, cursor.table, key);
+    return value === null ? lostValue : value;
+  });
+}
+
+export function sliceOf(
+  { table }: Cursor,
+  { keys, last }: Page,
+  valueOf: (key: string) => string | undefined,
+): Slice {
+  let lines = "";
+  for (const key of keys) {
+    if (lines.length >= sliceMax.length) return { lines, next: { table, from: key } };
+    const value = valueOf(key);
+    if (value !== undefined) lines += lineOf([table, key, value]);
+  }
+  if (last !== undefined) return { lines, next: { table, from: keyAfter(last) } };
+  const later = tables[tables.indexOf(table) + 1];
+  return { lines, next: later && { table: later, from: "" } };
+}
+
+/** Calls `read`, and names the moment of the store that it has seen, if that is known. At one moment, replicas have equal entities. */
+export function withMoment<T>(
+  store: Store,
+  read: () => T,
+): [result: T, moment: string | undefined] {
+  const momentOf = () => {
+    const { position, versions: { oldest, newest }, group, bookmark } = readMeta(store, store.name);
+    const isComparable = group?.unsettled === 0 && bookmark === undefined;
+    return isComparable ? `${position} ${oldest} ${newest}` : undefined;
+  };
+  // A read that fails may end the transaction which the others share.
+  const [before, result, after] = [unlessDamaged(momentOf), read(), unlessDamaged(momentOf)];
+  return [result, before === after ? before : undefined];
+}
+
+/** The value of a row that another replica cannot read, if it is certainly the one that this other replica has had. */
+export function lendRow(
+  store: Store,
+  { table, key, checksum, moment }: InputOf<"row">,
+): string | undefined {
+  const [value, own] = withMoment(store, () => unlessDamaged(() => store.get(table, key)));
+  if (value === undefined || (table === "entity" && value === missedRow)) return undefined;
+  const isSameMoment = table === "entity" && own !== undefined && own === moment;
+  return isSameMoment || loadModules().checksumOf(key, value) === checksum ? value : undefined;
+}

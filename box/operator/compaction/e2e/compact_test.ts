@@ -1,0 +1,214 @@
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { join } from "@std/path";
+import { AgentClient } from "../../../../client/agent_client.ts";
+import { GobbyClient } from "../../../../client/gobby.ts";
+import { freePorts, ovid, Running, Workspace } from "../../../../tests/e2e/support.ts";
+import { pause } from "../../../../transport/pause.ts";
+import { eventually } from "../../../../tests/eventually.ts";
+
+const noteCode = (isKeyed: boolean) => `
+import { defineAgent } from "ovid";
+import { z } from "zod";
+const [key, note] = [z.string(), z.string()];
+export default defineAgent({
+  type: "note",
+  ${isKeyed ? 'keyedBy: "key", index: ({ note }) => ({ start: note.slice(0, 30) }),' : ""}
+  protocol: { set: z.object({ key, note }), erase: z.object({ key }), get: z.object({ key }), is: z.object({ note }) },
+  requests: { set: "is", erase: "is" },
+  queries: { get: "is" },
+  durable: z.object({ note: note.default("") }),
+  on: {
+    set(_, { note }, ctx) {
+      ctx.update({ note });
+      ctx.answer({ type: "is", note: "" });
+    },
+    erase(_, __, ctx) {
+      ${isKeyed ? "ctx.delete();" : 'ctx.update({ note: "" });'}
+      ctx.answer({ type: "is", note: "" });
+    },
+    get: ({ durable: { note } }, _, ctx) => ctx.answer({ type: "is", note }),
+  },
+});`;
+
+const flowCode = `
+import { defineWorkflow } from "ovid";
+import { z } from "zod";
+export default defineWorkflow({
+  type: "flow",
+  input: z.object({ note: z.string() }),
+  output: z.null(),
+  retentionMs: 1000,
+  *run(flow) {
+    yield* flow.sleep(1);
+    return null;
+  },
+});`;
+
+/** The matches of a pattern in all files below a folder. */
+function search(folder: string, pattern: RegExp): Set<string> {
+  return new Set([...Deno.readDirSync(folder)].flatMap(({ name, isDirectory }) => {
+    const path = join(folder, name);
+    return [
+      ...isDirectory ? search(path, pattern) : Deno.readTextFileSync(path).match(pattern) ?? [],
+    ];
+  }));
+}
+
+async function startGrid(
+  stack: AsyncDisposableStack,
+  size: number,
+  agentsOn: (boxes: string[]) => object,
+) {
+  const workspace = stack.use(new Workspace());
+  const boxes = freePorts(size).map((port) => `127.0.0.1:${port}`);
+  const files = {
+    "keyed.js": noteCode(true),
+    "whole.js": noteCode(false),
+    "flow.js": flowCode,
+    "grid.json": JSON.stringify({ agents: agentsOn(boxes) }),
+  };
+  for (const [name, text] of Object.entries(files)) {
+    Deno.writeTextFileSync(workspace.file(name), text);
+  }
+  const cwd = workspace.path;
+  const run = (command: string, ...more: string[]) =>
+    ovid([command, "grid.json", ...more], { cwd });
+  const running = new Map<string, Running>();
+  const start = async (some: string[], ...flags: string[]) => {
+    for (const box of some) {
+      running.set(
+        box,
+        stack.use(new Running(["box", "grid.json", box, "--supervised", ...flags], { cwd })),
+      );
+    }
+    const { code, stdout, stderr } = await run("status", "--wait", "60000");
+    assertEquals(code, 0, stdout + stderr);
+  };
+  await start(boxes, "--new");
+  const clients = new Map<string, AgentClient>();
+  return {
+    boxes,
+    cwd,
+    run,
+    start,
+    running,
+    kill: async (box: string) => await running.get(box)?.[Symbol.asyncDispose](),
+    client: (agent: string) =>
+      clients.getOrInsertComputed(
+        agent,
+        () => stack.use(new AgentClient({ agent, boxes: boxes.slice(0, 1), deadlineMs: 60_000 })),
+      ),
+    secrets: () => [...search(cwd, /SECRET-\w+-/g)].sort(),
+  };
+}
+
+Deno.test("ovid compact leaves no deleted text in any kind of agent, nor in a backup", async () => {
+  await using stack = new AsyncDisposableStack();
+  const agentsOn = (boxes: string[]) => ({
+    single: { type: "./keyed.js", box: boxes[0] },
+    singleWhole: { type: "./whole.js", box: boxes[0] },
+    vr: { type: "./keyed.js", boxes },
+    vrWhole: { type: "./whole.js", boxes },
+    paxos: { type: "./keyed.js", boxes, consensus: "paxos" },
+    paxosWhole: { type: "./whole.js", boxes, consensus: "paxos" },
+    shards: { type: "./keyed.js", boxes, shard: { by: "key", into: 2 } },
+  });
+  const agents = Object.keys(agentsOn([]));
+  const { boxes, run, client, secrets, kill, start } = await startGrid(stack, 3, (boxes) => (
+    { ...agentsOn(boxes), flow: { type: "./flow.js", boxes }, locks: { type: "gobby", boxes } }
+  ));
+  const gobby = stack.use(
+    new GobbyClient({
+      servers: Object.fromEntries(boxes.map((box, at) => [`locks/s${at + 1}`, box])),
+      deadlineMs: 60_000,
+    }),
+  );
+  await gobby.put("a", "SECRET-locks-");
+  for (const agent of agents) {
+    const note = `SECRET-${agent}-`;
+    for (const key of [note, "b"]) {
+      await client(agent).ask({ type: "set", key, note: note.repeat(500) });
+    }
+  }
+  await client("flow").ask({ type: "start", key: "a", input: { note: "SECRET-flow-" } });
+  assert(secrets().includes("SECRET-flow-"));
+  await eventually("the run is deleted", async () => await client("flow").count() === 0);
+  // This one puts the text into snapshots, checkpoints and stores.
+  assertEquals((await run("compact")).stderr.match(/Cannot.*/g), null);
+  assertEquals(secrets(), [...agents, "locks"].map((agent) => `SECRET-${agent}-`).sort());
+
+  await kill(boxes[2]);
+  await gobby.put("a", "kept");
+  for (const agent of agents) {
+    await client(agent).ask({ type: "erase", key: `SECRET-${agent}-` });
+    await client(agent).ask({ type: "set", key: "b", note: "kept" });
+  }
+  const partial = await run("compact");
+  assertEquals(partial.code, 1);
+  assertEquals(partial.stderr.match(/Cannot compact \S+/g), [`Cannot compact ${boxes[2]}:`]);
+  assertStringIncludes(partial.stdout, `${boxes[0]}: compacted, from `);
+
+  await start([boxes[2]]);
+  const watched = gobby.watch({ kind: "key", key: "w" }, {
+    from: (await gobby.put("w", "first")).revision,
+  })[Symbol.asyncIterator]();
+  await watched.next();
+  for (const { code, stdout, stderr } of await Promise.all([run("compact"), run("compact")])) {
+    assertEquals(code, 0, stderr);
+    assertStringIncludes(stdout, "flow keeps the input and results of each run");
+    assertMatch(stdout, /vrWhole remembers the last answers to its callers until \d{4}-/);
+  }
+  await gobby.put("w", "later");
+  assertStringIncludes(JSON.stringify(await watched.next()), "later");
+  await watched.return?.();
+  assertEquals((await run("backup", "copy")).code, 0);
+  assertEquals(secrets(), []);
+
+  for (const box of boxes) await kill(box);
+  await start(boxes);
+  assertEquals((await gobby.get("a"))?.value, "kept");
+  for (const agent of agents) {
+    assertEquals((await client(agent).ask({ type: "get", key: "b" })).note, "kept");
+  }
+});
+
+Deno.test("a box that is killed during a rewrite loses nothing, and compacts beside a backup", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { boxes, cwd, run, client, secrets, kill, start } = await startGrid(stack, 1, ([box]) => (
+    { notes: { type: "./keyed.js", box } }
+  ));
+  const notes = client("notes");
+  const count = 200;
+  await notes.ask({ type: "set", key: "k0", note: "SECRET-notes-" });
+  for (let at = 0; at < count; at++) {
+    await notes.ask({ type: "set", key: `k${at}`, note: "x".repeat(100_000) });
+  }
+  const folder = join(cwd, ".ovid/grid", boxes[0].replace(":", "_"), "journal");
+  const hasDraft = () => [...Deno.readDirSync(folder)].some(({ name }) => name.includes("-draft"));
+  const interrupted = run("compact");
+  await eventually("a rewrite begins", hasDraft);
+  await kill(boxes[0]);
+  assertEquals((await interrupted).code, 1);
+  await start(boxes);
+  assert(!hasDraft());
+  Deno.writeTextFileSync(join(folder, "store-notes-0.sqlite.damaged"), "SECRET-salvage-");
+  for (const { code, stderr } of await Promise.all([run("compact"), run("backup", "copy")])) {
+    assertEquals(code, 0, stderr);
+  }
+  assertEquals((await run("check", "--data", "copy")).code, 0);
+  assertEquals(await notes.count(), count);
+  assertEquals(secrets(), []);
+});
+
+Deno.test("ovid compact waits for a box that pauses for some seconds", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { boxes: [box], run, running } = await startGrid(stack, 1, ([box]) => (
+    { notes: { type: "./keyed.js", box } }
+  ));
+  running.get(box).kill("SIGSTOP");
+  const compacted = run("compact");
+  await pause(7000);
+  running.get(box).kill("SIGCONT");
+  const { code, stderr } = await compacted;
+  assertEquals(code, 0, stderr);
+});

@@ -1,0 +1,190 @@
+// What a box does in each phase of `ovid compact`.
+
+import { dirname, join } from "@std/path";
+import type { CompactionPass } from "../../../core/contract/compaction.ts";
+import { messageOf } from "../../../core/error.ts";
+import { entryOfData, groupOf, roleOf } from "../../../core/grid/parts.ts";
+import { agentsOf } from "../../../core/grid/grid.ts";
+import type { Host } from "../../../core/host/host.ts";
+import { keptBytesOf } from "../../../core/host/room.ts";
+import type { Clock } from "../../../transport/clock.ts";
+import type { BoxOptions } from "../../box_options.ts";
+import type { Driver } from "../../driver.ts";
+import { ignoreMissing } from "../../if_there.ts";
+import type { JournalStores } from "../../journal/contract.ts";
+import { freeBytesOf } from "../../journal/reserve.ts";
+import { storeOfFile } from "../../store/folder.ts";
+import type { PhaseReport } from "./protocol.ts";
+
+/** The parts of a box that a compaction needs. */
+export interface CompactedBox {
+  readonly options: () => BoxOptions;
+  readonly host: Host;
+  readonly driver: () => Driver;
+  readonly clock: Clock;
+}
+
+/** One phase for one client. */
+export interface Job extends CompactedBox {
+  readonly signal: AbortSignal;
+  /** What the box is doing, for the operator. */
+  progress: string;
+}
+
+const pollMs = 50;
+
+/** About what one slice of a rewrite adds to the new file and to its log. */
+const sliceBytesMax = 3_000_000;
+
+/** How long agents may wait without progress. A replica keeps its log for a silent reader for 10 s. */
+const stallMsMax = 15_000;
+
+async function rest({ clock, signal }: Job): Promise<void> {
+  await new Promise<void>((resolve) => clock.startTimer(pollMs, resolve));
+  signal.throwIfAborted();
+}
+
+/** Repeats passes over the agents until none waits, or they make no progress. */
+export async function runPasses(
+  job: Job,
+  phase: Omit<CompactionPass, "waits" | "keeps">,
+): Promise<PhaseReport> {
+  const { host, clock } = job;
+  for (let last = { waits: "", at: clock.now() };; await rest(job)) {
+    const waits: [text: string, progress: unknown][] = [];
+    const kept: PhaseReport["kept"] = [];
+    await job.driver().between((now) =>
+      host.compact(now, {
+        ...phase,
+        waits: (text, progress) => waits.push([text, progress]),
+        keeps: (text, until) => kept.push(until === undefined ? { text } : { text, until }),
+      })
+    );
+    if (String(waits) !== last.waits) last = { waits: String(waits), at: clock.now() };
+    const missed = waits.map(([text]) => text);
+    if (missed[0] === undefined || clock.now() >= last.at + stallMsMax) {
+      return { missed, kept, positions: [...phase.positions] };
+    }
+    job.progress = missed[0];
+  }
+}
+
+/** Replaces the journal by a snapshot, and then the file of each store. */
+export async function rewriteFiles(job: Job): Promise<PhaseReport> {
+  const { folder, journal } = job.options().journal ?? {};
+  const before = await bytesIn(folder);
+  await writeSnapshot(job);
+  const stores = journal?.stores;
+  const missed: string[] = [];
+  if (stores !== undefined && folder !== undefined) {
+    const failed = new Set<string>();
+    for (const name of stores.named) {
+      await rewriteStore(job, stores, folder, name).catch((error) => {
+        job.signal.throwIfAborted();
+        failed.add(name);
+        missed.push(`${name}: ${messageOf(error)}`);
+      });
+    }
+    for (const file of await namesIn(folder)) {
+      const store = /^(store-.*\.sqlite)\.damaged/.exec(file)?.[1];
+      if (store === undefined) continue;
+      // The file from before a salvage may have all that is left of a lost row.
+      if (failed.has(store)) missed.push(`it keeps ${file} until its store is sound`);
+      else await Deno.remove(join(folder, file)).catch(ignoreMissing);
+    }
+    // A snapshot deletes the stores that are out of use, unless a backup reads them.
+    const all = (await namesIn(folder)).flatMap((file) => storeOfFile(file) ?? []);
+    if (all.some((name) => !stores.named.has(name))) await writeSnapshot(job);
+  }
+  const { grid, box } = job.options();
+  const sandboxed = agentsOf(grid, box).filter(({ id }) => job.host.instanceOf(id) === undefined);
+  return {
+    missed: [...missed, ...await Array.fromAsync(untouchedData(job, folder))],
+    kept: sandboxed.map(({ id }) => ({
+      text: `${id} runs in a sandbox, and keeps any answers and pending work that it has`,
+    })),
+    bytes: { before, after: await bytesIn(folder) },
+  };
+}
+
+async function writeSnapshot(job: Job): Promise<void> {
+  job.progress = "writing a snapshot";
+  let isDone: boolean | undefined;
+  job.driver().compact((result) => isDone = result);
+  while (isDone === undefined) {
+    await rest(job);
+    for (const { refusal } of job.host.stored.keys()) if (refusal) throw new Error(refusal);
+  }
+  if (!isDone) throw new Error("it cannot write a snapshot, as on a full disk; its log says why");
+}
+
+async function rewriteStore(
+  job: Job,
+  stores: JournalStores,
+  folder: string,
+  name: string,
+): Promise<void> {
+  const data = job.host.stored.keys().find(({ store }) => store.name === name);
+  if (data?.isStopped) throw new Error("it is damaged; try again once its replica has a new copy");
+  job.progress = `rewriting ${name}`;
+  await requireRoom(job, folder);
+  const { damaged = 0 } = await stores.rewrite?.(name, {
+    signal: job.signal,
+    async onProgress({ rows, total, isComplete }) {
+      job.progress = isComplete
+        ? `waiting for a backup or another reader of ${name}`
+        : `rewriting ${name}: ${rows} of ${Math.max(rows, total)} rows`;
+      if (!isComplete) await requireRoom(job, folder);
+    },
+  }) ?? {};
+  if (damaged === 0) return;
+  throw new Error(
+    `its damaged rows (${damaged}) stay as they are. Read "A damaged store" in docs/recovery.md`,
+  );
+}
+
+/** The size of a new file is not known beforehand. So a rewrite gives up before the box would have to refuse data. */
+async function requireRoom({ options }: Job, folder: string): Promise<void> {
+  const [freeBytes, dataBytes] = await Promise.all([freeBytesOf(folder), bytesIn(folder)]);
+  const { snapshotBytes = 0, bytesSinceSnapshot = 0 } = options().journal?.journal ?? {};
+  const owedBytes = sliceBytesMax + snapshotBytes + bytesSinceSnapshot;
+  if (freeBytes >= keptBytesOf({ freeBytes, dataBytes, owedBytes })) return;
+  throw new Error("the disk has too little room for a copy of it; free some room, and try again");
+}
+
+/** Describes the data that the box cannot change, or that only an operator may delete. */
+async function* untouchedData(
+  { host, driver }: Job,
+  folder: string | undefined,
+): AsyncGenerator<string> {
+  for (const agent of new Set(driver().kept.values().map(entryOfData))) {
+    yield `it keeps the data of ${agent}, which it does not run`;
+  }
+  for (const agent of host.agents) {
+    const instance = host.instanceOf(agent);
+    if (instance === undefined) continue;
+    if (roleOf(instance.entry.type) === "former") {
+      yield `it keeps the data that ${
+        groupOf(agent)
+      } had before it got "boxes"; apply a grid without its "box"`;
+    } else if (host.hasEnded(agent) && (instance.definition["~compact"] ?? instance.ledger)) {
+      yield `${agent} has ended, and keeps its log and its answers; restart the box`;
+    }
+  }
+  const aside = folder && join(dirname(folder), "set-aside");
+  if ((await namesIn(aside)).length > 0) {
+    yield `it has set data aside in ${aside}; delete them yourself`;
+  }
+}
+
+async function namesIn(folder: string | undefined): Promise<string[]> {
+  if (folder === undefined) return [];
+  return await Array.fromAsync(Deno.readDir(folder), ({ name }) => name).catch(ignoreMissing) ?? [];
+}
+
+async function bytesIn(folder: string | undefined): Promise<number> {
+  if (folder === undefined) return 0;
+  const stat = (name: string) => Deno.stat(join(folder, name)).catch(ignoreMissing);
+  const files = await Promise.all((await namesIn(folder)).map(stat));
+  return files.reduce((sum, file) => sum + (file?.size ?? 0), 0);
+}

@@ -1,0 +1,73 @@
+// What keeps a box from serving. Most of that passes by itself, and the box is not ready until it has. But a group that
+// lacks a majority needs other boxes to start, and a script that starts them one at a time must not wait for this one.
+
+import { type AgentStatus, awaitsField } from "../../core/contract/agent.ts";
+import type { InstanceStatus } from "../../core/host/instance.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { agentOfGroup, formerOf, groupOf } from "../../core/grid/parts.ts";
+import { isMajority } from "../../core/grid/majority.ts";
+
+/** An agent of the box, as its host describes it. */
+export interface AgentCondition {
+  readonly agent: AgentId;
+  readonly life: InstanceStatus;
+  readonly says: AgentStatus;
+  /** The members of its group, if it is one of them. */
+  readonly members?: readonly AgentId[] | undefined;
+  /** Why it has failed. */
+  readonly failure?: string | undefined;
+}
+
+/** What a box waits for, in words. */
+export interface Readiness {
+  /** While there is any of this, the box is not ready. */
+  readonly awaits: string[];
+  /** The agents and composites that cannot serve until other boxes are up. */
+  readonly lacks: string[];
+}
+
+/** Judges the agents of a box that has no link to the boxes in `down`. */
+export function readinessOf(
+  agents: readonly AgentCondition[],
+  grid: Pick<Grid, "agents">,
+  down: ReadonlySet<BoxId>,
+): Readiness {
+  const boxOf = (id: AgentId) => grid.agents.get(id)?.box;
+  const isDown = (box: BoxId | undefined) => box === undefined || down.has(box);
+  const lacksMajority = (ids: readonly AgentId[]) => {
+    const up = ids.filter((id) => !isDown(boxOf(id)));
+    return ids.length > 0 && !isMajority(up.length, ids.length);
+  };
+  const needsOthers = ({ agent, members }: AgentCondition) => {
+    const group = groupOf(agent);
+    if (group === "") return members === undefined ? down.size > 0 : lacksMajority(members);
+    const parts = [...grid.agents.keys()].filter((id) => groupOf(id) === group);
+    const former = boxOf(formerOf(agentOfGroup(group) as AgentId));
+    const beside = agents.find((each) => groupOf(each.agent) === group && each.members);
+    // Gobby's spares vote on its master, though their replicas are no members.
+    const oneOnEachBox = [...new Map(parts.map((id) => [boxOf(id), id])).values()];
+    return lacksMajority(beside?.members ?? []) || lacksMajority(oneOnEachBox) ||
+      (former !== undefined && isDown(former));
+  };
+  const awaits: string[] = [];
+  const lacks = new Set<string>();
+  for (const each of agents) {
+    const { agent, life, says, members = [], failure } = each;
+    // A leader notices only after a while that it has lost the others.
+    const what = lacksMajority(members) ? "a majority of its group" : says[awaitsField];
+    const description = `agent ${agent}${what === undefined ? "" : ` (it needs ${what})`}`;
+    if (life === "failed") {
+      // Or an upgrade would go on to the next box with code that fails.
+      awaits.push(
+        `a restart, since agent ${agent} has failed${failure ? `: ${failure}` : ""}`,
+      );
+    } else if (life === "idle" || life === "faulted" || says.ready === false) {
+      awaits.push(description);
+    } else if (what !== undefined) {
+      if (needsOthers(each)) lacks.add(agentOfGroup(groupOf(agent)) || agent);
+      else awaits.push(description);
+    }
+  }
+  return { awaits, lacks: [...lacks] };
+}

@@ -1,0 +1,44 @@
+// The built-in agents, loaded individually: a box uses few types, and each takes time and memory to load.
+
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+
+type Load = () => Promise<AgentDefinition>;
+
+const loads: Readonly<Record<string, Load>> = {
+  chat: async () => (await import("../../agents/goovid/chat.ts")).chat,
+  dummy: async () => (await import("../../agents/goovid/dummy.ts")).dummy,
+  gateway: async () => (await import("../../agents/gateway/gateway.ts")).gateway,
+  gobby_client: async () => (await import("../../agents/gobby/client/client.ts")).gobbyClient,
+  gobby_gateway: async () => (await import("../../agents/gobby/gateway/gateway.ts")).gobbyGateway,
+  gobby_server: async () => (await import("../../agents/gobby/server/server.ts")).gobbyServer,
+  kvs_client: async () => (await import("../../agents/goovid/kvs/client.ts")).kvsClient,
+  kvs_replica: async () => (await import("../../agents/goovid/kvs/replica.ts")).kvsReplica,
+  kvs_tty: async () => (await import("../../agents/goovid/kvs/tty.ts")).kvsTty,
+  lease_node: async () => (await import("../../agents/lease/node.ts")).leaseNode,
+  load_player: async () => (await import("../../agents/load/player.ts")).loadPlayer,
+  load_sink: async () => (await import("../../agents/load/sink.ts")).loadSink,
+  load_source: async () => (await import("../../agents/load/source.ts")).loadSource,
+  paxos_client: async () =>
+    (await import("../../agents/goovid/paxos_chatroom/client.ts")).paxosClient,
+  paxos_controller: async () =>
+    (await import("../../agents/goovid/paxos_chatroom/controller.ts")).paxosController,
+  paxos_member: async () => (await import("../../agents/built_in_replicas.ts")).paxosMember,
+  paxos_replica: async () =>
+    (await import("../../agents/goovid/paxos_chatroom/replica.ts")).paxosReplica,
+  vr_client: async () => (await import("../../agents/group/client.ts")).vrClient,
+  vr_replica: async () => (await import("../../agents/built_in_replicas.ts")).vrReplica,
+  vr_tty: async () => (await import("../../agents/group/tty.ts")).vrTty,
+};
+
+export const builtInTypes: readonly string[] = Object.keys(loads);
+
+/** Loads the built-in types among `types`. */
+export async function loadBuiltIns(types: Iterable<string>): Promise<Map<string, AgentDefinition>> {
+  const named = [...new Set(types)].filter((type) => Object.hasOwn(loads, type));
+  const loaded = named.map(async (type) => [type, await loads[type]?.()] as const);
+  const definitions = new Map<string, AgentDefinition>();
+  for (const [type, definition] of await Promise.all(loaded)) {
+    if (definition !== undefined) definitions.set(type, definition);
+  }
+  return definitions;
+}

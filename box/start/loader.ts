@@ -1,0 +1,285 @@
+// Finds the definition of an agent type by the name in the grid: a built-in, an entry of the grid's `plugins`, a file
+// in a plugin folder, or a path relative to the grid file.
+
+import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
+import type { Json } from "../../core/data/data.ts";
+import { isGateway, isReserved } from "../../core/grid/gateway.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import type { LoadedPlugin, LoadOptions } from "../plugins/load.ts";
+import { ifThere } from "../if_there.ts";
+import type { SandboxedType, SandboxOptions } from "../isolation/sandbox/type.ts";
+import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
+import { LoadError } from "../plugins/load_error.ts";
+
+/** The part of an agent's entry that concerns its type. */
+export interface NamedType {
+  /** Its name. A sandbox needs this and the boxes to expand a composite. */
+  readonly id?: AgentId;
+  /** Its box. */
+  readonly box?: BoxId | undefined;
+  /** Its boxes, if it has several. */
+  readonly boxes?: readonly BoxId[];
+  /** The name of the type as the grid file has it; undefined if that could not be read. */
+  readonly type: string | undefined;
+  /** The agent's attributes: a sandbox judges them when it describes the type. */
+  readonly attrs?: { readonly [name: string]: Json } | undefined;
+  /** Whether the grid asks for a sandbox; default false. */
+  readonly sandbox?: boolean;
+}
+
+/** What names the types: a grid, or a draft of one that still has errors. */
+export interface TypeNames {
+  /** The grid file, absolute. */
+  readonly file: string;
+  /** All agents. Only their values are read. */
+  readonly agents: ReadonlyMap<unknown, NamedType>;
+  /** The `plugins` of the grid file: the name of each type, and the path of its file. */
+  readonly plugins: ReadonlyMap<string, string>;
+}
+
+/** Where to look for definitions. */
+export interface LoaderOptions extends LoadOptions {
+  /** The types that come with Ovid, by name. No plugin can replace them, except for `gateway`. */
+  readonly builtIns: ReadonlyMap<string, AgentDefinition>;
+  /** Further folders with plugins, in order; files there may import from anywhere. */
+  readonly pluginFolders?: readonly string[];
+  /** How messages name options, in a program that offers them under other names. */
+  readonly nameOption?: OptionNamer;
+  /** Whether plugins are run at all; default true. */
+  readonly plugins?: boolean;
+  /**
+   * How to run plugins in sandboxes: all of them, or those of agents that ask for it; `ignored` runs these without one.
+   * Default: there are no sandboxes, and a type that asks for one is refused.
+   */
+  readonly sandbox?: SandboxOptions & { readonly all: boolean } | "ignored";
+  /**
+   * Gets each type that only `sandbox.all` puts in a sandbox, and that imports parts of Ovid which sandboxes lack. It is
+   * then left out. By default it is an error. With this, such types are not meant to run, and may declare any device.
+   */
+  readonly skip?: ((type: string) => void) | undefined;
+  /**
+   * Types that this program runs already, and whose files are not read again.
+   *
+   * @internal
+   */
+  readonly running?: ReadonlyMap<string, LoadedType> | undefined;
+}
+
+/** An agent type that was found. */
+export interface LoadedType {
+  /** The definition to run. Give those of all types to a box. */
+  readonly definition: AgentDefinition;
+  /** The file it came from; undefined for a built-in. */
+  readonly file: string | undefined;
+  /** Undefined for a built-in. */
+  readonly plugin?: LoadedPlugin;
+  /** Present if it runs in sandboxes; the definition is then only a stand-in. */
+  readonly sandboxed?: SandboxedType;
+}
+
+/** The types that a grid names: those that were found, and why the others were not. */
+export interface Loaded {
+  /** The types that can be used, by the names that the grid has for them. */
+  readonly types: ReadonlyMap<string, LoadedType>;
+  /** Type -> error, for types that were found but cannot be used. */
+  readonly errors: ReadonlyMap<string, string>;
+}
+
+const extensions = [".ts", ".js"];
+
+/** How many types are loaded at a time: describing one in a sandbox takes a process and half a second. */
+const loadsAtOnce = 4;
+
+/** Loads every type that `grid` names. A plugin's code runs when it is loaded. */
+export async function loadTypes(grid: TypeNames, options: LoaderOptions): Promise<Loaded> {
+  const types = new Map<string, LoadedType>();
+  const errors = new Map<string, string>();
+  for (const [name, path] of grid.plugins) {
+    try {
+      findBelow(path, grid.file, options);
+    } catch (error) {
+      errors.set(name, `plugin ${JSON.stringify(name)} ${messageOf(error)}`);
+    }
+    if (options.builtIns.has(name) && isReserved(name)) {
+      errors.set(
+        name,
+        `plugin ${JSON.stringify(name)} has the name of a built-in type; give it another name`,
+      );
+    }
+  }
+  const names = new Set(Array.from(grid.agents.values(), (entry) => entry.type));
+  const wanted = [...names].flatMap((type) => type === undefined || errors.has(type) ? [] : [type]);
+  for (let next = 0; next < wanted.length; next += loadsAtOnce) {
+    const some = wanted.slice(next, next + loadsAtOnce);
+    const found = await Promise.all(some.map((type) => loadType(type, grid, options)));
+    for (const [index, type] of some.entries()) {
+      const each = found[index];
+      if (typeof each === "string") errors.set(type, each);
+      else if (each !== undefined) types.set(type, each);
+    }
+  }
+  return { types, errors };
+}
+
+/** Loads a type. Returns the error if it cannot be used, or undefined if there is no such type. */
+async function loadType(
+  type: string,
+  grid: TypeNames,
+  options: LoaderOptions,
+): Promise<LoadedType | string | undefined> {
+  const builtIn = options.builtIns.get(type);
+  const given = builtIn && { definition: builtIn, file: undefined };
+  if (builtIn !== undefined && !isGateway(builtIn)) return given;
+  try {
+    const file = findFile(type, grid, options);
+    if (file === undefined) return given;
+    if (options.plugins === false) {
+      return `is the plugin ${file}, and plugins are not to be run`;
+    }
+    return await loadFrom(file, type, grid, options);
+  } catch (error) {
+    return error instanceof LoadError ? error.brief : messageOf(error);
+  }
+}
+
+/** Whether a module has failed only by the error of a plugin that it imports, which is reported already. */
+export function repeatsPluginError({ errors }: Loaded, error: unknown): boolean {
+  return errors.values().some((reason) => messageOf(error).endsWith(reason));
+}
+
+async function loadFrom(
+  file: string,
+  type: string,
+  { agents }: TypeNames,
+  options: LoaderOptions,
+): Promise<LoadedType | undefined> {
+  const { sandbox, skip } = options;
+  const own = [...agents.values()].filter((each) => each.type === type);
+  // If one agent asks for a sandbox, its type runs in sandboxes for all agents.
+  const asked = own.some((each) => each.sandbox);
+  if (asked && sandbox === undefined) {
+    throw new Error("is to run in a sandbox, but sandboxes are not available here");
+  }
+  if (sandbox !== undefined && sandbox !== "ignored" && (asked || sandbox.all)) {
+    const entries = own.flatMap(({ id, box, boxes = box === undefined ? [] : [box], attrs = {} }) =>
+      id === undefined ? [] : [{ name: id, boxes, attrs }]
+    );
+    const attrs = own.map((each) => each.attrs ?? {});
+    const { bundleConfined, describeConfined, fitsWithAllOfOvid } = await import(
+      "../isolation/sandbox/type.ts"
+    );
+    const bundle = await bundleConfined(file).catch(async (error) => {
+      if (asked || skip === undefined || !await fitsWithAllOfOvid(file)) throw error;
+    });
+    if (bundle === undefined) return void skip?.(type);
+    const isOnlyDescribed = !asked && skip !== undefined;
+    const sandboxed = await describeConfined(
+      bundle,
+      attrs,
+      { ...sandbox, isOnlyDescribed },
+      entries,
+    );
+    return { definition: sandboxed.definition, file, sandboxed };
+  }
+  const running = options.running?.get(type);
+  if (running?.file === file && running.sandboxed === undefined) return running;
+  const { loadPlugin } = await import("../plugins/load.ts");
+  const plugin = await loadPlugin(file, options);
+  return { definition: plugin.definition, file, plugin };
+}
+
+/** Only the definitions, as a host needs them. */
+export function definitionsOf(loaded: Loaded): Map<string, AgentDefinition> {
+  return new Map(Array.from(loaded.types, ([type, { definition }]) => [type, definition]));
+}
+
+/** The plugin folders that exist, the one beside the grid file last. */
+function pluginFolders(grid: TypeNames, { pluginFolders: folders = [] }: LoaderOptions): string[] {
+  return [...folders.map((folder) => resolve(folder)), join(dirname(grid.file), "plugins")];
+}
+
+/** The files in plugin folders that could be types: name -> file. */
+export async function listPlugins(
+  grid: TypeNames,
+  options: LoaderOptions,
+): Promise<Map<string, string>> {
+  const found = new Map<string, string>();
+  for (const [name, path] of grid.plugins) {
+    const file = resolve(dirname(grid.file), path);
+    if (isAllowed(file, grid.file, options.pluginFolders)) found.set(name, file);
+  }
+  for (const folder of pluginFolders(grid, options)) {
+    try {
+      for await (const entry of Deno.readDir(folder)) {
+        const extension = extensions.find((each) => entry.name.endsWith(each));
+        if (!entry.isFile || extension === undefined || /_(test|bench)\.[tj]s$/.test(entry.name)) {
+          continue;
+        }
+        const name = entry.name.slice(0, -extension.length);
+        if (!found.has(name)) found.set(name, join(folder, entry.name));
+      }
+    } catch (error) {
+      if (!(error instanceof Deno.errors.NotFound)) throw error;
+    }
+  }
+  return found;
+}
+
+function findFile(type: string, grid: TypeNames, options: LoaderOptions): string | undefined {
+  const listed = grid.plugins.get(type);
+  if (listed !== undefined) return resolve(dirname(grid.file), listed);
+  const isPath = type.includes("/") || extensions.some((extension) => type.endsWith(extension));
+  if (isPath) return findBelow(type, grid.file, options);
+  for (const folder of pluginFolders(grid, options)) {
+    for (const extension of extensions) {
+      const file = join(folder, type + extension);
+      if (ifThere(() => Deno.statSync(file))?.isFile) {
+        return findBelow(file, grid.file, options);
+      }
+    }
+  }
+}
+
+/**
+ * Resolves a path in a grid file. An untrusted grid must not run code from anywhere on the disk, so the path must stay
+ * below the grid's folder, unless the caller names a plugin folder.
+ *
+ * @param options Present where the user can name other folders that it may be in.
+ * @throws {Error} if it is outside of these folders.
+ */
+export function findBelow(
+  path: string,
+  gridFile: string,
+  options?: {
+    readonly pluginFolders?: readonly string[] | undefined;
+    readonly nameOption?: OptionNamer | undefined;
+  },
+): string {
+  const home = dirname(gridFile);
+  const file = resolve(home, path);
+  const { pluginFolders, nameOption = asInCode } = options ?? {};
+  if (!isAllowed(file, gridFile, pluginFolders)) {
+    const other = options === undefined ? "" : ` or ${nameOption("pluginFolders", "FOLDER")}`;
+    throw new Error(`is outside the grid's folder ${home}, expected a path below it${other}`);
+  }
+  return file;
+}
+
+function isAllowed(file: string, gridFile: string, pluginFolders: readonly string[] = []): boolean {
+  const folders = [dirname(gridFile), ...pluginFolders].map((folder) => resolve(folder));
+  if (!folders.some((folder) => isBelow(folder, file))) return false;
+  // A symbolic link may lead out of a folder, at the file or on the way to it.
+  const target = unlessThrown(() => Deno.realPathSync(file));
+  return target === undefined ||
+    folders.some((folder) =>
+      isBelow(unlessThrown(() => Deno.realPathSync(folder)) ?? folder, target)
+    );
+}
+
+function isBelow(folder: string, file: string): boolean {
+  const path = relative(folder, file);
+  // A backslash separates folders on Windows and in file URLs, so `..\` is refused on every system.
+  return path !== "" && !path.split(/[\\/]/).includes("..") && !isAbsolute(path);
+}

@@ -1,0 +1,59 @@
+// The metrics of one box: its meter, and the ways by which they are read.
+
+import type { DeviceOutput } from "../../../core/contract/devices.ts";
+import type { AgentId } from "../../../core/id.ts";
+import type { BoxOptions } from "../../box_options.ts";
+import type { Network } from "../../links/network.ts";
+import type { BoxStatus } from "../../operator/status.ts";
+import { type Reading, samplesOf } from "./catalog.ts";
+import { Meter } from "./meter.ts";
+import { MetricsPort } from "./port.ts";
+import { formatMetrics } from "./prometheus.ts";
+
+export class Metrics {
+  readonly meter: Meter;
+  readonly #status: () => BoxStatus;
+  readonly #network: Network;
+  #port: MetricsPort | undefined;
+  #stopObserving: (() => void) | undefined;
+
+  constructor(options: BoxOptions, network: Network, status: () => BoxStatus) {
+    this.meter = new Meter(options.box, network.clock, options.telemetry?.metrics?.forward);
+    this.follow(options, options.definitions);
+    this.#status = status;
+    this.#network = network;
+  }
+
+  /** Goes by this grid and this code from now on. */
+  follow({ grid, telemetry }: BoxOptions, definitions: BoxOptions["definitions"]): void {
+    this.meter.follow(grid, definitions);
+    telemetry?.metrics?.declare(definitions.values());
+  }
+
+  async start({ metrics: address, telemetry }: BoxOptions): Promise<void> {
+    this.#stopObserving = telemetry?.metrics?.observe(() => samplesOf(this.#read()));
+    if (address === undefined) return;
+    this.#port = new MetricsPort(this.#network, () => formatMetrics(this.#read()));
+    await this.#port.listen(address);
+  }
+
+  /** Counts an agent's HTTP answer. A gateway cannot read the metrics, so its answer gets them here. */
+  complete(agent: AgentId, given: DeviceOutput): DeviceOutput {
+    const { device, output } = given;
+    if (device !== "http") return given;
+    if (output.type === "respond" && output["~isMetrics"]) {
+      return { device, output: { ...output, body: formatMetrics(this.#read()) } };
+    }
+    this.meter.http(agent, output);
+    return given;
+  }
+
+  async close(): Promise<void> {
+    this.#stopObserving?.();
+    await this.#port?.close();
+  }
+
+  #read(): Reading {
+    return { status: this.#status(), meter: this.meter };
+  }
+}

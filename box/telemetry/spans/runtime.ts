@@ -1,0 +1,37 @@
+// Starts spans through Deno's own tracer. It needs no import, so an activity process loads nothing for it.
+
+import type { ContextManager, Span, SpanOptions, Tracer, TracerProvider } from "@opentelemetry/api";
+import { parseTraceparent } from "../../../core/messages/traceparent.ts";
+import { apiKey, spanKey } from "../../../transport/active_span.ts";
+
+/** The values of OpenTelemetry's `SpanKind.SERVER` and `SpanStatusCode.ERROR`. */
+export const serverKind = 1;
+export const errorStatus = 2;
+
+const runtime = (): { tracerProvider: TracerProvider; contextManager: ContextManager } =>
+  Deno.telemetry;
+
+/** Whether Deno has started with telemetry. `OTEL_DENO` does not tell, since it may have been set later. */
+export const hasTelemetry = (): boolean =>
+  apiKey in globalThis && Deno.env.get("OTEL_DENO") === "true";
+
+let tracer: Tracer | undefined;
+
+/** Without a valid `traceparent` the span begins a trace. The active span is ignored, since it may be any activity's. */
+export function startSpan(name: string, options: SpanOptions, traceparent?: string): Span {
+  tracer ??= runtime().tracerProvider.getTracer("ovid");
+  const ids = parseTraceparent(traceparent);
+  if (ids === undefined) return tracer.startSpan(name, { ...options, root: true });
+  const parent = { spanContext: () => ids };
+  return tracer.startSpan(
+    name,
+    options,
+    runtime().contextManager.active().setValue(spanKey, parent),
+  );
+}
+
+/** Runs `code` with `span` as the active span. */
+export function withSpan<T>(span: Span, code: () => T): T {
+  const { contextManager } = runtime();
+  return contextManager.with(contextManager.active().setValue(spanKey, span), code);
+}
