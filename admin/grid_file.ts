@@ -28,7 +28,7 @@ import { isReserved } from "../core/grid/gateway.ts";
 import type { Grid } from "../core/grid/grid.ts";
 import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import { roleOf, wholeType } from "../core/grid/parts.ts";
-import { anything } from "../core/schemas/schema.ts";
+import { anything } from "../core/schema/schema.ts";
 import type { ActivitiesByAgent } from "../box/devices/activities.ts";
 import {
   definitionsOf,

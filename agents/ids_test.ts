@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { describeIssues, validate } from "../core/schemas/schema.ts";
+import { describeIssues, validate } from "../core/schema/schema.ts";
 import { idLengthMax } from "../core/id.ts";
 import { virtualIdAttr } from "./ids.ts";
 

@@ -4,7 +4,7 @@
 import type { AgentDefinition } from "../core/definitions/define.ts";
 import type { AgentEntry, Grid } from "../core/grid/grid.ts";
 import type { AgentId } from "../core/id.ts";
-import { toJsonSchema } from "../core/schemas/schema.ts";
+import { toJsonSchema } from "../core/schema/schema.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { isAgentDefinition } from "../core/definitions/define.ts";
-import { toJsonSchema } from "../core/schemas/schema.ts";
+import { toJsonSchema } from "../core/schema/schema.ts";
 import { builtIns } from "./registry.ts";
 
 Deno.test("builtIns has GoOvid's agents and Ovid's own by their names", () => {

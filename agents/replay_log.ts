@@ -2,13 +2,13 @@
 // its log only once its group runs, which is too late for `ovid check --data`.
 
 import { finish } from "../core/data/capture.ts";
-import type { AgentInstance } from "../core/host/instance.ts";
+import type { AgentInstance } from "../core/host/handlers/instance.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
-import { QuickChecks } from "../core/schemas/quick_check.ts";
+import { QuickChecks } from "../core/schema/quick_check.ts";
 import { type Ledger, ledgerOf, ownOf } from "../core/host/records/ledger.ts";
 import { replay } from "../core/host/records/replay.ts";
 import { findNaN, misread } from "../core/host/records/stored_state.ts";
-import { validate } from "../core/schemas/schema.ts";
+import { validate } from "../core/schema/schema.ts";
 import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
 import { type Journal, journalOf, layoutOf, positionOf, termOf } from "./replicated/log/journal.ts";

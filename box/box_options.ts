@@ -7,7 +7,7 @@ import type { Json } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
 import type { Grid } from "../core/grid/grid.ts";
 import type { Acting, Host } from "../core/host/host.ts";
-import type { Room } from "../core/host/room.ts";
+import type { Room } from "../core/host/disk/room.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Listener, Transport } from "../transport/transport.ts";

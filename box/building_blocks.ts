@@ -53,7 +53,7 @@ export {
   toJsonSchema,
   validate,
   type Validation,
-} from "../core/schemas/schema.ts";
+} from "../core/schema/schema.ts";
 export { OvidError } from "../core/error.ts";
 export {
   type AgentEntry,
@@ -118,7 +118,7 @@ export type { Identity, Proof, Right } from "../transport/identity.ts";
 export type { Connection, Listener, Transport } from "../transport/transport.ts";
 export { Host } from "../core/host/host.ts";
 export type { Acting, HostOptions } from "../core/host/host.ts";
-export type { HostCounters } from "../core/host/effects.ts";
+export type { HostCounters } from "../core/host/handlers/effects.ts";
 export type {
   Append,
   Batch,

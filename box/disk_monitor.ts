@@ -1,7 +1,7 @@
-// Runs the watch of core/host/disk_watch.ts on a real journal. It uses the system's clock even if the box has another one,
+// Runs the watch of core/host/disk/disk_watch.ts on a real journal. It uses the system's clock even if the box has another one,
 // since a disk works in real time.
 
-import { type DiskFile, DiskWatch, type DiskWatchDuties } from "../core/host/disk_watch.ts";
+import { type DiskFile, DiskWatch, type DiskWatchDuties } from "../core/host/disk/disk_watch.ts";
 import { type ClockTimer, systemClock } from "../transport/clock.ts";
 import type { Journal } from "./journal/journal.ts";
 

@@ -1,4 +1,4 @@
-// Measures the free room on the disk of a box, and judges it by core/host/room.ts. The system is asked in another thread, since
+// Measures the free room on the disk of a box, and judges it by core/host/disk/room.ts. The system is asked in another thread, since
 // a disk may hang. Between two answers the box counts what it appends.
 
 import { join } from "@std/path";
@@ -12,8 +12,8 @@ import {
   refusesData,
   type Room,
   roomOf,
-} from "../core/host/room.ts";
-import type { DiskCondition } from "../core/host/disk_condition.ts";
+} from "../core/host/disk/room.ts";
+import type { DiskCondition } from "../core/host/disk/disk_condition.ts";
 import type { HostOptions } from "../core/host/options.ts";
 import type { KeyedData } from "../core/host/store/keyed_data.ts";
 import { storeLimits } from "../core/host/store/rules.ts";

@@ -27,7 +27,7 @@ import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts"
 import { pause } from "../transport/pause.ts";
 import { socketsCaughtUp } from "../transport/socket_events.ts";
 import { earlyMsMax } from "../transport/timer.ts";
-import { compactBytesFor, flushLoadFor, rowsFactorFor } from "../core/host/room.ts";
+import { compactBytesFor, flushLoadFor, rowsFactorFor } from "../core/host/disk/room.ts";
 import { type Change, isStoreError, type Store } from "../core/store.ts";
 import type { DiskRoom } from "./disk_room.ts";
 import type { JournalStores } from "./journal/contract.ts";

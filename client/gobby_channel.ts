@@ -6,7 +6,7 @@ import type { GobbyOutcome, GobbyResult } from "../agents/gobby/machine/result.t
 import { type AskOutcome, gobbyClientProtocol } from "../agents/gobby/protocol.ts";
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
-import { quickParse } from "../core/schemas/quick_check.ts";
+import { quickParse } from "../core/schema/quick_check.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import { Calls } from "./calls.ts";

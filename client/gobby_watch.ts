@@ -4,7 +4,7 @@
 import type { EventTarget } from "../agents/gobby/machine/operation.ts";
 import type { GobbyEvent } from "../agents/gobby/machine/event.ts";
 import { gobbyClientProtocol } from "../agents/gobby/protocol.ts";
-import { quickParse } from "../core/schemas/quick_check.ts";
+import { quickParse } from "../core/schema/quick_check.ts";
 import type { GobbyChannel, WatchMessage } from "./gobby_channel.ts";
 import { CompactedError } from "./gobby_error.ts";
 import { OperationError } from "../core/messages/operation_error.ts";

@@ -81,30 +81,35 @@ const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
   "core": [
     "data",
     "text",
-    "schemas",
-    "state",
+    "schema",
+    "schema/state",
     "contract",
-    "fields",
+    "schema/fields",
     "grid",
     "messages",
     "activities",
-    "updates",
+    "schema/updates",
     "definitions",
-    "field_check",
+    "schema/field_check",
     "workflow",
     "config",
     "host",
   ],
   "core/host": [
+    "disk",
     "records",
     "legacy",
     "journal",
+    "rows",
+    "index",
     "store",
     "state",
     "requests",
     "work",
     "transfer",
     "inspect",
+    "handlers",
+    "scheduling",
   ],
   "agents/gobby": ["machine", "legacy", "server", "client", "gateway"],
   "agents/replicated": ["handover", "log", "restore", "executor"],
@@ -115,15 +120,18 @@ export function findOutOfOrder(graph: Graph): string[] {
   const problems = new Set<string>();
   for (const [parent, order] of Object.entries(FOLDER_ORDERS)) {
     const pattern = new RegExp(`^${parent}/([^/]+)/`);
+    const folderOf = (path: string) =>
+      order.findLast((folder) => path.startsWith(`${parent}/${folder}/`)) ??
+        pattern.exec(path)?.[1];
     for (const [from, imports] of graph) {
-      const own = pattern.exec(from)?.[1];
+      const own = folderOf(from);
       if (own === undefined || layerOf(from) === "tests") continue;
       if (!order.includes(own)) {
         problems.add(`${parent}/${own}/ has no place in FOLDER_ORDERS of tools/layers.ts`);
         continue;
       }
       for (const to of imports) {
-        const other = pattern.exec(to)?.[1] ?? own;
+        const other = folderOf(to) ?? own;
         if (order.indexOf(other) > order.indexOf(own)) {
           problems.add(`${from} imports ${to}: ${own}/ is below ${other}/`);
         }

@@ -6,7 +6,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { configAgentOn } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { SourceObstacles } from "../change/obstacles.ts";
 import { agreedAt } from "./survey.ts";

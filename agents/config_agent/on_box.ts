@@ -11,7 +11,7 @@ import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
-import { AgentInstance } from "../../core/host/instance.ts";
+import { AgentInstance } from "../../core/host/handlers/instance.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { asNew } from "../new_group.ts";
 import type { ConfigAgent, ConfigAgentAttrs, Stored } from "./protocol.ts";

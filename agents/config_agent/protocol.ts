@@ -4,7 +4,7 @@
 import type { Context, State } from "../../core/contract/agent.ts";
 import type { Change, GridVersion, Progress } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { plainSchema, type Schema } from "../../core/schemas/schema.ts";
+import { plainSchema, type Schema } from "../../core/schema/schema.ts";
 
 /** A round, and the box that leads it. */
 export type Ballot = readonly [round: number, box: string];

@@ -8,7 +8,7 @@ import { type AnyMessage, stopMsMax } from "../../core/contract/agent.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { assert } from "../../core/error.ts";
 import { type FailureCode, failureType, readFailure } from "../../core/messages/failure.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { bulkDelayMs, roughLength, validateMessageBytes } from "../../core/data/lengths.ts";
 import {

@@ -6,7 +6,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { gatewayType, listeningEvent } from "../../core/grid/gateway.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import {
   accessHeaders,
   mayHavePassed,

@@ -2,7 +2,7 @@
 // every gateway out of service.
 
 import type { HttpRequest } from "../../core/contract/devices.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import { nextTag } from "../../core/messages/retry.ts";
 import { requestField } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond } from "../http/answer.ts";

@@ -4,7 +4,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { missed, takesSubscribers } from "../../core/messages/events.ts";
 import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
-import { type Schema, toJsonSchema } from "../../core/schemas/schema.ts";
+import { type Schema, toJsonSchema } from "../../core/schema/schema.ts";
 import { idempotencyKeyLengthMax } from "../../core/contract/tags.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
 import { decoded, eventsName, pathOf } from "./routes.ts";

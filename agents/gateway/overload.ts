@@ -1,9 +1,9 @@
-// What a gateway does about an agent that cannot keep up. The agent's side is in core/host/caller_queues.ts.
+// What a gateway does about an agent that cannot keep up. The agent's side is in core/host/scheduling/caller_queues.ts.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { retryAfter } from "../../core/contract/http_rules.ts";
 import { optionsOf, requestTagOf } from "../../core/contract/tags.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import { type QueuedRange, withDeadline } from "../../core/messages/deadline.ts";
 import { errorAnswer, type GatewayAnswer } from "../http/answer.ts";
 import type { Call, Gateway, GatewayContext } from "./state.ts";

@@ -1,6 +1,6 @@
 // Turns an HTTP request into a question for an agent, or says what is wrong with it. Nothing here has an effect.
 
-import { isBounded } from "../../core/schemas/quick_check.ts";
+import { isBounded } from "../../core/schema/quick_check.ts";
 import { Interruption, withinLimit } from "../../core/contract/time_limit.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { checkedJson } from "../../core/data/data.ts";
@@ -12,22 +12,17 @@ import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.
 import { messageOf } from "../../core/error.ts";
 import { takesSubscribers } from "../../core/messages/events.ts";
 import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { validateWrittenKey } from "../../core/json_input.ts";
-import {
-  describeIssues,
-  issuePath,
-  type SchemaIssue,
-  validate,
-} from "../../core/schemas/schema.ts";
+import { describeIssues, issuePath, type SchemaIssue, validate } from "../../core/schema/schema.ts";
 import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, quote, uncertain, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { idempotencyKeyOf, percentDecoded } from "../http/encoding.ts";
 import type { Listing } from "./listing.ts";
 import type { GatewayContext } from "./state.ts";
-import { bodyFor } from "../../core/fields/message.ts";
+import { bodyFor } from "../../core/schema/fields/message.ts";
 
 /** What a path of the form `/AGENT/NAME` leads to. */
 export interface Target {

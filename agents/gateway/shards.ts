@@ -2,7 +2,7 @@
 
 import { proxyOn } from "../../core/grid/parts.ts";
 import { type Sharding, shardOf } from "../../core/grid/shard.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Call, GatewayContext } from "./state.ts";
 

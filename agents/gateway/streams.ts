@@ -14,7 +14,7 @@ import {
   subscribeType,
 } from "../../core/messages/events.ts";
 import { shardOf } from "../../core/grid/shard.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import { asksForStream, retryAfter, retryLine } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import {

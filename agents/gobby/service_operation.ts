@@ -1,7 +1,7 @@
 // The operations that Gobby's servers send to the replicated group, and their results. Clients never send them.
 
 import { z } from "zod";
-import { quickCheck } from "../../core/schemas/quick_check.ts";
+import { quickCheck } from "../../core/schema/quick_check.ts";
 import { variants } from "../machine/variants.ts";
 import { gobbyEvent } from "./machine/event.ts";
 import { eventTarget, gobbyOperation } from "./machine/operation.ts";

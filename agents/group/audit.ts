@@ -6,13 +6,13 @@
 //   3. It acknowledges with the digest. Later heartbeats carry the digests of all members.
 //   4. A member notes each digest that differs from its own. If a quorum agrees on another one, the member ends.
 //
-// A replica with entities needs no checkpoint for that: see core/host/store/digests.ts. It ends only if it differs again
+// A replica with entities needs no checkpoint for that: see core/host/rows/digests.ts. It ends only if it differs again
 // after it has fetched a copy.
 //
 // All of this travels in optional fields, which replicas of earlier releases ignore.
 
 import { beginDigest, continueDigest } from "../../core/data/digest.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { checkpointIfDue } from "./execute.ts";
 import type { AuditCall, Report } from "./protocol.ts";

@@ -1,7 +1,7 @@
 // The calls of a vr_client on their way through the group. One request is under way at a time, and the operations that
 // wait meanwhile share the next one. Its reply says how many of them were carried out; the others are sent again.
 
-import { passTo } from "../../core/host/context.ts";
+import { passTo } from "../../core/host/handlers/context.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import {
   bulkDelayMs,

@@ -1,7 +1,7 @@
 // The attrs and the state of a vr_client.
 
 import { z } from "zod";
-import { passTo } from "../../core/host/context.ts";
+import { passTo } from "../../core/host/handlers/context.ts";
 import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";

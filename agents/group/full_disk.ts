@@ -1,8 +1,8 @@
 // A group whose disks fill. A leader hands over to a member with more room, so one full disk costs one replica. The group
 // refuses new data once no quorum has room for them: otherwise its members would fill up, and not even a delete could commit.
 
-import { internalsOf } from "../../core/host/context.ts";
-import { refusesData, type Room } from "../../core/host/room.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
+import { refusesData, type Room } from "../../core/host/disk/room.ts";
 import type { AgentId } from "../../core/id.ts";
 import { drainExecutor } from "./drain.ts";
 import { couldTakeOver } from "./take_over.ts";

@@ -10,7 +10,7 @@
 // Each group keeps its own heartbeat, so a replica that is stuck in a live box is missed like any other.
 
 import type { z } from "zod";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { auditStamp } from "./audit.ts";
 import { roomStamp } from "./full_disk.ts";

@@ -9,7 +9,7 @@
 // With this step, a leader is replaced only when a quorum misses it. A leader that hears no quorum resigns by itself,
 // so one that can decide nothing soon falls silent and is missed. Safety does not depend on any of this.
 
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import { noteDelay, silenceMsMin } from "./delay.ts";
 import { isNextLeader } from "./leader_order.ts";
 import { promisedMs } from "./lease.ts";

@@ -12,7 +12,7 @@ import type { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
 import { replicaTimes } from "../../core/grid/timing.ts";
 import type { ReplicaAttrs } from "./attrs.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import { noteBusyLeader, noteDelay } from "./delay.ts";
 import type { leaseClock, leaseRecord } from "./protocol.ts";
 import { type Grant, type GroupState, quorumOf, type Step } from "./step.ts";

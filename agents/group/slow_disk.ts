@@ -1,7 +1,7 @@
 // A leader whose disk is slow or stalled hands over to a member whose disk is not. If all disks are slow it stays, since an
 // election would only add syncs. A leader whose journal hangs cannot say so: it falls silent, and is replaced for that.
 
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import { drainExecutor } from "./drain.ts";
 import { shortageOf } from "./full_disk.ts";
 import { couldTakeOver } from "./take_over.ts";

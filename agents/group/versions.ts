@@ -12,7 +12,7 @@ import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import { convertedEvent } from "../../core/host/records/upgrade_end.ts";
-import { wayBack } from "../../core/updates/upgrade_errors.ts";
+import { wayBack } from "../../core/schema/updates/upgrade_errors.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { drainExecutor } from "./drain.ts";
 import { checkpointIfDue } from "./execute.ts";

@@ -2,7 +2,7 @@
 
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { healthPath } from "../../core/grid/gateway.ts";
-import type { DiskCondition } from "../../core/host/disk_condition.ts";
+import type { DiskCondition } from "../../core/host/disk/disk_condition.ts";
 import { errorAnswer, type GatewayAnswer, stoppingAnswer, wrongMethod } from "./answer.ts";
 
 /** Less than the second that a probe of Kubernetes waits by default. */

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import { counter } from "./counter.ts";
 import { builtInMachines } from "../machines.ts";
 

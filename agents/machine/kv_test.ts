@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { copyData, decodeData, encodeData, type Json } from "../../core/data/data.ts";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import {
   entryOverhead,
   keyLengthMax,

@@ -3,8 +3,8 @@
 
 import type { Data, Json } from "../../core/data/data.ts";
 import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
-import { QuickChecks } from "../../core/schemas/quick_check.ts";
-import { type Schema, validate } from "../../core/schemas/schema.ts";
+import { QuickChecks } from "../../core/schema/quick_check.ts";
+import { type Schema, validate } from "../../core/schema/schema.ts";
 
 /**
  * A deterministic machine with states `S`, operations `Op` and results `Result`. Give it to

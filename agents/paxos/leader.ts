@@ -2,7 +2,7 @@
 // in earlier ones. Its commanders (section 2.3) have a quorum accept a value in each slot. Many slots are in progress
 // at once, and each can hold many commands.
 
-import { passTo } from "../../core/host/context.ts";
+import { passTo } from "../../core/host/handlers/context.ts";
 import { bulkDelayMs, roughLength } from "../../core/data/lengths.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader.ts";

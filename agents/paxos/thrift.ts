@@ -1,7 +1,7 @@
 // How a thrifty leader (../group/thrift.ts) sends its p2a messages. The slower acceptors get many in one step, and so
 // accept them with one sync.
 
-import { passTo } from "../../core/host/context.ts";
+import { passTo } from "../../core/host/handlers/context.ts";
 import { gapMs, isDeferredFull } from "../group/thrift.ts";
 import type { Step } from "./leadership.ts";
 import type { Paxos } from "./protocol.ts";

@@ -5,7 +5,7 @@ import type { Context } from "../../core/contract/agent.ts";
 import { type Data, encodeData } from "../../core/data/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
-import { internalsOf } from "../../core/host/context.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import { storedIn } from "../../core/host/records/ledger.ts";
 import { formerProtocol, oldPartLength } from "./protocol.ts";
 import { groupOf, isPartOf } from "../../core/grid/parts.ts";

@@ -6,7 +6,7 @@ import { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
 import type { CopyStep } from "../../core/data/copy.ts";
 import { lengths } from "../../core/data/lengths.ts";
-import { quickParse } from "../../core/schemas/quick_check.ts";
+import { quickParse } from "../../core/schema/quick_check.ts";
 import { agentSchema } from "../group/protocol.ts";
 import { pieceSchema } from "./handover/protocol.ts";
 import { newestFormat } from "../../core/contract/stored_format.ts";

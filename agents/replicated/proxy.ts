@@ -6,7 +6,7 @@ import { z } from "zod";
 import { assert } from "../../core/error.ts";
 import type { AnyMessage, ContextOf } from "../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { internalsOf, passTo } from "../../core/host/context.ts";
+import { internalsOf, passTo } from "../../core/host/handlers/context.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { KnownExecutor } from "../../core/grid/proxies.ts";
 import { eventProtocol, type Subscribe, subscribeType } from "../../core/messages/events.ts";

@@ -1,6 +1,6 @@
 // How a thrifty primary (../group/thrift.ts) sends its entries. The slower backups get many in one PREPARE.
 
-import { passTo } from "../../core/host/context.ts";
+import { passTo } from "../../core/host/handlers/context.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { leaseStamp } from "../group/lease.ts";
 import { othersOf } from "../group/step.ts";

@@ -19,7 +19,7 @@ import {
   roleOf,
   wholeType,
 } from "../../core/grid/parts.ts";
-import { wayBack } from "../../core/updates/upgrade_errors.ts";
+import { wayBack } from "../../core/schema/updates/upgrade_errors.ts";
 import { ifThere } from "../if_there.ts";
 import { realFiles } from "./files.ts";
 import {

@@ -2,7 +2,7 @@
 // leaves room to finish its writes and to start again. If that is not enough, its journal waits for room.
 
 import { basename, join } from "@std/path";
-import { exhaustedBytes } from "../../core/host/room.ts";
+import { exhaustedBytes } from "../../core/host/disk/room.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { pause } from "../../transport/pause.ts";
 import { type JournalFiles, realFiles } from "./files.ts";

@@ -4,7 +4,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { dataDepthMax } from "../../core/data/data.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { agentId } from "../../core/id.ts";
-import { anything } from "../../core/schemas/schema.ts";
+import { anything } from "../../core/schema/schema.ts";
 import { boxA, boxB } from "../../tests/rigs/hosts.ts";
 import type { Identity, Proof } from "../../transport/identity.ts";
 import { ClientTable } from "./client_table.ts";

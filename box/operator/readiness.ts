@@ -2,7 +2,7 @@
 // lacks a majority needs other boxes to start, and a script that starts them one at a time must not wait for this one.
 
 import { type AgentStatus, awaitsField } from "../../core/contract/agent.ts";
-import type { InstanceStatus } from "../../core/host/instance.ts";
+import type { InstanceStatus } from "../../core/host/handlers/instance.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { agentOfGroup, formerOf, groupOf } from "../../core/grid/parts.ts";

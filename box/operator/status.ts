@@ -9,7 +9,7 @@ import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { asInCode } from "../../core/text/option_name.ts";
 import { agentOfGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
-import type { Infer } from "../../core/schemas/schema.ts";
+import type { Infer } from "../../core/schema/schema.ts";
 import type { Mesh } from "../../transport/mesh.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { DiskRoom } from "../disk_room.ts";
@@ -54,7 +54,7 @@ export function makeStatusSchema() {
     syncMs: count.nullable().default(null),
     /** How long its oldest unfinished write has taken. */
     syncAgeMs: count.optional(),
-    /** Set if its disk has little room; see core/host/room.ts. */
+    /** Set if its disk has little room; see core/host/disk/room.ts. */
     room: z.enum(["low", "full", "exhausted"]).optional(),
     /** For each agent that it has run, the requests since its start. */
     requests: z.array(z.object({

@@ -8,7 +8,7 @@ import { defineAgent, isAgentDefinition } from "../../core/definitions/define.ts
 import { OvidError } from "../../core/error.ts";
 import { agentId, compareBytes, isToken, virtualId } from "../../core/id.ts";
 import { deriveSeed, parseSeed, randomInteger, seededRandom, seedMax } from "../../core/random.ts";
-import { describeIssues, toJsonSchema, validate } from "../../core/schemas/schema.ts";
+import { describeIssues, toJsonSchema, validate } from "../../core/schema/schema.ts";
 import { oneLine, portMax, text } from "../../core/contract/text.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { CancelledError, StepFailedError } from "../../core/workflow/flow.ts";

@@ -4,7 +4,7 @@
 
 import { finish } from "../../core/data/capture.ts";
 import { digestOfRow, formatLostEntity } from "../../core/host/records/entity_row.ts";
-import { sumKey } from "../../core/host/store/digests.ts";
+import { sumKey } from "../../core/host/rows/digests.ts";
 import {
   countsAsLoss,
   fitToLoss,

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { join } from "@std/path";
-import { MapStore } from "../../core/host/store/map_store.ts";
+import { MapStore } from "../../core/host/rows/map_store.ts";
 import { agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { type Change, rowsIn, tables } from "../../core/store.ts";

@@ -2,10 +2,10 @@
 // message type that the receiver does not take, a body with invalid fields, a route without a target, or an agent that
 // is not in the grid.
 
-import { overloadedEvent } from "../../core/host/caller_queues.ts";
+import { overloadedEvent } from "../../core/host/scheduling/caller_queues.ts";
 import { messageWithCause } from "../../core/activities/attempt_outcome.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { AgentFailure } from "../../core/host/instance.ts";
+import { AgentFailure } from "../../core/host/handlers/instance.ts";
 import type { Fault, Note } from "../../core/messages/envelope.ts";
 import { messageOf, stackOf } from "../../core/error.ts";
 import { listeningEvent } from "../../core/grid/gateway.ts";
@@ -19,7 +19,7 @@ import { NoteThrottle } from "../../transport/throttle.ts";
 import type { BoxLog, BoxOptions } from "../box_options.ts";
 import { readingEvent } from "../driver.ts";
 import type { PluginSource } from "../plugins/source.ts";
-import { diskEvents } from "../../core/host/disk_watch.ts";
+import { diskEvents } from "../../core/host/disk/disk_watch.ts";
 import { unknownFieldEvent } from "../../core/host/unknown_fields.ts";
 import { redact } from "../../transport/redaction.ts";
 

@@ -10,7 +10,7 @@ import type { GobbyOptions } from "../../client/gobby_options.ts";
 import { messageOf } from "../../core/error.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
 import { jsonLength, lengths } from "../../core/data/lengths.ts";
-import { describeIssues, type Schema, validate } from "../../core/schemas/schema.ts";
+import { describeIssues, type Schema, validate } from "../../core/schema/schema.ts";
 import { describeFileError, readBytes, updateFile } from "../shell/files.ts";
 
 const header = z.strictObject({

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { unlessThrown } from "../../core/error.ts";
-import { describeIssues } from "../../core/schemas/schema.ts";
+import { describeIssues } from "../../core/schema/schema.ts";
 
 const issuesSchema = z.array(
   z.object({ message: z.string(), path: z.array(z.union([z.string(), z.number()])) }),

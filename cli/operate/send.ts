@@ -13,7 +13,7 @@ import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
 import { readJsonInput, validateWrittenKey } from "../../core/json_input.ts";
 import { readMoves } from "../../core/messages/moves.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
-import { describeMismatch } from "../../core/schemas/schema.ts";
+import { describeMismatch } from "../../core/schema/schema.ts";
 import { readServed } from "../../core/messages/served.ts";
 import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import type { Transport } from "../../transport/transport.ts";
@@ -27,7 +27,7 @@ import { openClientTransport } from "../grid/security.ts";
 import { print, printError } from "../shell/output.ts";
 import { askRepeatedly } from "./send_repeated.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
-import { bodyFor } from "../../core/fields/message.ts";
+import { bodyFor } from "../../core/schema/fields/message.ts";
 
 const timeoutMsDefault = 5000;
 

@@ -6,7 +6,7 @@ import type { BoxStatus } from "../../box/operator/status.ts";
 import { count } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { describeGroup, groupOf } from "../../core/grid/parts.ts";
-import { unindexedCountMax } from "../../core/host/store/entity_index.ts";
+import { unindexedCountMax } from "../../core/host/index/entity_index.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeBackup, type LastBackup, lastBackupIn } from "./last_backup.ts";
 import { failingIn, type LineOf, stuckIn } from "./pending.ts";

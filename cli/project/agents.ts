@@ -3,7 +3,7 @@
 import { builtIns } from "../../agents/registry.ts";
 import { type ActivityDeclaration, activityDefaults } from "../../core/contract/activity.ts";
 import { inColumns } from "../../core/config/wording.ts";
-import { type Schema, toJsonSchema } from "../../core/schemas/schema.ts";
+import { type Schema, toJsonSchema } from "../../core/schema/schema.ts";
 import {
   BadGridError,
   type Call,

@@ -3,7 +3,7 @@
 import { definitionsOf } from "../../box/start/loader.ts";
 import { compareProblems, describeProblem } from "../../core/config/problem.ts";
 import { describeFields } from "../../core/config/field_report.ts";
-import { type FieldReport, isRefused } from "../../core/field_check/tally.ts";
+import { type FieldReport, isRefused } from "../../core/schema/field_check/tally.ts";
 import { hasCopies, placedAfter } from "../../core/config/change/placed.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describePlacements } from "../../core/config/placement_report.ts";

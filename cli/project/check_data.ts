@@ -10,7 +10,7 @@ import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
 import { finish } from "../../core/data/capture.ts";
-import { AgentInstance, attrsOf } from "../../core/host/instance.ts";
+import { AgentInstance, attrsOf } from "../../core/host/handlers/instance.ts";
 import {
   isLedgerRecord,
   type Ledger,

@@ -13,11 +13,11 @@ import {
   streamedImage,
 } from "../../core/host/records/image.ts";
 import { countForStore } from "../../core/host/store/open.ts";
-import type { AgentInstance } from "../../core/host/instance.ts";
+import type { AgentInstance } from "../../core/host/handlers/instance.ts";
 import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
 import { listLost, lossesIn } from "../../core/host/store/lost_rows.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
-import { MapStore } from "../../core/host/store/map_store.ts";
+import { MapStore } from "../../core/host/rows/map_store.ts";
 import type { Storage } from "../../core/host/store/storage.ts";
 import { findNaN, misread } from "../../core/host/records/stored_state.ts";
 import { indexFieldsOf } from "../../core/contract/index_fields.ts";

@@ -13,11 +13,11 @@ import {
   describeMismatch,
   type Schema,
   validate,
-} from "../schemas/schema.ts";
-import { sharedChecks } from "../schemas/quick_check.ts";
-import { trimResult } from "../schemas/trim_result.ts";
+} from "../schema/schema.ts";
+import { sharedChecks } from "../schema/quick_check.ts";
+import { trimResult } from "../schema/trim_result.ts";
 import { isWorkflow } from "../contract/is_workflow.ts";
-import { nullAsAbsent } from "../schemas/absent.ts";
+import { nullAsAbsent } from "../schema/absent.ts";
 
 /** The longest result, in characters of JSON. An agent with `boxes` can append that in one step, however it is escaped. */
 export const resultLengthMax = 64 * 1024;

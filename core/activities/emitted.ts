@@ -10,8 +10,8 @@ import { copyJson } from "../data/data.ts";
 import { jsonLength, lengths, validateSize } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
-import { describeMismatch } from "../schemas/schema.ts";
-import { bodyFor } from "../fields/message.ts";
+import { describeMismatch } from "../schema/schema.ts";
+import { bodyFor } from "../schema/fields/message.ts";
 
 /** What an event has beside its own fields. */
 export type Emitted = {

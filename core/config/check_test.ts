@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import type { AgentDefinition } from "../definitions/define.ts";
-import type { Schema } from "../schemas/schema.ts";
+import type { Schema } from "../schema/schema.ts";
 import { checkGrid, type CheckOptions } from "./check.ts";
 import { parseGrid } from "./parse.ts";
 import { describeProblem, noSource } from "./problem.ts";

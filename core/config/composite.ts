@@ -5,7 +5,7 @@ import { fieldsOf } from "../data/record.ts";
 import { isPlainObject, type Json } from "../data/data.ts";
 import { type AgentDefinition, defineAgent } from "../definitions/define.ts";
 import type { AgentId, BoxId } from "../id.ts";
-import { noFields, plainSchema, type Schema, validate } from "../schemas/schema.ts";
+import { noFields, plainSchema, type Schema, validate } from "../schema/schema.ts";
 import type { Sharding } from "../grid/shard.ts";
 import type { Consensus } from "../grid/parts.ts";
 

@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { namesOn } from "../grid/grid.ts";
 import { agentId } from "../id.ts";
-import { noFields } from "../schemas/schema.ts";
+import { noFields } from "../schema/schema.ts";
 import { checkGrid } from "./check.ts";
 import { parseGrid } from "./parse.ts";
 import { describeProblem } from "./problem.ts";

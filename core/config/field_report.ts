@@ -1,7 +1,7 @@
 // The text that says what a deploy will do to the stored fields of an agent.
 
 import { printable } from "../text/escape.ts";
-import type { FieldChange, FieldReport } from "../field_check/tally.ts";
+import type { FieldChange, FieldReport } from "../schema/field_check/tally.ts";
 import { quote, shellWord } from "./wording.ts";
 
 /** What happens, said of one entity and of several. */

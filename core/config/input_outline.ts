@@ -1,7 +1,7 @@
 // What a schema takes as its input, one level at a time. JSON Schema cannot say that a part wants a Date.
 
-import type { Member, SchemaNode } from "../schemas/node.ts";
-import { nodeOf, resolved } from "../schemas/node_of.ts";
+import type { Member, SchemaNode } from "../schema/node.ts";
+import { nodeOf, resolved } from "../schema/node_of.ts";
 
 type Part = readonly [step: string, part: unknown, mayBeMissing?: boolean];
 

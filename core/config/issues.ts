@@ -7,7 +7,7 @@ import {
   stepsOf,
   toJsonSchema,
   validate,
-} from "../schemas/schema.ts";
+} from "../schema/schema.ts";
 import type { Finding, Report } from "./problem.ts";
 import { count, oneOf, type Path, perhaps, show } from "./wording.ts";
 

@@ -3,8 +3,8 @@
 
 import { fieldsOf } from "../data/record.ts";
 import { entityKeyOf } from "../definitions/entities.ts";
-import { isRewritten, shapeOf, structureOf } from "../schemas/parse.ts";
-import { type Schema, validate } from "../schemas/schema.ts";
+import { isRewritten, shapeOf, structureOf } from "../schema/parse.ts";
+import { type Schema, validate } from "../schema/schema.ts";
 import type { AgentShape } from "./shape.ts";
 
 const samples = [

@@ -3,7 +3,7 @@
 
 import type { Sharding } from "../grid/shard.ts";
 import { timingRanges } from "../grid/timing.ts";
-import { type Schema, toJsonSchema, validate } from "../schemas/schema.ts";
+import { type Schema, toJsonSchema, validate } from "../schema/schema.ts";
 import type { Json } from "../data/data.ts";
 import { idLengthMax } from "../id.ts";
 import { portMax } from "../contract/text.ts";

@@ -1,7 +1,7 @@
 // What the checks, the summary and the JSON Schema need to know about agent types.
 
 import { fieldsOf } from "../data/record.ts";
-import { type Schema, toJsonSchema } from "../schemas/schema.ts";
+import { type Schema, toJsonSchema } from "../schema/schema.ts";
 
 /** The part of an agent's definition that the grid's description depends on. */
 export interface AgentShape {

@@ -3,7 +3,7 @@
 
 import { z } from "zod";
 import { idLengthMax, isToken } from "../id.ts";
-import type { Infer } from "../schemas/schema.ts";
+import type { Infer } from "../schema/schema.ts";
 import { faultNames } from "./fault_kinds.ts";
 import { gridLimits } from "./form.ts";
 

@@ -3,7 +3,7 @@
 
 import { fieldsOf } from "../data/record.ts";
 import { isSchema } from "../definitions/define.ts";
-import { declaredSchemaOf } from "../schemas/schema.ts";
+import { declaredSchemaOf } from "../schema/schema.ts";
 import { inputOutlineOf } from "./input_outline.ts";
 import type { AgentShape, Unsendable } from "./shape.ts";
 

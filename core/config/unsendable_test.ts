@@ -4,7 +4,7 @@ import { type } from "arktype";
 import * as v from "valibot";
 import { z } from "zod";
 import { z as z3 } from "zod/v3";
-import { noFields, type Schema, toJsonSchema } from "../schemas/schema.ts";
+import { noFields, type Schema, toJsonSchema } from "../schema/schema.ts";
 import { defineWorkflow } from "../workflow/define.ts";
 import { unsendableIn } from "./unsendable.ts";
 

@@ -2,7 +2,7 @@
 
 import { decodeData, type Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import type { Infer, Schema } from "../schemas/schema.ts";
+import type { Infer, Schema } from "../schema/schema.ts";
 
 /** How an agent declares an activity. */
 export interface ActivityDeclaration {

@@ -2,7 +2,7 @@
 
 import type { ActivityContext, ActivityDeclarations } from "./activity.ts";
 import type { AnyMessage, DirectMessage, Protocol } from "./agent.ts";
-import type { Infer, InferInput } from "../schemas/schema.ts";
+import type { Infer, InferInput } from "../schema/schema.ts";
 
 /**
  * The events of an agent.

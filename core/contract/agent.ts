@@ -6,7 +6,7 @@ import type { ActivityDeclarations, ActivityResult, TypedQueues } from "./activi
 import type { Data, DeepReadonly, Json } from "../data/data.ts";
 import type { DeviceEvents, DeviceName, DeviceOutputs } from "./devices.ts";
 import type { AgentId, AgentName, VirtualId } from "../id.ts";
-import type { Infer, InferInput, Schema } from "../schemas/schema.ts";
+import type { Infer, InferInput, Schema } from "../schema/schema.ts";
 import type { IndexedFields, IndexFields } from "./index_fields.ts";
 import type { IndexField, IndexResult, ScalarField } from "./index_types.ts";
 import type { TimelineEntry } from "./timeline.ts";

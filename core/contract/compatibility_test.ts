@@ -7,7 +7,7 @@ import { rig } from "../../sim/stories/rig.ts";
 import { flowRig } from "../../tests/rigs/flows.ts";
 import { parseGrid } from "../config/parse.ts";
 import { defineAgent } from "../definitions/define.ts";
-import { attrsOf } from "../host/instance.ts";
+import { attrsOf } from "../host/handlers/instance.ts";
 
 const offer = (parts) =>
   defineAgent({

@@ -6,9 +6,9 @@ import type { Agent, AgentStatus, AnyMessage, Done, Protocol, StartReason } from
 import type { Json } from "../data/data.ts";
 import type { DeviceName } from "./devices.ts";
 import type { AgentId } from "../id.ts";
-import type { QuickChecks } from "../schemas/quick_check.ts";
-import type { Schema } from "../schemas/schema.ts";
-import type { Difference } from "../state/differences.ts";
+import type { QuickChecks } from "../schema/quick_check.ts";
+import type { Schema } from "../schema/schema.ts";
+import type { Difference } from "../schema/state/differences.ts";
 import type { IndexedFields } from "./index_fields.ts";
 import type { CodeLines, TimelineEntry } from "./timeline.ts";
 import type { Rules } from "./compatibility.ts";
@@ -59,7 +59,7 @@ export interface EntityParts {
 }
 
 /**
- * What a host needs if `durable` was given as a schema; see ../updates/updates.ts. Each state is that of one entity, or of an agent
+ * What a host needs if `durable` was given as a schema; see core/schema/updates/updates.ts. Each state is that of one entity, or of an agent
  * without `keyedBy`.
  *
  * @internal

@@ -1,7 +1,7 @@
 // The types of messages, questions and answers, as they follow from the schemas of an agent's protocol.
 
 import type { DeepReadonly, Json } from "../data/data.ts";
-import type { Infer, InferInput, Schema } from "../schemas/schema.ts";
+import type { Infer, InferInput, Schema } from "../schema/schema.ts";
 
 /** An agent's protocol: a schema for the body of each type of message that it takes or sends. */
 export type Protocol = { readonly [type: string]: Schema<unknown> };

@@ -2,7 +2,7 @@
 
 import { fieldsOf } from "../data/record.ts";
 import type { Text } from "./agent.ts";
-import { plainSchema, type Schema } from "../schemas/schema.ts";
+import { plainSchema, type Schema } from "../schema/schema.ts";
 
 /** The largest port of an agent. Numbers above 32767 cannot be sent to a GoOvid box. */
 export const portMax = 65535;

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { toJsonSchema, validate } from "../schemas/schema.ts";
+import { toJsonSchema, validate } from "../schema/schema.ts";
 import { oneLine, portMax, text } from "./text.ts";
 
 Deno.test("text takes a string at a port from 0 to 65535", () => {

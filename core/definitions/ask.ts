@@ -31,9 +31,9 @@ import {
   type Session,
 } from "../messages/retry.ts";
 import { reportFor, wantedBy, withReport } from "../messages/open_report.ts";
-import { anything } from "../schemas/schema.ts";
-import { bodyFor } from "../fields/message.ts";
-import { parseBy } from "../fields/unknown.ts";
+import { anything } from "../schema/schema.ts";
+import { bodyFor } from "../schema/fields/message.ts";
+import { parseBy } from "../schema/fields/unknown.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 
 /** How many questions of an agent may be open. Further ones are not sent, and time out at once. */

@@ -18,16 +18,16 @@ import type { AgentDefinition } from "../contract/definition.ts";
 import { type DeviceName, deviceNames } from "../contract/devices.ts";
 import { entityParts } from "./entities.ts";
 import { isToken } from "../id.ts";
-import { QuickChecks } from "../schemas/quick_check.ts";
+import { QuickChecks } from "../schema/quick_check.ts";
 import { readsAttrs } from "./reads_attrs.ts";
-import { noFields, type Schema } from "../schemas/schema.ts";
+import { noFields, type Schema } from "../schema/schema.ts";
 import { portMax } from "../contract/text.ts";
 import type { IndexedFields } from "../contract/index_fields.ts";
 import type { Indexed, ScalarField } from "../contract/index_types.ts";
 import { validateIndexOptions } from "./index_options.ts";
 import { monitoredParts } from "./monitor.ts";
-import { validateDefaults } from "../updates/state_schema.ts";
-import { updateParts } from "../updates/updates.ts";
+import { validateDefaults } from "../schema/updates/state_schema.ts";
+import { updateParts } from "../schema/updates/updates.ts";
 
 export type { AgentDefinition };
 

@@ -7,7 +7,7 @@ import {
   validateDefinition,
 } from "./define.ts";
 import { agentId } from "../id.ts";
-import { validate } from "../schemas/schema.ts";
+import { validate } from "../schema/schema.ts";
 import { text } from "../contract/text.ts";
 
 const whole = {

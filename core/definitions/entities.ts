@@ -5,8 +5,8 @@
 import type { AnyMessage, Done } from "../contract/agent.ts";
 import { fieldsOf, mapValues } from "../data/record.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
-import { type QuickChecks, withQuickCheck } from "../schemas/quick_check.ts";
-import { plainSchema, type Schema, validate } from "../schemas/schema.ts";
+import { type QuickChecks, withQuickCheck } from "../schema/quick_check.ts";
+import { plainSchema, type Schema, validate } from "../schema/schema.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
 export type EntityRecord = readonly [key: string, record?: unknown];

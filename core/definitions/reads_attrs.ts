@@ -2,7 +2,7 @@
 // (see ../host/records/recorded_attrs.ts): they may be secrets, and all other agents keep the data that they have always had.
 
 import type { AgentDefinition } from "../contract/definition.ts";
-import { noFields } from "../schemas/schema.ts";
+import { noFields } from "../schema/schema.ts";
 
 type AnyFunction = (...args: never[]) => unknown;
 

@@ -10,7 +10,7 @@ import type { Grid } from "./grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { majorityOf } from "./majority.ts";
 import { roleOf } from "./parts.ts";
-import { validate } from "../schemas/schema.ts";
+import { validate } from "../schema/schema.ts";
 
 /** Two clocks agree if they differ by no more than this. */
 export const clockToleranceMs = 60_000;

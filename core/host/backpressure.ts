@@ -1,5 +1,5 @@
 // What makes the agents of a box wait even though it has time for them: a disk or a link that is behind. Their work then
-// stays in the backlogs (backlog.ts), which are bounded, and refuse the requests that wait too long.
+// stays in the backlogs (scheduling/backlog.ts), which are bounded, and refuse the requests that wait too long.
 
 import type { AgentId } from "../id.ts";
 

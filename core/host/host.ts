@@ -4,17 +4,17 @@
 import type { CompactionPass } from "../contract/compaction.ts";
 import type { AgentStatus } from "../contract/agent.ts";
 import { type Capture, finish, type Slicing } from "../data/capture.ts";
-import { AgentInstance } from "./instance.ts";
-import type { RecordingContext } from "./context.ts";
+import { AgentInstance } from "./handlers/instance.ts";
+import type { RecordingContext } from "./handlers/context.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
-import { Effects, type HostCounters, settingsOf } from "./effects.ts";
+import { Effects, type HostCounters, settingsOf } from "./handlers/effects.ts";
 import type { Budget } from "./budget.ts";
-import { restartFromDisk } from "./faults.ts";
-import { Dispatcher, type HostParts, type Item } from "./dispatcher.ts";
-import { Scheduler } from "./scheduler.ts";
+import { restartFromDisk } from "./handlers/faults.ts";
+import { Dispatcher, type HostParts, type Item } from "./scheduling/dispatcher.ts";
+import { Scheduler } from "./scheduling/scheduler.ts";
 import { Queue } from "./queue.ts";
 import { definitionFor, succession } from "./regrid.ts";
-import { Refusals } from "./refusals.ts";
+import { Refusals } from "./handlers/refusals.ts";
 import { Router } from "./router.ts";
 import { statusOf } from "./status.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "../messages/envelope.ts";
@@ -28,13 +28,13 @@ import type { Acting, HostOptions } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
 import { sizeCaches } from "./store/storage.ts";
 import { type Timer, Timers } from "./timers.ts";
-import type { DiskCondition } from "./disk_condition.ts";
+import type { DiskCondition } from "./disk/disk_condition.ts";
 import type { MailMeter } from "./mail_meter.ts";
 import type { UnsyncedMail } from "./unsynced_mail.ts";
-import { WaitingMail } from "./waiting_mail.ts";
+import { WaitingMail } from "./scheduling/waiting_mail.ts";
 
 export type { Acting, HostOptions };
-export { faultsMax, faultWindowMs } from "./faults.ts";
+export { faultsMax, faultWindowMs } from "./handlers/faults.ts";
 
 /** All agents of one box. Give it inputs with {@linkcode step}, and carry out each batch as {@linkcode Batch} says. */
 export class Host {

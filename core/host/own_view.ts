@@ -2,7 +2,7 @@
 
 import { fieldsOf } from "../data/record.ts";
 import { Host } from "./host.ts";
-import type { AgentInstance } from "./instance.ts";
+import type { AgentInstance } from "./handlers/instance.ts";
 import { sampleOf } from "./store/view.ts";
 import { agentIn, ownState } from "./whole_agents.ts";
 import { type Ledger, ledgerField, type Work } from "./records/ledger.ts";

@@ -15,7 +15,7 @@ import { type AgentEntry, agentsOf, byPresentNames } from "../grid/grid.ts";
 import type { AgentId } from "../id.ts";
 import { importerOf } from "../grid/parts.ts";
 import type { Random } from "../random.ts";
-import { AgentInstance, attrsOf, type Binding } from "./instance.ts";
+import { AgentInstance, attrsOf, type Binding } from "./handlers/instance.ts";
 import type { HostOptions } from "./options.ts";
 import { rulesOf } from "../contract/compatibility.ts";
 import { isGateway } from "../grid/gateway.ts";

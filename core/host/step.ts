@@ -7,7 +7,7 @@ import type { RequestTag } from "../contract/tags.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
-import type { QuickCheck } from "../schemas/quick_check.ts";
+import type { QuickCheck } from "../schema/quick_check.ts";
 import type {
   Activity,
   Caller,
@@ -17,7 +17,7 @@ import type {
   Origin,
   Work,
 } from "./records/ledger.ts";
-import type { Room } from "./room.ts";
+import type { Room } from "./disk/room.ts";
 import type { AgentData } from "./store/overlay.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import type { Rules } from "../contract/compatibility.ts";

@@ -3,11 +3,11 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
-import { dropFromMessage, ownFields, ownFieldsWithId } from "../fields/message.ts";
-import { firstDropped } from "../fields/unknown.ts";
+import { dropFromMessage, ownFields, ownFieldsWithId } from "../schema/fields/message.ts";
+import { firstDropped } from "../schema/fields/unknown.ts";
 import { gatewayType } from "../grid/gateway.ts";
 import type { AgentId } from "../id.ts";
-import { issuePath } from "../schemas/schema.ts";
+import { issuePath } from "../schema/schema.ts";
 import type { Step } from "./step.ts";
 
 /** The note of the first unknown field, with the `type` of its message and its path as `field`. */

@@ -6,7 +6,7 @@ import * as v from "valibot";
 import { z } from "zod";
 import { rig } from "../../sim/stories/rig.ts";
 import { defineAgent } from "../definitions/define.ts";
-import type { Schema } from "../schemas/schema.ts";
+import type { Schema } from "../schema/schema.ts";
 import { defineWorkflow } from "../workflow/define.ts";
 
 type Body = Schema<{ all: readonly { a: number }[] }>;

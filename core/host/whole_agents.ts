@@ -7,7 +7,7 @@ import { eventProtocol, eventType } from "../messages/events.ts";
 import { failureType } from "../messages/failure.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { nameOfProxy } from "../grid/parts.ts";
-import { validate } from "../schemas/schema.ts";
+import { validate } from "../schema/schema.ts";
 import { withoutTags } from "../contract/tags.ts";
 import type { Host } from "./host.ts";
 

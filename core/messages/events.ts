@@ -12,7 +12,7 @@
 import type { AnyMessage } from "../contract/agent.ts";
 import { isCount } from "../contract/tags.ts";
 import { fieldsOf } from "../data/record.ts";
-import { plainSchema, type Schema } from "../schemas/schema.ts";
+import { plainSchema, type Schema } from "../schema/schema.ts";
 import { shardsMax } from "../grid/shard.ts";
 
 export const subscribeType = "ovid.subscribe";

@@ -5,7 +5,7 @@ import { fieldsOf } from "../data/record.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import { messageOf } from "../error.ts";
 import type { AgentId } from "../id.ts";
-import { plainSchema, type Schema } from "../schemas/schema.ts";
+import { plainSchema, type Schema } from "../schema/schema.ts";
 
 /** The type of such a message. */
 export const failureType = "ovid.failed";

@@ -4,8 +4,8 @@
 import type { AgentParts } from "../contract/agent.ts";
 import type { Served } from "../contract/definition.ts";
 import { fieldsOf } from "../data/record.ts";
-import { type Schema, stepsOf, validate } from "../schemas/schema.ts";
-import { bodyFor } from "../fields/message.ts";
+import { type Schema, stepsOf, validate } from "../schema/schema.ts";
+import { bodyFor } from "../schema/fields/message.ts";
 
 /** What an agent of this type serves. */
 export function servedBy(

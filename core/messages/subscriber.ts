@@ -19,7 +19,7 @@ import {
   subscribedType,
   subscribeType,
 } from "./events.ts";
-import { validate } from "../schemas/schema.ts";
+import { validate } from "../schema/schema.ts";
 import { shardOf } from "../grid/shard.ts";
 
 /** How often {@linkcode tickSubscriber} must be called while anything is wanted. */

@@ -7,7 +7,7 @@ import type { Asks, Nothing, Protocol } from "../contract/agent.ts";
 import type { Indexed } from "../contract/index_types.ts";
 import { mapValues } from "../data/record.ts";
 import { defineAgent, type Defined } from "../definitions/define.ts";
-import { describeMismatch, type Schema } from "../schemas/schema.ts";
+import { describeMismatch, type Schema } from "../schema/schema.ts";
 import { Execution } from "./execution.ts";
 import type { Children, Returned, RunResult, Workflow } from "./flow.ts";
 import { clientHandlers, parentHandlers, type RequestHandler, stepHandlers } from "./handlers.ts";

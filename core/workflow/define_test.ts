@@ -2,7 +2,7 @@ import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert
 import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
 import { failureOf } from "../messages/failure.ts";
-import { toJsonSchema } from "../schemas/schema.ts";
+import { toJsonSchema } from "../schema/schema.ts";
 import { CancelledError, StepFailedError } from "./flow.ts";
 import { historyOf } from "./views.ts";
 

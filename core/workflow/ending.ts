@@ -3,9 +3,9 @@
 import { copyJson, type Json } from "../data/data.ts";
 import { validateMessageBytes } from "../data/lengths.ts";
 import { causeOf, errorLengthMax, messageOf } from "../error.ts";
-import { dropUnknown } from "../fields/unknown.ts";
-import { describeJsonMismatch } from "../schemas/quick_check.ts";
-import { trimResult } from "../schemas/trim_result.ts";
+import { dropUnknown } from "../schema/fields/unknown.ts";
+import { describeJsonMismatch } from "../schema/quick_check.ts";
+import { trimResult } from "../schema/trim_result.ts";
 import { CancelledError, StepFailedError, type Workflow } from "./flow.ts";
 import { childTypes } from "./protocol.ts";
 import type { Ending } from "./run.ts";

@@ -6,7 +6,7 @@ import type { CodeLines } from "../contract/timeline.ts";
 import type { Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import { assert, stackOf } from "../error.ts";
-import { describeIssues } from "../schemas/schema.ts";
+import { describeIssues } from "../schema/schema.ts";
 import { endingWith, failureOf } from "./ending.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
 import { type GeneratorObserver, GeneratorWatch } from "./generators.ts";

@@ -11,7 +11,7 @@ import type {
   Received,
 } from "../contract/agent.ts";
 import type { DeepReadonly } from "../data/data.ts";
-import type { Infer, InferInput, Schema } from "../schemas/schema.ts";
+import type { Infer, InferInput, Schema } from "../schema/schema.ts";
 
 /**
  * What a task yields. Only a flow makes one.

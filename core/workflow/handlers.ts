@@ -5,7 +5,7 @@ import type { AnyMessage } from "../contract/agent.ts";
 import type { Json } from "../data/data.ts";
 import { mapValues } from "../data/record.ts";
 import type { Cause } from "../error.ts";
-import { describeMismatch } from "../schemas/schema.ts";
+import { describeMismatch } from "../schema/schema.ts";
 import { cancelChildren, noticesOfEnd } from "./children.ts";
 import { hasFormat4Rules, isFormat4, nowOf, type RunContext } from "./context.ts";
 import { failureOf } from "./ending.ts";

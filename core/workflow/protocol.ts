@@ -13,15 +13,15 @@ import {
   toJsonSchema,
   validate,
   wrapping,
-} from "../schemas/schema.ts";
-import { isBounded, sharedChecks, withQuickCheck } from "../schemas/quick_check.ts";
-import type { WrappingSchema } from "../fields/outline.ts";
+} from "../schema/schema.ts";
+import { isBounded, sharedChecks, withQuickCheck } from "../schema/quick_check.ts";
+import type { WrappingSchema } from "../schema/fields/outline.ts";
 import { withoutTags } from "../contract/tags.ts";
 import type { OwnRequest, Returned, Workflow } from "./flow.ts";
 import type { Run, RunStatus, Waiter } from "./run.ts";
-import { isAbsentSignal, nullAsAbsent } from "../schemas/absent.ts";
-import { answerBodyFor, dropFromMessage } from "../fields/message.ts";
-import { dropByAll, dropFromObject, dropUnknown } from "../fields/unknown.ts";
+import { isAbsentSignal, nullAsAbsent } from "../schema/absent.ts";
+import { answerBodyFor, dropFromMessage } from "../schema/fields/message.ts";
+import { dropByAll, dropFromObject, dropUnknown } from "../schema/fields/unknown.ts";
 
 /** The messages between a parent and its child. They are the same for all workflows, and no client may send them. */
 export const childTypes = {

@@ -4,8 +4,8 @@
 import { copyJson, type DeepReadonly, type Json } from "../data/data.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { assert, type Cause } from "../error.ts";
-import { withQuickCheck } from "../schemas/quick_check.ts";
-import { plainSchema, type Schema } from "../schemas/schema.ts";
+import { withQuickCheck } from "../schema/quick_check.ts";
+import { plainSchema, type Schema } from "../schema/schema.ts";
 import type { Divergence } from "./stuck.ts";
 
 /** Where a run stands. A `stuck` one has met a bug or changed code, and goes on once that is mended. */

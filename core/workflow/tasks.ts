@@ -9,15 +9,15 @@ import { lengths, validateSize } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import { type Random, seededRandom } from "../random.ts";
-import { describeJsonMismatch } from "../schemas/quick_check.ts";
-import { describeMismatch } from "../schemas/schema.ts";
+import { describeJsonMismatch } from "../schema/quick_check.ts";
+import { describeMismatch } from "../schema/schema.ts";
 import { runChild } from "./children.ts";
 import type { Instruction, Task, Workflow } from "./flow.ts";
 import { childTypes } from "./protocol.ts";
 import type { Beginning, Notice, RunStep } from "./run.ts";
 import type { Fork } from "./scheduler.ts";
-import { activityInputFor } from "../schemas/absent.ts";
-import { bodyFor } from "../fields/message.ts";
+import { activityInputFor } from "../schema/absent.ts";
+import { bodyFor } from "../schema/fields/message.ts";
 
 /** A step that the code asks for. */
 export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "digest" | "detail"> {

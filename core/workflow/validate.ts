@@ -2,7 +2,7 @@
 
 import { fieldsOf } from "../data/record.ts";
 import { isSchema } from "../definitions/define.ts";
-import { toJsonSchema } from "../schemas/schema.ts";
+import { toJsonSchema } from "../schema/schema.ts";
 import type { Workflow } from "./flow.ts";
 import { ownProtocolOf, ownRequests } from "./protocol.ts";
 

@@ -2,7 +2,7 @@
 // on a bare socket, and typed messages with encoding and checking them.
 
 import { loadMessage, loadProtocol } from "../../agents/load/protocol.ts";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import { bareCommand } from "./bare_command.ts";
 import { Boxes } from "./boxes.ts";
 import { type Contender, contender, type Contest, rest } from "./contest.ts";

@@ -6,7 +6,7 @@ import { type Options, textOf } from "./server.ts";
 import { describeOutcome, type Run, type Trial } from "./trial.ts";
 import { declarationOf } from "../../core/contract/activity.ts";
 import { copyJson } from "../../core/data/data.ts";
-import { trimResult } from "../../core/schemas/trim_result.ts";
+import { trimResult } from "../../core/schema/trim_result.ts";
 import { withoutSecrets } from "../../transport/redaction.ts";
 
 /** What a run does when nothing fails. */

@@ -4,7 +4,7 @@
 import { assert, messageOf } from "../../core/error.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
 import { readJson } from "../../core/data/json.ts";
-import { describeIssues, validate } from "../../core/schemas/schema.ts";
+import { describeIssues, validate } from "../../core/schema/schema.ts";
 import { z } from "zod";
 
 /** One operation that a client asked for. */

@@ -7,7 +7,7 @@ import { copyData } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { encodeState } from "../../core/host/work/attempt_calls.ts";
-import { attrsOf } from "../../core/host/instance.ts";
+import { attrsOf } from "../../core/host/handlers/instance.ts";
 import { agentId } from "../../core/id.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { describeAttempt } from "../world/service_words.ts";

@@ -2,7 +2,7 @@
 // them, and its stories are easier to read without.
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { priorityOf } from "../../core/host/priority.ts";
+import { priorityOf } from "../../core/host/scheduling/priority.ts";
 import type { World } from "../world/world.ts";
 
 /** Gives batches to all boxes of a service, and to any other box whose agents can send each other mail. */

@@ -4,7 +4,7 @@ import { NonRetryableError } from "../../core/contract/activity.ts";
 import type { Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
-import { type Schema, validate } from "../../core/schemas/schema.ts";
+import { type Schema, validate } from "../../core/schema/schema.ts";
 import { drawerOf } from "../values/drawer.ts";
 import { firstWallMs } from "../world/clock.ts";
 import type { StandIn, StandInContext, StandIns } from "../world/stand_in.ts";

@@ -15,9 +15,9 @@ import {
   type Schema,
   stepsOf,
   validate,
-} from "../../core/schemas/schema.ts";
+} from "../../core/schema/schema.ts";
 import { fill, type Holes } from "./template.ts";
-import { bodyFor } from "../../core/fields/message.ts";
+import { bodyFor } from "../../core/schema/fields/message.ts";
 
 /** Stands in for all values that are drawn. */
 export const sample: Holes = new Map<string, string | number>([

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import { validateMessages, validateOperations } from "./operations.ts";
 
 const add = z.strictObject({

@@ -24,7 +24,7 @@ import { isMajority, majorityOf } from "../../core/grid/majority.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import { wholeOf } from "../../core/host/store/view.ts";
 import { ledgerOf, ownOf, storedOf } from "../../core/host/records/ledger.ts";
-import { recordedWhole } from "../../core/updates/updates.ts";
+import { recordedWhole } from "../../core/schema/updates/updates.ts";
 
 // What every replicated group must do, whichever protocol replicates it: its members end with the same state, and it
 // survives the loss of a disk that it can do without. A protocol answers a few questions about the state of a replica.

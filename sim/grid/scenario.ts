@@ -9,7 +9,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { isPartOf, roleOf } from "../../core/grid/parts.ts";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import { InvariantWatch, type NamedInvariant, type Shown } from "./invariant.ts";
 import { ignoredResults } from "./ignored_results.ts";
 import { withReads } from "./invariant_reads.ts";

@@ -8,7 +8,7 @@ import { vrTty } from "../../agents/group/tty.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import { checkDeterminism } from "../runs/determinism.ts";
 import { gridScenario, type GridSimulation } from "./scenario.ts";
 import type { Call } from "../checker/history.ts";

@@ -4,7 +4,7 @@
 import { ledgerOf } from "../../core/host/records/ledger.ts";
 import { digestOf } from "../../core/data/digest.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { RecordingContext } from "../../core/host/context.ts";
+import type { RecordingContext } from "../../core/host/handlers/context.ts";
 import { Host } from "../../core/host/host.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import type { Entry, Loss } from "./entry.ts";

@@ -7,7 +7,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { entityKeyOf } from "../../core/definitions/entities.ts";
 import type { Fault } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
-import type { RecordingContext } from "../../core/host/context.ts";
+import type { RecordingContext } from "../../core/host/handlers/context.ts";
 import type { Caller } from "../../core/host/records/ledger.ts";
 import { parseCaller } from "../../core/host/requests/requests.ts";
 import { ownState } from "../../core/host/whole_agents.ts";

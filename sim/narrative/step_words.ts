@@ -2,7 +2,7 @@
 
 import { plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { RecordingContext } from "../../core/host/context.ts";
+import type { RecordingContext } from "../../core/host/handlers/context.ts";
 import { parseTimerKey } from "../../core/host/work/entities.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import { shortId } from "../world/service_words.ts";

@@ -2,7 +2,7 @@
 // pay nothing. The events of a world would not do: they have neither timers nor the mail within a box.
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { RecordingContext } from "../../core/host/context.ts";
+import { RecordingContext } from "../../core/host/handlers/context.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { isInfrastructure } from "../world/service_words.ts";
 

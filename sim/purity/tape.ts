@@ -5,7 +5,7 @@ import { readJson } from "../../core/data/json.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { applyToEntity } from "../../core/host/records/entity_row.ts";
 import { readRecord } from "../../core/host/records/stored_state.ts";
-import { QuickChecks } from "../../core/schemas/quick_check.ts";
+import { QuickChecks } from "../../core/schema/quick_check.ts";
 import type { Rules } from "../../core/contract/compatibility.ts";
 
 /** One call of the context. */

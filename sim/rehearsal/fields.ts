@@ -1,9 +1,9 @@
 // The field check of `ovid check --data`, on the disks of simulated boxes.
 
 import { FieldCheck, readOnlyLimits } from "../../agents/field_check.ts";
-import type { FieldReport } from "../../core/field_check/tally.ts";
+import type { FieldReport } from "../../core/schema/field_check/tally.ts";
 import { agentsOf, byPresentNames } from "../../core/grid/grid.ts";
-import { MapStore } from "../../core/host/store/map_store.ts";
+import { MapStore } from "../../core/host/rows/map_store.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 import type { World } from "../world/world.ts";

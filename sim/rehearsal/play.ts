@@ -3,7 +3,7 @@
 // equally far, and only for agents with `boxes`.
 
 import { describeFields } from "../../core/config/field_report.ts";
-import { isRefused } from "../../core/field_check/tally.ts";
+import { isRefused } from "../../core/schema/field_check/tally.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { wholeType } from "../../core/grid/parts.ts";

@@ -11,14 +11,14 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { typeOf } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
-import { type Schema, validate } from "../../core/schemas/schema.ts";
+import { type Schema, validate } from "../../core/schema/schema.ts";
 import { equalJson } from "../checker/model.ts";
 import { sample } from "../grid/operations.ts";
 import { answersOf, fill } from "../grid/template.ts";
 import type { MailTransition } from "../grid/mail.ts";
 import { withheld } from "../grid/open_requests.ts";
 import type { Program } from "./mismatch.ts";
-import { bodyFor } from "../../core/fields/message.ts";
+import { bodyFor } from "../../core/schema/fields/message.ts";
 
 type Request = MailSettings["messages"][number];
 type Noting = Pick<Context<unknown, Protocol, never, never, never, never>, "from" | "note">;

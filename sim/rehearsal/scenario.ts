@@ -7,7 +7,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { partType, proxyOn, roleOf, wholeType } from "../../core/grid/parts.ts";
-import { type Schema, validate } from "../../core/schemas/schema.ts";
+import { type Schema, validate } from "../../core/schema/schema.ts";
 import { generatedWorkload } from "../grid/generated.ts";
 import { withGeneratedStandIns } from "../grid/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../grid/mail.ts";
@@ -29,8 +29,8 @@ import { groupsIn, upgradeTest } from "./groups.ts";
 import { findMismatches, type Program } from "./mismatch.ts";
 import { rehearsed, upgradeCallsRange } from "./play.ts";
 import { deafToNovelties, mailTransition, type Release, terminalTransition } from "./requests.ts";
-import { completeWhole } from "../../core/updates/updates.ts";
-import { answerBodyFor } from "../../core/fields/message.ts";
+import { completeWhole } from "../../core/schema/updates/updates.ts";
+import { answerBodyFor } from "../../core/schema/fields/message.ts";
 
 /** The grid that an upgrade begins with. */
 export interface OldRelease extends Release {

@@ -32,7 +32,7 @@ import { describeStandingBy, unansweredIn, withoutFalseTimeout } from "./livenes
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
-import { lacksUpgrade } from "../../core/updates/upgrade_errors.ts";
+import { lacksUpgrade } from "../../core/schema/updates/upgrade_errors.ts";
 import { sameVersionAdvice } from "../world/upgrade.ts";
 import { type RunUntilOptions, World } from "../world/world.ts";
 import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";

@@ -30,14 +30,14 @@ import type {
   QueryOf,
   ValueOf,
 } from "../../core/messages/list_types.ts";
-import { QuickChecks } from "../../core/schemas/quick_check.ts";
+import { QuickChecks } from "../../core/schema/quick_check.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { replay } from "../../core/host/records/replay.ts";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import type { ActivityStart } from "../../core/contract/activity.ts";
 import { outcomeOfThrow, outcomeWith } from "../../core/activities/attempt_outcome.ts";
 import { ledgerOf, ownOf } from "../../core/host/records/ledger.ts";
-import { MapStores } from "../../core/host/store/map_store.ts";
+import { MapStores } from "../../core/host/rows/map_store.ts";
 import { dueTimer } from "../../core/host/work/work.ts";
 import {
   answerField,

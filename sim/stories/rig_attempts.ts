@@ -11,7 +11,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { markEmitted } from "../../core/activities/emitted.ts";
 import type { Input } from "../../core/messages/envelope.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Infer } from "../../core/schemas/schema.ts";
+import type { Infer } from "../../core/schema/schema.ts";
 
 /**
  * An attempt of one of an agent's activities, whose name tells the type of its input.

@@ -11,12 +11,12 @@ import {
   stepsOf,
   toJsonSchema,
   validate,
-} from "../../core/schemas/schema.ts";
+} from "../../core/schema/schema.ts";
 import { subjectOf } from "./field_names.ts";
 import { drawNumber, drawText, type Field, type ScalarRule, type Supply } from "./scalars.ts";
 import { timeIn } from "./times.ts";
 import { respelled } from "./variants.ts";
-import { bodyFor } from "../../core/fields/message.ts";
+import { bodyFor } from "../../core/schema/fields/message.ts";
 
 /** The keywords of JSON Schema 2020-12 that guide a draw. */
 interface Rule extends ScalarRule {

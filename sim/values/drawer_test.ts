@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import type { Schema } from "../../core/schemas/schema.ts";
+import type { Schema } from "../../core/schema/schema.ts";
 import { firstWallMs } from "../world/clock.ts";
 import { drawerOf, fieldsIn } from "./drawer.ts";
 import { dayMs } from "./times.ts";

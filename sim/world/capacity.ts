@@ -1,6 +1,6 @@
 // The size of a simulated disk. A box judges its room by the rules of real boxes, and crashes if it writes more than fits.
 
-import { type Room, roomOf } from "../../core/host/room.ts";
+import { type Room, roomOf } from "../../core/host/disk/room.ts";
 import { isStoreError, rowsIn, type Store } from "../../core/store.ts";
 import type { Disk } from "./disk.ts";
 

@@ -4,7 +4,7 @@
 // with its first such fault, because they add events. One that takes batches (inbox.ts) holds the mail from its start.
 
 import type { CommitPath } from "../../core/host/commit.ts";
-import { type DiskFile, DiskWatch } from "../../core/host/disk_watch.ts";
+import { type DiskFile, DiskWatch } from "../../core/host/disk/disk_watch.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { Note } from "../../core/messages/envelope.ts";
 

@@ -2,9 +2,9 @@
 // The true rows stay underneath, for the checkers: an invariant is about the service, and not about one bad disk.
 
 import { digestOf } from "../../core/data/digest.ts";
-import { MapStore } from "../../core/host/store/map_store.ts";
-import { mergeKeys } from "../../core/host/store/rows.ts";
-import { SortedMap } from "../../core/host/store/sorted_map.ts";
+import { MapStore } from "../../core/host/rows/map_store.ts";
+import { mergeKeys } from "../../core/host/rows/rows.ts";
+import { SortedMap } from "../../core/host/rows/sorted_map.ts";
 import { type Change, type KeyRange, keysIn, type Store, type Table } from "../../core/store.ts";
 import { checkedKeys, checkedValue, type FoundRow } from "../../core/store_check.ts";
 

@@ -13,7 +13,7 @@ import { roleOf } from "../../core/grid/parts.ts";
 import { findNaN, misread } from "../../core/host/records/stored_state.ts";
 import { differenceOf } from "./difference.ts";
 import type { StackOf } from "./thrown.ts";
-import { recordedWhole } from "../../core/updates/updates.ts";
+import { recordedWhole } from "../../core/schema/updates/updates.ts";
 
 /** What a box runs. */
 export interface Code {

@@ -10,7 +10,7 @@ import { z } from "zod";
 import { gateway } from "../../agents/gateway/gateway.ts";
 import { loadGrid } from "../../admin/load.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import type { Schema } from "../../core/schemas/schema.ts";
+import type { Schema } from "../../core/schema/schema.ts";
 import bank from "../../examples/shop/stand_in.ts";
 import { SimulatedHttp } from "../../sim/world/http.ts";
 import type { WorldOptions } from "../../sim/world/options.ts";

@@ -23,7 +23,7 @@ import { faultsMax } from "../../core/host/host.ts";
 import { agentId } from "../../core/id.ts";
 import { boxA, boxB, mail, makeGrid, makeHost, puppet } from "../rigs/hosts.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
-import { callerLimits } from "../../core/host/caller_queues.ts";
+import { callerLimits } from "../../core/host/scheduling/caller_queues.ts";
 import { eventually } from "../eventually.ts";
 import { isBundled, ovidCommand } from "./support.ts";
 

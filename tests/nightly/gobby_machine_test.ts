@@ -12,7 +12,7 @@ import type { GobbyLimits } from "../../agents/gobby/machine/limits.ts";
 import type { GobbyOperation } from "../../agents/gobby/machine/operation.ts";
 import { type GobbyResult, gobbyResult, refusal } from "../../agents/gobby/machine/result.ts";
 import { copyData, encodeData, type Json } from "../../core/data/data.ts";
-import { validate } from "../../core/schemas/schema.ts";
+import { validate } from "../../core/schema/schema.ts";
 import {
   type Draft,
   draft,

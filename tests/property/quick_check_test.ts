@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { builtIns } from "../../agents/registry.ts";
-import { quickCheck } from "../../core/schemas/quick_check.ts";
+import { quickCheck } from "../../core/schema/quick_check.ts";
 
 const left = quickCheck({
   "~standard": { version: 1, vendor: "", validate: () => ({ value: 1 }) },

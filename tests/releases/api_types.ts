@@ -9,7 +9,7 @@ import { newNode, type Node } from "./api_graph.ts";
 export async function describeTypes(root: string): Promise<Node> {
   const exports: Record<string, string> =
     JSON.parse(await Deno.readTextFile(join(root, "deno.json"))).exports;
-  const zod = (await packageFolders(["core/schemas/schema_test.ts"])).get("zod") ?? "";
+  const zod = (await packageFolders(["core/schema/schema_test.ts"])).get("zod") ?? "";
   const program = ts.createProgram(Object.values(exports).map((path) => join(root, path)), {
     ...{ target: ts.ScriptTarget.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler },
     ...{ lib: ["lib.esnext.d.ts", "lib.dom.d.ts"], types: [], paths: { zod: [zod] }, strict: true },

@@ -5,7 +5,7 @@ import { builtIns } from "../../agents/registry.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { finish } from "../../core/data/capture.ts";
-import { AgentInstance } from "../../core/host/instance.ts";
+import { AgentInstance } from "../../core/host/handlers/instance.ts";
 import { readArchive } from "./data_archive.ts";
 import { digestOfDurable } from "./data_grid.ts";
 import { checkOpensWhole, faultsOf, ofOneRelease, unpack, whole } from "./data_open.ts";

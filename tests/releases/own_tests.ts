@@ -11,7 +11,8 @@ const testPattern = /^(tests\/contract\/\w+|core\/workflow\/(define|rules)|examp
 const moved: Readonly<Record<string, string>> = {
   "core/agent.ts": "core/contract/agent.ts",
   "core/define.ts": "core/definitions/define.ts",
-  "core/schema.ts": "core/schemas/schema.ts",
+  "core/schema.ts": "core/schema/schema.ts",
+  "core/schemas/schema.ts": "core/schema/schema.ts",
 };
 
 const rulesPath = "core/contract/compatibility.ts";

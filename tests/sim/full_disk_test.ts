@@ -7,7 +7,7 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { OvidError } from "../../core/error.ts";
-import { MapStore } from "../../core/host/store/map_store.ts";
+import { MapStore } from "../../core/host/rows/map_store.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { World } from "../../sim/world/world.ts";
 import { a, b, c, written } from "../rigs/change.ts";

@@ -3,7 +3,7 @@
 import { builtIns } from "../../agents/registry.ts";
 import { builtInComposites } from "../../core/config/composite.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { toJsonSchema } from "../../core/schemas/schema.ts";
+import { toJsonSchema } from "../../core/schema/schema.ts";
 import { type JsonSchema, schemaTable } from "./schema_table.ts";
 
 export function agentBlocks(): Record<string, string> {

@@ -19,7 +19,7 @@ import { fieldsOf } from "../../../core/data/record.ts";
 import { assert, messageOf, OvidError } from "../../../core/error.ts";
 import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { describeGroup, executorName, partType, replicaPartOf } from "../../../core/grid/parts.ts";
-import { AgentInstance } from "../../../core/host/instance.ts";
+import { AgentInstance } from "../../../core/host/handlers/instance.ts";
 import { type EntityCache, entityKeysIn } from "../../../core/host/store/entity_cache.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import type { DurableImage } from "../../../core/messages/envelope.ts";

@@ -4,7 +4,7 @@
 // because its answer was lost or the client gave up. So the client withdraws it, and retries until the master has
 // answered. The same holds for a release: the user may be told that it failed, but the client keeps retrying.
 
-import { passTo } from "../../../core/host/context.ts";
+import { passTo } from "../../../core/host/handlers/context.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
 import type { Gobby, GobbyOperation } from "../machine/operation.ts";
 import type { GobbyResult } from "../machine/result.ts";

@@ -2,7 +2,7 @@
 // beginning with a random one. If those that answer have no state young enough, it asks the master as for any other
 // read. While no server answers at all, it keeps trying.
 
-import { validate } from "../../../core/schemas/schema.ts";
+import { validate } from "../../../core/schema/schema.ts";
 import { answerAsk, failed, queueAsk } from "./asks.ts";
 import { validateLength } from "./requests.ts";
 import { asksMax, type ClientStep, type StaleAsk } from "./state.ts";

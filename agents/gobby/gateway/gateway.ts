@@ -18,7 +18,7 @@ import {
   respond,
   stoppingAnswer,
 } from "../../http/answer.ts";
-import { internalsOf } from "../../../core/host/context.ts";
+import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { guardAnswerOf } from "../../http/guard.ts";
 import { listen, loopbackUnlessPublic, portAttrs } from "../../http/port.ts";
 import { healthy, isProbe, probeMs, refuseProbe } from "../../http/probe.ts";

@@ -2,7 +2,7 @@
 
 import type { HttpRequest } from "../../../core/contract/devices.ts";
 import { jsonLength, lengths } from "../../../core/data/lengths.ts";
-import { describeIssues, validate } from "../../../core/schemas/schema.ts";
+import { describeIssues, validate } from "../../../core/schema/schema.ts";
 import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../../http/answer.ts";
 import { readBody } from "../../http/body.ts";
 import { refuseEncoding } from "../../http/encoding.ts";

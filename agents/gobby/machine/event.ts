@@ -2,7 +2,7 @@
 // state, including its deadlines.
 
 import { z } from "zod";
-import type { Infer } from "../../../core/schemas/schema.ts";
+import type { Infer } from "../../../core/schema/schema.ts";
 import { answerVariants } from "../../machine/variants.ts";
 import { lockMode } from "./operation.ts";
 

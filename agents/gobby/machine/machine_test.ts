@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { validate } from "../../../core/schemas/schema.ts";
+import { validate } from "../../../core/schema/schema.ts";
 import { gobby, isRead } from "./machine.ts";
 import { gobbyLimits } from "./limits.ts";
 import { gobbyOperation } from "./operation.ts";

@@ -1,7 +1,7 @@
 // The results of Gobby's operations. A refused operation has changed nothing.
 
 import { z } from "zod";
-import type { Infer } from "../../../core/schemas/schema.ts";
+import type { Infer } from "../../../core/schema/schema.ts";
 import { answerVariants } from "../../machine/variants.ts";
 import { gobbyEvent, keyEntry } from "./event.ts";
 import { type GobbyLimits, gobbyLimits, type LimitName } from "./limits.ts";

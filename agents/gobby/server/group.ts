@@ -1,7 +1,7 @@
 // Sends the master's operations to the group, one at a time: while a batch is under way, new requests gather for the
 // next.
 
-import { passTo } from "../../../core/host/context.ts";
+import { passTo } from "../../../core/host/handlers/context.ts";
 import { assert } from "../../../core/error.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { outcomesFor } from "../legacy/older_clients.ts";

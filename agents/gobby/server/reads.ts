@@ -15,7 +15,7 @@
 // moment: if the box stalls before it sends the answer, the answer is late but still correct.
 
 import { assert } from "../../../core/error.ts";
-import { passTo } from "../../../core/host/context.ts";
+import { passTo } from "../../../core/host/handlers/context.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { isRead } from "../machine/machine.ts";
 import type { ServerMessage } from "../protocol.ts";

@@ -1,7 +1,7 @@
 // A server's state, all of it in memory: state that must outlive the server is in the group.
 
 import { z } from "zod";
-import { passTo } from "../../../core/host/context.ts";
+import { passTo } from "../../../core/host/handlers/context.ts";
 import type { Context } from "../../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";

@@ -6,7 +6,7 @@ import type {
   ActivityEvent,
   ActivityOutput,
 } from "../../../core/contract/activity.ts";
-import { internalsOf } from "../../../core/host/context.ts";
+import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { ExecutorStep } from "./executor_state.ts";
 
 const runningOf = ({ state, ctx }: ExecutorStep) => state.attempts.running.get(ctx.attrs.name);

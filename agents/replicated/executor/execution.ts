@@ -10,11 +10,11 @@
 
 import { assert } from "../../../core/error.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
-import { internalsOf, passTo } from "../../../core/host/context.ts";
+import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
 import type { Batch, Fault, Outgoing } from "../../../core/messages/envelope.ts";
 import { isOn, sandboxBox } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
-import { waitingMailMax } from "../../../core/host/waiting_mail.ts";
+import { waitingMailMax } from "../../../core/host/scheduling/waiting_mail.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
 import { jsonLength, lengths, listedLength } from "../../../core/data/lengths.ts";

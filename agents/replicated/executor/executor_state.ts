@@ -3,7 +3,7 @@
 import { z } from "zod";
 import type { ActivityCall, ActivityEvent } from "../../../core/contract/activity.ts";
 import type { AnyMessage, ContextOf } from "../../../core/contract/agent.ts";
-import { internalsOf, passTo } from "../../../core/host/context.ts";
+import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
 import type { Json } from "../../../core/data/data.ts";
 import type { Copy } from "../../../core/data/copy.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
@@ -18,7 +18,7 @@ import type { Attempts } from "../../../core/host/step.ts";
 import type { Overlay } from "../../../core/host/store/overlay.ts";
 import type { ReplicaStore } from "../../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../../core/id.ts";
-import type { QuickChecks } from "../../../core/schemas/quick_check.ts";
+import type { QuickChecks } from "../../../core/schema/quick_check.ts";
 import { groupProtocol } from "../../group/protocol.ts";
 import { agentIdAttr } from "../../ids.ts";
 import type { Intake } from "../handover/intake.ts";

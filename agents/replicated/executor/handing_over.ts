@@ -15,7 +15,7 @@ import { type Arrival, takePiece } from "../../../core/host/transfer/arrival.ts"
 import { readJson } from "../../../core/data/json.ts";
 import { isLedgerRecord } from "../../../core/host/records/ledger.ts";
 import { readRecord } from "../../../core/host/records/stored_state.ts";
-import { QuickChecks } from "../../../core/schemas/quick_check.ts";
+import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import { excuseAttempts } from "./drain.ts";
 import { behindMs, commitHeld, hasData, resign, returnWaiting } from "./execution.ts";
 import {

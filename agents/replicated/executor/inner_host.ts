@@ -1,7 +1,7 @@
 // The host in which an executor runs its agent. To the agent it looks like the box of the grid: the same names, routes,
 // clients and checks. All other agents are elsewhere, so that whatever it sends them comes back to the executor.
 
-import { internalsOf } from "../../../core/host/context.ts";
+import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { Json } from "../../../core/data/data.ts";
 import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
 import { Host, type HostOptions } from "../../../core/host/host.ts";

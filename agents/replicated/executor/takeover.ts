@@ -12,7 +12,7 @@ import type { GroupMessage } from "../../group/protocol.ts";
 import type { Data, Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import { storedAfter } from "../../../core/host/transfer/arrival.ts";
-import type { Infer } from "../../../core/schemas/schema.ts";
+import type { Infer } from "../../../core/schema/schema.ts";
 import { beginClaim } from "./claim.ts";
 import { beginDrain } from "./drain.ts";
 import { hasData, lookMs, resign, returnUncommitted } from "./execution.ts";

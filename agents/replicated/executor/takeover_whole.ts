@@ -9,7 +9,7 @@ import { isComplete, nextSlice, sliceData } from "../../../core/data/slices.ts";
 import type { Host } from "../../../core/host/host.ts";
 import { storedIn } from "../../../core/host/records/ledger.ts";
 import type { AgentId } from "../../../core/id.ts";
-import type { Infer } from "../../../core/schemas/schema.ts";
+import type { Infer } from "../../../core/schema/schema.ts";
 import { versionOf } from "../log/journal.ts";
 import { type journalResult, oldPartLength } from "../protocol.ts";
 import {

@@ -3,7 +3,7 @@
 
 import { type Handover, placeOf } from "../../../core/grid/handover.ts";
 import type { Piece } from "../../../core/host/transfer/arrival.ts";
-import { internalsOf } from "../../../core/host/context.ts";
+import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { sourcesOf } from "../../../core/host/transfer/division.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import type { AgentId } from "../../../core/id.ts";

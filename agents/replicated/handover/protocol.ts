@@ -6,9 +6,9 @@ import { configAgentOn, taskDone } from "../../../core/grid/change.ts";
 import { lengths } from "../../../core/data/lengths.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import { placeOf, taskOfTarget } from "../../../core/grid/handover.ts";
-import { internalsOf } from "../../../core/host/context.ts";
+import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { AgentId } from "../../../core/id.ts";
-import type { Infer } from "../../../core/schemas/schema.ts";
+import type { Infer } from "../../../core/schema/schema.ts";
 
 const count = z.int().nonnegative();
 

@@ -17,10 +17,10 @@ import {
   type Piece,
   takePiece,
 } from "../../../core/host/transfer/arrival.ts";
-import { internalsOf } from "../../../core/host/context.ts";
+import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { discardRecord } from "../../../core/host/records/discard.ts";
 import { formerOf, partType } from "../../../core/grid/parts.ts";
-import { QuickChecks } from "../../../core/schemas/quick_check.ts";
+import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import {
   beginIntake,
   hasCaughtUp,

@@ -14,7 +14,7 @@ import {
   sourcesOf,
 } from "../../../core/host/transfer/division.ts";
 import { drainAttempts } from "../../../core/host/drain.ts";
-import type { AgentInstance } from "../../../core/host/instance.ts";
+import type { AgentInstance } from "../../../core/host/handlers/instance.ts";
 import type { Tap } from "../../../core/host/transfer/tap.ts";
 import { attemptsIn } from "../../../core/host/work/activities.ts";
 import { baseOf } from "../../../core/host/store/overlay.ts";

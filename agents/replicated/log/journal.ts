@@ -19,7 +19,7 @@ import { copiesOf, type DataReader, newDataReader, readOn } from "../../../core/
 import { keepShared } from "../../../core/data/sharing.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
-import { QuickChecks } from "../../../core/schemas/quick_check.ts";
+import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import {
   type Arrival,
   hasArrived,
@@ -30,14 +30,14 @@ import { readEarlierAttrs } from "../../../core/host/records/recorded_attrs.ts";
 import { applyStored } from "../../../core/host/records/replay.ts";
 import { backlogError, backlogLengthMax } from "../../../core/host/store/keyed_data.ts";
 import { upgraded } from "../../../core/host/records/stored_state.ts";
-import { type Infer, validate } from "../../../core/schemas/schema.ts";
+import { type Infer, validate } from "../../../core/schema/schema.ts";
 import { type AnyMachine, defineMachine } from "../../machine/machine.ts";
 import { unbundle } from "./bundle.ts";
 import { isLedgerRecord, ledgerOf, ownOf, storedOf } from "../../../core/host/records/ledger.ts";
 import type { ReplicaStore } from "../../../core/host/store/replica_store.ts";
 import { journalOperation, journalResult } from "../protocol.ts";
 import { type ExecutorRules, executorRules } from "../rules.ts";
-import { recordedWhole } from "../../../core/updates/updates.ts";
+import { recordedWhole } from "../../../core/schema/updates/updates.ts";
 
 export interface Journal {
   /** How often an executor has begun to run the agent. Only the records of the latest are committed. */

@@ -13,7 +13,7 @@ import {
   isArriving,
 } from "../../../core/host/records/row_records.ts";
 import type { Beginning, ReplicaStore } from "../../../core/host/store/replica_store.ts";
-import type { Infer } from "../../../core/schemas/schema.ts";
+import type { Infer } from "../../../core/schema/schema.ts";
 import type { AnyMachine } from "../../machine/machine.ts";
 import { unbundle } from "./bundle.ts";
 import { type Journal, type JournalRules, layoutOf, termOf } from "./journal.ts";

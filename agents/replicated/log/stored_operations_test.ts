@@ -9,11 +9,11 @@ import {
   formatArriving,
   formatEntityRow,
 } from "../../../core/host/records/row_records.ts";
-import { MapStores } from "../../../core/host/store/map_store.ts";
+import { MapStores } from "../../../core/host/rows/map_store.ts";
 import { ReplicaStore } from "../../../core/host/store/replica_store.ts";
 import { storeLimits, storeRules } from "../../../core/host/store/rules.ts";
 import { wholeOf } from "../../../core/host/store/view.ts";
-import { QuickChecks } from "../../../core/schemas/quick_check.ts";
+import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import { storeError } from "../../../core/store.ts";
 import { tillOf } from "../../../tests/rigs/replicated_tills.ts";
 import { bundle } from "./bundle.ts";

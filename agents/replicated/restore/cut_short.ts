@@ -13,7 +13,7 @@ import {
   readArrival,
 } from "../../../core/host/transfer/arrival.ts";
 import type { DurableImage } from "../../../core/messages/envelope.ts";
-import { QuickChecks } from "../../../core/schemas/quick_check.ts";
+import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import { followedBy } from "../../group/offline.ts";
 import { type Journal, layoutOf } from "../log/journal.ts";
 

@@ -4,8 +4,8 @@
 import { encodeData } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import { metaKey, readMeta } from "../../../core/host/store/meta.ts";
-import { MapStore } from "../../../core/host/store/map_store.ts";
-import { Rows } from "../../../core/host/store/rows.ts";
+import { MapStore } from "../../../core/host/rows/map_store.ts";
+import { Rows } from "../../../core/host/rows/rows.ts";
 import type { Change, Store, Stores, StoreView } from "../../../core/store.ts";
 
 export class DraftStores implements Stores, Disposable {

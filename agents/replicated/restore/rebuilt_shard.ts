@@ -5,7 +5,7 @@ import { finish } from "../../../core/data/capture.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
 import type { AgentEntry } from "../../../core/grid/grid.ts";
-import { AgentInstance } from "../../../core/host/instance.ts";
+import { AgentInstance } from "../../../core/host/handlers/instance.ts";
 import { formatAttrsRecord } from "../../../core/host/records/recorded_attrs.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";

@@ -2,7 +2,7 @@
 // requests become batches of its box. If the sandbox ends, for any reason, that counts as a fault of the agent, which
 // restarts in a new sandbox from its data on disk.
 
-import type { Room } from "../../../core/host/room.ts";
+import type { Room } from "../../../core/host/disk/room.ts";
 import type { Carried } from "../../../core/host/commit.ts";
 import type {
   DurableImage,
@@ -19,7 +19,7 @@ import type { BoxId } from "../../../core/id.ts";
 import { recheckMs } from "../../../core/host/backpressure.ts";
 import { pause } from "../../../transport/pause.ts";
 import type { Clock } from "../../../transport/clock.ts";
-import { overloadedEvent, OverloadMark } from "../../../core/host/caller_queues.ts";
+import { overloadedEvent, OverloadMark } from "../../../core/host/scheduling/caller_queues.ts";
 import { SandboxInputs } from "./inputs.ts";
 import { Sandbox, SandboxDeath } from "./sandbox.ts";
 import { outputsOf, sendsOf } from "./batch.ts";

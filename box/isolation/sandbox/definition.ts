@@ -2,7 +2,7 @@
 
 import type { Json } from "../../../core/data/data.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import type { Schema } from "../../../core/schemas/schema.ts";
+import type { Schema } from "../../../core/schema/schema.ts";
 import type { SandboxShape } from "./protocol.ts";
 
 /** Replaces the URL of the plugin's code in stacks that come from a sandbox. */

@@ -1,8 +1,8 @@
-// The inputs that wait for a sandbox. Callers take turns and are refused as on any box: see core/host/caller_queues.ts.
+// The inputs that wait for a sandbox. Callers take turns and are refused as on any box: see core/host/scheduling/caller_queues.ts.
 
 import { requestIdentity } from "../../../core/contract/tags.ts";
-import { type CallerEvents, CallerQueues } from "../../../core/host/caller_queues.ts";
-import { InputQueue } from "../../../core/host/input_queue.ts";
+import { type CallerEvents, CallerQueues } from "../../../core/host/scheduling/caller_queues.ts";
+import { InputQueue } from "../../../core/host/scheduling/input_queue.ts";
 import type { Input, MailInput } from "../../../core/messages/envelope.ts";
 
 /** How many inputs from agents and devices may wait; further ones are dropped, as mail may be. */

@@ -1,7 +1,7 @@
 // The sandboxed agents of a box. The host of the other agents sees them on a box of their own, so mail for them is
 // released like any other: once the records that it follows from are on disk.
 
-import { isCaller } from "../../../core/host/priority.ts";
+import { isCaller } from "../../../core/host/scheduling/priority.ts";
 import { digestOf } from "../../../core/data/digest.ts";
 import type { DurableImage, Input } from "../../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../../core/grid/grid.ts";

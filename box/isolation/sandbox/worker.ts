@@ -17,7 +17,7 @@ import { Host } from "../../../core/host/host.ts";
 import { type AgentId, type BoxId, virtualId } from "../../../core/id.ts";
 import { indexNamesOf } from "../../../core/contract/index_fields.ts";
 import { readJson } from "../../../core/data/json.ts";
-import { type Schema, stepsOf, toJsonSchema, validate } from "../../../core/schemas/schema.ts";
+import { type Schema, stepsOf, toJsonSchema, validate } from "../../../core/schema/schema.ts";
 import { servedBy } from "../../../core/messages/served.ts";
 import { hostModules, pluginApi } from "../../plugins/api.ts";
 import { ping, pong } from "./watchdog.ts";

@@ -6,7 +6,7 @@ import { messageOf } from "../../../core/error.ts";
 import { entryOfData, groupOf, roleOf } from "../../../core/grid/parts.ts";
 import { agentsOf } from "../../../core/grid/grid.ts";
 import type { Host } from "../../../core/host/host.ts";
-import { keptBytesOf } from "../../../core/host/room.ts";
+import { keptBytesOf } from "../../../core/host/disk/room.ts";
 import type { Clock } from "../../../transport/clock.ts";
 import type { BoxOptions } from "../../box_options.ts";
 import type { Driver } from "../../driver.ts";

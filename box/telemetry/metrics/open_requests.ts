@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { answerField, requestField, shardField } from "../../../core/contract/tags.ts";
-import { callerLimits } from "../../../core/host/caller_queues.ts";
+import { callerLimits } from "../../../core/host/scheduling/caller_queues.ts";
 import { needsControl } from "../../../core/messages/inspection.ts";
 import { type AgentCounts, outcomeOf, type TypeCounts } from "./agent_counts.ts";
 import type { BurstClock } from "./burst_clock.ts";

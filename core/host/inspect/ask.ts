@@ -13,12 +13,12 @@ import {
 } from "../../contract/time_limit.ts";
 import { copyJson, type Json } from "../../data/data.ts";
 import { assert } from "../../error.ts";
-import { bodyFor } from "../../fields/message.ts";
-import { parseBy } from "../../fields/unknown.ts";
+import { bodyFor } from "../../schema/fields/message.ts";
+import { parseBy } from "../../schema/fields/unknown.ts";
 import { exposedBy, findExposed } from "../../grid/gateway.ts";
 import { failureOf } from "../../messages/failure.ts";
 import type { Asked } from "../../messages/inspection.ts";
-import { anything, describeIssues, issuePath } from "../../schemas/schema.ts";
+import { anything, describeIssues, issuePath } from "../../schema/schema.ts";
 import type { Handler, Intake, Scope, Step } from "../step.ts";
 import { Refusal } from "./refusal.ts";
 

@@ -3,7 +3,7 @@
 import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
 import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
 import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";
-import { endOf } from "../store/index_rows.ts";
+import { endOf } from "../index/index_rows.ts";
 
 /** The sort keys from `low` on, and below `high`. */
 export type Interval = readonly [low: string, high: string];

@@ -16,7 +16,7 @@ import type { FilterVerdict } from "../../messages/inspection.ts";
 import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { Step } from "../step.ts";
-import { fieldPrefix, orderPrefix, valuePrefix } from "../store/index_rows.ts";
+import { fieldPrefix, orderPrefix, valuePrefix } from "../index/index_rows.ts";
 import { meaningsOf, operatorsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { Refusal } from "./refusal.ts";

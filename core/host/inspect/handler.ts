@@ -23,7 +23,7 @@ import {
   type Handler,
 } from "../requests/requests.ts";
 import { dataOf, type Step } from "../step.ts";
-import { recentIndexOf } from "../store/recent_index.ts";
+import { recentIndexOf } from "../index/recent_index.ts";
 import { actOnWork } from "./actions.ts";
 import { countEntities } from "./counts.ts";
 import { judgeFilter, refuseFieldsAsOptions } from "./filter_check.ts";

@@ -3,8 +3,8 @@
 import type { IndexValue } from "../../contract/index_fields.ts";
 import { rowKeyOf } from "../../store.ts";
 import type { Step } from "../step.ts";
-import { unindexedPrefixOf } from "../store/index_rows.ts";
-import { anyWord, furtherWords, wordsIn, wordsOf } from "../store/unindexed.ts";
+import { unindexedPrefixOf } from "../index/index_rows.ts";
+import { anyWord, furtherWords, wordsIn, wordsOf } from "../index/unindexed.ts";
 import { IndexReader } from "./index_reader.ts";
 import { findItems, type Scan } from "./pages.ts";
 import { planScan } from "./plan.ts";

@@ -5,12 +5,12 @@ import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.t
 import { copyJson } from "../../data/data.ts";
 import { textOfRowKey } from "../../store.ts";
 import { dataOf, type Step } from "../step.ts";
-import { endOf, fieldPrefix, fieldsPrefix, parseFields } from "../store/index_rows.ts";
+import { endOf, fieldPrefix, fieldsPrefix, parseFields } from "../index/index_rows.ts";
 import { compareEntity, sampleIndex, sweepIndex } from "../store/index_sweep.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { baseOf } from "../store/overlay.ts";
-import { presentFields, type RecentIndex, recentIndexOf } from "../store/recent_index.ts";
-import { type KeySource, mergeKeys } from "../store/rows.ts";
+import { presentFields, type RecentIndex, recentIndexOf } from "../index/recent_index.ts";
+import { type KeySource, mergeKeys } from "../rows/rows.ts";
 import type { Condition } from "./conditions.ts";
 import type { Order } from "./order.ts";
 import { Refusal } from "./refusal.ts";

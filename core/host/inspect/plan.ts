@@ -1,7 +1,7 @@
 // Chooses the rows of the index that a filter reads. Each value has rows in each order, so a page reads about as many rows as
 // it has entities. Only a range of another field than the order's has none: it is checked for each entity.
 
-import { orderPrefix, valuePrefix } from "../store/index_rows.ts";
+import { orderPrefix, valuePrefix } from "../index/index_rows.ts";
 import {
   allSortKeys,
   type Condition,

@@ -2,7 +2,7 @@
 
 import { countBefore } from "../../data/binary_search.ts";
 import { keyAfter } from "../../store.ts";
-import type { KeySource } from "../store/rows.ts";
+import type { KeySource } from "../rows/rows.ts";
 
 /** Returns the first place that is not below `from`; undefined at the end. `from` never decreases between calls. */
 export type Seek = (from: string) => string | undefined;

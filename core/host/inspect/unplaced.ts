@@ -5,7 +5,7 @@ import { anyField } from "../../definitions/index_code.ts";
 import type { FailedEntity } from "../../messages/inspection.ts";
 import { keysIn, textOfRowKey } from "../../store.ts";
 import { dataOf, type Step, volatilePart } from "../step.ts";
-import { noFields, unindexedPrefixOf } from "../store/index_rows.ts";
+import { noFields, unindexedPrefixOf } from "../index/index_rows.ts";
 import { lostPrefix } from "../store/lost_rows.ts";
 import { baseOf } from "../store/overlay.ts";
 import type { IndexReader } from "./index_reader.ts";

@@ -14,8 +14,8 @@ import {
 } from "../../messages/inspection.ts";
 import type { Activity, Work } from "../records/ledger.ts";
 import { dataOf, type Step } from "../step.ts";
-import { afterEntity, entityOrderOf, failingPrefix, parseEntityOrder } from "../store/queues.ts";
-import type { KeySource } from "../store/rows.ts";
+import { afterEntity, entityOrderOf, failingPrefix, parseEntityOrder } from "../rows/queues.ts";
+import type { KeySource } from "../rows/rows.ts";
 import { bodyOf, nameOf } from "../work/stored_work.ts";
 import { findWork, isHeld, workOfEntity } from "../work/work.ts";
 import { queueFormat, queueRuleOf } from "../work/queue_value.ts";

@@ -12,7 +12,7 @@ import { Sharing } from "../../data/sharing.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import type { Entities, EntityRecord } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
-import type { QuickChecks } from "../../schemas/quick_check.ts";
+import type { QuickChecks } from "../../schema/quick_check.ts";
 import { findNaN, misread, readRecord, requireUpgradable } from "./stored_state.ts";
 import { attrsInRecord, isAttrsRecord } from "./recorded_attrs.ts";
 
@@ -25,7 +25,7 @@ export interface EntityCode {
 
 export interface EntityRow {
   readonly version: number;
-  /** Only in the store of a replica: see ../store/digests.ts. */
+  /** Only in the store of a replica: see core/host/rows/digests.ts. */
   readonly digest?: number;
   /** Missing if the entity has only records. */
   readonly state?: unknown;

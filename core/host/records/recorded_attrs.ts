@@ -9,7 +9,7 @@ import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../definitions/define.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
-import { validate } from "../../schemas/schema.ts";
+import { validate } from "../../schema/schema.ts";
 import { checkpointOf, countRecords, recordsOf } from "./image.ts";
 import { ledgerField } from "./ledger.ts";
 

@@ -8,7 +8,7 @@ import { keepShared } from "../../data/sharing.ts";
 import type { AgentDefinition } from "../../definitions/define.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
-import type { QuickChecks } from "../../schemas/quick_check.ts";
+import type { QuickChecks } from "../../schema/quick_check.ts";
 import { isStoreError } from "../../store.ts";
 import { loadEntity } from "./entity_row.ts";
 import { countRecords, piecesOf, piecesWith, recordsOf } from "./image.ts";
@@ -26,7 +26,7 @@ import {
 import { attrsInRecord, firstAttrsRecord, isAttrsRecord } from "./recorded_attrs.ts";
 import { isEntityRow, parseEntityRow, parseRowRecord } from "./row_records.ts";
 import { anyVersion, findNaN, misread, readRecord, recordError, upgraded } from "./stored_state.ts";
-import { completeWhole } from "../../updates/updates.ts";
+import { completeWhole } from "../../schema/updates/updates.ts";
 
 /** How many records are applied between two pauses. */
 const recordsAtOnce = 16;

@@ -6,7 +6,7 @@ import { finish } from "../../data/capture.ts";
 import { encodeData } from "../../data/data.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
-import { QuickChecks } from "../../schemas/quick_check.ts";
+import { QuickChecks } from "../../schema/quick_check.ts";
 import { replay } from "./replay.ts";
 import { findNaN } from "./stored_state.ts";
 

@@ -6,10 +6,10 @@ import type { Data } from "../../data/data.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf, OvidError } from "../../error.ts";
-import type { QuickChecks } from "../../schemas/quick_check.ts";
-import { describeIssues, validate } from "../../schemas/schema.ts";
-import { isFields } from "../../state/value_type.ts";
-import { wayBack } from "../../updates/upgrade_errors.ts";
+import type { QuickChecks } from "../../schema/quick_check.ts";
+import { describeIssues, validate } from "../../schema/schema.ts";
+import { isFields } from "../../schema/state/value_type.ts";
+import { wayBack } from "../../schema/updates/upgrade_errors.ts";
 import { ledgerOf, ownOf, storedOf } from "./ledger.ts";
 
 /** How many values are checked between two pauses. */

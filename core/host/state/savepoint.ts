@@ -6,8 +6,8 @@ import { readPieces } from "../../data/reader.ts";
 import { fieldsOf } from "../../data/record.ts";
 import { keepShared } from "../../data/sharing.ts";
 import { isComplete, nextSlice, sliceData } from "../../data/slices.ts";
-import type { QuickChecks } from "../../schemas/quick_check.ts";
-import { completeWhole } from "../../updates/updates.ts";
+import type { QuickChecks } from "../../schema/quick_check.ts";
+import { completeWhole } from "../../schema/updates/updates.ts";
 import { applyStored } from "../records/replay.ts";
 
 /** How many characters a state may have for a savepoint. It is encoded without a pause. */

@@ -5,7 +5,7 @@ import type { AgentDefinition } from "../../contract/definition.ts";
 import { Capture, type Slicing } from "../../data/capture.ts";
 import { keepShared } from "../../data/sharing.ts";
 import { assert } from "../../error.ts";
-import type { QuickChecks } from "../../schemas/quick_check.ts";
+import type { QuickChecks } from "../../schema/quick_check.ts";
 import { isStoreError } from "../../store.ts";
 import { checkpointField } from "../records/image.ts";
 import { ledgerField, type LedgerRecord, ownField, storedOf } from "../records/ledger.ts";

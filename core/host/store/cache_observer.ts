@@ -1,6 +1,6 @@
 // What the running agent attaches to the cache of its entities. On a replica it lasts for one term.
 
-import type { RecentIndex } from "./recent_index.ts";
+import type { RecentIndex } from "../index/recent_index.ts";
 
 /** Callbacks for events in the cache. */
 export interface CacheObserver {

@@ -19,16 +19,16 @@ import {
   versionOfRow,
   withRecords,
 } from "../records/entity_row.ts";
-import { Digests } from "./digests.ts";
-import { mergeKeys, type Rows } from "./rows.ts";
+import { Digests } from "../rows/digests.ts";
+import { mergeKeys, type Rows } from "../rows/rows.ts";
 import type { StoreRules } from "./rules.ts";
-import { SortedMap } from "./sorted_map.ts";
+import { SortedMap } from "../rows/sorted_map.ts";
 import { type Entry, newEntry, overhead } from "./cache_entry.ts";
 import type { CacheObserver } from "./cache_observer.ts";
-import type { EntityIndex } from "./entity_index.ts";
-import { differingFields, formatFields, noFields, parseFields } from "./index_rows.ts";
-import { presentFields } from "./recent_index.ts";
-import { formatUnindexed, storedValues } from "./unindexed.ts";
+import type { EntityIndex } from "../index/entity_index.ts";
+import { differingFields, formatFields, noFields, parseFields } from "../index/index_rows.ts";
+import { presentFields } from "../index/recent_index.ts";
+import { formatUnindexed, storedValues } from "../index/unindexed.ts";
 
 export interface CacheOptions {
   readonly rows: Rows;

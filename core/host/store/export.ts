@@ -24,8 +24,8 @@ import {
 import { anyVersion } from "../records/stored_state.ts";
 import { changesLedger } from "./ledger_code.ts";
 import { readMeta } from "./meta.ts";
-import { Rows } from "./rows.ts";
-import { StoredLedger } from "./stored_ledger.ts";
+import { Rows } from "../rows/rows.ts";
+import { StoredLedger } from "../rows/stored_ledger.ts";
 
 /** The tables whose rows are copied one by one. Sessions have a limit, and are copied as they are at one moment. */
 export const copiedTables = ["entity", "answer", "work"] as const;

@@ -10,7 +10,7 @@
 // know which they are. Meanwhile it logs the row of each old entity before a handler gets it.
 
 import { keysIn, rowKeyOf, textOfRowKey } from "../../store.ts";
-import type { Rows } from "./rows.ts";
+import type { Rows } from "../rows/rows.ts";
 
 /** The group's part of a store's metadata. */
 export interface GroupSummary {

@@ -3,9 +3,9 @@
 
 import type { IndexedFields } from "../../contract/index_fields.ts";
 import { isLostRow, isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
-import { differingFields, endOf, parseFields } from "./index_rows.ts";
+import { differingFields, endOf, parseFields } from "../index/index_rows.ts";
 import type { KeyedData } from "./keyed_data.ts";
-import { presentFields } from "./recent_index.ts";
+import { presentFields } from "../index/recent_index.ts";
 import { sweptAtOnce } from "./rules.ts";
 
 /** A sample has one entity for each of the first values of a field, within a total of entities and of their characters. */

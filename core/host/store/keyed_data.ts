@@ -20,17 +20,17 @@ import {
 } from "../records/row_records.ts";
 import { readRecord } from "../records/stored_state.ts";
 import { hasOwnUpgrade } from "../records/upgrade_end.ts";
-import { unfinishedUpgrade } from "../../updates/upgrade_errors.ts";
+import { unfinishedUpgrade } from "../../schema/updates/upgrade_errors.ts";
 import { EntityCache } from "./entity_cache.ts";
 import { GroupVersion } from "./group_version.ts";
 import { ledgerCode } from "./ledger_code.ts";
 import { ledgerStoreVersion, type Meta, metaKey, storeVersion, type Versions } from "./meta.ts";
 import { SnapshotStatus } from "./snapshot_status.ts";
 import { RecordLog } from "./record_log.ts";
-import { Rows } from "./rows.ts";
+import { Rows } from "../rows/rows.ts";
 import type { StoreLimits, StoreRules } from "./rules.ts";
-import { type LedgerSummary, StoredLedger } from "./stored_ledger.ts";
-import { EntityIndex } from "./entity_index.ts";
+import { type LedgerSummary, StoredLedger } from "../rows/stored_ledger.ts";
+import { EntityIndex } from "../index/entity_index.ts";
 
 type SweepProgress = { readonly status: Readonly<Record<string, number>>; recheck(): void };
 

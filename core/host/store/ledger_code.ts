@@ -2,7 +2,7 @@
 // version of the agent concerns it.
 
 import { defineAgent } from "../../definitions/define.ts";
-import { QuickChecks } from "../../schemas/quick_check.ts";
+import { QuickChecks } from "../../schema/quick_check.ts";
 import type { EntityCode } from "../records/entity_row.ts";
 import { isLedgerRecord } from "../records/ledger.ts";
 import { isAttrsRecord } from "../records/recorded_attrs.ts";

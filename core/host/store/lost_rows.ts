@@ -16,8 +16,8 @@ import {
 import type { Session } from "../records/answer_table.ts";
 import { isLostEntity } from "../records/entity_row.ts";
 import type { Work } from "../records/ledger.ts";
-import { sumKey } from "./digests.ts";
-import { changeRows, fieldsPrefix, noFields } from "./index_rows.ts";
+import { sumKey } from "../rows/digests.ts";
+import { changeRows, fieldsPrefix, noFields } from "../index/index_rows.ts";
 import { type Meta, metaKey } from "./meta.ts";
 import {
   countersOf,
@@ -28,7 +28,7 @@ import {
   placeKeyOf,
   queueKeyOf,
   queueOf,
-} from "./queues.ts";
+} from "../rows/queues.ts";
 
 export const lostPrefix = "lost ";
 

@@ -2,9 +2,9 @@
 
 import { decodeData } from "../../data/data.ts";
 import { storeError, type StoreReader } from "../../store.ts";
-import type { IndexSummary } from "./entity_index.ts";
+import type { IndexSummary } from "../index/entity_index.ts";
 import type { GroupSummary } from "./group_version.ts";
-import type { LedgerSummary } from "./stored_ledger.ts";
+import type { LedgerSummary } from "../rows/stored_ledger.ts";
 
 /** The version of the tables and of what their rows mean. */
 export const storeVersion = 1;

@@ -9,8 +9,8 @@ import { Queue } from "../queue.ts";
 import { isEntityRow, settledRecord } from "../records/row_records.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { OverlayEntities } from "./overlay_entities.ts";
-import { Rows } from "./rows.ts";
-import type { StoredLedger } from "./stored_ledger.ts";
+import { Rows } from "../rows/rows.ts";
+import type { StoredLedger } from "../rows/stored_ledger.ts";
 
 /** The data of an agent with `keyedBy`, on one box or on several. */
 export type AgentData = KeyedData | Overlay;

@@ -2,7 +2,7 @@
 
 import { unlessThrown } from "../../error.ts";
 import { textOfRowKey } from "../../store.ts";
-import { describeRename } from "../../updates/upgrade_errors.ts";
+import { describeRename } from "../../schema/updates/upgrade_errors.ts";
 import type { KeyedData } from "./keyed_data.ts";
 
 /** The agent's start waits for the sample, so it has few entities, and few characters. */

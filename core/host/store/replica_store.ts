@@ -18,7 +18,7 @@ import type { ReceivedChunk } from "./chunk_parts.ts";
 import { KeyedData } from "./keyed_data.ts";
 import { blankMeta, type Meta, readMeta } from "./meta.ts";
 import { ledgerCode } from "./ledger_code.ts";
-import { MapStore } from "./map_store.ts";
+import { MapStore } from "../rows/map_store.ts";
 import { flushIfDue, type OpenOptions, requireDeterministicUpgrade, requireFit } from "./open.ts";
 import { Overlay } from "./overlay.ts";
 import type { RecordLog } from "./record_log.ts";

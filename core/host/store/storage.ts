@@ -7,8 +7,8 @@ import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentEntry, Grid } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
 import { agentOfGroup, groupOf, roleOf, shardIn } from "../../grid/parts.ts";
-import { QuickChecks } from "../../schemas/quick_check.ts";
-import { validate } from "../../schemas/schema.ts";
+import { QuickChecks } from "../../schema/quick_check.ts";
+import { validate } from "../../schema/schema.ts";
 import type { Stores } from "../../store.ts";
 import type { EntityCode } from "../records/entity_row.ts";
 import {

@@ -4,7 +4,11 @@
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
 import { isStoreError, keyAfter, sortable, textOfRowKey, unlessDamaged } from "../../store.ts";
-import { describeRename, renameEvent, renameSampleSize } from "../../updates/upgrade_errors.ts";
+import {
+  describeRename,
+  renameEvent,
+  renameSampleSize,
+} from "../../schema/updates/upgrade_errors.ts";
 import {
   digestOfRow,
   formatRow,

@@ -1,5 +1,5 @@
 // Takes up the pending work of an agent. There may be more of it than fits in memory, so it
-// reads each queue (../store/queues.ts) only as far as that is due, and has room.
+// reads each queue (core/host/rows/queues.ts) only as far as that is due, and has room.
 //
 // It acts between handlers, by what the ledger has then. So a handler that throws leaves nothing here to take back.
 
@@ -20,8 +20,8 @@ import {
   prefixOf,
   questionQueue,
   queueOf,
-} from "../store/queues.ts";
-import type { WorkChange } from "../store/stored_ledger.ts";
+} from "../rows/queues.ts";
+import type { WorkChange } from "../rows/stored_ledger.ts";
 import { Sweep } from "../store/sweep.ts";
 import { dueAtOnce, dueTimer, isDue, isHeld, latestEnd, lookMs, workTimer } from "./work.ts";
 import { isTaken } from "./probes.ts";

@@ -20,7 +20,7 @@ import {
 } from "../../messages/open_report.ts";
 import { sortable } from "../../store.ts";
 import type { DurableQuestion, KeptResult, LedgerRecord } from "../records/ledger.ts";
-import { parseQueueKey, prefixOf, questionQueue } from "../store/queues.ts";
+import { parseQueueKey, prefixOf, questionQueue } from "../rows/queues.ts";
 import { agendaOf, dataOf, type Step } from "../step.ts";
 import {
   beginWork,

@@ -4,7 +4,7 @@ import { encodeData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert } from "../../error.ts";
-import { requireType } from "../../updates/updates.ts";
+import { requireType } from "../../schema/updates/updates.ts";
 import { dataOf, type Step, volatilePart } from "../step.ts";
 import type { Timers } from "../timers.ts";
 

@@ -12,7 +12,7 @@ import {
   givenUpQueue,
   heldCounter,
   parseQueue,
-} from "../store/queues.ts";
+} from "../rows/queues.ts";
 import { nameOf } from "./stored_work.ts";
 
 /** How many activities and durable questions a status lists. */

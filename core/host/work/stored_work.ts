@@ -4,11 +4,11 @@ import { type ActivityResult, declarationOf } from "../../contract/activity.ts";
 import type { AnyMessage } from "../../contract/agent.ts";
 import { copyJson } from "../../data/data.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
-import { describeIssues, describeMismatch } from "../../schemas/schema.ts";
+import { describeIssues, describeMismatch } from "../../schema/schema.ts";
 import type { Activity, DurableQuestion, KeptResult, Work } from "../records/ledger.ts";
-import { activityInputFor, nullAsAbsent } from "../../schemas/absent.ts";
-import { answerBodyFor, bodyFor } from "../../fields/message.ts";
-import { parseBy, validateBy } from "../../fields/unknown.ts";
+import { activityInputFor, nullAsAbsent } from "../../schema/absent.ts";
+import { answerBodyFor, bodyFor } from "../../schema/fields/message.ts";
+import { parseBy, validateBy } from "../../schema/fields/unknown.ts";
 import { withoutCredentials } from "../../text/redact.ts";
 
 type Read<T> = { readonly ok: true; readonly value: T } | {

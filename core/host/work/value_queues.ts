@@ -1,4 +1,4 @@
-// The queues of one activity with `queue`, one for each value. They are in the store: see ../store/queues.ts.
+// The queues of one activity with `queue`, one for each value. They are in the store: see core/host/rows/queues.ts.
 //
 // An activity waits until it is admitted to the window of its value, and stays in the window until it has ended. Admission
 // gives it a turn behind all admitted activities of its name, and from there the agenda runs it like any other. A value
@@ -23,7 +23,7 @@ import {
   postponedQueue,
   prefixOf,
   ruleCounter,
-} from "../store/queues.ts";
+} from "../rows/queues.ts";
 import { workRulesOf } from "../work_rules.ts";
 import { endAttempt } from "./activities.ts";
 import { queueFormat, queueRuleOf, queueValueOf } from "./queue_value.ts";

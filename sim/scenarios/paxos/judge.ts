@@ -13,7 +13,7 @@ import { type Application, type PaxosState, recordSchema } from "../../../agents
 import { type DeepReadonly, encodeData, type Json } from "../../../core/data/data.ts";
 import type { Note } from "../../../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../../../core/id.ts";
-import { quickParse } from "../../../core/schemas/quick_check.ts";
+import { quickParse } from "../../../core/schema/quick_check.ts";
 import type { Count } from "../../faults/injector.ts";
 import type { World } from "../../world/world.ts";
 import type { Mail, WorldEvent } from "../../world/event.ts";

@@ -1,7 +1,7 @@
 // Random edits of a schema, as a careful or a careless author makes them, each with what it is meant to do to the data.
 
 import { mapValues } from "../../../core/data/record.ts";
-import { type Fields, isFields } from "../../../core/state/value_type.ts";
+import { type Fields, isFields } from "../../../core/schema/state/value_type.ts";
 import type { Dice, ObjectShape, Shape } from "./shapes.ts";
 
 export type Conversion = (state: Fields) => Fields;

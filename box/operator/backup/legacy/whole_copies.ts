@@ -6,7 +6,7 @@ import { fieldsOf } from "../../../../core/data/record.ts";
 import { messageOf } from "../../../../core/error.ts";
 import type { AgentId } from "../../../../core/id.ts";
 import type { StoreReader } from "../../../../core/store.ts";
-import type { Infer } from "../../../../core/schemas/schema.ts";
+import type { Infer } from "../../../../core/schema/schema.ts";
 import { type Clock, systemClock } from "../../../../transport/clock.ts";
 import { validateRight } from "../../../../transport/identity.ts";
 import type { ClientCaller } from "../../../../transport/mesh_options.ts";

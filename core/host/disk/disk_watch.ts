@@ -1,0 +1,162 @@
+// Notices a disk that is slow or stalled, and its recovery. Real and simulated boxes share it.
+//
+// It counts ticks of a timer, and reads no clock. A box that is busy or paused learns late that a sync has ended, but its
+// timer is just as late, so that time is not blamed on the disk.
+
+import type { Note } from "../../messages/envelope.ts";
+import type { DiskCondition } from "./disk_condition.ts";
+
+export const tickMs = 50;
+
+export const diskLimits = {
+  /** A sync of the journal is slow from here on. */
+  slowMs: 200,
+  /** The disk is slow after this many slow syncs in a row, if they took `runMs` together. */
+  runCount: 3,
+  runMs: 3000,
+  /** It is stalled if they took this long on average, or if one operation takes `hungMs`. */
+  stalledMs: 1000,
+  hungMs: { "the journal": 5000, "a snapshot": 10_000, "a store": 10_000 },
+  /** It has recovered once all syncs have been quick for this long. */
+  calmMs: 3000,
+  /** How often an idle box syncs its journal only to test the disk, and how often while the disk is in doubt. */
+  probeMs: 5000,
+  doubtProbeMs: 250,
+  /** A sync may take a millisecond longer for so many characters. */
+  lengthPerMs: 10_000,
+} as const;
+
+export type DiskFile = keyof typeof diskLimits.hungMs;
+
+export const diskEvents = {
+  slow: "disk.slow",
+  stalled: "disk.stalled",
+  recovered: "disk.recovered",
+} as const;
+
+/** What the watch asks of its box. */
+export interface DiskWatchDuties {
+  readonly condition: DiskCondition;
+  /** Calls `act` after this time or later, unless the box has ended. */
+  after(ms: number, act: () => void): void;
+  /** Syncs the journal without new records, and then calls `done`. */
+  probe(done: () => void): void;
+  note(note: Note): void;
+}
+
+/** The running operations on one kind of file. They may queue behind each other, so the end of each counts as progress. */
+interface Running {
+  count: number;
+  progressAt: number;
+}
+
+export class DiskWatch {
+  readonly #duties: DiskWatchDuties;
+  readonly #running = new Map<DiskFile, Running>();
+  /** The sum of all ticks. They pause while the disk is idle and sound. */
+  #now = 0;
+  #isTicking = false;
+  /** The latest syncs, as far as all were slow. */
+  #run = { count: 0, ms: 0 };
+  #syncedAt = 0;
+  #wasUsed = false;
+  #troubledAt = 0;
+  #verdict: "slow" | "stalled" | undefined;
+
+  constructor(duties: DiskWatchDuties) {
+    this.#duties = duties;
+  }
+
+  /** From now on, tests the disk whenever the journal has been idle for a while. */
+  startProbes(): void {
+    this.#duties.after(diskLimits.probeMs, () => {
+      if (!this.#wasUsed) this.probe();
+      this.#wasUsed = false;
+      this.startProbes();
+    });
+  }
+
+  /** An operation begins that writes `length` characters. Call the result when it ends. */
+  begin(file: DiskFile, length = 0): () => void {
+    const running = this.#running.getOrInsert(file, { count: 0, progressAt: 0 });
+    const [begunAt, isQueued] = [this.#now, running.count++ > 0];
+    if (!isQueued) running.progressAt = begunAt;
+    this.#tickSoon();
+    return () => {
+      running.count--;
+      running.progressAt = this.#now;
+      if (file !== "the journal") return;
+      this.#wasUsed ||= length > 0;
+      if (!isQueued) {
+        this.#judgeSync(this.#now - begunAt - Math.floor(length / diskLimits.lengthPerMs));
+      }
+    };
+  }
+
+  /** The longest time for which running operations have made no progress. */
+  get ageMs(): number {
+    const running = this.#running.values().filter(({ count }) => count > 0);
+    return Math.max(0, ...running.map(({ progressAt }) => this.#now - progressAt));
+  }
+
+  /** Tests the disk, unless a sync is running. */
+  probe(): void {
+    if (!this.#running.get("the journal")?.count) this.#duties.probe(this.begin("the journal"));
+  }
+
+  #judgeSync(ms: number): void {
+    const { slowMs, runCount, runMs, stalledMs } = diskLimits;
+    const run = this.#run;
+    this.#syncedAt = this.#now;
+    if (ms < slowMs) return void (run.count = run.ms = 0);
+    this.#troubledAt = this.#now;
+    run.ms += ms;
+    if (++run.count < runCount || run.ms < runMs) return;
+    this.#run = { count: 0, ms: 0 };
+    if (this.#findHung() !== undefined) return;
+    const averageMs = tickMs * Math.round(run.ms / run.count / tickMs);
+    this.#report(averageMs < stalledMs ? "slow" : "stalled", `syncs take about ${averageMs} ms`);
+  }
+
+  #tickSoon(): void {
+    if (this.#isTicking) return;
+    this.#isTicking = true;
+    this.#duties.after(tickMs, () => this.#tick());
+  }
+
+  #tick(): void {
+    this.#isTicking = false;
+    this.#now += tickMs;
+    const hung = this.#findHung();
+    if (hung !== undefined) {
+      const [file, { progressAt }] = hung;
+      this.#troubledAt = this.#now;
+      const seconds = Math.floor((this.#now - progressAt) / 1000);
+      this.#report("stalled", `a write to ${file} has taken ${seconds} s`);
+    } else if (this.#syncedAt >= this.#troubledAt + diskLimits.calmMs) this.#recover();
+    const isInDoubt = this.#verdict !== undefined || this.#run.count > 0;
+    if (isInDoubt && this.#now >= this.#syncedAt + diskLimits.doubtProbeMs) this.probe();
+    if (isInDoubt || this.#running.values().some(({ count }) => count > 0)) this.#tickSoon();
+  }
+
+  #findHung(): [DiskFile, Running] | undefined {
+    return this.#running.entries().find(([file, { count, progressAt }]) =>
+      count > 0 && this.#now >= progressAt + diskLimits.hungMs[file]
+    );
+  }
+
+  #report(name: "slow" | "stalled", detail: string): void {
+    const description = `is ${name}: ${detail}`;
+    this.#duties.condition.set("speed", { name, description, isGrave: name === "stalled" });
+    if (this.#verdict === name) return;
+    this.#verdict = name;
+    this.#duties.note({ agent: undefined, event: diskEvents[name], detail });
+  }
+
+  #recover(): void {
+    if (this.#verdict === undefined) return;
+    this.#verdict = undefined;
+    this.#duties.condition.set("speed", undefined);
+    this.#duties.note({ agent: undefined, event: diskEvents.recovered });
+  }
+}

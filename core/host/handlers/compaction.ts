@@ -1,0 +1,74 @@
+// The part of a compaction that a host does for every agent: that of its ledger and its stores.
+
+import type { CompactionPass } from "../../contract/compaction.ts";
+import { entryOfData } from "../../grid/parts.ts";
+import { isStoreError, sortable } from "../../store.ts";
+import type { RecordingContext } from "./context.ts";
+import type { Session } from "../records/answer_table.ts";
+import { expireAnswers, requestLimits } from "../requests/retention.ts";
+import type { KeyedData } from "../store/keyed_data.ts";
+import { type AgentData, baseOf } from "../store/overlay.ts";
+
+/** Runs as a handler of the agent. */
+export function compactAgent(state: object, context: RecordingContext, pass: CompactionPass): void {
+  const { instance, instance: { definition, data }, self } = context;
+  if (definition["~isIdle"]) return;
+  definition["~compact"]?.(state, context, pass);
+  if (pass.phase === "expire") expireAnswers(context, pass.at);
+  try {
+    if (pass.phase === "expire" && data !== undefined) reportLedger(self, data, pass);
+    if (pass.phase !== "truncate") return;
+    for (const each of instance.stores) awaitSweep(entryOfData(self), each, pass);
+  } catch (error) {
+    // The rewrite of the store meets the same damage, and reports it.
+    if (!isStoreError(error)) throw error;
+  }
+}
+
+const hasAnswers = (sessions: ReadonlyMap<string, Session>): boolean =>
+  sessions.values().some(({ answers }) => answers.size > 0);
+
+function reportLedger(agent: string, data: AgentData, pass: CompactionPass): void {
+  const { ledger, generations, queues } = data.ledger;
+  if (ledger === undefined) return;
+  const committed = baseOf(data).ledger.generations;
+  if (committed.keys < generations.keys || committed.sessions < generations.sessions) {
+    pass.waits(`${agent} waits for its group to drop expired answers`);
+  }
+  const { keys, sessions, peers } = ledger.answers;
+  for (const age of [0, 1]) {
+    const keepMs = (2 - age) * requestLimits.keepMs;
+    if (data.rows.keys("answer", sortable(generations.keys - age), 1).length > 0) {
+      pass.keeps(
+        `${agent} remembers idempotency keys and their answers`,
+        (keys.since ?? pass.at) + keepMs,
+      );
+    }
+    if (hasAnswers(age === 0 ? sessions.recent : sessions.older)) {
+      pass.keeps(
+        `${agent} remembers the last answers to its callers`,
+        (sessions.since ?? pass.at) + keepMs,
+      );
+    }
+  }
+  if (hasAnswers(peers)) {
+    pass.keeps(`${agent} remembers its last answers to other agents, until they ask again`);
+  }
+  if (queues.size > 0) {
+    pass.keeps(`${agent} has pending work, which keeps its keys and inputs until it ends`);
+  }
+}
+
+function awaitSweep(agent: string, data: KeyedData, pass: CompactionPass): void {
+  const { rows, ledger, index, sweep } = data;
+  if (data.isStopped) return;
+  const { toUpgrade = 0 } = sweep?.status ?? {};
+  if (toUpgrade > 0) {
+    pass.waits(`${agent} waits for the upgrade of its entities`, toUpgrade);
+  }
+  if (index.isBuilding) pass.waits(`${agent} waits for its index`, index.count);
+  const [oldest] = rows.keys("answer", "", 1);
+  if (oldest !== undefined && ledger.keyInRow(oldest) === undefined) {
+    pass.waits(`${agent} is deleting expired answers`, oldest);
+  }
+}

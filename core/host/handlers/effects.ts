@@ -1,0 +1,594 @@
+// Collects what the contexts of a host's agents ask for. It records mail, appends, outputs and notes for
+// the batch of the current step, and takes them back when a handler throws.
+
+import type { AnyMessage } from "../../contract/agent.ts";
+import type { SubscriberTable } from "../subscriber_table.ts";
+import type { AgentInstance } from "./instance.ts";
+import { checkedJson, copyJson, copyJsonAt, type Json, type Tally } from "../../data/data.ts";
+import { roughLength, roughLengthSafe, validateMessageBytes } from "../../data/lengths.ts";
+import { fieldsOf } from "../../data/record.ts";
+import { checkingBudget, servingBudget } from "../../data/storable.ts";
+import type { AgentDefinition } from "../../definitions/define.ts";
+import type { DeviceOutput } from "../../contract/devices.ts";
+import type {
+  Append,
+  Batch,
+  Envelope,
+  Fault,
+  Note,
+  Outgoing,
+  Output,
+  Release,
+} from "../../messages/envelope.ts";
+import type { Target } from "../../grid/grid.ts";
+import { messageOf } from "../../error.ts";
+import type { AgentId, BoxId } from "../../id.ts";
+import { deriveSeed, type Random, seededRandom } from "../../random.ts";
+import { oneLine } from "../../contract/text.ts";
+import {
+  asReplayed,
+  formatLedgerRecord,
+  isLedgerRecord,
+  ledgerField,
+  type LedgerRecord,
+} from "../records/ledger.ts";
+import { formatAttrsRecord } from "../records/recorded_attrs.ts";
+import { discardRecord } from "../records/discard.ts";
+import { isArriving } from "../records/row_records.ts";
+import type { Budget } from "../budget.ts";
+import { DiskCondition } from "../disk/disk_condition.ts";
+import { UnsyncedMail } from "../unsynced_mail.ts";
+import type { Room } from "../disk/room.ts";
+import type { Router } from "../router.ts";
+import type { Timers } from "../timers.ts";
+import type { HostOptions } from "../options.ts";
+import type { Attempts } from "../step.ts";
+import { newestFormat } from "../../contract/stored_format.ts";
+import { TraceContext } from "../../messages/trace_context.ts";
+
+/** What a host has counted since it was made. */
+export interface HostCounters {
+  /** Messages that reached a handler. */
+  delivered: number;
+  /** Messages that agents have sent, to this box and others. */
+  sent: number;
+  /** Dropped on purpose, by `loss`. */
+  lost: number;
+  /** Sent along a route without agents, or to an agent that the grid does not have. */
+  unknown: number;
+  /** The receiver does not take the type, the body does not match its schema, or the agent is not running. */
+  refused: number;
+  /** Dropped because too many were queued. */
+  overflowed: number;
+}
+
+export interface EffectsOptions {
+  readonly box: BoxId;
+  readonly router: Router;
+  readonly timers: Timers;
+  readonly subscriberTables: Map<AgentId, SubscriberTable>;
+  readonly attempts: Map<AgentId, Attempts>;
+  readonly isInProcess: HostOptions["isInProcess"];
+  readonly counters: HostCounters;
+  /** The definition of an agent of any box, if this host has it. */
+  readonly definitionOf: (agent: AgentId) => AgentDefinition | undefined;
+  /** The same by its name in the grid file, also for an agent on several boxes or in a sandbox. */
+  readonly declaredBy: (agent: AgentId) => AgentDefinition | undefined;
+  readonly instanceOf: (agent: AgentId) => AgentInstance | undefined;
+  readonly seed: bigint;
+  readonly loss: number;
+  readonly takesTyped: (box: BoxId) => boolean;
+  /** Whether this id belongs to a client outside the grid. Its mail goes to the driver, as mail for this box. */
+  readonly isGuest: (agent: AgentId) => boolean;
+  /** See `HostOptions.leavesBox`. */
+  readonly leavesBox: ((message: AnyMessage) => boolean) | undefined;
+  /** See `HostOptions.checks`. */
+  readonly checks: boolean;
+  readonly needsCopies: boolean;
+  readonly holdsWork: boolean;
+  readonly room: HostOptions["room"];
+  readonly monitor: HostOptions["monitor"];
+  readonly spans: HostOptions["spans"];
+  readonly acting: HostOptions["acting"];
+  readonly reuseBatch: boolean;
+  readonly format: (() => number) | undefined;
+  readonly recordsAttrs: boolean;
+  readonly shard: number | undefined;
+  readonly wallNow: (() => number) | undefined;
+  /** Queues mail for an agent of this box. */
+  readonly deliver: (envelope: Envelope) => void;
+  /** The receiver of the mail that is next in line. */
+  readonly nextReceiver: () => AgentId | undefined;
+}
+
+/** Those that follow from the options of the host alone. */
+export function settingsOf(
+  options: HostOptions,
+): Omit<
+  EffectsOptions,
+  | "router"
+  | "timers"
+  | "counters"
+  | "definitionOf"
+  | "declaredBy"
+  | "instanceOf"
+  | "deliver"
+  | "nextReceiver"
+> {
+  return {
+    box: options.box,
+    subscriberTables: options.subscriberTables ?? new Map(),
+    attempts: options.attempts ?? new Map(),
+    isInProcess: options.isInProcess,
+    seed: options.seed,
+    loss: options.loss ?? 0,
+    takesTyped: options.takesTyped ?? (() => true),
+    isGuest: options.isGuest ?? (() => false),
+    leavesBox: options.leavesBox,
+    checks: options.checks ?? false,
+    needsCopies: options.needsCopies ?? false,
+    holdsWork: options.holdsWork ?? false,
+    monitor: options.monitor,
+    spans: options.spans,
+    room: options.room,
+    acting: options.acting,
+    reuseBatch: options.reuseBatch ?? false,
+    format: options.format,
+    recordsAttrs: options.recordsAttrs ?? true,
+    shard: options.shard,
+    wallNow: options.wallNow,
+  };
+}
+
+/** Shared by all empty parts of batches, since most batches have few kinds of entries. */
+const none: readonly never[] = [];
+
+type MutableBatch = { -readonly [K in keyof Batch]: Batch[K] };
+
+/** Records what handlers ask for. */
+export class Effects {
+  /** How many steps before this one had appends. */
+  writes = 0;
+  /** The time of the current step. */
+  now = 0;
+  readonly tracing: TraceContext;
+  /** See `Host.limitBy`. */
+  budget: Budget | undefined;
+  readonly disk: DiskCondition = new DiskCondition();
+  readonly unsynced: UnsyncedMail = new UnsyncedMail();
+  /** Set during {@linkcode mailAtOnce}. */
+  isIndependent = false;
+  /** See `Host.takeSentLength`. */
+  readonly sent: Tally = { length: 0 };
+  readonly timers: Timers;
+  readonly checks: boolean;
+  readonly hasWallClock: boolean;
+  readonly isGuest: EffectsOptions["isGuest"];
+  readonly #options: EffectsOptions;
+  readonly #random: Random;
+  #appends: Append[] = [];
+  #sends: Outgoing[] = [];
+  #outputs: Output[] = [];
+  #notes: Note[] = [];
+  #faults: Fault[] = [];
+  #endings: AgentId[] = [];
+  #releases: { -readonly [K in keyof Release]: Release[K] }[] = [];
+  /** The batch that is reused if the host reuses batches; its arrays are those above. */
+  readonly #reused: MutableBatch | undefined;
+  readonly #marked = { appends: 0, sends: 0, outputs: 0, notes: 0 };
+
+  constructor(options: EffectsOptions) {
+    this.#options = options;
+    this.timers = options.timers;
+    this.checks = options.checks;
+    this.hasWallClock = options.wallNow !== undefined;
+    this.isGuest = options.isGuest;
+    this.tracing = new TraceContext(options.spans);
+    this.#reused = options.reuseBatch ? this.#batch(undefined, false) : undefined;
+    this.#random = seededRandom(deriveSeed(options.seed, "loss"));
+  }
+
+  /** Remembers how much has been recorded, for {@linkcode rollBack}. */
+  mark(): void {
+    this.#marked.appends = this.#appends.length;
+    this.#marked.sends = this.#sends.length;
+    this.#marked.outputs = this.#outputs.length;
+    this.#marked.notes = this.#notes.length;
+  }
+
+  /** Forgets what was recorded since {@linkcode mark}. */
+  rollBack(): void {
+    this.tracing.rollBack();
+    this.#appends.length = this.#marked.appends;
+    this.#sends.length = this.#marked.sends;
+    this.#outputs.length = this.#marked.outputs;
+    this.#notes.length = this.#marked.notes;
+  }
+
+  /** Returns a function that forgets what a query records from now on. */
+  savepoint(): () => void {
+    const [sends, outputs, notes] = [this.#sends.length, this.#outputs.length, this.#notes.length];
+    return () => {
+      this.#sends.length = sends;
+      this.#outputs.length = outputs;
+      this.#notes.length = notes;
+    };
+  }
+
+  /** @throws {RangeError} if the records since {@linkcode mark} are too long. */
+  requireLength(): void {
+    const [appends, first] = [this.#appends, this.#marked.appends];
+    let length = 0;
+    for (let at = first; at < appends.length; at++) length += appends[at]?.record.length ?? 0;
+    if (length <= stepRecordsLengthMax) return;
+    throw new RangeError(
+      `Cannot append ${length} characters in one step, expected at most ${stepRecordsLengthMax}. Spread the records over several steps`,
+    );
+  }
+
+  /** @throws {Error} if a handler has appended too much, or has left a state that is refused. */
+  verify(instance: AgentInstance): void {
+    const { checks, needsCopies } = this.#options;
+    if (!instance.hasEntities) {
+      this.requireLength();
+      instance.requireLoadable(fieldsOf(instance.state).durable);
+    }
+    if (checks) instance.definition.check?.(instance.state);
+    if (instance.hasApplied && (checks || needsCopies)) {
+      instance.requireStorable(checks ? checkingBudget : servingBudget);
+    }
+  }
+
+  /** A handler of an agent has returned. What it asked for waits for the records that the agent may know of. */
+  settle(instance: AgentInstance): void {
+    const first = this.#marked.appends;
+    if (this.#appends.length > first) {
+      instance.writes = this.writes + 1;
+      const { tap, ownData } = instance;
+      if (tap !== undefined || ownData?.log !== undefined) {
+        for (const { record } of this.#appends.slice(first)) {
+          tap?.add(record);
+          ownData?.log?.add(record);
+        }
+      }
+    }
+    const { writes } = instance;
+    const { sends, outputs } = this.#marked;
+    if (this.writes === 0 && this.#releases.length === 0) {
+      // Nothing waits in a box that has not written anything yet.
+      if (writes === 0) return;
+      this.#releases.push({ writes: 0, sends, outputs });
+    }
+    if (this.#sends.length === sends && this.#outputs.length === outputs) return;
+    let last = this.#releases[this.#releases.length - 1];
+    if (last?.writes !== writes) {
+      last = { writes, sends, outputs };
+      this.#releases.push(last);
+    }
+    last.sends = this.#sends.length;
+    last.outputs = this.#outputs.length;
+  }
+
+  get acting(): HostOptions["acting"] {
+    return this.#options.acting;
+  }
+
+  get room(): Room {
+    return this.#options.room?.() ?? "enough";
+  }
+
+  get holdsWork(): boolean {
+    return this.#options.holdsWork;
+  }
+
+  get monitor(): HostOptions["monitor"] {
+    return this.#options.monitor;
+  }
+
+  get subscriberTables(): Map<AgentId, SubscriberTable> {
+    return this.#options.subscriberTables;
+  }
+
+  get attempts(): Map<AgentId, Attempts> {
+    return this.#options.attempts;
+  }
+
+  /**
+   * See `Step.validateLength`. Mail within a process needs no link, except that an agent's mail to itself may leave its shard.
+   * The length also counts against the budget.
+   */
+  validateLength(
+    from: AgentId,
+    to: AgentId,
+    message: AnyMessage,
+    length: number = roughLength(message),
+  ): string | undefined {
+    this.budget?.chargeMail(length);
+    if (length <= roughLengthSafe) return undefined;
+    const isLocal = from === to
+      ? !this.checks && this.shard === undefined
+      : this.instanceOf(to) !== undefined || this.#options.isInProcess?.(to);
+    return isLocal ? undefined : validateMessageBytes(message);
+  }
+
+  get shard(): number | undefined {
+    return this.#options.shard;
+  }
+
+  get format(): number {
+    return this.#options.format?.() ?? newestFormat;
+  }
+
+  leavesBox(message: AnyMessage): boolean {
+    return this.#options.leavesBox?.(message) ?? false;
+  }
+
+  get wallNow(): number {
+    return this.#options.wallNow?.() ?? Math.floor(this.now);
+  }
+
+  /** Begins a step. Empties the reused batch, if there is one. */
+  begin(now: number): void {
+    this.now = now;
+    if (this.#reused === undefined) return;
+    if (this.#sends.length > 0) empty(this.#sends);
+    if (this.#appends.length > 0) empty(this.#appends);
+    if (this.#outputs.length > 0) empty(this.#outputs);
+    if (this.#notes.length > 0) empty(this.#notes);
+    if (this.#faults.length > 0) empty(this.#faults);
+    if (this.#endings.length > 0) empty(this.#endings);
+    if (this.#releases.length > 0) empty(this.#releases);
+  }
+
+  /** Hands over the batch of the step. */
+  finish(busy: boolean): Batch {
+    const wakeAt = this.timers.nextAt();
+    if (this.#appends.length > 0) this.writes++;
+    if (this.#reused === undefined) return this.#handOver(wakeAt, busy);
+    this.#reused.wakeAt = wakeAt;
+    this.#reused.busy = busy;
+    return this.#reused;
+  }
+
+  #batch(wakeAt: number | undefined, busy: boolean): Required<Batch> {
+    return {
+      appends: this.#appends,
+      sends: this.#sends,
+      outputs: this.#outputs,
+      notes: this.#notes,
+      faults: this.#faults,
+      endings: this.#endings,
+      releases: this.#releases,
+      wakeAt,
+      busy,
+    };
+  }
+
+  /** Makes a new batch. It takes the arrays that have entries; the empty ones are kept for the next batch. */
+  #handOver(wakeAt: number | undefined, busy: boolean): Batch {
+    const batch: MutableBatch = this.#batch(wakeAt, busy);
+    if (this.#appends.length > 0) this.#appends = [];
+    else batch.appends = none;
+    if (this.#sends.length > 0) this.#sends = [];
+    else batch.sends = none;
+    if (this.#outputs.length > 0) this.#outputs = [];
+    else batch.outputs = none;
+    if (this.#notes.length > 0) this.#notes = [];
+    else batch.notes = none;
+    if (this.#faults.length > 0) this.#faults = [];
+    else batch.faults = none;
+    if (this.#endings.length > 0) this.#endings = [];
+    else batch.endings = none;
+    if (this.#releases.length > 0) this.#releases = [];
+    else batch.releases = none;
+    return batch;
+  }
+
+  fault(fault: Fault): void {
+    this.#faults.push(fault);
+    this.noteFault(fault);
+  }
+
+  noteFault({ agent, error, then }: Fault, more?: Pick<Note, "fault">): void {
+    const event = then === "stopped" ? "agent.stopped" : "agent.faulted";
+    this.#notes.push({ agent, event, detail: { why: messageOf(error) }, ...more });
+  }
+
+  ending(agent: AgentId): void {
+    this.#endings.push(agent);
+  }
+
+  nextReceiver(): AgentId | undefined {
+    return this.#options.nextReceiver();
+  }
+
+  targets(agent: AgentId, route: string): readonly Target[] {
+    return this.#options.router.resolve(agent, route);
+  }
+
+  receivers(agent: AgentId, name: string): readonly AgentId[] {
+    return this.#options.router.receivers(agent, name);
+  }
+
+  findAgent(name: string): AgentId | undefined {
+    return this.#options.router.findAgent(name);
+  }
+
+  declaredBy(agent: AgentId): AgentDefinition | undefined {
+    return this.#options.declaredBy(agent);
+  }
+
+  instanceOf(agent: AgentId): AgentInstance | undefined {
+    return this.#options.instanceOf(agent);
+  }
+
+  /** See `HostingContext.relay`. */
+  relay(from: AgentId, to: AgentId, message: AnyMessage): void {
+    const { router, box } = this.#options;
+    if (router.boxOf(to) === box || this.instanceOf(from) !== undefined) {
+      this.mail(from, to, message, undefined, undefined, true);
+    } else this.#drop("unknown", from, to, message.type);
+  }
+
+  accepts(agent: AgentId, type: string): boolean {
+    const { router, box: here, definitionOf, takesTyped, isGuest } = this.#options;
+    if (isGuest(agent)) return true;
+    const box = router.boxOf(agent);
+    if (box === undefined) return false;
+    const definition = definitionOf(agent);
+    if (definition !== undefined && !Object.hasOwn(definition.on, type)) return false;
+    return box === here || type === "text" || takesTyped(box);
+  }
+
+  /**
+   * @param early The sender's types of messages that need not wait for its appends.
+   * @param port The port for text that was sent along a route.
+   * @param isCopy Whether the sender has given the message away, so that it needs no copy.
+   */
+  mail(
+    from: AgentId,
+    to: AgentId,
+    message: AnyMessage,
+    early: readonly string[] | undefined,
+    port?: number,
+    isCopy = false,
+  ): void {
+    // Another box would close the link, and with it that of all agents.
+    if (typeof message.type !== "string") {
+      throw new TypeError("Cannot send a message without a type");
+    }
+    const { router, counters, loss, deliver, isGuest, box: here } = this.#options;
+    const client = isGuest(to);
+    const box = client ? here : router.boxOf(to);
+    if (box === undefined) return this.#drop("unknown", from, to, message.type);
+    // Copied at once, so that later changes to the sender's state cannot reach the receiver.
+    const copy = message.type === "text"
+      ? trimmed(message, this.sent, port)
+      : isCopy
+      ? message
+      : copyJsonAt(message, 0, this.sent) as AnyMessage;
+    counters.sent++;
+    if (loss > 0 && this.#random() < loss) return this.#drop("lost", from, to, message.type);
+    const sender = box === here ? router.nameOf(from) : from;
+    const plain: Outgoing = { from: sender, to, message: copy, box };
+    const trace = this.tracing.current;
+    const outgoing = trace === undefined ? plain : { ...plain, trace };
+    if (box === here && !client && !this.#options.leavesBox?.(copy)) deliver(outgoing);
+    else this.#sends.push(early?.includes(message.type) ? { ...outgoing, early: true } : outgoing);
+  }
+
+  /** See `HostingContext.sendAfterSync`. */
+  mailAfterSync(from: AgentId, to: AgentId, message: AnyMessage): void {
+    const { router, counters, box } = this.#options;
+    if (router.boxOf(to) !== box) return this.mail(from, to, message, undefined);
+    counters.sent++;
+    this.#sends.push({ from, to, message: copyJson(message), box });
+  }
+
+  /** Sends mail of the host that follows from no record, such as a refusal for overload. No handler may be running. */
+  mailAtOnce(from: AgentId, to: AgentId, message: AnyMessage): void {
+    if (this.unsynced.synced === Infinity) return this.mail(from, to, message, undefined);
+    this.#releaseRest(this.writes + Math.sign(this.#appends.length));
+    this.isIndependent = true;
+    this.mail(from, to, message, undefined);
+    this.isIndependent = false;
+    this.#releaseRest(0);
+  }
+
+  /** Lets the sends and outputs that no release names yet wait for so many writes. */
+  #releaseRest(writes: number): void {
+    const [sends, outputs] = [this.#sends.length, this.#outputs.length];
+    const last = this.#releases.at(-1);
+    if (sends === (last?.sends ?? 0) && outputs === (last?.outputs ?? 0)) return;
+    this.#releases.push({ writes, sends, outputs });
+  }
+
+  #drop(what: "unknown" | "lost", from: AgentId, to: AgentId, type: string): void {
+    this.#options.counters[what]++;
+    this.note(from, `mail.${what}`, { to, type });
+  }
+
+  unrouted(from: AgentId, route: string): void {
+    this.#options.counters.unknown++;
+    this.note(from, "mail.unrouted", { route });
+  }
+
+  /**
+   * @param initial The state that the handler has got for its entity.
+   * @param isUpdate Whether `ctx.update` has made the record, which is then a copy, and fits its schema.
+   */
+  append(instance: AgentInstance, record: unknown, initial?: unknown, isUpdate = false): void {
+    if (instance.definition.record === undefined) {
+      throw new TypeError(
+        `Cannot append: agent type ${instance.definition.type} declares no record`,
+      );
+    }
+    const copy = isUpdate ? checkedJson(record) : copyJson(record);
+    // Serialized before the schema and `apply` get the copy, since they may keep parts of it and change them later.
+    const text = JSON.stringify(copy);
+    if (isLedgerRecord(text)) {
+      throw new TypeError(`Cannot append a record that begins with ${ledgerField}`);
+    }
+    let read: unknown;
+    try {
+      read = isUpdate && !this.checks ? copy : instance.readRecord(copy);
+    } catch (error) {
+      throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
+    }
+    instance.durable.apply(read, text, initial);
+    instance.hasApplied = true;
+    if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
+    this.#appends.push({ agent: instance.diskName, record: text });
+  }
+
+  appendToLedger(instance: AgentInstance, record: LedgerRecord): void {
+    const text = formatLedgerRecord(record);
+    instance.durable.applyToLedger(asReplayed(record, text), text);
+    if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
+    this.#appends.push({ agent: instance.diskName, record: text });
+  }
+
+  /** Stores the attrs with which the next records are applied, if a replay needs them. */
+  appendAttrs(
+    { recordedAttrs, entry, definition, diskName, ownData, hasEntities }: AgentInstance,
+  ): void {
+    const due = recordedAttrs.take(entry.attrs);
+    if (!definition["~readsAttrs"] || !this.#options.recordsAttrs) return;
+    for (const record of new Set(due.map(formatAttrsRecord))) {
+      if (hasEntities) ownData?.recordAttrs(record);
+      this.#appends.push({ agent: diskName, record });
+    }
+  }
+
+  /** See `HostingContext.appendArrived`. */
+  appendArrived(instance: AgentInstance, record: string): void {
+    const agent = instance.diskName;
+    if (isArriving(record)) this.#appends.push({ agent, record: discardRecord });
+    instance.takeArrived(record);
+    this.#appends.push({ agent, record });
+  }
+
+  output(agent: AgentId, device: DeviceOutput["device"], output: Json): void {
+    if (device === "http") this.tracing.spans?.httpOutput(agent, output);
+    this.#outputs.push({ agent, output: { device, output } as DeviceOutput });
+  }
+
+  note(agent: AgentId | undefined, event: string, detail?: Json): void {
+    this.#notes.push(detail === undefined ? { agent, event } : { agent, event, detail });
+  }
+}
+
+/** Popping keeps the array's memory; setting its length to 0 frees it. */
+function empty(array: unknown[]): void {
+  while (array.length > 0) array.pop();
+}
+
+function trimmed(message: AnyMessage, tally: Tally, port = message.port): AnyMessage {
+  const { text } = message;
+  if (typeof text !== "string") throw new TypeError("Cannot send text without a string in text");
+  tally.length += text.length;
+  return { type: "text", port, text: oneLine(text) };
+}
+
+/** How many characters the records of one handler may have anywhere. No more may wait for the disk of a box. */
+export const stepRecordsLengthMax = 64 * 1024 * 1024;

@@ -1,0 +1,141 @@
+// Refuses new data while the disk is full. Only a handler knows whether a message adds data or deletes them, so it runs
+// first. The step of an entity is then taken back. An agent without `keyedBy` would have to restart for that, so its handler
+// is tried on a copy of its state.
+//
+// Only a request, or a plain message of a client, is refused. Work that has begun goes on.
+
+import type { AnyMessage } from "../../contract/agent.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { optionsOf } from "../../contract/tags.ts";
+import { Interruption } from "../../contract/time_limit.ts";
+import { copyJson, encodeData } from "../../data/data.ts";
+import { fieldsOf } from "../../data/record.ts";
+import { entityKeyOf } from "../../definitions/entities.ts";
+import { isConfigAgent } from "../../grid/change.ts";
+import { gatewayType } from "../../grid/gateway.ts";
+import { roleOf } from "../../grid/parts.ts";
+import { failureOf } from "../../messages/failure.ts";
+import { failureTo } from "../requests/requests.ts";
+import { recordRequest } from "../requests/retention.ts";
+import { diskFullText, refusesData } from "../disk/room.ts";
+import { dataOf, type Handler, type Step } from "../step.ts";
+import { beginClaims } from "./unique.ts";
+import { workOfEntity } from "../work/work.ts";
+
+/** Ends a step for which the disk has no room. It is not a fault of the agent. */
+export class RoomRefusal extends Error {}
+
+/** The handler of a type of message, which throws a {@linkcode RoomRefusal} in place of adding data to a full disk. */
+export function withinRoom(definition: AgentDefinition, type: string, handler: Handler): Handler {
+  const { on, record, replica, keyedBy, requests = {}, queries = {}, asks = {} } = definition;
+  const mayStore = Object.hasOwn(requests, type) ||
+    (record !== undefined && Object.hasOwn(on, type) && !Object.hasOwn(queries, type) &&
+      !Object.values(asks).includes(type));
+  if (!mayStore || replica !== undefined || roleOf(definition.type) !== undefined) return handler;
+  return (state, message, context) => {
+    const step = context as Step;
+    if (!refusesData(step.room) || !isRefusable(step)) return handler(state, message, step);
+    if (step.room === "exhausted" && step.scope?.caller?.slot) throw new RoomRefusal();
+    const key = keyedBy === undefined ? undefined : entityKeyOf(fieldsOf(message)[keyedBy]);
+    if (key !== undefined) return runEntity(step, key, () => handler(state, message, step));
+    if (wouldAddData(step, handler, message)) throw new RoomRefusal();
+    return handler(state, message, step);
+  };
+}
+
+/** An agent would not learn that its plain message was refused. `ovid apply` must be able to move data off a full disk. */
+function isRefusable(step: Step): boolean {
+  return (step.scope?.caller?.slot !== undefined || step.isClient(step.from)) &&
+    !isConfigAgent(step.self);
+}
+
+/** A step that frees data may begin work, as a delete that cleans up elsewhere does. */
+const addsData = (growth: number, beginsWork: boolean): boolean =>
+  growth > 0 || (growth === 0 && beginsWork);
+
+/** The length of a state. One that cannot be encoded counts as larger than any other, so that it can be deleted. */
+function lengthOf(durable: unknown): number {
+  try {
+    return encodeData(durable ?? null).length;
+  } catch {
+    return Number.MAX_SAFE_INTEGER;
+  }
+}
+
+function runEntity(step: Step, key: string, run: () => unknown): unknown {
+  const scope = step.scope ??= {};
+  step.enterEntity(key);
+  scope.claims ??= beginClaims(step, key);
+  const measure = () => ({
+    length: dataOf(step).entities.has(key) ? lengthOf(scope.entity?.durable) : 0,
+    work: [...workOfEntity(step, key)].length,
+  });
+  const before = measure();
+  const result = run();
+  const after = measure();
+  if (addsData(after.length - before.length, after.work > before.work)) throw new RoomRefusal();
+  return result;
+}
+
+/** Tries the handler of an agent without `keyedBy` on a copy of its state, with a context that has no effects. */
+function wouldAddData(step: Step, handler: Handler, message: unknown): boolean {
+  const { instance, instance: { definition, attrs } } = step;
+  const ownFields = Object.keys(instance.state).filter((field) => !field.startsWith("ovid."));
+  try {
+    const copy = structuredClone(
+      Object.fromEntries(ownFields.map((field) => [field, fieldsOf(instance.state)[field]])),
+    );
+    const lengthBefore = lengthOf(copy.durable);
+    let beginsWork = false;
+    const append = (record: unknown) =>
+      definition.apply?.(copy.durable, instance.readRecord(copyJson(record)), attrs);
+    const ask = (_to: string, _question: AnyMessage, options?: { durable?: boolean }) => {
+      beginsWork ||= options?.durable === true;
+      return 0;
+    };
+    const beginWork = () => {
+      beginsWork = true;
+      return "";
+    };
+    const update = (fields: unknown) =>
+      append(definition["~updates"]?.recordOf(copy.durable, fields, instance));
+    const replaced = { append, update, ask, askTo: ask, run: beginWork, setAlarm: beginWork };
+    handler(copy, copyJson(message), trialContext(step, { ...replaced, monitor: undefined }));
+    return addsData(lengthOf(copy.durable) - lengthBefore, beginsWork);
+  } catch (error) {
+    if (error instanceof Interruption) throw error;
+    // The real step throws too, and reports it.
+    return false;
+  }
+}
+
+/** The methods of a context that record nothing. */
+const readingMethods: ReadonlySet<unknown> = new Set(["random", "targets", "receivers", "accepts"]);
+
+/** A context that reads like `step`. Its methods do nothing unless they only read, or are replaced. */
+function trialContext(step: Step, replaced: object): object {
+  return new Proxy(replaced, {
+    get(_, name) {
+      if (Object.hasOwn(replaced, name)) return Reflect.get(replaced, name);
+      const value: unknown = Reflect.get(step, name);
+      if (typeof value !== "function") return value;
+      return readingMethods.has(name) ? value.bind(step) : () => {};
+    },
+  });
+}
+
+/** Tells the caller of a refused step. Runs as a step of its own, in the same scope. */
+export function answerNoRoom(step: Step): void {
+  const { from, asked, scope: { caller, tag } = {} } = step;
+  const slot = caller?.slot;
+  step.note("step.refused", { code: "diskFull" });
+  // A durable question is pending work of its asker, who repeats it until there is room.
+  if (optionsOf(tag)?.durable) return;
+  // A recorded refusal also holds for late copies. But an agent's question, or an idempotency key, must be able to succeed later.
+  const isOutsider = step.isClient(from) || step.declaredBy(from)?.type === gatewayType;
+  const isFinal = slot?.[0] === "sessions" && isOutsider &&
+    step.room !== "exhausted";
+  const detail = { code: "diskFull", ...isFinal && { isFinal } };
+  step.sendUnchecked(from, failureTo(caller ?? { id: asked }, diskFullText, detail));
+  if (isFinal) recordRequest(step, slot, tag, { ...failureOf(undefined, diskFullText), ...detail });
+}

@@ -1,0 +1,111 @@
+// The index of the entities that have changed since their rows were written, or whose changes are not committed. It is kept
+// in memory from the first list on. A list indexes only the entities that have changed since the list before it.
+
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
+import { messageOf } from "../../error.ts";
+import { isStoreError, type KeyRange, rowKeyOf } from "../../store.ts";
+import { changeRows, fieldsPrefix, formatFields, noFields } from "./index_rows.ts";
+import { SortedMap } from "../rows/sorted_map.ts";
+
+/** The entities as handlers see them. */
+interface Entities {
+  readonly observer: { recentIndex?: RecentIndex };
+  readonly unwrittenKeys: readonly string[];
+  isUnwritten(key: string): boolean;
+  peek(key: string): unknown;
+  unindexedRowOf(key: string): string;
+}
+
+export class RecentIndex {
+  readonly #entities: Entities;
+  /** The keys of the unwritten entities that have changed since {@linkcode update}. */
+  readonly #changed: Set<string>;
+  /** How many of those the last update has left. */
+  #backlog = 0;
+  /** The `fields` rows by the row keys of their entities; null for a deleted entity. */
+  readonly #texts = new Map<string, string | null>();
+  /** The keys of all rows. Here each entity that exists has a `fields` row. */
+  readonly #rows = new SortedMap<"">();
+  #hasUnindexed = false;
+
+  constructor(entities: Entities) {
+    this.#entities = entities;
+    this.#changed = new Set(entities.unwrittenKeys);
+  }
+
+  /** Whether any update has met an entity that the code cannot index. */
+  get hasUnindexed(): boolean {
+    return this.#hasUnindexed;
+  }
+
+  /** An entity has changed, or its row has been written. */
+  note(key: string, isUnwritten: boolean = this.#entities.isUnwritten(key)): void {
+    if (isUnwritten) return void this.#changed.add(key);
+    this.#changed.delete(key);
+    this.#replace(rowKeyOf(key), undefined);
+  }
+
+  /**
+   * Returns whether the index is up to date, which it must be before it is read.
+   *
+   * @param most How many entities it indexes, beside those that have changed since an unfinished update. So writes cannot
+   * keep it from finishing.
+   */
+  update(definition: AgentDefinition, most = Infinity): boolean {
+    const backlog = Math.min(this.#backlog || Infinity, this.#changed.size);
+    this.#backlog = Math.max(0, backlog - most);
+    for (const key of this.#changed) {
+      if (this.#changed.size <= this.#backlog) return false;
+      const fields = presentFields(this.#entities, definition, key);
+      this.#hasUnindexed ||= fields instanceof Error;
+      const text = fields instanceof Error
+        ? this.#entities.unindexedRowOf(key)
+        : fields && formatFields(fields, definition.sortable);
+      this.#replace(rowKeyOf(key), text ?? null);
+      this.#changed.delete(key);
+    }
+    return true;
+  }
+
+  /** The `fields` row of an entity; null if it is deleted, and undefined if the store's index has it as it is. */
+  textOf(rowKey: string): string | null | undefined {
+    return this.#texts.size === 0 ? undefined : this.#texts.get(rowKey);
+  }
+
+  /** See {@linkcode StoreReader.keys}. */
+  keys(from: string, limit: number, range?: KeyRange): string[] {
+    return this.#rows.keys(from, limit, range);
+  }
+
+  #replace(rowKey: string, text: string | null | undefined): void {
+    const before = this.#texts.get(rowKey);
+    if (before === text) return;
+    const set = (key: string, value: "" | null) =>
+      value === null ? this.#rows.delete(key) : this.#rows.set(key, value);
+    changeRows(rowKey, [before ?? noFields, text ?? noFields], set);
+    set(fieldsPrefix + rowKey, text ? "" : null);
+    if (text === undefined) this.#texts.delete(rowKey);
+    else this.#texts.set(rowKey, text);
+  }
+}
+
+/** The recent index of some entities, which is made at its first use. */
+export function recentIndexOf(entities: Entities): RecentIndex {
+  return entities.observer.recentIndex ??= new RecentIndex(entities);
+}
+
+/** What `index` returns for an entity, or why the code cannot index it; undefined if it does not exist. */
+export function presentFields(
+  entities: Pick<Entities, "peek">,
+  definition: AgentDefinition,
+  key: string,
+): IndexedFields | Error | undefined {
+  try {
+    const durable = entities.peek(key);
+    return durable === undefined ? undefined : indexFieldsOf(definition, durable, key);
+  } catch (error) {
+    if (isStoreError(error)) throw error;
+    return new Error(messageOf(error), { cause: error });
+  }
+}

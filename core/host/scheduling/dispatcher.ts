@@ -1,0 +1,344 @@
+// Finds the handler for each message, timer and event of a host, and runs it. scheduler.ts decides when.
+
+import { compactAgent } from "../handlers/compaction.ts";
+import type { CompactionPass } from "../../contract/compaction.ts";
+import { proxyOn } from "../../grid/parts.ts";
+import type { AgentId, BoxId } from "../../id.ts";
+import type { Envelope, Input } from "../../messages/envelope.ts";
+import { OverloadMark } from "./caller_queues.ts";
+import { RecordingContext } from "../handlers/context.ts";
+import type { Effects, HostCounters } from "../handlers/effects.ts";
+import {
+  limitedEvent,
+  limitedHook,
+  limitedMail,
+  limitedTimer,
+} from "../handlers/limited_handlers.ts";
+import { isRefusal, takeFault, takeRefusal } from "../handlers/faults.ts";
+import type { AgentInstance } from "../handlers/instance.ts";
+import type { MailMeter } from "../mail_meter.ts";
+import type { HostOptions } from "../options.ts";
+import { isRelay, type Priority, priorityOf } from "./priority.ts";
+import type { Queue } from "../queue.ts";
+import type { Refusals } from "../handlers/refusals.ts";
+import type { Timer } from "../timers.ts";
+import type { WaitingMail } from "./waiting_mail.ts";
+import { resumeAttempts } from "../work/activities.ts";
+import { takeAttemptEvent } from "../work/attempt_calls.ts";
+import { workTimers } from "../work/pending.ts";
+
+/** A handler of any kind. It takes the state and two more arguments that depend on the kind. */
+type Handler = (state: object, second: unknown, third: unknown) => unknown;
+
+/** `sender`: the agent of this box that the mail comes from. */
+export type QueuedInput = Input & { readonly sender?: AgentInstance | undefined };
+
+export type Item = QueuedInput | { readonly kind: "start"; readonly agent: AgentId };
+
+/** An agent of a host. Its context has its instance. */
+export interface Hosted {
+  readonly context: RecordingContext;
+  readonly priority: Priority;
+  readonly overload: OverloadMark;
+  readonly isRelay: boolean;
+}
+
+/** What the dispatcher and the scheduler of a host share. */
+export interface HostParts {
+  readonly host: {
+    readonly box: BoxId;
+    readonly counters: HostCounters;
+    readonly observer: ((envelope: Envelope) => string | void) | undefined;
+    readonly meter: MailMeter | undefined;
+    hasEnded(agent: AgentId): boolean;
+    instanceOf(agent: AgentId): AgentInstance | undefined;
+  };
+  /** The host's options, which change with the grid. */
+  readonly options: () => HostOptions;
+  readonly effects: Effects;
+  readonly refusals: Refusals;
+  readonly queue: Queue<Item>;
+  readonly waiting: WaitingMail;
+}
+
+export class Dispatcher {
+  /** How often handlers have read stores in this step. */
+  reads = 0;
+  /** The agent whose handler runs, or ran last. */
+  actingAgent: AgentInstance | undefined;
+  readonly #agents = new Map<AgentId, Hosted>();
+  /** The agents whose agendas may have news for {@linkcode settle}. */
+  readonly #unsettled = new Set<RecordingContext>();
+  /** The last agent looked up: many hosts have only one agent. */
+  #last: AgentId | undefined;
+  #lastFound: Hosted | undefined;
+  readonly #host: HostParts["host"];
+  readonly #options: () => HostOptions;
+  readonly #effects: Effects;
+  readonly #refusals: Refusals;
+  readonly #queue: Queue<Item>;
+  readonly #waiting: WaitingMail;
+
+  constructor({ host, options, effects, refusals, queue, waiting }: HostParts) {
+    this.#host = host;
+    this.#options = options;
+    this.#effects = effects;
+    this.#refusals = refusals;
+    this.#queue = queue;
+    this.#waiting = waiting;
+  }
+
+  get agents(): ReadonlyMap<AgentId, Hosted> {
+    return this.#agents;
+  }
+
+  get isSettled(): boolean {
+    return !this.#unsettled.values().some(({ instance }) => instance.agenda?.hasNews);
+  }
+
+  add(instance: AgentInstance): RecordingContext {
+    const context = new RecordingContext(instance, this.#effects, this.#queue);
+    const priority = priorityOf(context.self, instance.definition);
+    this.#agents.set(context.self, {
+      context,
+      priority,
+      overload: new OverloadMark(),
+      isRelay: isRelay(instance.definition),
+    });
+    this.#last = undefined;
+    return context;
+  }
+
+  remove(agent: AgentId): void {
+    this.#agents.delete(agent);
+    this.#last = undefined;
+  }
+
+  /** The agent or the proxy that has this name on this box. */
+  find(agent: AgentId): Hosted | undefined {
+    if (agent !== this.#last) {
+      this.#lastFound = this.#agents.get(agent) ?? this.#agents.get(proxyOn(this.#host.box, agent));
+      this.#last = agent;
+    }
+    return this.#lastFound;
+  }
+
+  runHook(
+    context: RecordingContext | undefined,
+    hook: "~leave" | "~regrid" | "~inherit",
+    predecessor?: AgentInstance,
+  ): void {
+    const handler = context?.instance.definition[hook] as Handler | undefined;
+    if (handler === undefined || context?.instance.status !== "running") return;
+    this.#run(context, context.self, handler, context, predecessor);
+  }
+
+  compact(pass: CompactionPass): void {
+    for (const { context } of this.agents.values()) {
+      if (context.instance.status !== "running") continue;
+      this.#run(context, context.self, compactAgent as Handler, context, pass);
+    }
+  }
+
+  take(item: Item): void {
+    switch (item.kind) {
+      case "start": {
+        const context = this.agents.get(item.agent)?.context;
+        // `replace` may have started it while this waited.
+        if (context?.instance.status === "idle") this.start(context);
+        return;
+      }
+      case "stop": {
+        const context = this.#running(item.agent);
+        const handler = context?.instance.definition.onStop;
+        if (context === undefined || handler === undefined) return;
+        return this.#run(
+          context,
+          item.agent,
+          limitedHook(context, handler, "onStop"),
+          context,
+          undefined,
+        );
+      }
+      case "mail":
+        return this.deliver(item.envelope, item.sender);
+      case "device": {
+        const context = this.#running(item.agent);
+        if (context === undefined) {
+          if (item.event.device !== "activity" || this.#host.hasEnded(item.agent)) return;
+          return void this.#host.instanceOf(item.agent)?.endedAttempts.push(item.event.event);
+        }
+        const { definition } = context.instance;
+        const handler = item.event.device === "activity"
+          ? (definition["~activity"] ?? takeAttemptEvent) as Handler
+          : definition.onDevice?.[item.event.device];
+        if (handler === undefined) return;
+        if (item.event.device === "http") {
+          const { tracing } = this.#effects;
+          tracing.enter(tracing.spans?.httpEvent(item.agent, item.event.event));
+        }
+        this.#run(
+          context,
+          item.agent,
+          limitedEvent(context, handler, item.event),
+          item.event.event,
+          context,
+        );
+      }
+    }
+  }
+
+  start(context: RecordingContext): void {
+    const { instance } = context;
+    const { definition, startReason } = instance;
+    instance.status = "running";
+    instance.start((event, detail) => this.#effects.note(instance.entry.id, event, detail));
+    if (instance.fieldWithNaN !== undefined) {
+      this.#effects.note(
+        instance.entry.id,
+        "state.nan",
+        `its durable state has NaN in ${instance.fieldWithNaN}`,
+      );
+    }
+    const start: Handler = (state) => {
+      if (instance.recordedAttrs.isMissing) this.#effects.appendAttrs(instance);
+      if (definition.activities !== undefined) resumeAttempts(context);
+      return definition.start?.(state, context, startReason);
+    };
+    this.#run(context, instance.entry.id, limitedHook(context, start, "start"), context, undefined);
+    // Otherwise queued mail that throws after each start would keep all pending work from running.
+    this.settle();
+    for (const event of instance.endedAttempts.splice(0)) {
+      this.take({ kind: "device", agent: context.self, event: { device: "activity", event } });
+    }
+  }
+
+  fire({ agent, name, key }: Timer): void {
+    const context = this.#running(agent);
+    const handler = context?.instance.definition.onTimer?.[name];
+    if (context === undefined || (handler === undefined && !workTimers.has(name))) return;
+    const fire: Handler = (state, ctx) =>
+      handler ? handler(state, ctx, key) : workTimers.get(name)?.(context, key ?? "");
+    this.#run(context, agent, limitedTimer(context, fire, name, key), context, undefined);
+  }
+
+  deliver(envelope: Envelope, sender?: AgentInstance, hasWaited = false): void {
+    const { from, to, message } = envelope;
+    const { unsynced } = this.#effects;
+    if (sender !== undefined && sender.writes > unsynced.synced && this.find(to)?.isRelay) {
+      return unsynced.hold(envelope, sender.writes) ? undefined : this.#refusals.overflow(to);
+    }
+    const context = this.#running(to);
+    if (
+      context?.instance.data !== undefined && !hasWaited && this.#waiting.mustWait(context.instance)
+    ) {
+      return this.#waiting.add(context.instance, { envelope, sender })
+        ? undefined
+        : this.#refusals.overflow(to);
+    }
+    this.#host.meter?.delivered(envelope);
+    const trace = this.#host.observer?.(envelope);
+    if (context === undefined) {
+      return this.#refusals.undeliverable(envelope, this.agents.has(to));
+    }
+    const intake = context.instance.intakes.of(message.type);
+    if (intake === undefined) return this.#refusals.wrongType(context.instance, envelope);
+    const handler = intake.quick(message)
+      ? intake.handler
+      : this.#refusals.handlerOf(context.instance, intake, envelope);
+    if (handler === undefined) return;
+    this.#host.counters.delivered++;
+    if (sender !== undefined) {
+      context.instance.writes = Math.max(context.instance.writes, sender.writes);
+    }
+    if (typeof message.id === "number") context.asked = message.id;
+    if (typeof trace === "string") this.#effects.tracing.current = trace;
+    this.#run(context, from, limitedMail(context, handler, from, message), message, context);
+  }
+
+  /** Gives relays that are about to end the mail that waits for the disk. What they send then waits instead. */
+  deliverUnsynced(ending: readonly AgentId[]): void {
+    const relays = new Set(ending.flatMap((agent) => this.#agents.get(agent) ?? []));
+    const isForOne = ({ to }: Envelope) => {
+      const receiver = this.find(to);
+      return receiver !== undefined && relays.has(receiver);
+    };
+    for (const { envelope, writes } of this.#effects.unsynced.takeFor(isForOne)) {
+      const instance = this.#running(envelope.to)?.instance;
+      if (instance !== undefined) instance.writes = Math.max(instance.writes, writes);
+      this.deliver(envelope);
+    }
+  }
+
+  /** Takes up the pending work that handlers have changed since the last call. */
+  settle(): void {
+    if (this.#unsettled.size === 0) return;
+    for (const context of this.#unsettled) {
+      if (this.#running(context.self) !== context || !context.instance.agenda?.hasNews) continue;
+      this.#run(context, context.self, settleWork as Handler, context, undefined);
+    }
+    this.#unsettled.clear();
+  }
+
+  // Runs one handler. If it throws, its requests are taken back and the agent waits to be rebuilt. Most handlers are
+  // for mail. They are passed as they are, with their arguments, so that only a time limit needs a closure.
+  #run(
+    context: RecordingContext,
+    from: AgentId,
+    handler: Handler,
+    second: unknown,
+    third: unknown,
+  ): void {
+    const { instance } = context;
+    const { acting } = this.#options();
+    const { durable, reads } = instance;
+    durable.begin();
+    acting?.begin(instance.entry.id);
+    this.#effects.mark();
+    const queued = this.#queue.size;
+    instance.stopping = false;
+    this.actingAgent = instance;
+    context.open(from);
+    let refuse: Handler | undefined;
+    try {
+      context.verify(handler(instance.state, second, third));
+      if (context.published !== undefined) context.sendPublished(this.#options().published);
+      if (instance.stopping) {
+        this.#end(instance);
+        this.#effects.ending(instance.entry.id);
+      }
+      this.#effects.settle(instance);
+      durable.commit();
+      this.#effects.tracing.commit();
+    } catch (error) {
+      this.#effects.rollBack();
+      this.#queue.truncate(queued);
+      if (isRefusal(error)) refuse = takeRefusal(context, error);
+      else takeFault(context, error, this.#effects, this.#options());
+    } finally {
+      context.close();
+      acting?.end();
+    }
+    this.reads += instance.reads - reads;
+    if (refuse !== undefined) return this.#run(context, context.from, refuse, context, undefined);
+    if (instance.status === "running" && instance.agenda !== undefined) {
+      instance.agenda.follow(context);
+      this.#unsettled.add(context);
+    }
+    this.#effects.tracing.current = undefined;
+  }
+
+  #end(instance: AgentInstance): void {
+    instance.status = "stopped";
+    this.#effects.timers.clearAll(instance.entry.id);
+  }
+
+  #running(agent: AgentId): RecordingContext | undefined {
+    const context = this.find(agent)?.context;
+    return context?.instance.status === "running" ? context : undefined;
+  }
+}
+
+function settleWork(_state: object, context: RecordingContext): void {
+  context.instance.agenda?.settle(context);
+}

@@ -1,0 +1,253 @@
+// Decides what a host runs next, and when its step ends. While there is time, that is due timers, and then the queue in
+// order. Once the budget (budget.ts) is spent, only the protocols (priority.ts) go on like that. The work of other agents
+// moves to their backlogs, and each later step gives one backlog a turn, until all are empty.
+
+import type { AgentId } from "../../id.ts";
+import type { Batch, Input, MailInput } from "../../messages/envelope.ts";
+import { Backlog } from "./backlog.ts";
+import type { Budget } from "../budget.ts";
+import type { Dispatcher, Hosted, HostParts, Item } from "./dispatcher.ts";
+import { inputTakesTurns, isBlocked, timerTakesTurns } from "./priority.ts";
+import type { Timer } from "../timers.ts";
+
+/** After so many reads of stores a step ends. They block, and each may have to wait for the disk. */
+const readsPerStep = 128;
+
+/** What moving an item to a backlog counts towards the items of a step. A proxy may release 20,000 at once. */
+const deferralWeight = 0.25;
+
+export class Scheduler {
+  readonly #parts: HostParts;
+  readonly #dispatcher: Dispatcher;
+  readonly #itemsMax: number;
+  readonly #queueMax: number;
+  readonly #outerBudget: Budget | undefined;
+  readonly #defersWork: boolean;
+  /** The agents that are behind, in the order of their turns. */
+  readonly #backlogs = new Map<Hosted, Backlog>();
+  /** The backlog that has its turn in this step. */
+  #turn: Backlog | undefined;
+  /** In the host of an executor: whether timers took all the time of the last turn, while mail waited. */
+  #owesMail = false;
+
+  constructor(parts: HostParts, dispatcher: Dispatcher) {
+    this.#parts = parts;
+    this.#dispatcher = dispatcher;
+    const { stepMailMax = 1024, queueMax = 100_000, outerBudget, defersWork = false } = parts
+      .options();
+    this.#itemsMax = stepMailMax;
+    this.#queueMax = queueMax;
+    this.#outerBudget = outerBudget;
+    this.#defersWork = defersWork;
+  }
+
+  /** How much work waits for a step. */
+  get size(): number {
+    let size = this.#parts.queue.size + this.#parts.waiting.size +
+      this.#parts.effects.unsynced.ready.size;
+    for (const backlog of this.#backlogs.values()) size += backlog.size;
+    return size;
+  }
+
+  /** The receiver of the mail or the event that is next in line. */
+  get nextReceiver(): AgentId | undefined {
+    if (this.#turn?.hasMoreMail) return this.#turn.agent.context.self;
+    const { first } = this.#parts.queue;
+    if (first?.kind === "device") return first.agent;
+    return first?.kind === "mail" ? first.envelope.to : undefined;
+  }
+
+  enqueue(item: Item): void {
+    const { queue, refusals } = this.#parts;
+    if (queue.size < this.#queueMax || isKept(item)) queue.push(item);
+    else refusals.overflow(undefined);
+  }
+
+  step(inputs: readonly Input[]): Batch {
+    if (this.#outerBudget !== undefined) return this.#stepWithin(this.#outerBudget, inputs);
+    for (const input of inputs) this.enqueue(input);
+    return this.#work(this.#itemsMax, inputs.length > 0);
+  }
+
+  /** Like a step with only this message, which skips the queue if nothing is ahead of it. */
+  deliver(mail: MailInput): Batch {
+    const { queue, waiting, effects } = this.#parts;
+    if (
+      (effects.budget ?? this.#outerBudget) !== undefined || queue.size > 0 || waiting.isReady ||
+      effects.unsynced.ready.size > 0 ||
+      (effects.timers.nextAt() ?? Infinity) <= effects.now
+    ) return this.step([mail]);
+    this.#dispatcher.deliver(mail.envelope);
+    // No timer was due before, and timers armed since are for a later step.
+    if (queue.size > 0) return this.#work(this.#itemsMax - 1, true);
+    this.#settleAfter(true);
+    return effects.finish(false);
+  }
+
+  /** See `Host.settle`. */
+  settle(): Batch {
+    const { queue, waiting, effects } = this.#parts;
+    this.#dispatcher.settle();
+    return effects.finish(queue.size > 0 || waiting.isReady);
+  }
+
+  /** Puts the backlog of an agent that is about to be replaced at the front of the queue, for its successor. */
+  release(agent: AgentId): void {
+    const { queue, effects } = this.#parts;
+    const hosted = this.#dispatcher.agents.get(agent);
+    const backlog = hosted && this.#backlogs.get(hosted);
+    if (backlog === undefined) return;
+    this.#backlogs.delete(backlog.agent);
+    const items: Item[] = [...backlog.drain(effects.now)];
+    for (let item; (item = queue.shift());) items.push(item);
+    for (const item of items) queue.push(item);
+  }
+
+  #work(itemsMax: number, hasInputs: boolean): Batch {
+    const { queue, waiting, effects, effects: { timers, budget, now } } = this.#parts;
+    const dispatcher = this.#dispatcher;
+    const { sequence } = timers;
+    const { ready } = effects.unsynced;
+    dispatcher.reads = 0;
+    this.#turn = undefined;
+    for (let left = itemsMax; left > 0 && dispatcher.reads < readsPerStep;) {
+      const timer = timers.nextDue(now, sequence);
+      if (timer !== undefined) {
+        if (budget !== undefined && this.#defersTimer(timer, budget)) continue;
+        this.#fire(timer);
+      } else if (ready.size > 0) this.#deliverSynced();
+      else if (waiting.isReady && budget?.hasTime() !== false) this.#resumeMail();
+      else {
+        const item = queue.shift();
+        if (item === undefined) {
+          if (budget === undefined || !this.#continueTurn(budget)) break;
+        } else if (budget !== undefined && this.#defers(item, budget)) {
+          left -= deferralWeight;
+          continue;
+        } else dispatcher.take(item);
+      }
+      left--;
+    }
+    this.#settleAfter(hasInputs);
+    budget?.endStep();
+    const hasWork = (this.#backlogs.size > 0 && this.#reviewBacklogs()) || waiting.isReady;
+    budget?.noteBacklog(hasWork, now);
+    // Without time left, the driver takes the next step once it has renewed the budget.
+    return effects.finish(queue.size + ready.size > 0 || (hasWork && (budget?.leftMs ?? 1) > 0));
+  }
+
+  /**
+   * A step of the host in an executor. The outer host has given the turn either to these inputs or to the timers. Inputs
+   * never stay queued, since the executor must know in which step they took effect.
+   */
+  #stepWithin(budget: Budget, inputs: readonly Input[]): Batch {
+    const { queue, waiting, effects, effects: { timers, now } } = this.#parts;
+    const { sequence } = timers;
+    for (const input of inputs) this.#dispatcher.take(input);
+    const firesTimers = inputs.length === 0 && !this.#owesMail;
+    for (let count = inputs.length; count < this.#itemsMax; count++) {
+      const timer = firesTimers ? timers.nextDue(now, sequence) : undefined;
+      if (timer === undefined && queue.size === 0 && !waiting.isReady) break;
+      if (count > 0 && !budget.hasTime()) break;
+      if (timer !== undefined) this.#fire(timer);
+      else if (waiting.isReady) this.#resumeMail();
+      else {
+        const item = queue.shift();
+        if (item !== undefined) this.#dispatcher.take(item);
+      }
+    }
+    this.#settleAfter(inputs.length > 0);
+    const isBusy = queue.size > 0 || waiting.isReady;
+    this.#owesMail = isBusy && (inputs.length === 0 ? firesTimers : this.#owesMail);
+    return effects.finish(isBusy);
+  }
+
+  /** Timers never wait for a commit, or only one round of due alarms would fire for each. */
+  #settleAfter(hasInputs: boolean): void {
+    if (!hasInputs || !this.#defersWork) this.#dispatcher.settle();
+  }
+
+  #fire(timer: Timer): void {
+    if (this.#parts.effects.timers.take(timer)) this.#dispatcher.fire(timer);
+  }
+
+  #deliverSynced(): void {
+    const envelope = this.#parts.effects.unsynced.ready.shift();
+    if (envelope !== undefined) this.#dispatcher.deliver(envelope);
+  }
+
+  #resumeMail(): void {
+    const mail = this.#parts.waiting.next();
+    if (mail !== undefined) this.#dispatcher.deliver(mail.envelope, mail.sender, true);
+  }
+
+  /** Moves a due timer to its agent's backlog, if it has to wait. */
+  #defersTimer(timer: Timer, budget: Budget): boolean {
+    const agent = this.#dispatcher.find(timer.agent);
+    if (agent === undefined || !timerTakesTurns(agent.priority, timer.name)) return false;
+    if (this.#backlogs.size === 0 && budget.hasTime()) return false;
+    this.#parts.effects.timers.deferNext();
+    this.#backlogOf(agent).timers.push(timer);
+    return true;
+  }
+
+  /** Moves an item to its agent's backlog, if it has to wait. */
+  #defers(item: Item, budget: Budget): boolean {
+    if (item.kind === "start") return false;
+    const agent = this.#dispatcher.find(item.kind === "mail" ? item.envelope.to : item.agent);
+    if (agent === undefined || !inputTakesTurns(agent.priority, item)) return false;
+    const { priority, context: { instance, self } } = agent;
+    if (this.#backlogs.size === 0 && !isBlocked(priority, instance) && budget.hasTime()) {
+      return false;
+    }
+    const { options, effects, refusals } = this.#parts;
+    const room = isKept(item) ? Infinity : this.#queueMax;
+    if (!this.#backlogOf(agent).add(item, options().grid, effects.now, room)) {
+      refusals.overflow(self);
+    }
+    return true;
+  }
+
+  #backlogOf(agent: Hosted): Backlog {
+    return this.#backlogs.get(agent) ??
+      this.#backlogs.getOrInsert(agent, new Backlog(agent, this.#parts.effects));
+  }
+
+  /** Runs the next work of this step's turn. Returns false if the turn is over, or no backlog is ready. */
+  #continueTurn(budget: Budget): boolean {
+    if (this.#backlogs.size === 0 || !budget.hasTime()) return false;
+    const work = (this.#turn ??= this.#beginTurn(budget))?.next(this.#parts.effects.now);
+    if (work === undefined) return false;
+    if ("kind" in work) this.#dispatcher.take(work);
+    else this.#fire(work);
+    return true;
+  }
+
+  #beginTurn(budget: Budget): Backlog | undefined {
+    const backlog = this.#backlogs.values().find(({ isReady }) => isReady);
+    if (backlog === undefined) return undefined;
+    this.#backlogs.delete(backlog.agent);
+    this.#backlogs.set(backlog.agent, backlog);
+    backlog.beginTurn();
+    // Short turns make small batches, so they are only worth it while another agent waits.
+    if (this.#backlogs.size > 1) budget.beginTurn();
+    return backlog;
+  }
+
+  /** Ends the turn, and drops the backlogs that are empty. Returns whether any has work that can run. */
+  #reviewBacklogs(): boolean {
+    this.#turn = undefined;
+    let isReady = false;
+    for (const backlog of this.#backlogs.values()) {
+      backlog.callers.review(this.#parts.effects.now);
+      if (backlog.size === 0) this.#backlogs.delete(backlog.agent);
+      isReady ||= backlog.isReady;
+    }
+    return isReady;
+  }
+}
+
+/** An agent must hand over however much waits. An activity has acted, and its limit of concurrency bounds its results. */
+function isKept(item: Item): boolean {
+  return item.kind === "stop" || (item.kind === "device" && item.event.device === "activity");
+}

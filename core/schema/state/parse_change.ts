@@ -1,0 +1,216 @@
+// Parses the new value of a field, and leaves alone those of its parts that are stored already. Otherwise each comment
+// that is added to a list would escape the others again, or fail for an old one that a stricter rule refuses. The rules
+// of a changed collection itself, such as its greatest length, still run.
+
+import { copyData } from "../../data/data.ts";
+import type { Parser } from "../node.ts";
+import type { SchemaIssue, Validation } from "../schema.ts";
+import { differencesOf, fillDefaults, hasKind, isMisfit, optionFor } from "./differences.ts";
+import { isSame, StoredParts } from "./stored_parts.ts";
+import {
+  anyType,
+  type ArrayShape,
+  type Field,
+  type Fields,
+  isFields,
+  type ObjectShape,
+  ownField,
+  type ValueType,
+} from "./value_type.ts";
+
+type Verdict = Validation<unknown>;
+
+const accepted = (value: unknown): Verdict => ({ ok: true, value });
+
+/** @param onSkip Called if the schema would have changed one of the stored parts. */
+export function parseChange(
+  type: ValueType,
+  value: unknown,
+  stored: unknown,
+  onSkip?: () => void,
+): Verdict {
+  const whole = type.parse(value);
+  if (whole.ok && isSame(value, whole.value)) return whole;
+  if (typeof stored !== "object") return completed(type, whole);
+  const verdict = parsePart(type, value, new StoredParts([stored]));
+  if (verdict.ok && whole.ok && !isSame(verdict.value, whole.value)) onSkip?.();
+  // The schema may accept what one of its parts refuses, as with `catch`.
+  return completed(type, !verdict.ok && whole.ok ? whole : verdict);
+}
+
+/** Makes sure that a parsed value has its type: a default may lack defaults, and a stored part may have been changed in place. */
+export function completed(type: ValueType, verdict: Verdict): Verdict {
+  if (!verdict.ok || verdict.value === undefined) return verdict;
+  const found = differencesOf(type, verdict.value);
+  if (found.length === 0) return verdict;
+  const misfit = found.find(isMisfit);
+  if (misfit !== undefined) {
+    return { ok: false, issues: [{ message: `${misfit.path || "it"} ${misfit.detail}` }] };
+  }
+  const value = copyData(verdict.value);
+  fillDefaults(differencesOf(type, value));
+  return { ok: true, value };
+}
+
+/** Runs the rules of a schema on a value whose parts are parsed. */
+export function applyRules(rules: readonly Parser[], parsed: Verdict): Verdict {
+  return rules.reduce((verdict, rule) => verdict.ok ? rule(verdict.value) : verdict, parsed);
+}
+
+/** Joins the verdicts on the parts of a value. Each issue gets the key of its part. */
+export function joined<K, T>(
+  parts: Iterable<readonly [K, Verdict]>,
+  build: (entries: [K, unknown][]) => T,
+): Validation<T> {
+  const [entries, issues]: [[K, unknown][], SchemaIssue[]] = [[], []];
+  for (const [key, verdict] of parts) {
+    if (verdict.ok) entries.push([key, verdict.value]);
+    for (const { message, path = [] } of verdict.ok ? [] : verdict.issues) {
+      issues.push({ message, path: [typeof key === "number" ? key : String(key), ...path] });
+    }
+  }
+  return issues.length > 0 ? { ok: false, issues } : { ok: true, value: build(entries) };
+}
+
+function parsePart(type: ValueType, value: unknown, stored: StoredParts): Verdict {
+  return stored.take(value) ? accepted(value) : parseNew(type, value, stored);
+}
+
+/** Parses a value that is not stored as a whole. */
+function parseNew(type: ValueType, value: unknown, stored: StoredParts): Verdict {
+  return parseByParts(type, value, stored) ?? type.parse(value);
+}
+
+/** Undefined if the value has no stored parts, or the schema cannot be taken apart. */
+function parseByParts(type: ValueType, value: unknown, stored: StoredParts): Verdict | undefined {
+  if (stored.isEmpty || typeof value !== "object" || value === null || !hasKind(type, value)) {
+    return undefined;
+  }
+  const parsed = parseParts(type, value, stored);
+  return parsed && applyRules(type.rules, parsed);
+}
+
+function parseParts(type: ValueType, value: object, stored: StoredParts): Verdict | undefined {
+  switch (type.kind) {
+    case "object":
+      return parseObject(type, value as Fields, stored);
+    case "array":
+      return parseArray(type, value as unknown[], stored);
+    case "Set": {
+      const parts = parseElements(type.element, [...value as Set<unknown>], stored);
+      return joined(parts.entries(), (entries) => new Set(valuesOf(entries)));
+    }
+    case "Map": {
+      const parts = Array.from(
+        value as Map<unknown, unknown>,
+        (entry) => parseEntry(type, entry, stored),
+      );
+      return joined(parts, (entries) => new Map(entries));
+    }
+    case "union": {
+      const optionOf = (each: unknown) => optionFor(type.options, each);
+      const option = optionOf(value);
+      // An exclusive union refuses a value that fits several options.
+      const hasRivals = type.options.some((each) => each !== option && hasKind(each, value));
+      if (hasRivals && option?.parse(value).ok && !type.parse(value).ok) return undefined;
+      return option && parseByParts(option, value, stored.group(option, optionOf));
+    }
+    case "intersection": {
+      const merged = mergedObjects(type.options);
+      return merged && isFields(value) ? parseObject(merged, value, stored) : undefined;
+    }
+    case "lazy":
+      return parseByParts(type.resolve(), value, stored);
+    case "pipe": {
+      const parsed = parseByParts(type.input, value, stored);
+      return parsed?.ok && typeof type.output !== "function"
+        ? type.output.parse(parsed.value)
+        : parsed;
+    }
+  }
+}
+
+/** An intersection as one object; undefined unless its options are objects with different fields and no rules. */
+function mergedObjects(options: readonly ValueType[]): ObjectShape | undefined {
+  const objects = options.flatMap((each) =>
+    each.kind === "object" && each.rest === "drop" && each.rules.length === 0 ? [each] : []
+  );
+  const entries = objects.flatMap(({ fields }) => [...fields]);
+  const fields = new Map(entries);
+  return objects.length === options.length && fields.size === entries.length
+    ? { kind: "object", fields, rest: "drop" }
+    : undefined;
+}
+
+const valuesOf = (entries: readonly [unknown, unknown][]): unknown[] =>
+  entries.map(([, value]) => value);
+
+function parseField(field: Field, value: unknown, stored: StoredParts): Verdict {
+  return value === undefined ? field.parseMissing() : parsePart(field.type, value, stored);
+}
+
+function parseObject(
+  { fields, rest }: ObjectShape,
+  object: Fields,
+  stored: StoredParts,
+): Verdict | undefined {
+  // A record whose reader could not tell the type of its values may still have rules for them.
+  if (fields.size === 0 && typeof rest !== "string" && rest.value === anyType) return undefined;
+  const parts: [unknown, Verdict][] = Array.from(
+    fields,
+    ([name, field]) => [name, parseField(field, ownField(object, name), stored.member(name))],
+  );
+  for (const [name, value] of Object.entries(object)) {
+    if (fields.has(name) || name === "__proto__") continue;
+    if (typeof rest !== "string") {
+      parts.push(
+        parseEntry(rest, [
+          rest.key.kind === "number" && stored.member(name).isEmpty ? Number(name) : name,
+          value,
+        ], stored),
+      );
+    } else if (rest === "keep" || stored.member(name).take(value)) {
+      parts.push([name, accepted(value)]);
+    } else if (rest === "refuse") {
+      parts.push([name, { ok: false, issues: [{ message: "the schema has no such field" }] }]);
+    }
+  }
+  return joined(
+    parts,
+    (entries) => Object.fromEntries(entries.filter(([, value]) => value !== undefined)),
+  );
+}
+
+function parseEntry(
+  types: { readonly key: ValueType; readonly value: ValueType },
+  [key, value]: readonly [unknown, unknown],
+  stored: StoredParts,
+): [unknown, Verdict] {
+  const before = stored.member(key);
+  const parsedKey = before.isEmpty ? types.key.parse(key) : accepted(key);
+  return parsedKey.ok ? [parsedKey.value, parsePart(types.value, value, before)] : [key, parsedKey];
+}
+
+function parseArray(
+  { items, element }: ArrayShape,
+  array: readonly unknown[],
+  stored: StoredParts,
+): Verdict | undefined {
+  if (element === anyType || array.length < items.length) return undefined;
+  if (element === undefined && array.length > items.length) return undefined;
+  const first = items.map((item, at) => parseField(item, array[at], stored.member(at)));
+  const others = element === undefined
+    ? []
+    : parseElements(element, array.slice(items.length), stored);
+  return joined([...first, ...others].entries(), valuesOf);
+}
+
+/** The unchanged elements are taken first, so that a changed one is compared only with those that have gone. */
+function parseElements(
+  type: ValueType,
+  list: readonly unknown[],
+  { elements }: StoredParts,
+): Verdict[] {
+  const areStored = elements.takeEach(list);
+  return list.map((value, at) => areStored[at] ? accepted(value) : parseNew(type, value, elements));
+}

@@ -1,0 +1,133 @@
+// The values that a state has at one path, such as `lines[].title`. An update may reorder, copy or drop them, so they are
+// recognised by their content. Each counts once: a second, equal value is a new one.
+
+import { encodeData } from "../../data/data.ts";
+import { unlessThrown } from "../../error.ts";
+import { isFields } from "./value_type.ts";
+
+export class StoredParts {
+  readonly #values: readonly unknown[];
+  /** The values that are not taken yet, until `#byText` has them. */
+  #untaken: readonly unknown[];
+  /** The values that are not taken yet, by their texts. It is built when it is first needed. */
+  #byText: Map<string | undefined, unknown[]> | undefined;
+  #elements: StoredParts | undefined;
+  #members: Map<unknown, StoredParts> | undefined;
+  #groups: Map<unknown, StoredParts> | undefined;
+
+  constructor(values: readonly unknown[]) {
+    this.#values = this.#untaken = values;
+  }
+
+  get isEmpty(): boolean {
+    return this.#values.length === 0;
+  }
+
+  /** Takes out a value that equals this one. Returns whether there was one. */
+  take(value: unknown): boolean {
+    if (this.#untaken.length === 0) return false;
+    if (this.#untaken.length === 1) {
+      const isFound = isSame(value, this.#untaken[0]);
+      if (isFound) this.#untaken = [];
+      return isFound;
+    }
+    this.#byText ??= Map.groupBy(this.#untaken, textOf);
+    return takeOne(this.#byText.get(textOf(value)));
+  }
+
+  /** Takes out the values of a list. If it ends with all stored ones, the new ones are those before them. */
+  takeEach(list: readonly unknown[]): boolean[] {
+    const isAt = (start: number) =>
+      this.#values.every((value, at) => isSame(value, list[start + at]));
+    const added = list.length - this.#values.length;
+    const first = added > 0 && isAt(added) && !isAt(0) ? added : 0;
+    const areIdentical = this.#takeIdentical(list.slice(first));
+    return list.map((value, at) => at >= first && (areIdentical[at - first] || this.take(value)));
+  }
+
+  /** Most elements of a changed list are the stored ones themselves, and need no text. Only the first list is searched so. */
+  #takeIdentical(list: readonly unknown[]): boolean[] {
+    if (this.#byText !== undefined || this.#untaken !== this.#values) return [];
+    const groups = Map.groupBy(this.#values, (value) => value);
+    const areTaken = list.map((value) => takeOne(groups.get(value)));
+    this.#untaken = this.#values.filter((value) => takeOne(groups.get(value)));
+    return areTaken;
+  }
+
+  /** The elements of the arrays and Sets that are not taken. */
+  get elements(): StoredParts {
+    return this.#elements ??= new StoredParts(
+      this.#remaining.flatMap((value) =>
+        Array.isArray(value) || value instanceof Set ? [...value] : []
+      ),
+    );
+  }
+
+  /** What the objects, tuples and Maps that are not taken have under a key. */
+  member(key: unknown): StoredParts {
+    this.#members ??= grouped(
+      this.#remaining.flatMap(entriesOf).map(([key, value]) => [nameOf(key), value]),
+    );
+    return this.#members.get(nameOf(key)) ?? new StoredParts([]);
+  }
+
+  /** The values that are not taken and belong to one group. Each call must give the same `groupOf`. */
+  group(group: unknown, groupOf: (value: unknown) => unknown): StoredParts {
+    this.#groups ??= grouped(this.#remaining.map((value) => [groupOf(value), value]));
+    return this.#groups.get(group) ?? new StoredParts([]);
+  }
+
+  get #remaining(): readonly unknown[] {
+    return this.#byText === undefined ? this.#untaken : [...this.#byText.values()].flat();
+  }
+}
+
+function takeOne(group: unknown[] | undefined): boolean {
+  if (!group?.length) return false;
+  group.pop();
+  return true;
+}
+
+/** Whether two values have the same content. Parts that they share cost nothing. */
+export function isSame(one: unknown, other: unknown): boolean {
+  if (one === other) return true;
+  if (typeof one !== "object" || typeof other !== "object") return Object.is(one, other);
+  if (Array.isArray(one) && Array.isArray(other)) {
+    return one.length === other.length && one.every((each, at) => isSame(each, other[at]));
+  }
+  if (isFields(one) && isFields(other)) {
+    const names = Object.keys(one);
+    return names.length === Object.keys(other).length &&
+      names.every((name) => Object.hasOwn(other, name) && isSame(one[name], other[name]));
+  }
+  if (
+    (one instanceof Map && other instanceof Map) || (one instanceof Set && other instanceof Set)
+  ) {
+    return one.size === other.size && isSame([...one], [...other]);
+  }
+  if (one instanceof Date && other instanceof Date) return one.getTime() === other.getTime();
+  const text = ArrayBuffer.isView(one) ? textOf(one) : undefined;
+  return text !== undefined && text === textOf(other);
+}
+
+/** The key of a Map may be an object, which counts by its content. */
+const nameOf = (key: unknown): unknown => typeof key === "object" ? `\0${textOf(key)}` : key;
+
+type Entry = readonly [key: unknown, value: unknown];
+
+function grouped(entries: readonly Entry[]): Map<unknown, StoredParts> {
+  const groups = Map.groupBy(entries, ([key]) => key);
+  return new Map(
+    Array.from(groups, ([key, group]) => [key, new StoredParts(group.map(([, value]) => value))]),
+  );
+}
+
+function entriesOf(value: unknown): Entry[] {
+  if (value instanceof Map || Array.isArray(value)) return [...value.entries()];
+  return isFields(value) ? Object.entries(value) : [];
+}
+
+/** Undefined for what is not plain data, of which a schema may still make some. */
+function textOf(value: unknown): string | undefined {
+  return unlessThrown(() => encodeData(value));
+}

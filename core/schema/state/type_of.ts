@@ -1,0 +1,158 @@
+// Builds the type of a schema from its nodes. A schema that no reader understands may give any value.
+
+import { anything, type Schema } from "../schema.ts";
+import { type Member, type ObjectNode, type Parser, parserOf, type SchemaNode } from "../node.ts";
+import { nodeOf, resolved } from "../node_of.ts";
+import { type QuickCheck, quickCheck } from "../quick_check.ts";
+import {
+  anyType,
+  type Field,
+  fieldOf,
+  orLiteral,
+  plainField,
+  type Shape,
+  type ValueType,
+} from "./value_type.ts";
+
+/** Gives the type of a schema within the one that is being read. */
+type ReadType = (schema: unknown) => ValueType;
+
+/** Getters may make new schemas without end. Beyond these limits, an object is read when a value reaches it. */
+const eagerMax = { depth: 40, schemas: 5000 } as const;
+
+const undeclared: SchemaNode = { kind: "opaque" };
+
+export function typeOf(root: Schema<unknown>): ValueType {
+  const known = new Map<unknown, ValueType>([[anything, anyType]]);
+  let depth = 0;
+  const read: ReadType = (schema) => {
+    const found = known.get(schema);
+    if (found !== undefined) return found;
+    const [node, parse] = [nodeOf(schema, undeclared), quickParserOf(schema)];
+    const later: ValueType = { kind: "lazy", resolve: () => read(schema), parse, rules: [] };
+    const isFar = depth > eagerMax.depth || (depth > 0 && known.size > eagerMax.schemas);
+    if (node === undeclared && depth === 0) return { ...anyType, parse };
+    if (node === undeclared || (isFar && node.kind === "object")) return later;
+    // A recursive schema meets itself while it is being read.
+    known.set(schema, later);
+    depth++;
+    const type = typeOfNode(node, parse, read);
+    depth--;
+    known.set(schema, type);
+    return type;
+  };
+  return read(root);
+}
+
+/** A scalar that passes the quick check is its own output. An object may still lose unknown fields. */
+function quickParserOf(schema: unknown): Parser {
+  const parse = parserOf(schema);
+  let fits: QuickCheck | undefined;
+  return (value) => {
+    if (typeof value === "object" || value === undefined) return parse(value);
+    fits ??= quickCheck(schema as Schema<unknown>);
+    return fits(value) ? { ok: true, value } : parse(value);
+  };
+}
+
+function typeOfNode(node: SchemaNode, parse: Parser, read: ReadType): ValueType {
+  try {
+    const rules = node.makeRules?.() ?? [];
+    const shape: Shape & { readonly rules?: readonly Parser[] } = shapeOf(
+      node,
+      { parse, rules },
+      read,
+    );
+    return { ...shape, parse, rules: [...shape.rules ?? [], ...rules] };
+  } catch {
+    // This version of the library cannot run the rules of a schema apart from it.
+    return { ...anyType, parse };
+  }
+}
+
+function shapeOf(
+  node: SchemaNode,
+  { parse, rules }: Pick<ValueType, "parse" | "rules">,
+  read: ReadType,
+): Shape {
+  switch (node.kind) {
+    case "special":
+    case "dynamic":
+    case "opaque":
+      return { kind: "any" };
+    case "literal":
+      return { kind: "literal", values: node.values };
+    case "object":
+      return objectOf(node, parse, read);
+    case "array": {
+      const items = node.items.map((item) => readField(item, read));
+      const element = node.element === undefined ? undefined : read(node.element);
+      return { kind: "array", items, element: node.lastItems ? anyType : element };
+    }
+    case "Map":
+      return { kind: "Map", key: read(node.key), value: read(node.value) };
+    case "Set":
+      return { kind: "Set", element: read(node.element) };
+    case "union":
+    case "intersection":
+      return { kind: node.kind, options: node.options.map(read) };
+    case "wrapper":
+      return node.extras.length > 0
+        ? orLiteral(read(node.inner), ...node.extras)
+        : read(node.inner);
+    case "lazy":
+      return { kind: "lazy", resolve: () => read(resolved(node.resolve)) };
+    case "pipe":
+      return { kind: "pipe", input: read(node.input), output: read(node.output) };
+    case "codec":
+      return { kind: "pipe", input: anyType, output: read(node.output) };
+    case "transform": {
+      const output = (value: unknown): unknown => {
+        const verdict = rules[0]?.(value);
+        return verdict?.ok ? verdict.value : undefined;
+      };
+      return {
+        kind: "pipe",
+        input: read(node.input),
+        output,
+        hasBranches: node.functions.some(hasBranches),
+      };
+    }
+    default:
+      return { kind: node.kind };
+  }
+}
+
+/** Whether the source of a function has a condition. A false match only makes the check of stored values more lenient. */
+const hasBranches = (code: unknown): boolean =>
+  /\?|\|\||&&|\b(if|switch|catch)\b/.test(String(code));
+
+function readField({ schema, ifMissing }: Member, read: ReadType): Field {
+  const type = read(schema);
+  if (ifMissing === "parse") return fieldOf(type);
+  if (typeof ifMissing === "string") return plainField(type, ifMissing === "accept");
+  const given = ifMissing.default;
+  return fieldOf(type, () => type.parse(typeof given === "function" ? given() : given));
+}
+
+function objectOf(
+  { fields: members, signatures, rest }: ObjectNode,
+  parse: Parser,
+  read: ReadType,
+): Shape {
+  const fields = new Map(Array.from(members, ([name, member]) => [name, readField(member, read)]));
+  const [first] = signatures;
+  if (first === undefined) return { kind: "object", fields, rest };
+  if (signatures.length === 1 && !first.isPattern) {
+    return { kind: "object", fields, rest: { key: read(first.key), value: read(first.value) } };
+  }
+  // With patterns, only the whole schema can parse a field.
+  const output: ValueType = {
+    parse,
+    rules: [],
+    kind: "object",
+    fields,
+    rest: { key: anyType, value: anyType },
+  };
+  return { kind: "pipe", input: anyType, output };
+}

@@ -1,0 +1,91 @@
+// Converts a state by `upgrade` while older records are replayed, for an agent whose `durable` is a schema.
+//
+// An update names the fields of the version that wrote it, so it changes the old state, which is then converted again. The
+// author's `apply` knows only the present shape, so its records change the converted state. The two are joined like this:
+//
+//   - A field that `upgrade` passes on as it is gets the changes of `apply` in the old state too.
+//   - Any other field keeps those changes until an older update replaces what it is made of.
+
+import { copyData, setProperty } from "../../data/data.ts";
+import { unlessThrown } from "../../error.ts";
+import { type Fields, hasSameEncoding, isFields, ownField } from "../state/value_type.ts";
+
+/** An old state, and what `upgrade` and the later records of `apply` have made of it. */
+export interface Conversion {
+  readonly old: Fields;
+  readonly state: Fields;
+}
+
+/** `upgrade` from one version. It leaves its argument unchanged, and may throw. */
+export type Convert = (old: Fields) => Fields;
+
+/** Gives the old state what `apply` has changed, so that the fields which `upgrade` derives from that are right. */
+export function withApplied({ old, state }: Conversion, convert: Convert): Conversion {
+  const before = convert(old);
+  let after = before;
+  for (const name of changedFields(before, state)) {
+    if (!Object.hasOwn(old, name) || !hasSameEncoding(old[name], ownField(before, name))) continue;
+    const trial = withFields(old, { [name]: copyData(ownField(state, name)) });
+    // The trial has a value of the new shape, which `upgrade` may refuse.
+    const result = unlessThrown(() => convert(trial));
+    if (result && hasSameEncoding(ownField(result, name), ownField(state, name))) {
+      [old, after] = [trial, result];
+    }
+  }
+  return { old, state: after === before ? state : merge(before, after, state) as Fields };
+}
+
+/**
+ * The converted state after an older update.
+ *
+ * @param converts For the version of the old state, and for that of the update.
+ */
+export function afterUpdate(
+  { old, state }: Conversion,
+  fields: Fields,
+  converts: { readonly old: Convert; readonly update: Convert },
+): Fields {
+  const updated = withFields(old, fields);
+  const [before, after] = [converts.old(old), converts.update(updated)];
+  // An update may reset a renamed field to the value that the old state still has. Then only another value shows the link.
+  const isMadeOf = (name: string, source: string): boolean => {
+    if (source === name) return true;
+    if (Object.hasOwn(after, source) || !hasSameEncoding(fields[source], ownField(old, source))) {
+      return false;
+    }
+    for (const other of [state[name], [], {}, new Map(), new Set()]) {
+      if (hasSameEncoding(other, fields[source])) continue;
+      const result = unlessThrown(() => converts.update({ ...updated, [source]: other }));
+      if (result !== undefined) return !hasSameEncoding(result[name], after[name]);
+    }
+    return hasSameEncoding(fields[source], after[name]);
+  };
+  const replaced = changedFields(before, state)
+    .filter((name) => Object.keys(fields).some((source) => isMadeOf(name, source)))
+    .map((name) => [name, ownField(after, name)]);
+  return withFields(merge(before, after, state) as Fields, Object.fromEntries(replaced));
+}
+
+/** A copy of a state with these fields. One that is undefined is removed. */
+export function withFields(state: Fields, fields: Fields): Fields {
+  const result = { ...state };
+  for (const name in fields) {
+    if (fields[name] === undefined) delete result[name];
+    else setProperty(result, name, fields[name]);
+  }
+  return result;
+}
+
+export function changedFields(before: Fields, after: Fields): string[] {
+  return Object.keys({ ...before, ...after })
+    .filter((name) => !hasSameEncoding(ownField(before, name), ownField(after, name)));
+}
+
+/** A three-way merge: `own` with the changes from `before` to `after`. */
+export function merge(before: unknown, after: unknown, own: unknown): unknown {
+  if (!isFields(before) || !isFields(after) || !isFields(own)) return after;
+  const changes = changedFields(before, after).map((
+    name,
+  ) => [name, merge(ownField(before, name), ownField(after, name), ownField(own, name))]);
+  return withFields(own, Object.fromEntries(changes));
+}

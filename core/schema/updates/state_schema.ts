@@ -1,0 +1,173 @@
+// What a schema in `durable` says: the defaults, and which values an update may set. Stored values never pass through it
+// again, so neither a transform nor a tighter rule changes them.
+
+import { copyData, encodeData, setProperty } from "../../data/data.ts";
+import { fieldsOf, isObject } from "../../data/record.ts";
+import { messageOf } from "../../error.ts";
+import type { Parser } from "../node.ts";
+import { describeIssues, type Schema, stepsOf, validate, type Validation } from "../schema.ts";
+import { describeMisfit, differencesOf, fillDefaults, isMisfit } from "../state/differences.ts";
+import { applyRules, completed, joined, parseChange } from "../state/parse_change.ts";
+import { typeOf } from "../state/type_of.ts";
+import {
+  type Fields,
+  isFields,
+  type ObjectShape,
+  ownField,
+  type ValueType,
+} from "../state/value_type.ts";
+import type { Updater } from "../../contract/definition.ts";
+
+export function filterFields(
+  fields: Fields,
+  isKept: (name: string, value: unknown) => boolean,
+): Fields {
+  const kept: Fields = {};
+  for (const name of Object.keys(fields)) {
+    const value = fields[name];
+    if (isKept(name, value)) setProperty(kept, name, value);
+  }
+  return kept;
+}
+
+/** The fields that not even a record may have, since a load would take them for Ovid's own or for the prototype. */
+const reservedNames = ["__proto__", "ovid.ledger", "ovid.origin", "ovid.store"];
+
+const defined = (fields: Fields) => filterFields(fields, (_, value) => value !== undefined);
+
+/** Why a schema gives no initial state; undefined if it does. */
+export function validateDefaults(schema: Schema<unknown>): string | undefined {
+  const verdict = validate(schema, {});
+  if (!verdict.ok) {
+    return "durable must be the schema of an object whose fields each have a default or are optional: " +
+      describeIssues(verdict.issues, "durable");
+  }
+  if (!isFields(verdict.value)) return "durable is not the schema of a plain object";
+  const again = defaultsOf(schema);
+  for (const [name, value] of Object.entries(verdict.value)) {
+    try {
+      if (encodeData(value) === encodeData(again[name])) continue;
+      return `the default of durable.${name} is not constant. Set such a value by ctx.update`;
+    } catch (error) {
+      return `the default of durable.${name} cannot be stored: ${messageOf(error)}`;
+    }
+  }
+}
+
+function defaultsOf(schema: Schema<unknown>): Fields {
+  return defined(fieldsOf(fieldsOf(validate(schema, {})).value));
+}
+
+/** The fields of the state, and the rules that span them; undefined if the library does not show them. */
+function rootOf(type: ValueType): Root | undefined {
+  if (type.kind === "object") return type;
+  const inner = type.kind === "pipe" && typeof type.output === "function"
+    ? rootOf(type.input)
+    : undefined;
+  return inner && { ...inner, rules: [...inner.rules, ...type.rules] };
+}
+
+type Root = ObjectShape & { readonly rules: readonly Parser[] };
+
+type Change = readonly [name: string, value: unknown, stored: unknown];
+
+export class StateSchema {
+  readonly defaults: Readonly<Fields>;
+  readonly type: ValueType;
+  readonly #schema: Schema<unknown>;
+  readonly #root: Root | undefined;
+  /** All fields that the state may have, if that is known. */
+  readonly #names: readonly string[] | undefined;
+
+  constructor(schema: Schema<unknown>) {
+    const type = this.type = typeOf(schema);
+    this.#schema = schema;
+    this.#root = rootOf(type);
+    const isClosed = type.kind === "object" && typeof type.rest === "string";
+    this.#names = isClosed ? [...type.fields.keys()] : undefined;
+    this.defaults = copyData(defaultsOf(schema));
+    fillDefaults(differencesOf(type, this.defaults));
+  }
+
+  /** One of these fields that the schema does not have. */
+  findUnknown(fields: Fields): string | undefined {
+    const names = this.#names;
+    const verdict = names === undefined ? validate(this.#schema, fields) : undefined;
+    const known = names ?? Object.keys(verdict?.ok ? fieldsOf(verdict.value) : fields);
+    return Object.keys(fields).find((name) => name === "__proto__" || !known.includes(name));
+  }
+
+  /**
+   * The fields that an update changes, as the schema gives them; undefined for those that it clears.
+   *
+   * @throws {TypeError} if the schema refuses it.
+   */
+  changesOf(state: Fields, update: unknown, updater?: Updater): Fields {
+    if (!isFields(update)) throw new TypeError("it takes an object with some fields of the state");
+    const changes: Change[] = [];
+    for (const name of Object.keys(update)) {
+      const value = update[name];
+      const stored = ownField(state, name);
+      // An object may have been changed in place.
+      if (value !== stored || isObject(value)) changes.push([name, value, stored]);
+    }
+    const verdict = this.#root === undefined
+      ? this.#validateWithin(state, Object.fromEntries(changes))
+      : parseUpdate(this.#root, state, changes, updater);
+    if (!verdict.ok) throw new TypeError(describeIssues(verdict.issues, "durable"));
+    const read = fieldsOf(verdict.value);
+    const given: Fields = {};
+    for (const [name, value, stored] of changes) {
+      if (value === stored) {
+        setProperty(given, name, value);
+        continue;
+      }
+      const isKnown = this.#names?.includes(name) ?? Object.hasOwn(read, name);
+      if (reservedNames.includes(name) || (value !== undefined && !isKnown)) {
+        throw new TypeError(`durable has no field ${JSON.stringify(name)}`);
+      }
+      given[name] = ownField(read, name);
+    }
+    if (this.type.kind === "object" || updater?.rules.requiresType === false) return given;
+    // A union or a transform of the whole state may give fields that do not fit beside the unchanged ones.
+    const misfit = differencesOf(this.type, defined({ ...state, ...given })).find(isMisfit);
+    if (misfit !== undefined) throw new TypeError(describeMisfit(misfit));
+    return given;
+  }
+
+  /** Validates an update together with the other fields, except for those that the schema refused before it. */
+  #validateWithin(state: Fields, given: Fields): Validation<unknown> {
+    const verdict = validate(this.#schema, defined({ ...state, ...given }));
+    if (verdict.ok) return verdict;
+    const before = validate(this.#schema, defined(state));
+    if (before.ok) return verdict;
+    const refused = new Set(Array.from(before.issues, (issue) => stepsOf(issue)[0]));
+    const valid = filterFields(state, (name) => !refused.has(name));
+    return validate(this.#schema, defined({ ...valid, ...given }));
+  }
+}
+
+/** Parses the given fields, and then runs the rules that span fields. */
+function parseUpdate(
+  root: Root,
+  state: Fields,
+  given: readonly Change[],
+  updater?: Updater,
+): Validation<unknown> {
+  const { fields, rest, rules } = root;
+  const parts: [string, Validation<unknown>][] = [];
+  for (const [name, value, before] of given) {
+    const field = fields.get(name);
+    const type = field?.type ?? (typeof rest === "string" ? undefined : rest.value);
+    if (type === undefined) continue;
+    const key = field === undefined && typeof rest !== "string" ? rest.key.parse(name) : undefined;
+    const stored = updater?.rules.skipsStoredParts === false ? undefined : before;
+    const verdict = value === undefined
+      ? completed(type, field?.parseMissing() ?? { ok: true, value })
+      : parseChange(type, value, stored, () => updater?.noteSkippedTransform?.(name));
+    parts.push([name, key?.ok === false ? key : verdict]);
+  }
+  const changes = joined(parts, Object.fromEntries<unknown>);
+  if (!changes.ok || rules.length === 0) return changes;
+  return applyRules(rules, { ok: true, value: defined({ ...state, ...changes.value }) });
+}

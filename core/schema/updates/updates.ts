@@ -1,0 +1,366 @@
+// The records of `ctx.update`, for an agent whose `durable` is a schema.
+//
+// What is stored follows from the records alone, whichever schema the code has. So replicas stay equal while their boxes
+// get another one, and a changed default leaves the past alone. A handler's state also has the defaults that no record
+// has set. Those are *implied*: rows leave them out, and the next record has them.
+
+import { changedFields } from "./conversion.ts";
+import { Converter, type Origin } from "./conversion_origin.ts";
+import {
+  copyData,
+  type Data,
+  encodeData,
+  fromJsonValue,
+  setProperty,
+  toJsonValue,
+} from "../../data/data.ts";
+import type { AgentDefinition, Updater, Updates } from "../../contract/definition.ts";
+import { isObject } from "../../data/record.ts";
+import { weakField } from "../../data/weak_field.ts";
+import { messageOf } from "../../error.ts";
+import { type QuickChecks, withQuickCheck } from "../quick_check.ts";
+import { isLarge, plainSchema, type Schema, validate } from "../schema.ts";
+import { describeMisfit, type Difference } from "../state/differences.ts";
+import { NestedDefaults } from "../state/nested_defaults.ts";
+import { type Fields, hasSameEncoding, isFields, ownField } from "../state/value_type.ts";
+import { filterFields, StateSchema } from "./state_schema.ts";
+
+const updateField = "ovid.update";
+const originField = "ovid.origin";
+
+/** In an array, so that older code refuses it even if all fields of its records are optional. */
+type UpdateRecord = readonly [{ readonly [updateField]: unknown; readonly version?: number }];
+
+/** An update repeats no longer field than this that `upgrade` has changed beside `apply`, where fields can outgrow a record. */
+const repeatedLengthMax = 100_000;
+
+export function isUpdateRecord(record: unknown): record is UpdateRecord {
+  return Array.isArray(record) && isFields(record[0]) && isFields(record[0][updateField]);
+}
+
+/** The parts that stand for a schema in `durable`. */
+export function updateParts(
+  { version, record, apply, upgrade }: AgentDefinition,
+  durable: Schema<unknown>,
+  quick: QuickChecks,
+): Partial<AgentDefinition> {
+  const schema = new StateSchema(durable);
+  const updates = new StateUpdates(schema, { version, apply, upgrade });
+  const anyRecord = plainSchema<unknown>((value) => {
+    if (isUpdateRecord(value) || (record && quick.of(record)(value))) return { value };
+    if (record !== undefined) {
+      const verdict = validate(record, value);
+      return verdict.ok ? { value: verdict.value } : { issues: verdict.issues };
+    }
+    // Earlier code has written it, whose `apply` was Object.assign.
+    const unknown = isFields(value) ? schema.findUnknown(value) : undefined;
+    if (isFields(value) && unknown === undefined) return { value };
+    const problem = unknown === undefined
+      ? "it is no update"
+      : `durable has no field ${JSON.stringify(unknown)}`;
+    return { issues: [{ message: `${problem}, so keep record and apply beside that schema` }] };
+  }, {});
+  return {
+    "~updates": updates,
+    durable: () => updates.complete({}),
+    apply: (state, each) => updates.apply(state as Fields, each),
+    upgrade: (state, from) => updates.upgrade(state, from),
+    record: withQuickCheck(anyRecord, () => isUpdateRecord),
+  };
+}
+
+/** What the author has written beside the schema. */
+interface OwnParts {
+  readonly version: number;
+  readonly apply: AgentDefinition["apply"];
+  readonly upgrade: AgentDefinition["upgrade"];
+}
+
+class StateUpdates implements Updates {
+  readonly hasRecord: boolean;
+  readonly #hasUpgrade: boolean;
+  readonly ownUpgrade: AgentDefinition["upgrade"];
+  readonly #schema: StateSchema;
+  readonly #own: OwnParts;
+  readonly #implied = new WeakMap<Fields, Set<string>>();
+  /** The origins of complete states. Any other state has its origin as a field. */
+  readonly #origins = new WeakMap<Fields, Origin>();
+  /** The states that an update of this version has changed. Any other may still be old on a disk, or on another replica. */
+  readonly #marked = new WeakSet<Fields>();
+  readonly #converter: Converter;
+  readonly #nested: NestedDefaults;
+  /** The states that no record has changed since they were completed, each with its first misfit or null. */
+  readonly #verdicts = weakField<Difference | null>();
+  /** The states that the author's `apply` has changed since `requireLoadable`. */
+  readonly #unchecked = new WeakSet<Fields>();
+  /** The states that are too large to be checked after each step. */
+  readonly #large = new WeakSet<Fields>();
+
+  constructor(schema: StateSchema, own: OwnParts) {
+    this.#schema = schema;
+    this.#own = own;
+    this.#nested = new NestedDefaults(schema.type);
+    this.#converter = new Converter(own.upgrade, {
+      recorded: (state) => this.recorded(state) as Fields,
+      replace: (state, fields) => this.#replace(state, fields),
+      assign: (state, fields) => {
+        this.#nested.updated(state, fields);
+        this.#assign(state, fields);
+      },
+    });
+    this.ownUpgrade = own.upgrade;
+    this.hasRecord = own.apply !== undefined;
+    this.#hasUpgrade = own.upgrade !== undefined;
+  }
+
+  complete(state: unknown): unknown {
+    this.#verdictOn(state);
+    return state;
+  }
+
+  /** Completes a state if a record has changed it, and returns its first misfit. */
+  #verdictOn(state: unknown): Difference | null | undefined {
+    const known = isObject(state) ? this.#verdicts.get(state) : null;
+    if (known !== undefined || !isFields(state)) return known;
+    this.#completeFields(state);
+    const misfit = this.#nested.complete(state) ?? null;
+    this.#verdicts.set(state, misfit);
+    return misfit;
+  }
+
+  markComplete(state: unknown): void {
+    this.#completeFields(state as Fields);
+    this.#verdicts.set(state as Fields, null);
+  }
+
+  findMisfit(state: unknown): string | undefined {
+    const misfit = this.#verdictOn(state);
+    return misfit ? describeMisfit(misfit) : undefined;
+  }
+
+  requireLoadable(durable: unknown): void {
+    const state = durable as Fields;
+    if (!this.#unchecked.delete(state) || this.#large.has(state)) return;
+    const misfit = this.#nested.findMisfit(state);
+    if (isLarge(state)) this.#large.add(state);
+    if (misfit === undefined) return;
+    throw new TypeError(
+      `Cannot append: after apply(), ${
+        describeMisfit(misfit)
+      }. Make record as strict as durable, or mend apply()`,
+    );
+  }
+
+  differencesOf(recorded: unknown): Difference[] {
+    if (!isFields(recorded)) return [];
+    return this.#nested.differencesOf(filterFields(recorded, (name) => name !== originField), true);
+  }
+
+  #completeFields(state: Fields): void {
+    if (originField in state) {
+      this.#origins.set(state, state[originField] as Origin);
+      delete state[originField];
+    }
+    const { defaults } = this.#schema;
+    for (const name in defaults) {
+      if (Object.hasOwn(state, name)) continue;
+      setProperty(state, name, copyData(defaults[name]));
+      this.#implied.set(state, (this.#implied.get(state) ?? new Set<string>()).add(name));
+    }
+  }
+
+  recorded(state: unknown): unknown {
+    if (!this.hasImplied(state) || !isFields(state)) return state;
+    const fields = { ...state, ...this.#nested.recordedIn(state) };
+    return filterFields(fields, (name) => !this.#implied.get(state)?.has(name));
+  }
+
+  stored(state: unknown): unknown {
+    const [recorded, origin] = [this.recorded(state), this.#origins.get(state as Fields)];
+    return origin?.isChanged ? { ...recorded as Fields, [originField]: origin } : recorded;
+  }
+
+  hasImplied(state: unknown): boolean {
+    return this.#implied.has(state as Fields) ||
+      (this.hasRecord && this.#hasUpgrade && !this.#marked.has(state as Fields)) ||
+      this.#nested.recordedIn(state as Fields) !== undefined;
+  }
+
+  recordOf(durable: unknown, update: unknown, updater?: Updater): UpdateRecord {
+    const [state, { version }] = [durable as Fields, this.#own];
+    const fields: Fields = {};
+    for (const name of this.#implied.get(state) ?? []) fields[name] = state[name];
+    for (const name in this.#nested.recordedIn(state)) fields[name] = state[name];
+    const old = this.#origins.get(state)?.state;
+    for (const name of old === undefined ? [] : changedFields(old, state)) {
+      if (this.hasRecord && encodeData(state[name]).length > repeatedLengthMax) continue;
+      fields[name] = state[name];
+    }
+    try {
+      Object.assign(fields, this.#schema.changesOf(state, update, updater));
+      return [{ [updateField]: toJsonValue(fields, 0), ...version > 1 && { version } }];
+    } catch (error) {
+      throw new TypeError(`Cannot update: ${messageOf(error)}`);
+    }
+  }
+
+  apply(state: Fields, record: unknown): undefined {
+    const origin = this.#takeOrigin(state);
+    const next = isUpdateRecord(record)
+      ? this.#applyUpdate(state, record, origin)
+      : this.#applyRecord(state, record, origin);
+    if (next !== undefined) state[originField] = next;
+  }
+
+  upgrade(stored: Data, version: number): unknown {
+    if (!isFields(stored)) {
+      return this.#hasUpgrade ? this.#converter.upgraded(stored, version) : stored;
+    }
+    const old = filterFields(stored, (name) => name !== originField);
+    if (this.#isBlank(old)) return old;
+    const origin: Origin = { state: this.#hasUpgrade ? copyData(old) : {}, version, isOpen: true };
+    return {
+      ...this.#hasUpgrade ? this.#converter.upgraded(old as Data, version) : old,
+      [originField]: origin,
+    };
+  }
+
+  finish(state: unknown, key?: string): unknown {
+    if (!isFields(state)) return state;
+    const origin = this.#originOf(state);
+    if (!origin?.isOpen) return this.complete(state);
+    this.#takeOrigin(state);
+    try {
+      const closed = this.#converter.close(state, origin);
+      if (this.#hasUpgrade) this.#origins.set(state, closed);
+      const misfit = this.findMisfit(state);
+      if (misfit === undefined) return state;
+      throw new TypeError(`${misfit}. Convert the value of version ${origin.version} in upgrade()`);
+    } catch (error) {
+      const what = key === undefined ? "its state" : `entity ${JSON.stringify(key)}`;
+      throw new Error(`Cannot upgrade ${what}: ${messageOf(error)}`, { cause: error });
+    }
+  }
+
+  #originOf(state: Fields): Origin | undefined {
+    return this.#origins.get(state) ?? state[originField] as Origin | undefined;
+  }
+
+  /** Prepares a state for a change, and removes its origin. */
+  #takeOrigin(state: Fields): Origin | undefined {
+    this.#verdicts.set(state, undefined);
+    this.#nested.restore(state);
+    const origin = this.#originOf(state);
+    if (origin !== undefined && !this.#origins.delete(state)) delete state[originField];
+    return origin;
+  }
+
+  /** Applies a record that is no update. Returns the origin after that. */
+  #applyRecord(state: Fields, record: unknown, origin: Origin | undefined): Origin | undefined {
+    if (origin?.problem !== undefined) return { ...origin, isApplied: true };
+    const wasBlank = this.#isBlank(state);
+    this.#applyOwn(state, record);
+    if (this.hasRecord) this.#unchecked.add(state);
+    if (!this.#hasUpgrade) return origin;
+    if (this.hasRecord) {
+      return origin && { ...origin, isChanged: true, isOpen: true, isApplied: true };
+    }
+    if (origin === undefined && !wasBlank) return undefined;
+    // A record of Object.assign has no version, so it counts as written. Older updates may follow it.
+    return { state: copyData({ ...origin?.state ?? state, ...record as Fields }), isChanged: true };
+  }
+
+  /** Returns the origin after the update. */
+  #applyUpdate(
+    state: Fields,
+    record: UpdateRecord,
+    origin: Origin | undefined,
+  ): Origin | undefined {
+    const [{ [updateField]: written, version = 1 }] = record;
+    const fields = fromJsonValue(written, 0, {}) as Fields;
+    const isOlder = version < this.#own.version;
+    if (isOlder && this.#hasUpgrade) {
+      // Records of `apply` may precede the first update.
+      if (origin === undefined && !this.hasRecord && !this.#isBlank(state)) {
+        throw new Error(`an update of version ${version} follows a state of a later version`);
+      }
+      return this.#converter.applyOlder(state, fields, version, origin);
+    }
+    if (origin !== undefined) this.#converter.close(state, origin);
+    if (this.hasRecord && this.#hasUpgrade) this.#marked.add(state);
+    this.#nested.updated(state, fields);
+    this.#assign(state, fields);
+    return isOlder ? { state: {}, version, isOpen: true } : undefined;
+  }
+
+  #replace(state: Fields, { ...fields }: Fields): void {
+    for (const name in state) delete state[name];
+    this.#implied.delete(state);
+    Object.assign(state, fields);
+    this.#nested.updated(state, fields);
+  }
+
+  #assign(state: Fields, fields: Fields): void {
+    const implied = this.#implied.get(state);
+    for (const name in fields) {
+      if (fields[name] === undefined) delete state[name];
+      else setProperty(state, name, fields[name]);
+      implied?.delete(name);
+    }
+    if (implied?.size === 0) this.#implied.delete(state);
+  }
+
+  /** `apply` sees all defaults. Those that it changes are recorded by that. */
+  #applyOwn(state: Fields, record: unknown): void {
+    const { defaults } = this.#schema;
+    // Only code whose `durable` was a function begins without an update, and its states had all fields.
+    const isFirst = this.#isBlank(state);
+    const missing = Object.keys(defaults).filter((name) => !Object.hasOwn(state, name));
+    this.#completeFields(state);
+    if (this.#own.apply === undefined) this.#assign(state, record as Fields);
+    else this.#nested.applying(state, () => this.#own.apply?.(state, record));
+    for (const name of this.#implied.get(state) ?? []) {
+      const value = ownField(state, name);
+      if (isFirst || !hasSameEncoding(value, defaults[name])) {
+        this.#assign(state, { [name]: value });
+      } else if (missing.includes(name)) this.#assign(state, { [name]: undefined });
+    }
+  }
+
+  #isBlank(state: Fields): boolean {
+    return Object.keys(state).length === (this.#implied.get(state)?.size ?? 0);
+  }
+}
+
+/**
+ * Keeps a state that contradicts its type from handlers.
+ *
+ * @param key The key of its entity, if the agent has `keyedBy`.
+ * @throws {TypeError} if a stored value is missing or has another type than the schema says.
+ */
+export function requireType(
+  { "~updates": updates }: AgentDefinition,
+  state: unknown,
+  key?: string,
+): void {
+  const misfit = updates?.findMisfit(state);
+  if (misfit === undefined) return;
+  const subject = key === undefined ? "its stored state" : `Entity ${JSON.stringify(key)}`;
+  throw new TypeError(
+    `${subject} does not fit the schema: ${misfit}. Its data are kept. Mend the schema, or raise version and convert the value in upgrade()`,
+  );
+}
+
+/** Completes the whole durable state of an agent in place: with `keyedBy`, each entity. */
+export function completeWhole({ "~updates": updates }: AgentDefinition, durable: unknown): void {
+  if (updates === undefined) return;
+  if (!(durable instanceof Map)) updates.finish(durable);
+  else for (const [key, state] of durable) updates.finish(state, key);
+}
+
+/** The whole durable state of an agent without its implied fields. */
+export function recordedWhole({ "~updates": updates }: AgentDefinition, durable: unknown): unknown {
+  if (updates === undefined) return durable;
+  if (!(durable instanceof Map)) return updates.recorded(durable);
+  return new Map(Array.from(durable, ([key, state]) => [key, updates.recorded(state)]));
+}

@@ -1,0 +1,56 @@
+// What code says when it does not go with the version of the stored data.
+
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { OvidError } from "../../error.ts";
+
+/** What to do when code is older than its data, which have `version`. */
+export function wayBack(version: number): string {
+  return `To go back without losing writes, give the old code version ${version + 1}, and an ` +
+    `upgrade() that converts from version ${version}. Read "Go back" in docs/upgrades.md`;
+}
+
+/** The error for code without `upgrade`, while entities are left that earlier code has begun to convert. */
+export function unfinishedUpgrade(from: number, to: number): OvidError {
+  return new OvidError(
+    "agent.no_upgrade",
+    `the upgrade of its entities from version ${from} to ${to} has not ended, and its code has no upgrade(). ` +
+      "Put that back, and keep it until ovid status shows no upgrade on any box",
+  );
+}
+
+/** The warning with the text of {@linkcode describeRename}. It is no refusal, since the two fields may be unrelated. */
+export const renameEvent = "state.likely_rename";
+
+/** How many entities are searched for a likely rename. */
+export const renameSampleSize = 10_000;
+
+/**
+ * Describes a state that looks as if an `upgrade` is missing: one of its objects has a field that the schema
+ * lacks, and lacks a field of the same kind, whose default would take the place of the value.
+ */
+export function describeRename(
+  { "~updates": updates }: AgentDefinition,
+  state: unknown,
+): string | undefined {
+  if (updates === undefined) return undefined;
+  const differences = updates.differencesOf(updates.recorded(state));
+  const unknown = new Set(
+    differences.filter(({ kind }) => kind === "unknown").map(({ path }) => path),
+  );
+  for (const { gap, path } of unknown.size === 0 ? [] : differences) {
+    if (gap === undefined) continue;
+    const parent = path.slice(0, -gap.name.length);
+    const old = Object.keys(gap.object).find((name) =>
+      unknown.has(parent + name) && typeof gap.object[name] === typeof gap.value
+    );
+    if (old === undefined) continue;
+    return `a stored state has "${parent}${old}" and no "${path}"`;
+  }
+  return undefined;
+}
+
+/** Whether an agent could not read its durable state, since that has another version and the agent no `upgrade`. */
+export function lacksUpgrade(error: unknown): boolean {
+  if (error instanceof OvidError && error.code === "agent.no_upgrade") return true;
+  return error instanceof Error && lacksUpgrade(error.cause);
+}
