@@ -42,6 +42,6 @@ export { randomInteger } from "../core/random.ts";
 export { plainGrid } from "../sim/world/plain_grid.ts";
 export { Box } from "../box/box.ts";
 export type { BoxOptions, Guest } from "../box/box_options.ts";
-export { type Rig, rig } from "../sim/stories/rig.ts";
+export { type Rig, rig } from "../sim/rig/rig.ts";
 export { World } from "../sim/world/world.ts";
 export type { WorldOptions } from "../sim/world/world.ts";

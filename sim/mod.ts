@@ -5,7 +5,7 @@
  * @module
  */
 
-export { type Rig, rig } from "./stories/rig.ts";
+export { type Rig, rig } from "./rig/rig.ts";
 export { simulate } from "./simulate/simulate.ts";
 export type { SimulationSummary } from "./simulate/search.ts";
 export type { SimulateOptions } from "./simulate/options.ts";
@@ -18,8 +18,8 @@ export type {
 } from "./activities/options.ts";
 export type { PlainAgent, PlainRoutes } from "./world/plain_grid.ts";
 export type { Published } from "../core/host/subscriber_table.ts";
-export type { Effects, RigOptions, RigRequest, Sent, Written } from "./stories/rig.ts";
-export { type HttpWorld, SimulatedExchange, SimulatedHttp } from "./world/http.ts";
+export type { Effects, RigOptions, RigRequest, Sent, Written } from "./rig/rig.ts";
+export { type HttpWorld, SimulatedExchange, SimulatedHttp } from "./world/devices/http.ts";
 export type { Failure, RunUntilOptions } from "./world/world.ts";
 export type {
   EntityList,
@@ -44,7 +44,7 @@ export type {
 export type { IndexedFields, IndexFields, IndexValue } from "../core/contract/index_fields.ts";
 export type { Operator } from "./world/operator.ts";
 export type { Delay } from "./world/chance.ts";
-export type { DiskCounters, DiskOptions } from "./world/disk.ts";
+export type { DiskCounters, DiskOptions } from "./world/disk/disk.ts";
 export type { Late, NetworkCounters, NetworkOptions } from "./world/network.ts";
 export type { Observer, Transcript } from "./world/transcript.ts";
 export {
@@ -69,7 +69,7 @@ export {
   type Seldom,
   type Sizes,
   type Stage,
-} from "./runs/scenario.ts";
+} from "./search/scenario.ts";
 export {
   type AgentView,
   defineInvariant,
@@ -77,16 +77,16 @@ export {
   type NamedInvariant,
   type Shown,
   type View,
-} from "./grid/invariant.ts";
+} from "./checks/invariant.ts";
 export {
   defineScriptedClient,
   type ScriptedAgents,
   type ScriptedClient,
   type ScriptedContext,
   type ScriptedStep,
-} from "./grid/scripted_client.ts";
+} from "./workload/scripted_client.ts";
 export { OperationError, type OperationErrorCode } from "../core/messages/operation_error.ts";
-export { type Asked, defineWorkload, type Workload } from "./grid/workload.ts";
+export { type Asked, defineWorkload, type Workload } from "./workload/workload.ts";
 export { gridScenario, type GridSimulation } from "./grid/scenario.ts";
 export { type CheckedSimulation, checkSimulation } from "./grid/check.ts";
 export type { GridObject } from "./simulate/grid_object.ts";
@@ -103,7 +103,7 @@ export {
 } from "./checker/linearizable.ts";
 export type { Premise } from "./checker/clash.ts";
 export { counterModel, kvModel, machineModel, type Model, type Passage } from "./checker/model.ts";
-export type { OneWay } from "./world/boxes.ts";
+export type { OneWay } from "./world/box/boxes.ts";
 export type { Code, OldCode } from "./world/upgrade.ts";
 export type { Clock } from "./world/clock.ts";
 export type { StackOf } from "./world/thrown.ts";
@@ -113,6 +113,10 @@ export {
   type StandInContext,
   type StandInContextOf,
   type StandIns,
-} from "./world/stand_in.ts";
-export type { ActivityFaults, ActivityWorld, SimulatedActivities } from "./world/activities.ts";
+} from "./world/devices/stand_in.ts";
+export type {
+  ActivityFaults,
+  ActivityWorld,
+  SimulatedActivities,
+} from "./world/devices/activities.ts";
 export type { ActivityFault } from "../core/config/fault_kinds.ts";

@@ -15,7 +15,7 @@ const EXTRAS: Readonly<Record<string, readonly string[]>> = {
     "cli/grade/",
   ],
   "the built-in scenarios": ["sim/scenarios/"],
-  "the pages": ["web/", "sim/diagram/svg.ts", "cli/graph/", "cli/operate/watch"],
+  "the pages": ["web/", "sim/report/diagram/svg.ts", "cli/graph/", "cli/operate/watch"],
   // These offer extras to users, as each mod.ts does, so to import one is to load extras.
   "the entry points": [
     "entry/legacy/deprecated.ts",

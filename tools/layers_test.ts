@@ -34,7 +34,7 @@ const ALLOWED = [
   "cli/box/box.ts -> box/box.ts",
   "cli/main.ts -> cli/box/box.ts",
   "mod.ts -> sim/world/world.ts",
-  "sim/scenarios/vr/scenario.ts -> sim/runs/scenario.ts",
+  "sim/scenarios/vr/scenario.ts -> sim/search/scenario.ts",
   "examples/own_agent/agent.ts -> mod.ts",
   "examples/gobby/ticker.ts -> client/mod.ts",
   "examples/own_agent/agent_test.ts -> examples/own_agent/agent.ts",
@@ -68,7 +68,7 @@ const FORBIDDEN = [
   "box/box.ts -> admin/start/start.ts",
   "master/grader.ts -> master/bench/puts.ts",
   "examples/own_agent/agent.ts -> core/contract/agent.ts",
-  "examples/own_agent/agent_test.ts -> sim/stories/rig.ts",
+  "examples/own_agent/agent_test.ts -> sim/rig/rig.ts",
   "examples/own_agent/agent.ts -> examples/chat/a.ts",
   "examples/gobby/ticker.ts -> client/gobby.ts",
   "tests/binary/a_test.ts -> tests/support/wait.ts",
@@ -104,15 +104,15 @@ Deno.test("findCircles() names each circle once, and returns [] for a graph with
 
 Deno.test("betweenFolders() shows a circle of folders whose files form none", () => {
   const circles = (...lines: string[]) => findCircles(betweenFolders(graphOf(...lines)));
-  const down = "sim/runs/run.ts -> sim/world/world.ts";
-  assertEquals(circles(down, "sim/world/disk.ts -> sim/runs/plan.ts"), [
-    "Circle: sim/runs/ -> sim/world/ -> sim/runs/",
+  const down = "sim/search/run.ts -> sim/world/world.ts";
+  assertEquals(circles(down, "sim/world/network.ts -> sim/search/plan.ts"), [
+    "Circle: sim/search/ -> sim/world/ -> sim/search/",
   ]);
-  assertEquals(circles(down, "sim/world/disk_test.ts -> sim/runs/plan.ts"), []);
-  assertEquals(circles(down, "sim/world/world.ts -> sim/world/disk.ts"), []);
+  assertEquals(circles(down, "sim/world/network_test.ts -> sim/search/plan.ts"), []);
+  assertEquals(circles(down, "sim/world/world.ts -> sim/world/network.ts"), []);
   // A registry above the folders, and a helper below them.
   assertEquals(
-    circles(down, "sim/all.ts -> sim/runs/run.ts", "sim/world/disk.ts -> sim/ids.ts"),
+    circles(down, "sim/all.ts -> sim/search/run.ts", "sim/world/network.ts -> sim/ids.ts"),
     [],
   );
 });
@@ -150,7 +150,7 @@ Deno.test("findExtrasInCore() catches a canary for each extra, also behind an en
     "cli/box/box.ts -> master/maelstrom/run.ts": "Maelstrom",
     "box/box.ts -> agents/load/sink.ts": "the benchmarks",
     "cli/project/check.ts -> sim/scenarios/registry.ts": "the built-in scenarios",
-    "sim/runs/run.ts -> sim/diagram/svg.ts": "the pages",
+    "sim/search/run.ts -> sim/report/diagram/svg.ts": "the pages",
     "agents/vr/replica.ts -> agents/machines.ts": "the entry points",
     "cli/operate/send.ts -> client/mod.ts": "the entry points",
   };

@@ -53,7 +53,7 @@ const BELOW_CLI = /^(core|agents|transport|box|admin|client|sim|web|master)\//;
 
 /** Files that write a command line: for a process that they start, or for a user to copy. */
 const WRITES_COMMANDS =
-  /^(master\/(bench\/(bare_command|boxes)|foreign|jail)|sim\/runs\/repeat_command)\.ts$/;
+  /^(master\/(bench\/(bare_command|boxes)|foreign|jail)|sim\/report\/repeat_command)\.ts$/;
 
 const ROOT = decodeURIComponent(new URL("..", import.meta.url).pathname);
 

@@ -184,6 +184,6 @@ Deno.test("no-flags: finds a flag in a message below cli/, and no style or comma
   const advice = 'const a = "name one with --lab"; const b = `${a} or --config`;';
   assertEquals(lint("master/suite.ts", advice).length, 2);
   assertEquals(lint("cli/grade/grade.ts", advice), []);
-  assertEquals(lint("sim/runs/repeat_command.ts", advice), []);
+  assertEquals(lint("sim/report/repeat_command.ts", advice), []);
   assertEquals(lint("web/viewer/page.ts", 'const a = "--ink: 1; fill: var(--ink); a -- b";'), []);
 });

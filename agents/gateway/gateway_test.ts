@@ -8,7 +8,7 @@ import { defineAgent } from "../../core/definitions/define.ts";
 import { httpLimits } from "../../core/contract/devices.ts";
 import { ledgerOf } from "../../core/host/records/ledger.ts";
 import { seededRandom } from "../../core/random.ts";
-import { SimulatedHttp } from "../../sim/world/http.ts";
+import { SimulatedHttp } from "../../sim/world/devices/http.ts";
 import { World } from "../../sim/world/world.ts";
 import { asNew } from "../new_group.ts";
 import { builtIns } from "../registry.ts";

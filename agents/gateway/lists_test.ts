@@ -4,7 +4,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { parseGrid } from "../../core/config/parse.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { SimulatedHttp } from "../../sim/world/http.ts";
+import { SimulatedHttp } from "../../sim/world/devices/http.ts";
 import { World } from "../../sim/world/world.ts";
 import { asNew } from "../new_group.ts";
 import { builtIns } from "../registry.ts";

@@ -6,7 +6,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { httpLimits } from "../../core/contract/devices.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { shardOf } from "../../core/grid/shard.ts";
-import { type SimulatedExchange, SimulatedHttp } from "../../sim/world/http.ts";
+import { type SimulatedExchange, SimulatedHttp } from "../../sim/world/devices/http.ts";
 import { World } from "../../sim/world/world.ts";
 import { asNew } from "../new_group.ts";
 import { builtIns } from "../registry.ts";

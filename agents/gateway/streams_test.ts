@@ -6,7 +6,7 @@ import { z } from "zod";
 import { parseGrid } from "../../core/config/parse.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { httpLimits } from "../../core/contract/devices.ts";
-import { type SimulatedExchange, SimulatedHttp } from "../../sim/world/http.ts";
+import { type SimulatedExchange, SimulatedHttp } from "../../sim/world/devices/http.ts";
 import { World } from "../../sim/world/world.ts";
 import topic from "../../tests/rigs/topics/topic.ts";
 import { asNew } from "../new_group.ts";

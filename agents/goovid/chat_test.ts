@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { chat } from "./chat.ts";
 
 const attrs = { myname: "alice", contacts: [20, "30"] };

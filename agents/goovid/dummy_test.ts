@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { dummy } from "./dummy.ts";
 
 Deno.test("dummy prints what it is told, at any port, a single word as well", () => {

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { lengths } from "../../core/data/lengths.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { builtInMachines } from "../machines.ts";
 import { replicaAttrs } from "./attrs.ts";
 import { vrClient } from "./client.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { vrReplica } from "../built_in_replicas.ts";
 
 /** One replica of r0, r1 and r2 that was told to lead, and what it has sent since. */

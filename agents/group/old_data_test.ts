@@ -7,7 +7,7 @@ import { encodeData, type Json } from "../../core/data/data.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { messageOf } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { makeHost } from "../../tests/rigs/hosts.ts";
 import { type AnyMachine, defineMachine } from "../machine/machine.ts";
 import { builtInMachines } from "../machines.ts";

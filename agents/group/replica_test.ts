@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
 import { agentId } from "../../core/id.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { defineMachine } from "../machine/machine.ts";
 import {
   founders,

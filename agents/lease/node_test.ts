@@ -2,7 +2,7 @@ import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { agentId } from "../../core/id.ts";
 import { validate } from "../../core/schema/schema.ts";
-import { type Rig, rig } from "../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../sim/rig/rig.ts";
 import { ownedLease } from "./lease.ts";
 import { leaseNode } from "./node.ts";
 import { pauseMsMax } from "./proposer.ts";

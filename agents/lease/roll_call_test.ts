@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { leaseNode } from "./node.ts";
 
 const nodes = ["n1", "n2", "n3"];

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { loadPlayer } from "./player.ts";
 import { loadMessage } from "./protocol.ts";
 import { loadSink } from "./sink.ts";

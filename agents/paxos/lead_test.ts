@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { agentId } from "../../core/id.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import {
   ballot,
   type Member,

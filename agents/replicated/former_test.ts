@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { formerDataOf } from "./former.ts";
 import { oldPartLength } from "./protocol.ts";
 

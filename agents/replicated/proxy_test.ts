@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { shardOf } from "../../core/grid/shard.ts";
-import { type Rig, rig } from "../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../sim/rig/rig.ts";
 import { proxyOf } from "./proxy.ts";
 
 const till = defineAgent({

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { defineMachine } from "../machine/machine.ts";
 import { makeVrClient, vrClientRules } from "../group/client.ts";
 import { lengths } from "../../core/data/lengths.ts";

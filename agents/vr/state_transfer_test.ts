@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Json } from "../../core/data/data.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { keptLengthMax } from "../group/protocol.ts";
 import {

@@ -5,8 +5,8 @@ import { basename, dirname, join } from "@std/path";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { messageOf } from "../../core/error.ts";
-import { repeatCommand } from "../../sim/runs/repeat_command.ts";
-import type { Result } from "../../sim/runs/run.ts";
+import { repeatCommand } from "../../sim/report/repeat_command.ts";
+import type { Result } from "../../sim/search/run.ts";
 import { readTests } from "../../master/grader.ts";
 import { timeoutMsDefault } from "../../master/master.ts";
 import type { Report, TestRun, Verdict } from "../../master/report.ts";
@@ -14,7 +14,7 @@ import { gradeTests, type Grading, type ScheduleOptions } from "../../master/sch
 import { type FoundTest, jsonOf } from "../../master/suite.ts";
 import { exitCodes } from "../shell/command.ts";
 import { selfCommand } from "../shell/self.ts";
-import { describeVerdict } from "../../sim/runs/report.ts";
+import { describeVerdict } from "../../sim/report/report.ts";
 import { readLines } from "../shell/terminal.ts";
 
 export interface AgentOptions extends ScheduleOptions {

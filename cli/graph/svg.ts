@@ -3,7 +3,7 @@
 import { escapeXml } from "../../core/text/xml.ts";
 import { detailsOf, type GraphAgent, type GraphLink, type GridGraph } from "./model.ts";
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from "elkjs";
-import { shorten } from "../../sim/diagram/mermaid.ts";
+import { shorten } from "../../sim/report/diagram/mermaid.ts";
 
 /** A rectangle, from the upper left corner of the picture. */
 export interface Area {

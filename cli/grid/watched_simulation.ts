@@ -2,8 +2,8 @@
 
 import { sourcesOf } from "../../admin/load.ts";
 import { definitionsOf, type Loaded } from "../../box/start/loader.ts";
-import type { Rehearsed } from "../../sim/change/rehearsal.ts";
-import type { ScriptedClient } from "../../sim/grid/scripted_client.ts";
+import type { Rehearsed } from "../../sim/rehearsal/change/rehearsal.ts";
+import type { ScriptedClient } from "../../sim/workload/scripted_client.ts";
 import type { GridSimulation } from "../../sim/grid/scenario.ts";
 import type { requireSimulation } from "../../sim/simulate/simulation_file.ts";
 import type { HandlerWatch } from "./handler_watch.ts";

@@ -3,14 +3,14 @@
 
 import { messageOf } from "../../core/error.ts";
 import { seedAfter } from "../../core/random.ts";
-import { checkDeterminism, confirmFailure } from "../../sim/runs/determinism.ts";
-import { Coverage, type Guide, type Moment, type Trial } from "../../sim/runs/guide.ts";
-import type { Changes } from "../../sim/runs/plan.ts";
-import { formatChanges } from "../../sim/runs/repeat_command.ts";
-import { type Origin, originArguments } from "../../sim/runs/repeat_command.ts";
-import { type Result, runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
-import { isFailure } from "../../sim/runs/summary.ts";
+import { checkDeterminism, confirmFailure } from "../../sim/search/determinism.ts";
+import { Coverage, type Guide, type Moment, type Trial } from "../../sim/search/guide.ts";
+import type { Changes } from "../../sim/search/plan.ts";
+import { formatChanges } from "../../sim/report/repeat_command.ts";
+import { type Origin, originArguments } from "../../sim/report/repeat_command.ts";
+import { type Result, runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
+import { isFailure } from "../../sim/report/summary.ts";
 import type { Hits, LineCoverage } from "../../sim/simulate/lines/line_coverage.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import { selfCommand } from "../shell/self.ts";

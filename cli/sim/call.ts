@@ -4,8 +4,8 @@ import { resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
 import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
 import { type AgentDefinition, isAgentDefinition } from "../../core/definitions/define.ts";
-import { type Changes, makePlan, requireScript } from "../../sim/runs/plan.ts";
-import { type Scenario, validateScenario } from "../../sim/runs/scenario.ts";
+import { type Changes, makePlan, requireScript } from "../../sim/search/plan.ts";
+import { type Scenario, validateScenario } from "../../sim/search/scenario.ts";
 import { parseScript, scriptActs } from "../../sim/faults/script.ts";
 import {
   builtInScenarios,

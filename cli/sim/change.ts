@@ -3,9 +3,9 @@
 import type { GridFile } from "../../admin/grid_file.ts";
 import { assert } from "../../core/error.ts";
 import { oneOf } from "../../core/config/wording.ts";
-import { rehearsalOfChange, type Rehearsed } from "../../sim/change/rehearsal.ts";
-import type { Applied } from "../../sim/runs/repeat_command.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { rehearsalOfChange, type Rehearsed } from "../../sim/rehearsal/change/rehearsal.ts";
+import type { Applied } from "../../sim/report/repeat_command.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import { requireSimulation } from "../../sim/simulate/simulation_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";

@@ -3,9 +3,9 @@
 import { seedAfter } from "../../core/random.ts";
 import { comparedScenario, type Steps, stepsOf } from "../../sim/scenarios/group/compare.ts";
 import { comparable } from "../../sim/scenarios/registry.ts";
-import { measure, type Measured } from "../../sim/runs/measure.ts";
-import { type Changes, makePlan } from "../../sim/runs/plan.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { measure, type Measured } from "../../sim/search/measure.ts";
+import { type Changes, makePlan } from "../../sim/search/plan.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import { type Call, drawSeed, exitCodes, readSeed, UsageError } from "../shell/command.ts";
 import { findScenario, findVariant, readChanges, requirePlan } from "./call.ts";
 import { Progress } from "../shell/progress.ts";

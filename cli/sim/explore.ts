@@ -18,7 +18,7 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
-import { diagramSvg } from "../../sim/diagram/svg.ts";
+import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import { writeOutput } from "../shell/files.ts";
 import { readGridSimulation } from "./grid_scenario.ts";
 import { Interruption } from "../shell/signals.ts";

@@ -3,7 +3,7 @@
 import { type GridFile, inspectGrid, refused } from "../../admin/grid_file.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { gridScenario, type GridSimulation } from "../../sim/grid/scenario.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import { requireSimulation } from "../../sim/simulate/simulation_file.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
 import { readGridOptions } from "../grid/file.ts";

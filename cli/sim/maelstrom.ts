@@ -15,7 +15,7 @@ import { Progress } from "../shell/progress.ts";
 import { Interruption } from "../shell/signals.ts";
 import { NodeLogs } from "./maelstrom_logs.ts";
 import { flags, logDirDefault, type Options, readOptions } from "./maelstrom_options.ts";
-import { describeVerdict } from "../../sim/runs/report.ts";
+import { describeVerdict } from "../../sim/report/report.ts";
 import { print, printError } from "../shell/output.ts";
 
 const table = inColumns([...workloads].map(([name, { doc }]) => [`  ${name}`, doc]));

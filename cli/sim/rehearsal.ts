@@ -3,9 +3,9 @@
 import { placedLike } from "../../core/config/change/placed.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
-import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
-import type { Upgraded } from "../../sim/runs/repeat_command.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { rehearsalOf } from "../../sim/rehearsal/upgrade/scenario.ts";
+import type { Upgraded } from "../../sim/report/repeat_command.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";

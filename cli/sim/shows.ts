@@ -9,12 +9,12 @@ import type { Grid } from "../../core/grid/grid.ts";
 import { caseScenarios, suites } from "../../sim/scenarios/registry.ts";
 import type { Show } from "../../web/viewer/play.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import type { Invariant } from "../../sim/grid/invariant.ts";
+import type { Invariant } from "../../sim/checks/invariant.ts";
 import type { Model } from "../../sim/checker/model.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
-import type { StandIns } from "../../sim/world/stand_in.ts";
-import type { ScriptedClient } from "../../sim/grid/scripted_client.ts";
-import type { Workload } from "../../sim/grid/workload.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
+import type { StandIns } from "../../sim/world/devices/stand_in.ts";
+import type { ScriptedClient } from "../../sim/workload/scripted_client.ts";
+import type { Workload } from "../../sim/workload/workload.ts";
 
 /** The show of a built-in scenario, or of a case. */
 export function builtInShow(name: string): Show[] {

@@ -1,8 +1,8 @@
 // Shares the seeds that `--shrink` tries among processes. They only say which of the runs are worth a look, and the
 // search takes those in order, so its result does not depend on how many processes there are.
 
-import { originArguments } from "../../sim/runs/repeat_command.ts";
-import { type Candidate, keepingGrids, type Screen, screenOne } from "../../sim/runs/shrink.ts";
+import { originArguments } from "../../sim/report/repeat_command.ts";
+import { type Candidate, keepingGrids, type Screen, screenOne } from "../../sim/search/shrink.ts";
 import { selfCommand } from "../shell/self.ts";
 import { isStopCode } from "../shell/signals.ts";
 import { readLines, standardInput } from "../shell/terminal.ts";

@@ -6,20 +6,20 @@ import { messageOf } from "../../core/error.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
 import type { Reported } from "../../web/viewer/page.ts";
 import { type Call as HistoryCall, historyLines } from "../../sim/checker/history.ts";
-import { diagramSvg } from "../../sim/diagram/svg.ts";
-import { diagramEventsMaxDefault } from "../../sim/diagram/layout.ts";
-import { ownEventsOf } from "../../sim/runs/own_story.ts";
-import { Guide } from "../../sim/runs/guide.ts";
-import { mermaidText } from "../../sim/diagram/mermaid.ts";
+import { diagramSvg } from "../../sim/report/diagram/svg.ts";
+import { diagramEventsMaxDefault } from "../../sim/report/diagram/layout.ts";
+import { ownEventsOf } from "../../sim/report/own_story.ts";
+import { Guide } from "../../sim/search/guide.ts";
+import { mermaidText } from "../../sim/report/diagram/mermaid.ts";
 import { formatEvent, formatMs, type WorldEvent } from "../../sim/world/event.ts";
-import type { Changes } from "../../sim/runs/plan.ts";
-import { type Origin, repeatCommand } from "../../sim/runs/repeat_command.ts";
-import { findInevitable } from "../../sim/runs/inevitable.ts";
-import { type Result, runScenario, type Verdict } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Changes } from "../../sim/search/plan.ts";
+import { type Origin, repeatCommand } from "../../sim/report/repeat_command.ts";
+import { findInevitable } from "../../sim/search/inevitable.ts";
+import { type Result, runScenario, type Verdict } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
-import { shrink, type Shrunk, shrunkStoryLines } from "../../sim/runs/shrink.ts";
-import { isFailure, sometimesRunsMin, Summary } from "../../sim/runs/summary.ts";
+import { shrink, type Shrunk, shrunkStoryLines } from "../../sim/search/shrink.ts";
+import { isFailure, sometimesRunsMin, Summary } from "../../sim/report/summary.ts";
 import {
   type Call,
   type Command,
@@ -42,7 +42,7 @@ import {
   formatRun,
   formatSummary,
   formatUnjudged,
-} from "../../sim/runs/report.ts";
+} from "../../sim/report/report.ts";
 import { Progress } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
 import { runComparison } from "./compare.ts";

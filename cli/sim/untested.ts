@@ -1,7 +1,7 @@
 // Counts the lines that a batch of a grid file reaches, and reads --fail-on-untested.
 
-import type { Origin } from "../../sim/runs/repeat_command.ts";
-import type { Summary } from "../../sim/runs/summary.ts";
+import type { Origin } from "../../sim/report/repeat_command.ts";
+import type { Summary } from "../../sim/report/summary.ts";
 import { type Demand, untestedKinds } from "../../sim/simulate/options.ts";
 import type { Untested } from "../../sim/simulate/untested.ts";
 import { type Call, unknownWord, UsageError } from "../shell/command.ts";

@@ -3,7 +3,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { gateway } from "../../agents/gateway/gateway.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { flowRig } from "../../tests/rigs/flows.ts";
 import { parseGrid } from "../config/parse.ts";
 import { defineAgent } from "../definitions/define.ts";

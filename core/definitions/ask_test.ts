@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { rig, type RigOptions } from "../../sim/stories/rig.ts";
+import { rig, type RigOptions } from "../../sim/rig/rig.ts";
 import type { AskOptions } from "../contract/agent.ts";
 import { questionsMax } from "./ask.ts";
 import { type AgentDefinition, defineAgent } from "./define.ts";

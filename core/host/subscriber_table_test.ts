@@ -1,6 +1,6 @@
 import { assertEquals, assertNotEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import { lengths } from "../data/lengths.ts";
 import { defineAgent } from "../definitions/define.ts";

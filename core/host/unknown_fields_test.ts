@@ -4,7 +4,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { type } from "arktype";
 import * as v from "valibot";
 import { z } from "zod";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { defineAgent } from "../definitions/define.ts";
 import type { Schema } from "../schema/schema.ts";
 import { defineWorkflow } from "../workflow/define.ts";

@@ -4,7 +4,7 @@
 import type { Json } from "../../core/data/data.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { callsSvg } from "../../sim/checker/clash_svg.ts";
-import { diagramSvg } from "../../sim/diagram/svg.ts";
+import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import { equalJson } from "../../sim/checker/model.ts";
 import type { WorldEvent } from "../../sim/world/event.ts";
 import type { Body } from "./message.ts";

@@ -11,7 +11,7 @@ import {
 import type { ActivityContextOf } from "../../core/contract/activity_types.ts";
 import { type Emitter, readEmitted } from "../../core/activities/emitted.ts";
 import { messageOf } from "../../core/error.ts";
-import { copyInput } from "../world/stand_in.ts";
+import { copyInput } from "../world/devices/stand_in.ts";
 import { type Choose, cutOff, errorResponse, type Fault } from "./faults.ts";
 import type { ActivityFunctions } from "./options.ts";
 import { type Exchange, type Server, targetOf, textOf } from "./server.ts";

@@ -3,7 +3,7 @@
 // answered there is what was expected. It needs nothing of a model but `apply`, so it holds for any.
 
 import type { Json } from "../../core/data/data.ts";
-import { type Cut, shortenerOf } from "../narrative/abbreviations.ts";
+import { type Cut, shortenerOf } from "../report/narrative/abbreviations.ts";
 import { anyResult, type Call, isObject } from "./history.ts";
 import { equalJson, type Model } from "./model.ts";
 

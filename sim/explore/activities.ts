@@ -17,7 +17,7 @@ import {
   playAttempt,
   type StandIns,
   statesOf,
-} from "../world/stand_in.ts";
+} from "../world/devices/stand_in.ts";
 import type { Act } from "./explore.ts";
 import type { BoxState, BoxStep } from "./state.ts";
 

@@ -16,14 +16,14 @@ import {
   withAskers,
   workloadOf,
 } from "../grid/scenario.ts";
-import { withGeneratedStandIns } from "../grid/generated_stand_ins.ts";
+import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
 import { findWrongAnswer, type Mismatch } from "../checker/expected.ts";
 import type { Call } from "../checker/history.ts";
-import { InvariantWatch, type Watched } from "../grid/invariant.ts";
+import { InvariantWatch, type Watched } from "../checks/invariant.ts";
 import { checkLinearizable } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
-import type { Asked } from "../grid/workload.ts";
-import { ownAgentsOf, requireStandIns } from "../world/activities.ts";
+import type { Asked } from "../workload/workload.ts";
+import { ownAgentsOf, requireStandIns } from "../world/devices/activities.ts";
 import { attemptsAfter, firstOutside, nextAttempts, type Outside, portsIn } from "./activities.ts";
 import { typesIn } from "../world/definitions.ts";
 

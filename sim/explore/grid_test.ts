@@ -6,7 +6,7 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { explore } from "./explore.ts";
 import { gridSubject } from "./grid.ts";
-import { defineInvariant, type Invariant } from "../grid/invariant.ts";
+import { defineInvariant, type Invariant } from "../checks/invariant.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 
 /** A counter. The ids of requests that it has counted are on its disk, or only in its memory. */

@@ -11,9 +11,9 @@ import {
   workFaults,
 } from "../../core/config/fault_kinds.ts";
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import type { ActivityFaults } from "../world/activities.ts";
+import type { ActivityFaults } from "../world/devices/activities.ts";
 import { type Delay, drawDelay, drawSome } from "../world/chance.ts";
-import type { DiskOptions } from "../world/disk.ts";
+import type { DiskOptions } from "../world/disk/disk.ts";
 import type { Late, NetworkOptions } from "../world/network.ts";
 import type { DamageAct } from "./store_damage.ts";
 

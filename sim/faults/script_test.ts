@@ -1,9 +1,9 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { builtInScenarios } from "../scenarios/registry.ts";
-import { makePlan, requireScript } from "../runs/plan.ts";
-import { formatChanges } from "../runs/repeat_command.ts";
-import { runScenario } from "../runs/run.ts";
-import type { Scenario } from "../runs/scenario.ts";
+import { makePlan, requireScript } from "../search/plan.ts";
+import { formatChanges } from "../report/repeat_command.ts";
+import { runScenario } from "../search/run.ts";
+import type { Scenario } from "../search/scenario.ts";
 import { formatScript, parseScript } from "./script.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatEvent } from "../world/event.ts";

@@ -8,7 +8,7 @@ import { pick, type Random, seededRandom } from "../../core/random.ts";
 import { rowKeyOf, type Table, tables } from "../../core/store.ts";
 import { isInHandlers } from "../world/ambient.ts";
 import { remarkNote } from "../world/service_words.ts";
-import { damageKinds, type RowDamage, SimulatedStore } from "../world/simulated_store.ts";
+import { damageKinds, type RowDamage, SimulatedStore } from "../world/disk/simulated_store.ts";
 import type { World } from "../world/world.ts";
 
 /** @internal */

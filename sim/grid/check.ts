@@ -25,7 +25,7 @@ import {
   type TerminalSettings,
 } from "../../core/config/simulation.ts";
 import { oneOf, type Path, perhaps, quote } from "../../core/config/wording.ts";
-import { offeredBy } from "../generated/offers.ts";
+import { offeredBy } from "../workload/generated/offers.ts";
 
 const root = "simulation";
 

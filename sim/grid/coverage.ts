@@ -9,10 +9,10 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
 import { answeredNumberOf } from "../../core/contract/tags.ts";
-import { ownAgentsOf } from "../world/activities.ts";
-import { effectMark } from "./effects.ts";
-import { offersIn } from "./generated.ts";
-import { waitingMark } from "./open_requests.ts";
+import { ownAgentsOf } from "../world/devices/activities.ts";
+import { effectMark } from "../workload/effects.ts";
+import { offersIn } from "../workload/generated.ts";
+import { waitingMark } from "../workload/open_requests.ts";
 import { declaredSteps, reportingSteps } from "./workflow_coverage.ts";
 import { wrappedList } from "./wrapped_list.ts";
 

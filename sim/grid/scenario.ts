@@ -10,35 +10,35 @@ import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { isPartOf, roleOf } from "../../core/grid/parts.ts";
 import { validate } from "../../core/schema/schema.ts";
-import { InvariantWatch, type NamedInvariant, type Shown } from "./invariant.ts";
-import { ignoredResults } from "./ignored_results.ts";
-import { withReads } from "./invariant_reads.ts";
+import { InvariantWatch, type NamedInvariant, type Shown } from "../checks/invariant.ts";
+import { ignoredResults } from "../checks/ignored_results.ts";
+import { withReads } from "../checks/invariant_reads.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
 import { plainGrid } from "../world/plain_grid.ts";
-import { groupsIn, quorumIn, Replicated, sparableDisks } from "./replicated.ts";
+import { groupsIn, quorumIn, Replicated, sparableDisks } from "../workload/replicated.ts";
 import {
   defineScenario,
   type Exposure,
   type Play,
   type Scenario,
   type Sizes,
-} from "../runs/scenario.ts";
+} from "../search/scenario.ts";
 import type { StackOf } from "../world/thrown.ts";
-import { livenessMsDefault } from "../runs/run.ts";
-import { ownAgentsOf } from "../world/activities.ts";
-import type { StandIns } from "../world/stand_in.ts";
+import { livenessMsDefault } from "../search/run.ts";
+import { ownAgentsOf } from "../world/devices/activities.ts";
+import type { StandIns } from "../world/devices/stand_in.ts";
 import { adviceFor, Coverage } from "./coverage.ts";
-import { generatedWorkload } from "./generated.ts";
-import { withGeneratedStandIns } from "./generated_stand_ins.ts";
-import { declaredIn, mailWorkload } from "./mail.ts";
+import { generatedWorkload } from "../workload/generated.ts";
+import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
+import { declaredIn, mailWorkload } from "../workload/mail.ts";
 import { operated, workFaultsOf } from "./operated.ts";
-import { beforeOverdue } from "./overdue.ts";
-import { PendingWatch } from "./pending.ts";
-import { revivalsIn } from "./revivals.ts";
-import type { ScriptedClient } from "./scripted_client.ts";
-import { type SkippingPlay, unendedAdvice } from "./scripted_play.ts";
-import { terminalWorkload } from "./terminal.ts";
-import type { Workload } from "./workload.ts";
+import { beforeOverdue } from "../checks/overdue.ts";
+import { PendingWatch } from "../workload/pending.ts";
+import { revivalsIn } from "../checks/revivals.ts";
+import type { ScriptedClient } from "../workload/scripted_client.ts";
+import { type SkippingPlay, unendedAdvice } from "../workload/scripted_play.ts";
+import { terminalWorkload } from "../workload/terminal.ts";
+import type { Workload } from "../workload/workload.ts";
 
 /** A grid with the "simulation" of its file, and the modules that it names. */
 export interface GridSimulation {

@@ -9,13 +9,13 @@ import type { Simulation } from "../../core/config/simulation.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { validate } from "../../core/schema/schema.ts";
-import { checkDeterminism } from "../runs/determinism.ts";
+import { checkDeterminism } from "../search/determinism.ts";
 import { gridScenario, type GridSimulation } from "./scenario.ts";
 import type { Call } from "../checker/history.ts";
 import { type PlainAgent, plainGrid } from "../world/plain_grid.ts";
-import { type Result, runScenario } from "../runs/run.ts";
-import { sometimesRunsMin, Summary } from "../runs/summary.ts";
-import { defineWorkload } from "./workload.ts";
+import { type Result, runScenario } from "../search/run.ts";
+import { sometimesRunsMin, Summary } from "../report/summary.ts";
+import { defineWorkload } from "../workload/workload.ts";
 
 function simulationOf(simulation: unknown): Simulation {
   const verdict = validate(simulationSchema, simulation);

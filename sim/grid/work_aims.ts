@@ -8,12 +8,12 @@ import { answeredNumberOf, requestTagOf } from "../../core/contract/tags.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Aiming, Crashes } from "../faults/injector.ts";
 import type { AimedAct } from "../faults/schedule.ts";
-import type { Stage } from "../runs/scenario.ts";
-import type { Attempt, Trouble } from "../world/activities.ts";
+import type { Stage } from "../search/scenario.ts";
+import type { Attempt, Trouble } from "../world/devices/activities.ts";
 import type { Mail } from "../world/event.ts";
-import type { PendingWatch } from "./pending.ts";
+import type { PendingWatch } from "../workload/pending.ts";
 import { type Course, type Letter, WorkDelay } from "./work_delays.ts";
-import { describeWait, keyOf, remark, type Wait, waitsOf } from "./work_waits.ts";
+import { describeWait, keyOf, remark, type Wait, waitsOf } from "../checks/work_waits.ts";
 
 /** A step of the schedule that has not struck yet. */
 interface Armed {

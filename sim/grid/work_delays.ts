@@ -5,9 +5,9 @@ import { optionOf } from "../../core/contract/activity.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { formatSpan } from "../../core/text/span.ts";
-import type { Attempt, Trouble } from "../world/activities.ts";
+import type { Attempt, Trouble } from "../world/devices/activities.ts";
 import type { World } from "../world/world.ts";
-import { describeWait, keyOf, type Wait } from "./work_waits.ts";
+import { describeWait, keyOf, type Wait } from "../checks/work_waits.ts";
 
 /** A fault from its beginning to its end. It yields how many milliseconds to wait, first from inside the step of a box. */
 export type Course = Generator<number, void>;

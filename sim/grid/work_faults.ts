@@ -7,9 +7,9 @@ import type { Json } from "../../core/data/data.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
 import type { WorkAction } from "../../core/messages/inspection.ts";
 import { deriveSeed, pick, type Random, seededRandom } from "../../core/random.ts";
-import type { Stage } from "../runs/scenario.ts";
-import { playAttempt, type StandIns } from "../world/stand_in.ts";
-import { pendingIn, type Runner } from "./work_checks.ts";
+import type { Stage } from "../search/scenario.ts";
+import { playAttempt, type StandIns } from "../world/devices/stand_in.ts";
+import { pendingIn, type Runner } from "../checks/work_checks.ts";
 
 const actions = {
   retryWork: "retry",

@@ -3,7 +3,7 @@
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Cast } from "../stories/cast.ts";
 import type { Subject } from "../explore/explore.ts";
-import type { Scenario } from "../runs/scenario.ts";
+import type { Scenario } from "../search/scenario.ts";
 import { chat } from "./chat/suite.ts";
 import { gobby } from "./gobby/suite.ts";
 import { kvs } from "./kvs/suite.ts";

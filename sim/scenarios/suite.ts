@@ -4,7 +4,7 @@
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Cast } from "../stories/cast.ts";
 import type { Subject } from "../explore/explore.ts";
-import type { Scenario } from "../runs/scenario.ts";
+import type { Scenario } from "../search/scenario.ts";
 
 /** The suite of a protocol; its name is that of the scenario. */
 export interface Suite {

@@ -4,10 +4,10 @@
 import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { type AgentDefinition, validateDefinition } from "../../core/definitions/define.ts";
 import type { Model } from "../checker/model.ts";
-import type { Invariant } from "../grid/invariant.ts";
-import type { ScriptedClient } from "../grid/scripted_client.ts";
-import type { Workload } from "../grid/workload.ts";
-import type { StandIn } from "../world/stand_in.ts";
+import type { Invariant } from "../checks/invariant.ts";
+import type { ScriptedClient } from "../workload/scripted_client.ts";
+import type { Workload } from "../workload/workload.ts";
+import type { StandIn } from "../world/devices/stand_in.ts";
 
 /** What a grid file has. In place of the path of a module it may have the default export of that module. */
 export interface GridObject {

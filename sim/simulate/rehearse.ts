@@ -10,14 +10,18 @@ import {
 import { sourcesOf } from "../../admin/load.ts";
 import { definitionsOf, type Loaded } from "../../box/start/loader.ts";
 import { shellWord } from "../../core/config/wording.ts";
-import { type ChangeRehearsal, rehearsalOfChange, type Rehearsed } from "../change/rehearsal.ts";
-import type { Changes } from "../runs/plan.ts";
-import { type Applied, repeatCommand } from "../runs/repeat_command.ts";
-import { formatFailure, type Named } from "../runs/report.ts";
-import { type Result, runScenario } from "../runs/run.ts";
-import type { Scenario } from "../runs/scenario.ts";
-import { shrink, shrunkStoryLines } from "../runs/shrink.ts";
-import { isFailure } from "../runs/summary.ts";
+import {
+  type ChangeRehearsal,
+  rehearsalOfChange,
+  type Rehearsed,
+} from "../rehearsal/change/rehearsal.ts";
+import type { Changes } from "../search/plan.ts";
+import { type Applied, repeatCommand } from "../report/repeat_command.ts";
+import { formatFailure, type Named } from "../report/report.ts";
+import { type Result, runScenario } from "../search/run.ts";
+import type { Scenario } from "../search/scenario.ts";
+import { shrink, shrunkStoryLines } from "../search/shrink.ts";
+import { isFailure } from "../report/summary.ts";
 import { guardHandlers } from "../world/ambient.ts";
 import { requireSimulation } from "./simulation_file.ts";
 import { Stretches } from "./stretches.ts";

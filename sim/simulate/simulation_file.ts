@@ -11,13 +11,13 @@ import { messageOf } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
 import { type Model, validateModel } from "../checker/model.ts";
 import { checkSimulation } from "../grid/check.ts";
-import { type Invariant, type NamedInvariant, validateInvariant } from "../grid/invariant.ts";
-import { validateMessages, validateOperations } from "../grid/operations.ts";
+import { type Invariant, type NamedInvariant, validateInvariant } from "../checks/invariant.ts";
+import { validateMessages, validateOperations } from "../workload/operations.ts";
 import type { GridSimulation } from "../grid/scenario.ts";
-import { type ScriptedClient, validateScriptedClient } from "../grid/scripted_client.ts";
-import { validateAgents } from "../grid/scripted_targets.ts";
-import { validateWorkload, type Workload } from "../grid/workload.ts";
-import { type StandIn, unplayed, validateStandIn } from "../world/stand_in.ts";
+import { type ScriptedClient, validateScriptedClient } from "../workload/scripted_client.ts";
+import { validateAgents } from "../workload/scripted_targets.ts";
+import { validateWorkload, type Workload } from "../workload/workload.ts";
+import { type StandIn, unplayed, validateStandIn } from "../world/devices/stand_in.ts";
 
 /** The "simulation" of a grid file, and the modules that it names. */
 export interface SimulationFile {

@@ -4,7 +4,7 @@ import { defineAgent } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { guardHandlers } from "./ambient.ts";
 import { plainGrid } from "./plain_grid.ts";
-import { rig } from "../stories/rig.ts";
+import { rig } from "../rig/rig.ts";
 import { World } from "./world.ts";
 
 guardHandlers();

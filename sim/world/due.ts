@@ -3,7 +3,7 @@
 import type { DeviceEvent } from "../../core/contract/devices.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Packet } from "./network.ts";
-import type { BoxWakeUp, SimulatedBox } from "./simulated_box.ts";
+import type { BoxWakeUp, SimulatedBox } from "./box/simulated_box.ts";
 
 interface DeviceInput {
   readonly kind: "input";

@@ -16,7 +16,7 @@ import type { DurableImage, Envelope } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import type { Disk } from "./disk.ts";
+import type { Disk } from "./disk/disk.ts";
 import type { Mail } from "./event.ts";
 
 export type Images = ReadonlyMap<AgentId, DurableImage>;

@@ -8,7 +8,7 @@ export type StackOf = (type: string, error: unknown) => string | undefined;
 
 const here = pathOf(import.meta.url);
 const core = pathOf(new URL("../../core/", import.meta.url).href);
-const purity = pathOf(new URL("../purity/", import.meta.url).href);
+const purity = pathOf(new URL("../checks/purity/", import.meta.url).href);
 const checks = `${purity}step_checks.ts`;
 // What a handler calls: its context, the traps of this folder, and packages. In the executable the whole program lies
 // in one folder.

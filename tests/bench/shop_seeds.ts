@@ -7,7 +7,7 @@
 import { join } from "@std/path";
 import { inColumns } from "../../core/config/wording.ts";
 import { engineFlags } from "../../master/bench/bare_command.ts";
-import type { Result } from "../../sim/runs/run.ts";
+import type { Result } from "../../sim/search/run.ts";
 import { readArguments } from "../../tools/arguments.ts";
 import { olderBuild } from "../e2e/older.ts";
 import { projectPath } from "../e2e/support.ts";

@@ -1,8 +1,8 @@
 // A canary is a deliberate bug in one rule of a protocol, which the simulator must catch.
 
-import { checkDeterminism } from "../../sim/runs/determinism.ts";
-import { type Result, runScenario, type Verdict } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { checkDeterminism } from "../../sim/search/determinism.ts";
+import { type Result, runScenario, type Verdict } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 
 /** A mistake, and a scenario with it. */
 export interface Canary {

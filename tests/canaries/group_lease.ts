@@ -4,7 +4,7 @@
 import type { GroupContext, GroupState } from "../../agents/group/step.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import type { Canary } from "./canary.ts";
 
 type Heard = { readonly [field: string]: unknown };

@@ -2,7 +2,7 @@
 
 import { kvsReplica } from "../../agents/goovid/kvs/replica.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Verdict } from "../../sim/runs/run.ts";
+import type { Verdict } from "../../sim/search/run.ts";
 import { kvsScenario, kvsScenarioOf } from "../../sim/scenarios/kvs/scenario.ts";
 import type { Canary } from "./canary.ts";
 

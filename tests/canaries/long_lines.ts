@@ -1,6 +1,6 @@
 // A group that ignores the limit for short lines. The simulator must notice that its messages do not fit.
 
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import type { Canary } from "./canary.ts";
 
 /**

@@ -3,7 +3,7 @@
 import { type GroupRules, groupRules } from "../../agents/group/rules.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<GroupRules> } = {

@@ -35,7 +35,7 @@ import {
   requestTagOf,
   type TagOptions,
 } from "../../core/contract/tags.ts";
-import { formatRequest, makeAsker, numberIn, parseMessage } from "../../sim/grid/asker.ts";
+import { formatRequest, makeAsker, numberIn, parseMessage } from "../../sim/workload/asker.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
 import { World } from "../../sim/world/world.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";

@@ -12,7 +12,7 @@ import { loadGrid } from "../../admin/load.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import type { Schema } from "../../core/schema/schema.ts";
 import bank from "../../examples/shop/stand_in.ts";
-import { SimulatedHttp } from "../../sim/world/http.ts";
+import { SimulatedHttp } from "../../sim/world/devices/http.ts";
 import type { WorldOptions } from "../../sim/world/options.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { World } from "../../sim/world/world.ts";

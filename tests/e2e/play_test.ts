@@ -10,7 +10,7 @@ import {
 import { fromFileUrl, toFileUrl } from "@std/path";
 import type { Page } from "playwright-core";
 import { builtInScenarios } from "../../sim/scenarios/registry.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import { shown, sitePage } from "../../tools/site.ts";
 import { browserTest as test, withPage } from "./browser.ts";

@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
-import { type Rig, rig } from "../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../sim/rig/rig.ts";
 import { gobbyClient } from "../../agents/gobby/client/client.ts";
 
 export const servers = ["s1", "s2", "s3"];

@@ -3,7 +3,7 @@
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { lengths } from "../../core/data/lengths.ts";
-import { type Rig, rig } from "../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../sim/rig/rig.ts";
 import { gobbyServer } from "../../agents/gobby/server/server.ts";
 import { gobbyService } from "../../agents/gobby/service.ts";
 import { validateRequest } from "../../agents/group/requests.ts";

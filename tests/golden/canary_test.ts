@@ -5,7 +5,7 @@ import type { Cast } from "../../sim/stories/cast.ts";
 import { kvsCast, kvsCastOf } from "../../sim/scenarios/kvs/cast.ts";
 import { vrCast, vrCastOf } from "../../sim/scenarios/vr/cast.ts";
 import { retell } from "../../sim/stories/golden.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import { storyOf } from "../../sim/stories/story.ts";
 import { vrCanaries } from "../canaries/vr.ts";
 import { names, read } from "./files.ts";

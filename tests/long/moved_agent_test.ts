@@ -11,8 +11,8 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { consensusNames } from "../../core/config/form.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
-import { quorumIn } from "../../sim/grid/replicated.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/mail.ts";
+import { quorumIn } from "../../sim/workload/replicated.ts";
 import { World } from "../../sim/world/world.ts";
 
 /** Keeps texts, so many that no message can carry all of them. */

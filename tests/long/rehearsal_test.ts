@@ -12,14 +12,14 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { parseScript } from "../../sim/faults/script.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { searchSize } from "../rigs/search_size.ts";
-import { checkDeterminism } from "../../sim/runs/determinism.ts";
-import { makePlan } from "../../sim/runs/plan.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import { Summary } from "../../sim/runs/summary.ts";
-import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
+import { checkDeterminism } from "../../sim/search/determinism.ts";
+import { makePlan } from "../../sim/search/plan.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import { Summary } from "../../sim/report/summary.ts";
+import { rehearsalOf } from "../../sim/rehearsal/upgrade/scenario.ts";
 
 /** `REHEARSAL_RUNS=1000` is the full test of each correct upgrade. */
 const runs = Number(Deno.env.get("REHEARSAL_RUNS") ?? searchSize(12, 200));

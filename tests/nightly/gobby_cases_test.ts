@@ -2,7 +2,7 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type GobbyRules, gobbyRules } from "../../agents/gobby/rules.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { gobbyCaseOf, gobbyCases } from "../../sim/scenarios/gobby/cases.ts";
 import { caseScenarios } from "../../sim/scenarios/registry.ts";
 

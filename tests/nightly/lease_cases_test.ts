@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { makeLeaseNode } from "../../agents/lease/node.ts";
 import { leaseRules } from "../../agents/lease/rules.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { leaseCaseOf, leaseCases } from "../../sim/scenarios/lease/cases.ts";
 import { caseScenarios } from "../../sim/scenarios/registry.ts";
 

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { makePaxosReplica } from "../../agents/goovid/paxos_chatroom/replica.ts";
 import { chatroomRules } from "../../agents/goovid/paxos_chatroom/rules.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { paxosCaseOf, paxosCases } from "../../sim/scenarios/paxos_chatroom/cases.ts";
 import { caseScenarios } from "../../sim/scenarios/registry.ts";
 

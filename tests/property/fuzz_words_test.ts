@@ -21,7 +21,7 @@ import { diffLines } from "../../master/diff.ts";
 import { type Command, type Dialect, parseLine, recogniseDialect } from "../../master/script.ts";
 import { kvsCast } from "../../sim/scenarios/kvs/cast.ts";
 import { retell } from "../../sim/stories/golden.ts";
-import { formatChanges } from "../../sim/runs/repeat_command.ts";
+import { formatChanges } from "../../sim/report/repeat_command.ts";
 import { storyOf } from "../../sim/stories/story.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import { formatIdentity, parseIdentity } from "../../transport/identity.ts";

@@ -13,6 +13,7 @@ const moved: Readonly<Record<string, string>> = {
   "core/define.ts": "core/definitions/define.ts",
   "core/schema.ts": "core/schema/schema.ts",
   "core/schemas/schema.ts": "core/schema/schema.ts",
+  "sim/grid/asker.ts": "sim/workload/asker.ts",
 };
 
 const rulesPath = "core/contract/compatibility.ts";

@@ -12,14 +12,14 @@ import { builtIns } from "../../agents/registry.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { changeScenario, type ChangeSimulation } from "../../sim/change/scenario.ts";
+import { changeScenario, type ChangeSimulation } from "../../sim/rehearsal/change/scenario.ts";
 import type { Model } from "../../sim/checker/model.ts";
-import type { Changes } from "../../sim/runs/plan.ts";
-import { formatFailure } from "../../sim/runs/report.ts";
-import { type Result, runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
-import { shrink, shrunkStoryLines } from "../../sim/runs/shrink.ts";
-import { isFailure, Summary } from "../../sim/runs/summary.ts";
+import type { Changes } from "../../sim/search/plan.ts";
+import { formatFailure } from "../../sim/report/report.ts";
+import { type Result, runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
+import { shrink, shrunkStoryLines } from "../../sim/search/shrink.ts";
+import { isFailure, Summary } from "../../sim/report/summary.ts";
 import type { World } from "../../sim/world/world.ts";
 
 export const [a, b, c, d, e, f] = [1, 2, 3, 4, 5, 6].map((port) => `127.0.0.1:${port}`) as [

@@ -3,7 +3,7 @@
 import { vrClient } from "../../agents/group/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { formatRequest, makeAsker } from "../../sim/grid/asker.ts";
+import { formatRequest, makeAsker } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
 import { counterOn, keyedCounter, written } from "./change.ts";
 

@@ -15,7 +15,7 @@ import {
   tickMs,
   tickSubscriber,
 } from "../../core/messages/subscriber.ts";
-import type { Workload } from "../../sim/grid/workload.ts";
+import type { Workload } from "../../sim/workload/workload.ts";
 
 const keys = ["a", "b", "c", "d"];
 const keyed = z.object({ key: z.string() });

@@ -6,7 +6,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
-import { type Rig, rig } from "../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../sim/rig/rig.ts";
 import { executorOf } from "../../agents/replicated/executor/executor.ts";
 
 export const till = defineAgent({

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { NonRetryableError } from "../../core/contract/activity.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 
 const any = { input: z.any(), output: z.any(), concurrency: 50_000, timeoutMs: 1e9 };
 

@@ -4,9 +4,9 @@
 import type { ServerState } from "../../agents/gobby/server/state.ts";
 import { ownedLease } from "../../agents/lease/proposer.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
-import { defineWorkload, type Workload } from "../../sim/grid/workload.ts";
-import type { Changes } from "../../sim/runs/plan.ts";
-import type { Stage } from "../../sim/runs/scenario.ts";
+import { defineWorkload, type Workload } from "../../sim/workload/workload.ts";
+import type { Changes } from "../../sim/search/plan.ts";
+import type { Stage } from "../../sim/search/scenario.ts";
 import {
   gobbyAsker,
   type News,

@@ -3,7 +3,7 @@
 import { vrClient } from "../../agents/group/client.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 
 export const replicas = ["r0", "r1", "r2"];
 

@@ -7,7 +7,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import { plainSchema, validate } from "../../core/schema/schema.ts";
-import { GroupJudge, paxosGroup, vrGroup } from "../../sim/grid/replicated.ts";
+import { GroupJudge, paxosGroup, vrGroup } from "../../sim/workload/replicated.ts";
 import type { World } from "../../sim/world/world.ts";
 import { a, b, c, counterOn, d, e, f, type Trial, written } from "./change.ts";
 

@@ -3,7 +3,7 @@
 import type { Json } from "../../core/data/data.ts";
 import { encodeData } from "../../core/data/data.ts";
 import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
-import type { GroupJudge } from "../../sim/grid/replicated.ts";
+import type { GroupJudge } from "../../sim/workload/replicated.ts";
 import { PaxosWatch } from "../../sim/scenarios/paxos/judge.ts";
 import { World } from "../../sim/world/world.ts";
 import { vrClient } from "../../agents/group/client.ts";

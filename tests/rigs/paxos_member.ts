@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { paxosMember } from "../../agents/built_in_replicas.ts";
 
 export const attrs = { replicas: ["r0", "r1", "r2"], machine: "kv", bootstrap: true, leaseMs: 0 };

@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { makeVrReplica } from "../../agents/built_in_replicas.ts";
 import type { ReplicaState } from "../../agents/vr/state.ts";
 

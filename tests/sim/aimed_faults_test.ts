@@ -6,8 +6,8 @@ import type { AskOptions } from "../../core/contract/agent.ts";
 import type { AimedFault } from "../../core/config/fault_kinds.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
-import { defineStandIn } from "../../sim/world/stand_in.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
+import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { failureOf, runsOf, type Service } from "./service_grid.ts";
 import { slow } from "../rigs/slow.ts";
 

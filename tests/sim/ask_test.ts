@@ -13,7 +13,7 @@ import counted from "../../examples/own_agent/counted_once.ts";
 import exampleCounter from "../../examples/own_agent/my_counter.ts";
 import exampleTill from "../../examples/own_agent/till.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import counter from "../rigs/by_hand/my_counter.ts";
 import till from "../rigs/by_hand/till.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";

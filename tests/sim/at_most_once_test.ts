@@ -1,8 +1,8 @@
 // A store that executes a request twice is caught by what it executed, even if the history is not checked.
 
 import { assertMatch } from "@std/assert";
-import { runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import { kvsCanaries } from "../canaries/kvs.ts";
 import { vrCanaries } from "../canaries/vr.ts";
 

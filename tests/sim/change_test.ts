@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { configAgent } from "../../agents/config_agent/config_agent.ts";
-import { checkDeterminism } from "../../sim/runs/determinism.ts";
+import { checkDeterminism } from "../../sim/search/determinism.ts";
 import { failChange, passChange, scenarioOf } from "../rigs/change.ts";
 import { mixedChanges, plainChanges } from "./change_trials.ts";
 import { slow } from "../rigs/slow.ts";

@@ -4,9 +4,9 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { damageNamedRow } from "../../sim/faults/store_damage.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
-import type { RowDamage } from "../../sim/world/simulated_store.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
+import type { RowDamage } from "../../sim/world/disk/simulated_store.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { slow } from "../rigs/slow.ts";

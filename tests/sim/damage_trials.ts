@@ -11,8 +11,8 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import { requestField } from "../../core/contract/tags.ts";
 import { agentId } from "../../core/id.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { makePlan } from "../../sim/runs/plan.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { makePlan } from "../../sim/search/plan.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 
 export const till = defineAgent({
   type: "till",

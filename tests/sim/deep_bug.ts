@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
-import { defineScenario } from "../../sim/runs/scenario.ts";
+import { defineScenario } from "../../sim/search/scenario.ts";
 
 /** Does a short job after each start. If crashes have interrupted the job four times, it has no way out. */
 const worker = defineAgent({

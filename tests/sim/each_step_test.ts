@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { failureOf, runsOf } from "./service_grid.ts";
 import { slow } from "../rigs/slow.ts";
 

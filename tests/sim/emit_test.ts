@@ -12,10 +12,10 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { checkActivities } from "../../sim/activities/check_activities.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/asker.ts";
-import { rig } from "../../sim/stories/rig.ts";
-import type { Attempt } from "../../sim/world/activities.ts";
-import { defineStandIn } from "../../sim/world/stand_in.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
+import { rig } from "../../sim/rig/rig.ts";
+import type { Attempt } from "../../sim/world/devices/activities.ts";
+import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { World } from "../../sim/world/world.ts";
 import { speaker, subscription } from "../rigs/speaker.ts";
 

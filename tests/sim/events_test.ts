@@ -11,7 +11,7 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Subscriber } from "../../core/messages/subscriber.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { dice, listening, type Tamper } from "../rigs/dice.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 import { searchSize } from "../rigs/search_size.ts";

@@ -6,7 +6,7 @@ import { NonRetryableError } from "../../core/contract/activity.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { causeOf } from "../../core/error.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { rig } from "../../sim/rig/rig.ts";
 
 const coded = (code: unknown): Error => Object.assign(new RangeError("no"), { code });
 

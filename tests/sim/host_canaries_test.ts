@@ -20,7 +20,7 @@ import {
   parseLedgerRecord,
 } from "../../core/host/records/ledger.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 
 const till = defineAgent({

@@ -7,7 +7,7 @@ import { builtIns } from "../../agents/registry.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { SimulatedHttp } from "../../sim/world/http.ts";
+import { SimulatedHttp } from "../../sim/world/devices/http.ts";
 import { World } from "../../sim/world/world.ts";
 import { slow } from "../rigs/slow.ts";
 

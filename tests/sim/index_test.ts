@@ -9,7 +9,7 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { World } from "../../sim/world/world.ts";
 import {
   a,

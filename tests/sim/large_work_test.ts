@@ -9,7 +9,7 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { stepRecordsLengthMax } from "../../core/host/handlers/effects.ts";
-import { makeAsker } from "../../sim/grid/asker.ts";
+import { makeAsker } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
 import { slow } from "../rigs/slow.ts";
 

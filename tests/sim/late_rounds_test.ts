@@ -5,12 +5,12 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
-import { makePlan } from "../../sim/runs/plan.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import { serviceStoryOf } from "../../sim/runs/service_story.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
+import { makePlan } from "../../sim/search/plan.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import { serviceStoryOf } from "../../sim/report/service_story.ts";
 import { formatEvent } from "../../sim/world/event.ts";
-import { defineStandIn } from "../../sim/world/stand_in.ts";
+import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { slow } from "../rigs/slow.ts";
 import { failureOf, runsOf, scenarioOf, type Service } from "./service_grid.ts";
 

@@ -4,7 +4,7 @@ import { assertEquals, assertGreater } from "@std/assert";
 import { z } from "zod";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { a, b, scenarioOf } from "../rigs/change.ts";
 
 const large = defineAgent({

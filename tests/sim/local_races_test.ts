@@ -7,8 +7,8 @@ import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { simulate, SimulationError } from "../../sim/mod.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { failureOf, scenarioOf, type Service } from "./service_grid.ts";
 
 const keyed = z.object({ key: z.string() });

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { withWorkRules } from "../../core/host/work_rules.ts";
 import { agentId } from "../../core/id.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { smallLimits } from "../rigs/small_limits.ts";
 import { failureOf, runsOf } from "./service_grid.ts";
 

@@ -5,8 +5,8 @@ import type { Plan } from "../../core/config/change/plan.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import type { History } from "../../sim/checker/history.ts";
 import type { Model } from "../../sim/checker/model.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import {
   a,
   b,

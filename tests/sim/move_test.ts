@@ -11,7 +11,7 @@ import order from "../../examples/shop/order.ts";
 import books from "../../examples/shop/books.ts";
 import bank from "../../examples/shop/stand_in.ts";
 import stock from "../../examples/shop/stock.ts";
-import type { Invariant } from "../../sim/grid/invariant.ts";
+import type { Invariant } from "../../sim/checks/invariant.ts";
 import { a, b, c, counterOn, d, failChange, passChange, type Trial } from "../rigs/change.ts";
 import { dice, listening } from "../rigs/dice.ts";
 import { moves } from "./move_trials.ts";

@@ -14,8 +14,8 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type Sharding, shardOf } from "../../core/grid/shard.ts";
 import counter from "../rigs/plain_counter/counter.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { defineInvariant, type Invariant } from "../../sim/grid/invariant.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { defineInvariant, type Invariant } from "../../sim/checks/invariant.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 import { searchSize } from "../rigs/search_size.ts";
 

@@ -13,9 +13,9 @@ import { type AgentDefinition, defineAgent } from "../../core/definitions/define
 import { agentId } from "../../core/id.ts";
 import { text } from "../../core/contract/text.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { defineInvariant, InvariantWatch } from "../../sim/grid/invariant.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/grid/mail.ts";
+import { defineInvariant, InvariantWatch } from "../../sim/checks/invariant.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/mail.ts";
 import { World } from "../../sim/world/world.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { slow } from "../rigs/slow.ts";

@@ -11,8 +11,8 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 
 const key = z.string();
 

@@ -13,13 +13,13 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { OvidError } from "../../core/error.ts";
-import { rehearsalOfChange } from "../../sim/change/rehearsal.ts";
+import { rehearsalOfChange } from "../../sim/rehearsal/change/rehearsal.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { defineScriptedClient, OperationError, simulate, SimulationError } from "../../sim/mod.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { rehearsalOf } from "../../sim/rehearsal/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import { shrink } from "../../sim/runs/shrink.ts";
+import { rehearsalOf } from "../../sim/rehearsal/upgrade/scenario.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import { shrink } from "../../sim/search/shrink.ts";
 import { written } from "../rigs/change.ts";
 import { slow } from "../rigs/slow.ts";
 

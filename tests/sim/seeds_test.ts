@@ -1,7 +1,7 @@
 // Runs the first few seeds of each scenario. tests/nightly/search_test.ts searches many more.
 
 import { assertEquals } from "@std/assert";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { builtInScenarios } from "../../sim/scenarios/registry.ts";
 import { searchSize } from "../rigs/search_size.ts";
 

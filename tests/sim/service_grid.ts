@@ -7,12 +7,12 @@ import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Invariant } from "../../sim/grid/invariant.ts";
+import type { Invariant } from "../../sim/checks/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { makePlan } from "../../sim/runs/plan.ts";
-import { type Result, runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
-import type { StandIns } from "../../sim/world/stand_in.ts";
+import { makePlan } from "../../sim/search/plan.ts";
+import { type Result, runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
+import type { StandIns } from "../../sim/world/devices/stand_in.ts";
 import { withSmallLimits } from "../rigs/small_limits.ts";
 
 export interface Service {

@@ -9,13 +9,13 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { formatRequest, makeAsker } from "../../sim/grid/asker.ts";
-import { defineInvariant, type Invariant } from "../../sim/grid/invariant.ts";
+import { formatRequest, makeAsker } from "../../sim/workload/asker.ts";
+import { defineInvariant, type Invariant } from "../../sim/checks/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { formatFailure } from "../../sim/runs/report.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { formatFailure } from "../../sim/report/report.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { askerType } from "../../sim/world/plain_grid.ts";
-import { defineStandIn } from "../../sim/world/stand_in.ts";
+import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import type { World } from "../../sim/world/world.ts";
 
 const keyed = z.object({ order: z.string() });

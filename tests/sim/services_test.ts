@@ -8,13 +8,13 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { explore } from "../../sim/explore/explore.ts";
 import { gridSubject } from "../../sim/explore/grid.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { firstWallMs } from "../../sim/world/clock.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
-import { defineStandIn } from "../../sim/world/stand_in.ts";
+import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { World } from "../../sim/world/world.ts";
 import { slow } from "../rigs/slow.ts";
 

@@ -8,8 +8,8 @@ import order from "../../examples/shop/order.ts";
 import bank from "../../examples/shop/stand_in.ts";
 import stock from "../../examples/shop/stock.ts";
 import { withSmallLimits } from "../rigs/small_limits.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
-import { defineStandIn } from "../../sim/world/stand_in.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
+import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { a, b, c, counterOn, d, e, type Trial } from "../rigs/change.ts";
 import { dice, listening } from "../rigs/dice.ts";
 

@@ -8,7 +8,7 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { makeAsker } from "../../sim/grid/asker.ts";
+import { makeAsker } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
 
 const clock = defineAgent({

@@ -8,7 +8,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 
 const places = {
   "one box": [{ box: "127.0.0.1:1" }, {}],

@@ -11,7 +11,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import type { StoreRules } from "../../core/host/store/rules.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { keyAfter } from "../../core/store.ts";

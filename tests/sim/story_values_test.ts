@@ -15,10 +15,10 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
-import { formatRequest, makeAsker } from "../../sim/grid/asker.ts";
+import { formatRequest, makeAsker } from "../../sim/workload/asker.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { formatFailure } from "../../sim/runs/report.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { formatFailure } from "../../sim/report/report.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { askerType } from "../../sim/world/plain_grid.ts";
 
 const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];

@@ -3,7 +3,7 @@
 
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { defineScenario } from "../../sim/runs/scenario.ts";
+import { defineScenario } from "../../sim/search/scenario.ts";
 
 export default defineScenario({
   name: "too_hard",

@@ -11,7 +11,7 @@ import { roleOf } from "../../core/grid/parts.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { World } from "../../sim/world/world.ts";
 import { a, b, c, written } from "../rigs/change.ts";
 import { slow } from "../rigs/slow.ts";

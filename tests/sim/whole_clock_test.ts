@@ -3,8 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
-import { rig } from "../../sim/stories/rig.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { failureOf, runsOf } from "./service_grid.ts";
 
 const note = defineAgent({

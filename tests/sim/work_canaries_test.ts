@@ -9,13 +9,13 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { withWorkRules } from "../../core/host/work_rules.ts";
-import { defineInvariant } from "../../sim/grid/invariant.ts";
+import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
-import { makePlan } from "../../sim/runs/plan.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { makePlan } from "../../sim/search/plan.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 import { formatEvent } from "../../sim/world/event.ts";
-import { defineStandIn } from "../../sim/world/stand_in.ts";
+import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { slow } from "../rigs/slow.ts";
 
 const till = defineAgent({

@@ -1,7 +1,7 @@
 // Changes in which boxes restart from wrong files, for tests/sim/wrong_files_test.ts and for the night.
 
 import { faultNames, fileFaults } from "../../core/config/fault_kinds.ts";
-import type { Changes } from "../../sim/runs/plan.ts";
+import type { Changes } from "../../sim/search/plan.ts";
 import { a, b, c, counterOn, d, e, type Trial } from "../rigs/change.ts";
 
 /** Keeps a box in the grid, and stores nothing. */

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { fileFaults } from "../../core/config/fault_kinds.ts";
-import { makePlan } from "../../sim/runs/plan.ts";
-import { runScenario } from "../../sim/runs/run.ts";
+import { makePlan } from "../../sim/search/plan.ts";
+import { runScenario } from "../../sim/search/run.ts";
 import { passChange, scenarioOf } from "../rigs/change.ts";
 import {
   moveAmongTwo,

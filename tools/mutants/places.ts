@@ -42,7 +42,7 @@ const realChanges = [
 export const testsElsewhere: { readonly [folder: string]: readonly string[] } = {
   "agents/group": ["agents/vr", "agents/paxos", "agents/replicated/restore/refounded_test.ts"],
   "core/host": [
-    "sim/stories/rig_test.ts",
+    "sim/rig/rig_test.ts",
     "sim/world",
     "agents/replicated",
     ...inSim("at_most_once", "durability", "events"),

@@ -7,8 +7,8 @@ import process from "node:process";
 import { toFileUrl } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
 import { assert } from "../../core/error.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import type { Scenario } from "../../sim/runs/scenario.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import type { Scenario } from "../../sim/search/scenario.ts";
 
 /** Stryker's switchboard, which the instrumented code reads. */
 interface Switchboard {

@@ -1,7 +1,7 @@
 // Finds places for labels so that none covers another. A label that finds no place is left out: what it names still has
 // its tooltip, and its line in the list of events.
 
-import { columnsOf } from "../../sim/diagram/mermaid.ts";
+import { columnsOf } from "../../sim/report/diagram/mermaid.ts";
 
 /** The upper left corner of something, in pixels. */
 export interface Spot {

@@ -3,7 +3,7 @@
 
 import type { Json } from "../../core/data/data.ts";
 import { type Change, followState } from "./changes.ts";
-import { spansIn } from "../../sim/diagram/layout.ts";
+import { spansIn } from "../../sim/report/diagram/layout.ts";
 import { States } from "./replay.ts";
 import { readRun, replicaLinks, type Run, stepMin } from "./run.ts";
 import type { Homes, StateChanges, TraceEvent, TraceHead } from "./trace.ts";

@@ -3,7 +3,7 @@
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { isObject } from "../../sim/checker/history.ts";
-import { type Span, spansIn } from "../../sim/diagram/layout.ts";
+import { type Span, spansIn } from "../../sim/report/diagram/layout.ts";
 import { States } from "./replay.ts";
 import type { Homes, Trace, TraceCall, TraceEvent } from "./trace.ts";
 

@@ -4,7 +4,7 @@
 /// <reference lib="dom" />
 
 import { type ComponentChild, h } from "preact";
-import type { Span } from "../../sim/diagram/layout.ts";
+import type { Span } from "../../sim/report/diagram/layout.ts";
 import { type Area, labelHeight, Room, widthOf } from "./labels.ts";
 import { runningAt, shardCountOf } from "./own.ts";
 import { briefly } from "./replay.ts";

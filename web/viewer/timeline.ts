@@ -1,8 +1,8 @@
 // The picture: clients' calls above, boxes below, time to the right, one column for each event.
 
 import { type ComponentChild, h } from "preact";
-import type { Span } from "../../sim/diagram/layout.ts";
-import { shorten } from "../../sim/diagram/mermaid.ts";
+import type { Span } from "../../sim/report/diagram/layout.ts";
+import { shorten } from "../../sim/report/diagram/mermaid.ts";
 import { type Area, labelHeight, Room, widthOf } from "./labels.ts";
 import { briefly } from "./replay.ts";
 import { mailWords, typeOf } from "./words.ts";

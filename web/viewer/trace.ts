@@ -1,7 +1,7 @@
 // A run as data that other programs can read: JSON lines, one for the run, one for each call of a client, and one for
 // each event. The page of a report reads them, too.
 
-import type { Odds } from "../../sim/runs/inevitable.ts";
+import type { Odds } from "../../sim/search/inevitable.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -10,12 +10,12 @@ import { ownViewOf } from "../../core/host/own_view.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
-import { OwnEvents } from "../../sim/runs/own_story.ts";
-import { Causes, causesOf } from "../../sim/runs/causes.ts";
+import { OwnEvents } from "../../sim/report/own_story.ts";
+import { Causes, causesOf } from "../../sim/report/causes.ts";
 import type { Call } from "../../sim/checker/history.ts";
-import { type Result, runScenario } from "../../sim/runs/run.ts";
-import type { Changes } from "../../sim/runs/plan.ts";
-import type { Definitions, Scenario } from "../../sim/runs/scenario.ts";
+import { type Result, runScenario } from "../../sim/search/run.ts";
+import type { Changes } from "../../sim/search/plan.ts";
+import type { Definitions, Scenario } from "../../sim/search/scenario.ts";
 import type { World } from "../../sim/world/world.ts";
 import { formatEvent, type WorldEvent } from "../../sim/world/event.ts";
 import { type Change, followState } from "./changes.ts";

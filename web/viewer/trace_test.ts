@@ -4,8 +4,8 @@ import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { builtInScenarios } from "../../sim/scenarios/registry.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
-import { runScenario } from "../../sim/runs/run.ts";
-import { defineScenario } from "../../sim/runs/scenario.ts";
+import { runScenario } from "../../sim/search/run.ts";
+import { defineScenario } from "../../sim/search/scenario.ts";
 import { traceRun } from "./trace.ts";
 
 Deno.test("traceRun() has all events of the run, its calls, and what led to each answer", () => {

@@ -1,7 +1,7 @@
 // The few words that stand for a message in a picture. They are read from the event's text, which is all that a trace has.
 
 import type { Json } from "../../core/data/data.ts";
-import { columnsOf, shorten } from "../../sim/diagram/mermaid.ts";
+import { columnsOf, shorten } from "../../sim/report/diagram/mermaid.ts";
 import { valuesOf } from "./replay.ts";
 import type { TraceEvent } from "./trace.ts";
 

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
-import type { Rig } from "../../../sim/stories/rig.ts";
+import type { Rig } from "../../../sim/rig/rig.ts";
 import { asksMax } from "./state.ts";
 import {
   acquire,

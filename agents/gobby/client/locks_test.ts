@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
-import type { Rig } from "../../../sim/stories/rig.ts";
+import type { Rig } from "../../../sim/rig/rig.ts";
 import {
   acquire,
   ask,

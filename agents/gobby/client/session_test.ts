@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
-import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import {
   acquire,
   ask,

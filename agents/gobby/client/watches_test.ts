@@ -1,7 +1,7 @@
 // How a client keeps its watches in step with the master, and finds another master if it has only watches.
 
 import { assert, assertEquals } from "@std/assert";
-import type { Rig } from "../../../sim/stories/rig.ts";
+import type { Rig } from "../../../sim/rig/rig.ts";
 import { client, type Fields, nameOf, sent, servers } from "../../../tests/gobby/client_rig.ts";
 
 const isMaster = { type: "master", mine: true, term: 1, master: "s1" };

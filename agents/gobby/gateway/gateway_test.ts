@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { HttpOutput, HttpRequest } from "../../../core/contract/devices.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { gatewayAsksMax, gobbyGateway } from "./gateway.ts";
 import { quote } from "../../http/answer.ts";
 import { isSame } from "../../http/guard.ts";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
-import { SimulatedHttp } from "../../../sim/world/http.ts";
+import { SimulatedHttp } from "../../../sim/world/devices/http.ts";
 import { plainGrid } from "../../../sim/world/plain_grid.ts";
 import { World } from "../../../sim/world/world.ts";
 import { builtIns } from "../../registry.ts";

@@ -4,7 +4,7 @@
 import { assertEquals } from "@std/assert";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { rig } from "../../../sim/stories/rig.ts";
+import { rig } from "../../../sim/rig/rig.ts";
 import { gobbyServer } from "./server.ts";
 import { gobbyService } from "../service.ts";
 

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { keyLengthMax, valueLengthMax } from "./command.ts";
 import { kvsReplica, originsMax, storeLengthMax } from "./replica.ts";
 

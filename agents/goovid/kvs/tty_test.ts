@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { lateMs, retryMsMax, retryMsMin } from "./call.ts";
 import { kvsTty, waitingLengthMax } from "./tty.ts";
 

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
-import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { paxosClient, waitingMax } from "./client.ts";
 import { messageLengthMax } from "./texts.ts";
 

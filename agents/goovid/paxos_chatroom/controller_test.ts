@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { paxosController } from "./controller.ts";
 
 function controller(): Rig {

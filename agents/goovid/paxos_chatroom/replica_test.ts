@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
 import { type PlainAgent, plainGrid } from "../../../sim/world/plain_grid.ts";
-import { type Rig, rig } from "../../../sim/stories/rig.ts";
+import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { World } from "../../../sim/world/world.ts";
 import { paxosClient } from "./client.ts";
 import { paxosController } from "./controller.ts";

@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
 import { lengths } from "../../../core/data/lengths.ts";
-import type { Rig } from "../../../sim/stories/rig.ts";
+import type { Rig } from "../../../sim/rig/rig.ts";
 import { executorOf } from "./executor.ts";
 import { agentIn } from "../../../core/host/whole_agents.ts";
 import {

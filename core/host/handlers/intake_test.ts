@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { rig } from "../../../sim/stories/rig.ts";
+import { rig } from "../../../sim/rig/rig.ts";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { messageBytesMax } from "../../data/lengths.ts";
 import { defineAgent } from "../../definitions/define.ts";

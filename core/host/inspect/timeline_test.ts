@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
-import { rig } from "../../../sim/stories/rig.ts";
+import { rig } from "../../../sim/rig/rig.ts";
 import { validateMessageBytes } from "../../data/lengths.ts";
 import { defineAgent } from "../../definitions/define.ts";
 

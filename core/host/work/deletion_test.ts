@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { rig } from "../../../sim/stories/rig.ts";
+import { rig } from "../../../sim/rig/rig.ts";
 import { defineAgent } from "../../definitions/define.ts";
 
 const acts = {

@@ -4,7 +4,7 @@
 import { chat } from "../../../agents/goovid/chat.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { plainGrid } from "../../world/plain_grid.ts";
-import { defineScenario, type Sizes } from "../../runs/scenario.ts";
+import { defineScenario, type Sizes } from "../../search/scenario.ts";
 
 type ChatSizes = Sizes<"people" | "lines">;
 

@@ -3,7 +3,7 @@
 
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import { randomInteger } from "../../../core/random.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import { type Asking, resultOf, type Steps } from "./script_runner.ts";
 import type { GobbyLog } from "./log.ts";
 

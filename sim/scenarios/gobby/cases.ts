@@ -6,7 +6,7 @@ import { type GobbyRules, gobbyRules } from "../../../agents/gobby/rules.ts";
 import { serviceLimits } from "../../../agents/gobby/service.ts";
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
-import { defineScenario, type Play, type Scenario, type Stage } from "../../runs/scenario.ts";
+import { defineScenario, type Play, type Scenario, type Stage } from "../../search/scenario.ts";
 import { type News, type Script, ScriptRunner } from "./script_runner.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { gobbyAgents, gobbyGrid } from "./grid.ts";

@@ -6,7 +6,7 @@ import type { ClientSession, ClientState } from "../../../agents/gobby/client/st
 import { type GobbyRules, gobbyRules } from "../../../agents/gobby/rules.ts";
 import { sessionName } from "../../../agents/gobby/server/clock.ts";
 import type { ServerState } from "../../../agents/gobby/server/state.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { World } from "../../world/world.ts";
 import type { GobbyView } from "../../../agents/gobby/machine/state.ts";

@@ -8,7 +8,7 @@ import type { EventTarget } from "../../../agents/gobby/machine/operation.ts";
 import { type GobbyView, initialState } from "../../../agents/gobby/machine/state.ts";
 import type { ServiceState } from "../../../agents/gobby/service.ts";
 import { countBefore } from "../../../core/data/binary_search.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import { Unsynced } from "./unsynced.ts";
 
 /** An event of Gobby, and when it happened: not before `sinceUs`, and not after `atUs`. */

@@ -2,7 +2,7 @@ import { assert, assertEquals, fail } from "@std/assert";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
-import { runScenario } from "../../runs/run.ts";
+import { runScenario } from "../../search/run.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { World } from "../../world/world.ts";
 import { GobbyLog, type GobbyLogOptions } from "./log.ts";

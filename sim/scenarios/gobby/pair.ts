@@ -6,7 +6,7 @@ import type { KeyEntry } from "../../../agents/gobby/machine/event.ts";
 import type { Comparison } from "../../../agents/gobby/machine/operation.ts";
 import type { StepResult } from "../../../agents/gobby/machine/result.ts";
 import { randomInteger } from "../../../core/random.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import { resultOf, type Steps } from "./script_runner.ts";
 
 const prefix = "pair.";

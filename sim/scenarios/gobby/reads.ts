@@ -7,7 +7,7 @@ import type { Json } from "../../../core/data/data.ts";
 import type { Gobby, GobbyOperation } from "../../../agents/gobby/machine/operation.ts";
 import type { GobbyOutcome } from "../../../agents/gobby/machine/result.ts";
 import { equalJson } from "../../checker/model.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { Told } from "./script_runner.ts";
 import type { GobbyLog } from "./log.ts";

@@ -17,7 +17,7 @@ import {
   type Scenario,
   type Sizes,
   type Stage,
-} from "../../runs/scenario.ts";
+} from "../../search/scenario.ts";
 import { foundersOf, gobbyAgents, gobbyGrid, gobbyGroup, type GobbyParts } from "./grid.ts";
 import { GobbyJudge } from "./judge.ts";
 import { GobbyLocks, lockModel } from "./locks.ts";
@@ -28,7 +28,7 @@ import { GobbyTimes } from "./times.ts";
 import { GobbyUser } from "./user.ts";
 import { lengthsOfSize, lineSizes, watchLines } from "../group/line_watch.ts";
 import { groupTimes } from "../group/scenario.ts";
-import { paceOf } from "../../grid/typist.ts";
+import { paceOf } from "../../workload/typist.ts";
 
 /** How wrong clocks may be, by the size `drift`. */
 const driftsPpm = [0, 10_000, 50_000, 100_000] as const;

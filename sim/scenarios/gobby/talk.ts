@@ -3,7 +3,7 @@
 
 import type { ClientMessage } from "../../../agents/gobby/protocol.ts";
 import type { ClientState } from "../../../agents/gobby/client/state.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import type { Mail, WorldEvent } from "../../world/event.ts";
 import type { GobbyLog } from "./log.ts";
 

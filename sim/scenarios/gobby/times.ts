@@ -2,7 +2,7 @@
 // expires while its user takes it for safe. A box that was suspended, slow or down meanwhile is excused.
 
 import type { ClientState } from "../../../agents/gobby/client/state.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { Told } from "./script_runner.ts";
 

@@ -7,7 +7,7 @@ import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
 import { equalJson } from "../../checker/model.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import {
   type Asking,
   type News,

@@ -4,8 +4,8 @@
 import type { CallOutcome } from "../../../agents/group/protocol.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
-import { Caller } from "../../grid/typist.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import { Caller } from "../../workload/typist.ts";
+import type { Stage } from "../../search/scenario.ts";
 
 /** The agent whose terminal the client has. */
 export const burstAgent = "burst";

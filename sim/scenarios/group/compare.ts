@@ -4,11 +4,11 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { vrClient } from "../../../agents/group/client.ts";
 import { counterModel, kvModel } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import { defineScenario, type Scenario } from "../../runs/scenario.ts";
-import { mostOf } from "../../grid/replicated.ts";
+import { defineScenario, type Scenario } from "../../search/scenario.ts";
+import { mostOf } from "../../workload/replicated.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { callerOf, groupSizes, groupTimes } from "./scenario.ts";
-import { playOf } from "../../grid/workload.ts";
+import { playOf } from "../../workload/workload.ts";
 import { vrAsker } from "./asker.ts";
 import { World } from "../../world/world.ts";
 

@@ -1,6 +1,6 @@
 import { assertEquals, assertGreater } from "@std/assert";
 import { comparable } from "../registry.ts";
-import { measure } from "../../runs/measure.ts";
+import { measure } from "../../search/measure.ts";
 import { comparedScenario, stepsOf } from "./compare.ts";
 
 Deno.test("stepsOf() shows that an operation takes both protocols as many steps as their papers say", () => {

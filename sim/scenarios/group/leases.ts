@@ -5,7 +5,7 @@
 import { promisedMs } from "../../../agents/group/lease.ts";
 import { groupRules } from "../../../agents/group/rules.ts";
 import type { Grant, GroupState } from "../../../agents/group/step.ts";
-import type { Configuration } from "../../grid/replicated.ts";
+import type { Configuration } from "../../workload/replicated.ts";
 import type { World } from "../../world/world.ts";
 
 /** What the judge asks a protocol about the state of a replica. */

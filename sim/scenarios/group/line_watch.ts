@@ -2,7 +2,7 @@
 // often reach their limits. Every message is then measured, as a link would.
 
 import { jsonLength, type Lengths, lengths, lengthsOf } from "../../../core/data/lengths.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 
 /** The range of the size `line`: 1 for short lines. */
 export const lineSizes = [0, 1] as const;

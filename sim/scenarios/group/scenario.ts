@@ -14,11 +14,11 @@ import { burstAgent, burstCaller } from "./burst.ts";
 import { lengthsOfSize, lineSizes, watchLines } from "./line_watch.ts";
 import { modelOf } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import type { Exposure, Play, Scenario, Sizes, Stage } from "../../runs/scenario.ts";
-import { type Judge, mostOf } from "../../grid/replicated.ts";
-import { Caller, Typist } from "../../grid/typist.ts";
+import type { Exposure, Play, Scenario, Sizes, Stage } from "../../search/scenario.ts";
+import { type Judge, mostOf } from "../../workload/replicated.ts";
+import { Caller, Typist } from "../../workload/typist.ts";
 import type { World } from "../../world/world.ts";
-import { playOf } from "../../grid/workload.ts";
+import { playOf } from "../../workload/workload.ts";
 
 export const groupSizes = {
   replicas: [1, 5],

@@ -13,9 +13,9 @@ import { randomInteger } from "../../../core/random.ts";
 import { excessIn } from "../../checker/at_most_once.ts";
 import { kvModel } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import { defineScenario, type Scenario } from "../../runs/scenario.ts";
-import { Caller } from "../../grid/typist.ts";
-import { playOf } from "../../grid/workload.ts";
+import { defineScenario, type Scenario } from "../../search/scenario.ts";
+import { Caller } from "../../workload/typist.ts";
+import { playOf } from "../../workload/workload.ts";
 
 /** Someone who uses the store: the agents `tty` and `client` on `box`, by an id that the store has for them. */
 interface KvsUser {

@@ -8,7 +8,7 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { runSteps, type Steps } from "../steps.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import { defineScenario, type Scenario, type Stage } from "../../runs/scenario.ts";
+import { defineScenario, type Scenario, type Stage } from "../../search/scenario.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { LeaseWatch } from "./judge.ts";
 

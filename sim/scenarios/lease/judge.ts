@@ -11,7 +11,7 @@ import {
   type LeaseState,
 } from "../../../agents/lease/state.ts";
 import { leaseRules } from "../../../agents/lease/rules.ts";
-import type { Stage } from "../../runs/scenario.ts";
+import type { Stage } from "../../search/scenario.ts";
 import type { World } from "../../world/world.ts";
 import type { Mail, WorldEvent } from "../../world/event.ts";
 import { boxOf } from "../suite.ts";

@@ -14,7 +14,7 @@ import {
   type Scenario,
   type Sizes,
   type Stage,
-} from "../../runs/scenario.ts";
+} from "../../search/scenario.ts";
 import type { World } from "../../world/world.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import { LeaseWatch } from "./judge.ts";

@@ -19,7 +19,7 @@ import type { World } from "../../world/world.ts";
 import type { Mail, WorldEvent } from "../../world/event.ts";
 import { z } from "zod";
 import { type Paxos, paxosProtocol } from "../../../agents/paxos/protocol.ts";
-import { GroupJudge, paxosGroup } from "../../grid/replicated.ts";
+import { GroupJudge, paxosGroup } from "../../workload/replicated.ts";
 import { type Leadership, LeaseWatch } from "../group/leases.ts";
 import { PaxosDisks, show } from "./disks.ts";
 

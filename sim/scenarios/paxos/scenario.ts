@@ -6,8 +6,8 @@ import { vrClient } from "../../../agents/group/client.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { drawSome } from "../../world/chance.ts";
-import type { Judge } from "../../grid/replicated.ts";
-import { defineScenario, type Scenario, type Sizes, type Stage } from "../../runs/scenario.ts";
+import type { Judge } from "../../workload/replicated.ts";
+import { defineScenario, type Scenario, type Sizes, type Stage } from "../../search/scenario.ts";
 import {
   callToLead,
   type Engine,

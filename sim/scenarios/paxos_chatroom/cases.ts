@@ -10,7 +10,7 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { runSteps, type Steps } from "../steps.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import { defineScenario, type Scenario, type Stage } from "../../runs/scenario.ts";
+import { defineScenario, type Scenario, type Stage } from "../../search/scenario.ts";
 import type { Climate } from "../../faults/schedule.ts";
 import { commandsOf, committedOf, type DumpPlace, readDumps, validateDumps } from "./scenario.ts";
 

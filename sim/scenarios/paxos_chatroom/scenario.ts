@@ -12,14 +12,14 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { agentsOf, type Grid } from "../../../core/grid/grid.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import type { Judge } from "../../grid/replicated.ts";
+import type { Judge } from "../../workload/replicated.ts";
 import {
   defineScenario,
   type Exposure,
   type Scenario,
   type Sizes,
   type Stage,
-} from "../../runs/scenario.ts";
+} from "../../search/scenario.ts";
 import type { World } from "../../world/world.ts";
 import { groupTimes } from "../group/scenario.ts";
 import { PaxosWatch } from "../paxos/judge.ts";

@@ -10,7 +10,7 @@ import {
   opNumber,
   type ReplicaState,
 } from "../../../agents/vr/state.ts";
-import { GroupJudge, vrGroup } from "../../grid/replicated.ts";
+import { GroupJudge, vrGroup } from "../../workload/replicated.ts";
 import type { Count } from "../../faults/injector.ts";
 import type { World } from "../../world/world.ts";
 import type { Mail, WorldEvent } from "../../world/event.ts";

@@ -4,7 +4,7 @@
 import { vrClient } from "../../../agents/group/client.ts";
 import { makeVrReplica, vrReplica } from "../../../agents/built_in_replicas.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import { defineScenario, type Scenario } from "../../runs/scenario.ts";
+import { defineScenario, type Scenario } from "../../search/scenario.ts";
 import {
   groupExposure,
   groupGrid,

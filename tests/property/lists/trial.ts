@@ -12,7 +12,7 @@ import {
   largestCounts,
 } from "../../../core/messages/list_steps.ts";
 import { pick, type Random } from "../../../core/random.ts";
-import { compareListed, compareValues, headOf, matches } from "../../../sim/grid/plain_list.ts";
+import { compareListed, compareValues, headOf, matches } from "../../../sim/checks/plain_list.ts";
 import {
   drawDeploy,
   drawFilter,

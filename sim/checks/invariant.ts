@@ -1,0 +1,554 @@
+// What must always be true of a simulated grid: a user's own checks on the states of agents, run after
+// every handler, and every event that may have changed what they read. They only read.
+
+import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
+import type { Done } from "../../core/contract/agent.ts";
+import type { DeepReadonly, Json } from "../../core/data/data.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { messageOf } from "../../core/error.ts";
+import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
+import type { AgentId } from "../../core/id.ts";
+import { groupOf, roleOf } from "../../core/grid/parts.ts";
+import type { Mismatch } from "../checker/expected.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { ignoredMark, looksLikeFailure } from "./ignored_results.ts";
+import { PastViews, type Scene, type Sighting } from "./past_views.ts";
+import { ReadOnly } from "./read_only.ts";
+import { statesToShow } from "./shown_states.ts";
+import { StateChanges } from "./state_changes.ts";
+import type { StandIn } from "../world/devices/stand_in.ts";
+import { describeThrown } from "../world/thrown.ts";
+import type { World } from "../world/world.ts";
+import type { WorldEvent } from "../world/event.ts";
+import { outsideHandlers } from "../world/ambient.ts";
+
+/** An agent as an invariant sees it. */
+export interface AgentView<S> {
+  /** The agent's name in the grid file. */
+  readonly id: string;
+  /** The box that runs it now. */
+  readonly box: string;
+  /** The `type` of its definition, whatever the grid file calls it. */
+  readonly type: string;
+  /** Its state in memory. While `synced` is false, a crash may still undo some of it. */
+  readonly state: DeepReadonly<S>;
+  /** Whether everything that its box has appended is on disk. */
+  readonly synced: boolean;
+}
+
+/** A grid as an invariant sees it. */
+export interface View {
+  /** Virtual milliseconds since the run began, with the time that was skipped. */
+  readonly now: number;
+  /** The true time of day. The `ctx.wallNow` of each box is a little off. */
+  readonly wallNow: number;
+  /** The agents of the file that run, in its order; those of boxes that are down have no state. */
+  readonly agents: readonly AgentView<unknown>[];
+  /**
+   * The agents of one type, by its definition, which gives their states their types.
+   *
+   * @throws {TypeError} if the grid has none.
+   */
+  of<S>(definition: AgentDefinition<S>): readonly AgentView<S>[];
+  /** The entities of the agents of a type with `keyedBy`, from all shards that run. */
+  entities<D>(
+    definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>,
+  ): ReadonlyMap<string, DeepReadonly<D>>;
+  /**
+   * The state of a stand-in.
+   *
+   * @throws {TypeError} if the grid names none of this name.
+   */
+  standIn<S>(standIn: StandIn<S>): DeepReadonly<S>;
+  /** The lines that an agent has printed so far, across all crashes. They cannot be taken back. */
+  printed(agent: string): readonly string[];
+}
+
+/** Something that must be true. Give it to {@linkcode defineInvariant}. */
+export interface Invariant<M = unknown> {
+  /** What must be true, as a sentence. */
+  readonly doc: string;
+  /** What it remembers from one check to the next; new for each run. Steps that a crash has undone are not held against it. */
+  memory?(): M;
+  /**
+   * Checks the grid after every handler, and after every event that may have changed what it has read of the view. Throws
+   * an error if it finds something that must never happen. What it returns fails no run.
+   */
+  always?(view: View, memory: M): Done;
+  /**
+   * True once everything that must happen has; before that false, or what is missing, in words. Called as often as
+   * `always`, once the faults are over and all is answered.
+   */
+  eventually?(view: View, memory: M): boolean | string;
+  /** Checks the grid for the last time, and throws as `always` does. */
+  atEnd?(view: View, memory: M): Done;
+}
+
+/**
+ * Makes an invariant from its definition, for a module that the "simulation" of a grid names.
+ *
+ * @example Two agents never hold the same lock.
+ * ```ts
+ * import { defineAgent } from "ovid";
+ * import { defineInvariant } from "ovid/sim";
+ * import { z } from "zod";
+ *
+ * const worker = defineAgent({
+ *   type: "worker",
+ *   doc: "Works while it holds the lock.",
+ *   protocol: { grant: z.object({}) },
+ *   init: () => ({ holds: false }),
+ *   on: { grant: (state) => void (state.holds = true) },
+ * });
+ *
+ * const exclusion = defineInvariant({ // To be the default export of a file.
+ *   doc: "One worker at a time holds the lock.",
+ *   always(view) {
+ *     const holders = view.of(worker).filter(({ state }) => state.holds);
+ *     if (holders.length > 1) throw new Error(`${holders.map(({ id }) => id)} hold the lock`);
+ *   },
+ * });
+ * ```
+ *
+ * @throws {TypeError} if the definition contradicts itself.
+ */
+export function defineInvariant<M = undefined>(invariant: Invariant<M>): Invariant {
+  const problem = validateInvariant(invariant);
+  if (problem !== undefined) throw new TypeError(`Cannot define an invariant: ${problem}`);
+  return Object.freeze(invariant);
+}
+
+export function validateInvariant(value: unknown): string | undefined {
+  if (typeof value !== "object" || value === null) return "it is not an object";
+  const { doc, memory, always, eventually, atEnd } = value as Partial<Invariant>;
+  if (typeof doc !== "string" || doc === "") {
+    return "doc is empty, expected a sentence on what must be true";
+  }
+  for (const [name, part] of Object.entries({ memory, always, eventually, atEnd })) {
+    if (part !== undefined && typeof part !== "function") return `${name} is not a function`;
+  }
+  return always === undefined && eventually === undefined && atEnd === undefined
+    ? "it looks at nothing, expected always, eventually or atEnd"
+    : undefined;
+}
+
+/** An invariant, and its name in reports. */
+export interface NamedInvariant {
+  /** The name that failures are reported under. */
+  readonly name: string;
+  /** What must be true. */
+  readonly invariant: Invariant;
+}
+
+/** What the invariants of a run look at. */
+export type Watched =
+  & Pick<World, "grid" | "types" | "now" | "wallNow" | "inspect" | "printed" | "observe">
+  & Partial<Pick<World, "handlers" | "staging">>
+  & { readonly skippedMs?: number; readonly activities: Pick<World["activities"], "states"> };
+
+/** What invariants see of the state of an agent that runs this definition; undefined if they do not see the agent. */
+export type Shown = (definition: AgentDefinition, state: object) => object | undefined;
+
+type Placed = readonly [agent: Sighting & { readonly isKeyed: boolean }, since: number];
+
+type When = "always" | "eventually" | "atEnd";
+
+interface Kept extends NamedInvariant {
+  memory: unknown;
+  /** The `PastViews.revision` that the memory follows from. */
+  revision: number;
+  /** The last answer of each part that would still be the same, unless the counts have grown. */
+  readonly answers: { [when in When]: Answer | undefined };
+}
+
+/** What a part of an invariant has returned, with the counts of `StateChanges` that it depends on. */
+interface Answer {
+  readonly value: unknown;
+  readonly states: number;
+  readonly syncs: number | undefined;
+}
+
+/** What a check has read of its view. Each level includes the lower ones. */
+const reading = {
+  nothing: 0,
+  states: 1,
+  synced: 2,
+  /** The time, printed lines, or the states of Ovid's own agents. */
+  anything: 3,
+} as const;
+
+/** Checks the invariants of one run. */
+export class InvariantWatch {
+  shown: Shown = (_definition, state) => state;
+  /**
+   * In a change: since which stage an agent or its group has been where it is. Once an agent has run in its new place,
+   * the old one is not shown, though it may not know yet that it is over.
+   *
+   * @internal
+   */
+  sinceOf: (entry: AgentEntry) => number = () => 0;
+  /**
+   * Counts the marks of ignored_results.ts.
+   *
+   * @internal
+   */
+  count: (mark: string) => void = () => {};
+  /** The invariant that was broken, or not true yet, at the last look. */
+  broken: Mismatch | undefined;
+  readonly #world: Watched;
+  readonly #grid: Grid;
+  readonly #violated: (what: string, mismatch?: Mismatch) => never;
+  readonly #kept: readonly Kept[];
+  /** Undefined without invariants. */
+  readonly #changes: StateChanges | undefined;
+  /** What the running check has read so far, as a level of `reading`. */
+  #read: number = reading.nothing;
+  /** Undefined unless an invariant has a memory. */
+  #past: PastViews<When> | undefined;
+  /** What a check in the middle of a step has thrown. A host would take it for a fault of its agent. */
+  #failure: { readonly error: unknown; readonly states: { [name: string]: Json } } | undefined;
+  /** The agents that have had an output since the last check. */
+  readonly #printers: AgentId[] = [];
+  /** Before the first check, boxes start one by one. A grid without crashes must never be seen in part. */
+  #hasBegun = false;
+  readonly #own = new Map<AgentId, boolean>();
+  readonly #readOnly = new ReadOnly();
+  /** The latest term of each agent on several boxes, by shard. An executor of an earlier one may not know that it is over. */
+  readonly #terms = new Map<string, number>();
+  /** By agent: the latest {@linkcode sinceOf} of a place in which it has run. */
+  readonly #places = new Map<string, number>();
+  /** How many records of each box a crash could still take. */
+  readonly #unsynced = new Map<string, number>();
+
+  /**
+   * @param grid The agents to check: those of the file, without the clients.
+   * @param memories What the invariants remember from before; default: nothing.
+   */
+  constructor(
+    world: Watched,
+    invariants: readonly NamedInvariant[],
+    violated: (what: string, mismatch?: Mismatch) => never,
+    grid: Grid = world.grid,
+    memories: readonly unknown[] = invariants.map(({ invariant }) => invariant.memory?.()),
+  ) {
+    this.#world = world;
+    this.#grid = grid;
+    this.#violated = violated;
+    this.#kept = invariants.map((each, index) => ({
+      ...each,
+      memory: memories[index],
+      revision: 0,
+      answers: { always: undefined, eventually: undefined, atEnd: undefined },
+    }));
+    if (invariants.length === 0) return;
+    world.observe((event) => this.#onEvent(event));
+    this.#changes = new StateChanges(world, (agent) => this.#isOwn(agent));
+    if (invariants.some(({ invariant }) => invariant.always)) this.#watchHandlers();
+  }
+
+  #watchHandlers(): void {
+    const { handlers } = this.#world;
+    if (handlers && this.#kept.some(({ invariant }) => invariant.memory)) {
+      this.#past = new PastViews();
+    }
+    const hook = (look: (box: string, agent: AgentId) => void) => (box: string, agent: AgentId) => {
+      if (!this.#hasBegun || this.#failure !== undefined || !this.#isOwn(agent)) return;
+      try {
+        outsideHandlers(() => look(box, agent));
+      } catch (error) {
+        this.#failure = { error, states: this.broken ? this.states(this.broken.seen) : {} };
+      }
+    };
+    handlers?.observe({
+      starting: hook((box) =>
+        this.#past && this.#agents(box).map((each) => this.#past?.follow(each))
+      ),
+      ended: hook((box, agent) => this.#checkAll("always", box, agent)),
+    });
+  }
+
+  /** Whether the grid file names an agent, and it is no replica. One with `boxes` has no entry of its own. */
+  #isOwn(agent: AgentId): boolean {
+    const known = this.#own.get(agent);
+    if (known !== undefined) return known;
+    const { agents } = this.#world.grid;
+    const isOwn = this.#grid.agents.has(agent)
+      ? !new WholeAgents(agents.values()).isPart(agent) &&
+        !this.#world.inspect(agent)?.definition.replica
+      : !agents.has(agent);
+    return this.#own.getOrInsert(agent, isOwn);
+  }
+
+  /** Checks the grid after an event. */
+  checkAlways(): void {
+    this.#hasBegun = true;
+    this.#checkAll("always");
+  }
+
+  /** Checks the grid for the last time. */
+  end(): void {
+    this.#checkAll("always");
+    this.#checkAll("atEnd");
+  }
+
+  /** The first invariant whose `eventually` is not true yet; undefined if all are true. */
+  waitsFor(): string | undefined {
+    let view: View | undefined;
+    for (const kept of this.#kept) {
+      const { name, invariant } = kept;
+      if (invariant.eventually === undefined) continue;
+      const known = this.#knownAnswer(kept, "eventually");
+      const found = known
+        ? known.value
+        : this.#check(kept, "eventually", view ??= this.#look("eventually"));
+      if (found === true) continue;
+      const missing = typeof found === "string" ? found : undefined;
+      this.broken = { expected: invariant.doc, seen: missing ?? "it never came true" };
+      return `${name}: ${missing ?? invariant.doc}`;
+    }
+    return undefined;
+  }
+
+  /** The states of the agents and stand-ins, for a failure that has seen this. */
+  states(seen: string): { [name: string]: Json } {
+    if (this.#failure !== undefined) return this.#failure.states;
+    const whole = new WholeAgents(this.#grid.agents.values());
+    const views = this.#agents().filter(({ id }) => !whole.isPart(id));
+    return statesToShow(views, this.#world.activities.states, seen);
+  }
+
+  #checkAll(when: "always" | "atEnd", stepping?: string, actingAgent?: string): void {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    this.broken = undefined;
+    let view: View | undefined;
+    for (const kept of this.#kept) {
+      if (kept.invariant[when] === undefined || this.#knownAnswer(kept, when)) continue;
+      const result = this.#check(kept, when, view ??= this.#look(when, stepping, actingAgent));
+      if (looksLikeFailure(result)) this.count(ignoredMark(kept.name, when));
+      // It may have changed the memory, and in the middle of a step nothing is shown as synced.
+      if (kept.memory !== undefined) kept.answers.eventually = undefined;
+      if (stepping && kept.answers.always?.syncs !== undefined) kept.answers.always = undefined;
+    }
+  }
+
+  /** The last answer, if nothing that it was made of has changed since. */
+  #knownAnswer({ answers }: Kept, when: When): Answer | undefined {
+    const answer = answers[when];
+    if (answer === undefined || answer.states !== this.#changes?.states) return undefined;
+    return answer.syncs === undefined || answer.syncs === this.#changes.syncs ? answer : undefined;
+  }
+
+  #check(kept: Kept, when: When, view: View): unknown {
+    kept.answers[when] = undefined;
+    this.#read = reading.nothing;
+    const value = this.#run(kept, () => this.#ask(kept, when, view));
+    const [read, changes] = [this.#read, this.#changes];
+    // A check that reads nothing of its view has other sources.
+    if (read === reading.nothing || read === reading.anything || changes === undefined) {
+      return value;
+    }
+    // The past must learn which steps are synced.
+    const syncs = read === reading.synced || this.#past ? changes.syncs : undefined;
+    if (when !== "atEnd") kept.answers[when] = { value, states: changes.states, syncs };
+    return value;
+  }
+
+  /** Notes that the running check reads `value`. */
+  #reads<T>(level: number, value: T): T {
+    this.#read = Math.max(this.#read, level);
+    return value;
+  }
+
+  /** An invariant that objects is asked once more, if its memory has steps that were undone. */
+  #ask(kept: Kept, when: When, view: View): unknown {
+    try {
+      const answer = kept.invariant[when]?.(view, kept.memory);
+      if (when !== "eventually" || answer === true || !this.#forgetUndone(kept)) return answer;
+    } catch (error) {
+      if (!this.#forgetUndone(kept)) throw error;
+    }
+    return kept.invariant[when]?.(view, kept.memory);
+  }
+
+  /** Builds a memory again from the steps that still count. Returns false if it has seen no others. */
+  #forgetUndone(kept: Kept): boolean {
+    const [{ invariant }, past] = [kept, this.#past];
+    if (past === undefined || past.revision === kept.revision) return false;
+    const { earlier, revision } = past;
+    kept.revision = revision;
+    if (earlier === undefined || invariant.memory === undefined) return false;
+    kept.memory = invariant.memory();
+    for (const [when, scene] of earlier) {
+      try {
+        invariant[when]?.(this.#view(scene), kept.memory);
+      } catch {
+        // This check has passed with the states as they were.
+      }
+    }
+    return true;
+  }
+
+  #run({ name, invariant }: NamedInvariant, look: () => unknown): unknown {
+    let broken: string;
+    try {
+      const answer = look();
+      if (!(answer instanceof Promise)) return answer;
+      answer.catch(() => {});
+      broken = "it returned a promise; it must finish at once";
+    } catch (error) {
+      // An error of another kind is probably a bug in the invariant itself; one of the language's surely is.
+      const isBug = [TypeError, RangeError, ReferenceError].some((kind) => error instanceof kind);
+      broken = error instanceof Error && error.name !== "Error"
+        ? `${error.name}: ${isBug ? describeThrown(error) : error.message}`
+        : messageOf(error);
+    }
+    this.broken = { expected: invariant.doc, seen: broken };
+    return this.#violated(`Invariant ${name} is broken: ${broken}`, this.broken);
+  }
+
+  /** The present view, which becomes a part of the past. */
+  #look(when: When, stepping?: string, actingAgent?: string): View {
+    const world = this.#world;
+    let agents: readonly Sighting[] | undefined;
+    const scene: Scene = {
+      now: world.now + (world.skippedMs ?? 0),
+      wallNow: world.wallNow,
+      standIns: world.activities.states,
+      agents: () => agents ??= this.#agents(stepping),
+      printed: (agent) => world.printed(agent),
+    };
+    for (const agent of this.#printers.splice(0)) {
+      if (this.#grid.agents.has(agent)) this.#past?.countLines(agent, world.printed(agent).length);
+    }
+    this.#past?.add(when, scene, actingAgent);
+    return this.#view(scene);
+  }
+
+  #view(scene: Scene): View {
+    const world = this.#world;
+    let agents: readonly AgentView<unknown>[] | undefined;
+    const show = ({ id, box, type, state, synced }: Sighting): AgentView<unknown> => (
+      { id, box, type, state: this.#readOnly.show(state), synced }
+    );
+    const ofType = <S>({ type }: AgentDefinition<S>, level: number) => {
+      const found = scene.agents().filter((each) => each.type === type).map(show);
+      // Its box may be down. But an invariant that looks at nothing in all runs would always hold.
+      if (found.length === 0 && !world.types.has(type)) {
+        throw new TypeError(`the grid has no agent whose definition has the type "${type}"`);
+      }
+      const areOwn = found.every(({ id }) => this.#isOwn(id as AgentId));
+      // A definition's type names its states.
+      return this.#reads(areOwn ? level : reading.anything, found as readonly AgentView<S>[]);
+    };
+    const unwatched = <T>(value: T) => this.#reads(reading.anything, value);
+    return {
+      get now() {
+        return unwatched(scene.now);
+      },
+      get wallNow() {
+        return unwatched(scene.wallNow);
+      },
+      get agents() {
+        return unwatched(agents ??= scene.agents().map(show));
+      },
+      of: (definition) => ofType(definition, reading.synced),
+      entities<D>(definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>) {
+        if (definition.keyedBy === undefined) {
+          throw new TypeError(`the type "${definition.type}" has no keyedBy`);
+        }
+        const entities = new Map<string, unknown>();
+        for (const { state } of ofType(definition, reading.states)) {
+          for (const [key, entity] of state.durable) entities.set(key, entity);
+        }
+        return entities as Map<string, DeepReadonly<D>>;
+      },
+      standIn: <S>({ name }: StandIn<S>) => {
+        const states = scene.standIns;
+        if (!states.has(name)) throw new TypeError(`the grid names no stand-in "${name}"`);
+        return this.#reads(reading.states, this.#readOnly.show(states.get(name) as S));
+      },
+      printed: (agent) => unwatched([...scene.printed(agent)]),
+    };
+  }
+
+  /** @param stepping The box that is in the middle of a step, whose records are not even appended yet. */
+  #agents(stepping?: string): Placed[0][] {
+    const views: Placed[] = [];
+    for (const entry of this.#grid.agents.values()) {
+      const { id, type, box } = entry;
+      // The data that an agent has left on its old box have its type, but never change.
+      if (roleOf(type) === "former" || roleOf(type) === "importer") continue;
+      const view = this.#agent(id, box);
+      if (view !== undefined) views.push([view, this.sinceOf(entry)]);
+    }
+    views.push(...this.#replicated());
+    for (const [{ id }, since] of views) {
+      if (since > (this.#places.get(id) ?? 0)) this.#places.set(id, since);
+    }
+    return views.filter(([{ id }, since]) => since >= (this.#places.get(id) ?? 0)).map(([view]) =>
+      view.box === stepping ? { ...view, synced: false } : view
+    );
+  }
+
+  /** The agents that live on several boxes, by their own names, as the latest executor of each shard has them. */
+  #replicated(): Placed[] {
+    const views = new Map<string, Placed>();
+    for (const entry of this.#grid.agents.values()) {
+      const { id: executor, type, box } = entry;
+      const state = roleOf(type) === "executor" ? this.#world.inspect(executor)?.state : undefined;
+      const running = state && agentIn(state);
+      if (running === undefined) continue;
+      const since = this.sinceOf(entry);
+      const shard = `${groupOf(executor)} ${since}`;
+      if ((this.#terms.get(shard) ?? 0) > running.term) continue;
+      const { id, term, definition, isCommitted, state: life } = running;
+      const shown = this.shown(definition, life);
+      // While an executor gathers steps for one commit, none is under way.
+      const synced = isCommitted && !fieldsOf(state).gathers;
+      this.#terms.set(shard, term);
+      if (shown === undefined) {
+        views.delete(shard);
+        continue;
+      }
+      const name = groupOf(executor);
+      views.set(shard, [{
+        id,
+        box,
+        type: definition.type,
+        isKeyed: definition.keyedBy !== undefined,
+        state: shown,
+        name,
+        life,
+        synced,
+      }, since]);
+    }
+    return [...views.values()];
+  }
+
+  #agent(id: AgentId, box: string): Placed[0] | undefined {
+    const inspected = this.#world.inspect(id);
+    if (inspected?.status !== "running") return undefined;
+    const shown = this.shown(inspected.definition, inspected.state);
+    return shown && {
+      id,
+      box,
+      type: inspected.definition.type,
+      isKeyed: inspected.definition.keyedBy !== undefined,
+      state: shown,
+      name: this.#past && this.#isOwn(id) ? id : undefined,
+      life: inspected.state,
+      synced: (this.#unsynced.get(box) ?? 0) === 0,
+    };
+  }
+
+  #onEvent(event: WorldEvent): void {
+    if (event.kind === "append") this.#add(event.box, 1);
+    else if (event.kind === "output" && this.#past) this.#printers.push(event.output.agent);
+    else if (event.kind === "sync") this.#add(event.box, -event.records);
+    else if (event.kind === "crash" || event.kind === "start") this.#unsynced.delete(event.box);
+  }
+
+  #add(box: string, records: number): void {
+    this.#unsynced.set(box, (this.#unsynced.get(box) ?? 0) + records);
+  }
+}

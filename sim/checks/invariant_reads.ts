@@ -1,0 +1,103 @@
+// Notes which entities an invariant was looking at when it failed, for the story of that failure.
+
+import type { InvariantReads, Lapse } from "../report/narrative/focus.ts";
+import type { World } from "../world/world.ts";
+import type { NamedInvariant, View } from "./invariant.ts";
+
+type Read = InvariantReads["entities"][number];
+
+/** The same invariants, which fill in `reads`. Without it, they are returned as they are. */
+export function withReads(
+  invariants: readonly NamedInvariant[],
+  { world, reads }: { readonly world: World; readonly reads?: InvariantReads },
+): readonly NamedInvariant[] {
+  if (reads === undefined) return invariants;
+  return invariants.map(({ name, invariant }) => {
+    // By how many agents ran: with some of them down, it may have held only because it saw nothing.
+    const lapses = new Map<number, Lapse>();
+    const look = <T>(view: View, check: (view: View) => T): T => {
+      const entities: Read[] = [];
+      try {
+        const found = check(observed(view, entities));
+        if (found === false || typeof found === "string") {
+          Object.assign(reads, { entities, lapse: lapses.get(ownAgentsIn(view)) });
+        }
+        return found;
+      } catch (error) {
+        Object.assign(reads, { entities, lapse: undefined });
+        throw error;
+      }
+    };
+    const { always, eventually, atEnd } = invariant;
+    return {
+      name,
+      invariant: {
+        ...invariant,
+        ...always &&
+          { always: (view, memory) => look(view, (view) => always.call(invariant, view, memory)) },
+        ...atEnd &&
+          { atEnd: (view, memory) => look(view, (view) => atEnd.call(invariant, view, memory)) },
+        ...eventually &&
+          {
+            eventually: (view, memory) =>
+              look(view, (view) => eventually.call(invariant, view, memory)),
+          },
+        // With a memory, an early look could change what it says later.
+        ...eventually && reads.looksEarly && invariant.memory === undefined && {
+          always(view, memory) {
+            const [said, agents] = [
+              tried(() => eventually.call(invariant, view, memory)),
+              ownAgentsIn(view),
+            ];
+            lapses.set(agents, lapseAfter(lapses.get(agents), said, world.nowUs));
+            return look(view, (view) => always?.call(invariant, view, memory));
+          },
+        },
+      },
+    };
+  });
+}
+
+const ownAgentsIn = ({ agents }: View) => agents.filter(({ id }) => !id.includes("/")).length;
+
+function lapseAfter(lapse: Lapse | undefined, said: Lapse["said"], atUs: number): Lapse {
+  if (said === true || lapse === undefined) {
+    return { heldAtUs: said === true ? atUs : 0, said, changedAtUs: [] };
+  }
+  if (said !== lapse.said) lapse.changedAtUs.push(atUs);
+  lapse.said = said;
+  return lapse;
+}
+
+/** `eventually` is written for the end of a run, and may throw before. */
+function tried(eventually: () => boolean | string): boolean | string {
+  try {
+    return eventually();
+  } catch {
+    return false;
+  }
+}
+
+/** A view that lists what is read. A loop that goes on to the next entity has found nothing wrong with the one before. */
+function observed(view: View, reads: Read[]): View {
+  const entities: View["entities"] = (definition) => {
+    const { type } = definition;
+    const all = view.entities(definition);
+    function* entries() {
+      for (const entry of all) {
+        const { length } = reads;
+        reads.push({ type, key: entry[0] });
+        yield entry;
+        reads.length = Math.min(length, reads.length);
+      }
+    }
+    return Object.defineProperties(new Map(all), {
+      get: { value: (key: string) => (reads.push({ type, key }), all.get(key)) },
+      keys: { value: () => entries().map(([key]) => key) },
+      values: { value: () => entries().map(([, state]) => state) },
+      entries: { value: entries },
+      [Symbol.iterator]: { value: entries },
+    });
+  };
+  return Object.create(view, { entities: { value: entities } });
+}

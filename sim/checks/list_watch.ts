@@ -1,0 +1,198 @@
+// Lists and counts the entities of an agent with `index`, in small pages, during the faults and after them. It draws its
+// filters from the values that the entities have. list_checks.ts judges the answers.
+
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { type Inspections, type Results, resultType } from "../../core/messages/inspection.ts";
+import type { Operators } from "../../core/messages/list_query.ts";
+import { advanceCount, beginCount } from "../../core/messages/list_steps.ts";
+import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { hostBroke } from "../search/run.ts";
+import type { Stage } from "../search/scenario.ts";
+import {
+  type Reading,
+  type Sample,
+  sampleOf,
+  validateCount,
+  validateList,
+  validateUnique,
+} from "./list_checks.ts";
+import type { Listed } from "./plain_list.ts";
+import { StateChanges } from "./state_changes.ts";
+import type { Runner } from "./work_checks.ts";
+
+/** The longest pause between two lists. */
+const pauseMsMax = 800;
+
+const fieldsIn = (samples: readonly Sample[]): IndexedFields[] =>
+  samples.flatMap(({ fields }) => [...fields.values()]);
+
+/** A filter by some fields of one entity, and often an order. */
+function drawQuery(
+  random: Random,
+  all: readonly IndexedFields[],
+  sortable: readonly string[],
+): Reading["query"] {
+  const where: Record<string, IndexValue | Operators> = {};
+  for (const [field, own] of Object.entries(pick(random, all) ?? {})) {
+    if (own === undefined || random() >= 0.5) continue;
+    const value = typeof own === "object" && own !== null ? pick(random, own) ?? null : own;
+    if (sortable.length === 0 || random() < 0.3) where[field] = value;
+    else if (sortable.includes(field) && value !== null && typeof value !== "boolean") {
+      const ranges: Operators[] = [{ gt: value }, { gte: value }, { lt: value }, { lte: value }];
+      if (typeof value === "string") ranges.push({ startsWith: value.slice(0, -1) });
+      where[field] = pick(random, ranges) ?? value;
+    } else where[field] = { in: [value, ...valuesOf(pick(random, all) ?? {}, field).slice(0, 3)] };
+  }
+  const field = sortable.length > 0 && random() < 0.7 ? pick(random, sortable) : undefined;
+  return {
+    where,
+    ...field !== undefined && { orderBy: { [field]: random() < 0.5 ? "asc" : "desc" } },
+  };
+}
+
+export class ListWatch {
+  readonly agent: string;
+  readonly #stage: Stage<string>;
+  readonly #runners: () => readonly Runner[];
+  readonly #random: Random;
+  readonly #unique: readonly string[];
+  readonly #changes: StateChanges;
+  /** The count of changed states at the last look. */
+  #lookedAt: number | undefined;
+  #reading: Reading | undefined;
+  #phase: "faults" | "healed" | "finished" = "faults";
+
+  /** @param definitions Those that the agent has in the grids of the run. */
+  constructor(
+    stage: Stage<string>,
+    agent: string,
+    runners: () => readonly Runner[],
+    definitions: readonly AgentDefinition[],
+  ) {
+    this.agent = agent;
+    this.#stage = stage;
+    this.#runners = () =>
+      runners().filter((each) => each.agent === agent && each.definition?.index);
+    this.#changes = new StateChanges(stage.world, (each) => each === agent);
+    this.#random = seededRandom(deriveSeed(stage.world.seed, `lists of ${agent}`));
+    // Other code may leave duplicates, which are allowed to stay.
+    const hasOneCode = stage.world.oldBoxes.length === 0 &&
+      new Set(definitions.map(({ index }) => index)).size === 1;
+    this.#unique = (definitions[0]?.unique ?? []).filter((field) =>
+      hasOneCode && definitions.every(({ unique }) => unique?.includes(field))
+    );
+    stage.world.observe((event) => {
+      if (event.kind === "append") this.#reading?.records.push(event.append.record);
+    });
+    this.#pause();
+  }
+
+  /** Call it after every event. */
+  look(): void {
+    if (this.#reading === undefined || this.#lookedAt === this.#changes.states) return;
+    this.#lookedAt = this.#changes.states;
+    const { samples } = this.#reading;
+    for (const now of this.#runners()) {
+      const isKnown = samples.some(({ runner }) =>
+        runner.state === now.state && runner.term === now.term
+      );
+      if (!isKnown) samples.push(sampleOf(now));
+    }
+  }
+
+  heal(): void {
+    this.#phase = "healed";
+    // Only the healed boxes count from now on, and one of them may run an earlier term.
+    this.#lookedAt = undefined;
+  }
+
+  /** Begins the last list, and returns whether it and its count are over. */
+  finish(): boolean {
+    if (this.#phase === "healed" && this.#reading === undefined) this.#begin();
+    return this.#phase === "finished";
+  }
+
+  #pause(): void {
+    const { world } = this.#stage;
+    world.at(world.now + randomInteger(this.#random, 1, pauseMsMax), () => {
+      if (this.#phase === "faults") this.#begin();
+    });
+  }
+
+  #begin(): void {
+    const samples = this.#sample();
+    const [all, isLast] = [fieldsIn(samples), this.#phase === "healed"];
+    const { sortable = [] } = samples[0]?.runner.definition ?? {};
+    const query = drawQuery(this.#random, all, sortable);
+    const limit = randomInteger(this.#random, 1, 3) + Math.min(all.length >> 3, 100);
+    const reading = this.#reading = { query, samples, records: [] };
+    const entities: Listed[] = [];
+    const takePage = ({ items, next }: Results["ovid.list"]) => {
+      entities.push(...items);
+      if (next !== undefined) return this.#ask("list", { ...query, limit, after: next }, takePage);
+      this.#judge("list", validateList(reading, entities));
+      // A further message during the faults would change the runs that the seeds of earlier releases stand for.
+      if (isLast || sortable.length > 0) this.#count(query.where, isLast);
+      else this.#end(false);
+    };
+    this.#ask("list", { ...query, limit }, takePage);
+  }
+
+  #count(where: Reading["query"]["where"], isLast: boolean): void {
+    const [random, samples] = [this.#random, this.#sample()];
+    const by = pick(random, [undefined, ...Object.keys(pick(random, fieldsIn(samples)) ?? {})]);
+    const query = { where, ...by !== undefined && { by } };
+    const reading = this.#reading = { query, samples, records: [] };
+    const progress = beginCount(query);
+    const takeStep = (result: Results["ovid.count"]) => {
+      advanceCount(progress, result);
+      if (progress.question !== undefined) return this.#ask("count", progress.question, takeStep);
+      if (progress.problem === undefined) this.#judge("count", validateCount(reading, progress));
+      this.#end(isLast);
+    };
+    this.#ask("count", query, takeStep);
+  }
+
+  /** Samples all shards, and checks their unique fields. */
+  #sample(): Sample[] {
+    const samples = this.#runners().map(sampleOf);
+    for (const field of this.#unique) {
+      const problem = samples.map((sample) => validateUnique(sample, field)).find(Boolean);
+      if (problem === undefined) continue;
+      this.#stage.violated(`${hostBroke}: the unique field ${field} of ${this.agent} ${problem}`);
+    }
+    return samples;
+  }
+
+  #ask<Kind extends "list" | "count">(
+    kind: Kind,
+    question: Inspections[`ovid.${Kind}`],
+    then: (result: Results[`ovid.${Kind}`]) => void,
+  ): void {
+    const message = { type: `ovid.${kind}`, ...question } as AnyMessage;
+    this.#stage.world.operator.ask(this.agent, message, (answer) => {
+      // Old code may lack the index, and the last entity with a field may have changed.
+      if (answer.code === "invalid") return this.#end(false);
+      if (answer.type !== resultType) return this.#judge(kind, `has failed: ${answer.why}`);
+      then(answer as typeof answer & Results[`ovid.${Kind}`]);
+    });
+  }
+
+  #end(isLast: boolean): void {
+    this.#reading = undefined;
+    if (isLast) this.#phase = "finished";
+    else this.#pause();
+  }
+
+  #judge(kind: "list" | "count", problem: string | undefined): void {
+    if (problem === undefined) return this.#stage.count(`${kind}s checked`);
+    const options = Object.entries(this.#reading?.query ?? {}).map(([option, value]) =>
+      `${option} ${JSON.stringify(value)}`
+    );
+    this.#stage.violated(
+      `${hostBroke}: the ${kind} of ${this.agent} ${options.join(" ")} ${problem}`,
+    );
+  }
+}

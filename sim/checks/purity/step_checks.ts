@@ -1,0 +1,250 @@
+// What holds for each step of every service:
+//
+//   Its records give the durable state that it leaves, so a replay gives the live state, and a query changes nothing.
+//   It changes no object that another entity has too.
+//   It calls nothing forbidden, even if it catches the error, and sets no alarm decades in the past.
+//   It depends only on its state, its message and its context.
+//
+// For the last one, some steps are repeated on copies of their states. That waits until the run is over, so that a handler
+// with effects on its module cannot change the run.
+
+import { isWorkflow } from "../../../core/contract/is_workflow.ts";
+import { decodeData, encodePart } from "../../../core/data/data.ts";
+import { readJson } from "../../../core/data/json.ts";
+import { Sharing } from "../../../core/data/sharing.ts";
+import { messageOf, unlessThrown } from "../../../core/error.ts";
+import type { Step } from "../../../core/host/step.ts";
+import { ownState } from "../../../core/host/whole_agents.ts";
+import type { HandlerCall, Monitor } from "../../../core/definitions/monitor.ts";
+import { AmbientError, inHandlers, muted, StepError, takeRefusal } from "../../world/ambient.ts";
+import { differenceOf } from "../../world/difference.ts";
+import { noOwner, SharedObjects } from "./shared_objects.ts";
+import {
+  type Code,
+  durableAfter,
+  initialOf,
+  playing,
+  recording,
+  type Tape,
+  type Use,
+} from "./tape.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import { nameOfStep } from "../../../core/workflow/execution.ts";
+import type { RunRecord } from "../../../core/workflow/run.ts";
+
+/** How many steps of each handler a run repeats. */
+const repeatedMax = 8;
+
+/** Of a state with n times so many characters, one step in n is checked. */
+const checkedLength = 4000;
+
+const yearMs = 365 * 24 * 3_600_000;
+
+type State = { durable: unknown };
+
+/**
+ * Is told of each handler of a service before it runs. The result gets the calls of its context, unless it throws. Both
+ * are called in the middle of a step, so they must neither throw nor change the world.
+ *
+ * @internal
+ */
+export type StepObserver = (call: HandlerCall) => ((uses: readonly Use[]) => void) | undefined;
+
+/** A step that can be repeated. */
+interface Recorded {
+  readonly who: string;
+  readonly call: HandlerCall;
+  readonly code: Code;
+  readonly tape: Tape;
+  /** The text of its arguments, and that of the state after it. */
+  readonly before: string;
+  readonly after: string;
+}
+
+/** Undefined for what is not plain data. */
+function textOf(data: unknown): string | undefined {
+  return unlessThrown(() => encodePart(data, 0, new Sharing()));
+}
+
+/** The checks of one run. */
+export class StepChecks {
+  readonly observers: StepObserver[] = [];
+  readonly #shared = new SharedObjects();
+  readonly #recorded: Recorded[] = [];
+  readonly #counts = new Map<string, number>();
+  /** For each agent, how many of its next steps are not checked. */
+  readonly #skipped = new Map<string, number>();
+  readonly #initialized = new Set<object>();
+
+  constructor() {
+    takeRefusal();
+  }
+
+  readonly monitor: Monitor = (call) => {
+    const { name, handler, args, contextAt } = call;
+    const step = args[contextAt] as Step;
+    const key = step.scope?.key;
+    const owner = key === undefined ? step.self : `${step.self} ${JSON.stringify(key)}`;
+    const who = `${name} of ${owner}`;
+    const [context, tape] = recording(step);
+    const check = this.#begin(call, step, owner);
+    const observing = this.observers.map((observer) => observer(call));
+    let result: unknown;
+    try {
+      result = handler(...args.with(contextAt, context));
+    } catch (error) {
+      throw takeRefusal() ?? error;
+    }
+    const refusal = takeRefusal();
+    if (refusal !== undefined) throw refusal;
+    for (const use of tape.uses) {
+      if (use.method === "setAlarm") {
+        checkAlarm(who, use, step.wallNow, contextAt > 1 ? args[1] : undefined);
+      }
+    }
+    if (!tape.isBroken && !(result instanceof Promise)) check?.(who, tape);
+    for (const end of observing) end?.(tape.uses);
+    return result;
+  };
+
+  /** Takes note of the state before a step. The result checks the state after it. */
+  #begin(
+    call: HandlerCall,
+    step: Step,
+    owner: string,
+  ): ((who: string, tape: Tape) => void) | undefined {
+    const { self, instance: { definition, attrs, rules } } = step;
+    const skipped = this.#skipped.get(self) ?? 0;
+    if (skipped > 0) return void this.#skipped.set(self, skipped - 1);
+    const state = call.args[0] as State;
+    const code = { definition, attrs, rules };
+    const before = textOf(call.args.with(0, ownState(state)).with(call.contextAt, null));
+    // A volatile state or a parsed message may have instances of classes.
+    const own = () => before === undefined ? { durable: state.durable } : { ...ownState(state) };
+    const text = before ?? textOf([own()]);
+    if (text === undefined) return undefined;
+    this.#skipped.set(self, Math.floor(text.length / checkedLength));
+    if (!this.#initialized.has(definition)) {
+      this.#initialized.add(definition);
+      this.#shared.claim({ durable: initialOf(code) }, noOwner);
+    }
+    const changedPlace = this.#shared.claim(own(), owner);
+    const isQuery = step.scope?.isQuery;
+    return (who, tape) => {
+      const place = changedPlace();
+      if (place !== undefined) {
+        throw new AmbientError(`${who} has changed ${place}, ${sharingAdvice}`);
+      }
+      const [{ durable }] = decodeData(text) as unknown as [State];
+      const live = textOf(state.durable);
+      const replayed = tape.uses.reduce((each, use) => durableAfter(code, each, use), durable);
+      if (live !== undefined && live !== textOf(replayed)) {
+        checkReplay(who, isQuery, decodeData(live), replayed);
+      }
+      // `apply` may put a constant of its module into the state.
+      this.#shared.claim({ replayed }, noOwner);
+      const handler = `${self} ${call.name}`;
+      const count = this.#counts.get(handler) ?? 0;
+      const after = count < repeatedMax ? textOf(own()) : undefined;
+      if (before === undefined || after === undefined) return;
+      this.#counts.set(handler, count + 1);
+      this.#recorded.push({ who, call, code, tape, before, after });
+    };
+  }
+
+  /**
+   * Repeats the recorded steps: the last one first, and each twice, so that they find their module in other states.
+   *
+   * @throws {AmbientError} if one ends differently, or any other code of an agent has caught that of a forbidden call.
+   */
+  conclude(): void {
+    const refusal = takeRefusal();
+    if (refusal !== undefined) throw refusal;
+    for (const step of this.#recorded.reverse()) {
+      const difference = repeat(step) ?? repeat(step);
+      if (difference === undefined) continue;
+      throw new AmbientError(
+        `${step.who} depends on something outside its state, such as a variable of its module\n` +
+          `With the same state, message and context, ${difference}.\n` +
+          "A restart or another box would not have that value. " + (isWorkflow(step.code.definition)
+            ? "Get it from the input, or from an activity."
+            : "Keep it in the durable state."),
+      );
+    }
+  }
+}
+
+const sharingAdvice = "which is shared with other states, as a constant of its module is. " +
+  "Make a new object for each in durable, init and apply: a copy by { ...initial } keeps the lists within it";
+
+function checkAlarm(who: string, { text }: Use, wallNow: number, message: unknown): void {
+  const [name, at] = readJson(text) as [string, number];
+  if (at > wallNow - 20 * yearMs) return;
+  // Its sender has asked for this time, unless that was meant as a duration.
+  const isDuration = /ms$|seconds|delay|timeout|ttl|duration/i;
+  if (
+    Object.entries(fieldsOf(message)).some(([field, value]) =>
+      value === at && !isDuration.test(field)
+    )
+  ) return;
+  const years = Math.round((wallNow - at) / yearMs);
+  throw new StepError(
+    `${who} sets alarm ${name} for ${Math.round(at)}, which is ${years} years ago; ` +
+      "an alarm takes a time of day in milliseconds, such as ctx.wallNow + 60_000",
+  );
+}
+
+function checkReplay(
+  who: string,
+  isQuery: boolean | undefined,
+  live: unknown,
+  replayed: unknown,
+): void {
+  const difference = differenceOf(live, replayed, ["durable"]);
+  if (difference === undefined) return;
+  const { place, first, second } = difference;
+  throw new StepError(
+    isQuery
+      ? `${who} is a query, and has changed ${place} from ${second} to ${first}; work on a copy, as by toSorted()`
+      : `${who} leaves ${place} as ${first}, but a replay of its records gives ${second}; ` +
+        "only apply may change the durable state, and only by its record",
+  );
+}
+
+/** How a step differs when it is repeated; undefined if it does not. */
+function repeat({ call, code, tape, before, after }: Recorded): string | undefined {
+  const args = decodeData(before) as unknown[];
+  const [state, uses] = [args[0] as State, [] as Use[]];
+  args[call.contextAt] = playing(tape, code, state, uses);
+  let end: string | undefined;
+  try {
+    muted(() => inHandlers(() => call.handler(...args)));
+  } catch (error) {
+    end = `threw "${messageOf(error)}"`;
+  }
+  const wordsOf = (use: Use | undefined) =>
+    use && `called ctx.${use.method}(${use.text.slice(1, -1)})`;
+  for (let at = 0; at <= uses.length; at++) {
+    const [first = "returned", second = end ?? "returned"] = [tape.uses[at], uses[at]].map(wordsOf);
+    if (first !== second) {
+      const [own, other] = isWorkflow(code.definition)
+        ? [tape.uses, uses].map((each) => describeSteps(each.slice(at)))
+        : [];
+      const [was, is] = own && other && own !== other ? [own, other] : [first, second];
+      return `it first ${was.slice(0, 200)}, and later ${is.slice(0, 200)}`;
+    }
+  }
+  const difference = textOf(state) === after ? undefined : differenceOf(decodeData(after), state);
+  return difference &&
+    `it first left ${difference.place} as ${difference.first}, and later as ${difference.second}`;
+}
+
+/** What the records among these calls mean to the author of a workflow. */
+function describeSteps(uses: readonly Use[]): string {
+  return uses.filter(({ method }) => method === "append").flatMap(({ text }) => {
+    const [record] = readJson(text) as [RunRecord];
+    if (record[0] === "stepped") return record[2].map((step) => `began "${nameOfStep(step)}"`);
+    if (record[0] === "stuck") return `got stuck (${record[2]})`;
+    return record[0] === "ended" ? `ended with ${JSON.stringify(record[2])}` : [];
+  }).join(" and ") || "began no step";
+}

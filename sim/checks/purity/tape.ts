@@ -1,0 +1,114 @@
+// Records what a handler reads of its context and asks of it, so that its step can be repeated without a host.
+
+import { decodeData, encodeData } from "../../../core/data/data.ts";
+import { readJson } from "../../../core/data/json.ts";
+import type { AgentDefinition } from "../../../core/contract/definition.ts";
+import { applyToEntity } from "../../../core/host/records/entity_row.ts";
+import { readRecord } from "../../../core/host/records/stored_state.ts";
+import { QuickChecks } from "../../../core/schema/quick_check.ts";
+import type { Rules } from "../../../core/contract/compatibility.ts";
+
+/** One call of the context. */
+export interface Use {
+  readonly method: string;
+  /** Its arguments as JSON; those of `update` as encoded data. */
+  readonly text: string;
+  readonly result?: unknown;
+}
+
+export interface Tape {
+  readonly values: Map<string | symbol, unknown>;
+  readonly uses: Use[];
+  /** Whether the context has thrown, or got what is not JSON. Such a step is not repeated. */
+  isBroken: boolean;
+}
+
+/** What makes and changes the durable state of an agent, or of one entity. */
+export interface Code {
+  readonly definition: AgentDefinition;
+  readonly attrs: unknown;
+  readonly rules: Rules;
+}
+
+const values = ["self", "from", "key", "attrs", "now", "wallNow", "format", "instance"];
+
+/** A context that does what `context` does, and writes it down. */
+export function recording(context: object): readonly [context: object, tape: Tape] {
+  const tape: Tape = {
+    values: new Map(values.map((name) => [name, Reflect.get(context, name)])),
+    uses: [],
+    isBroken: false,
+  };
+  const trying = <T>(act: () => T): T => {
+    try {
+      return act();
+    } catch (error) {
+      tape.isBroken = true;
+      throw error;
+    }
+  };
+  const get = (_: object, name: string | symbol) => {
+    // One handler may call another.
+    if (name === "monitor") return undefined;
+    const found = trying(() => Reflect.get(context, name));
+    if (typeof found !== "function") return tape.values.set(name, found).get(name);
+    return (...args: unknown[]) => {
+      // First, since a record may have parts of the state that it changes.
+      const text = textOf(name, args);
+      tape.isBroken ||= text === "";
+      const result = trying(() => found.apply(context, args));
+      if (!isIgnored(name)) tape.uses.push({ method: String(name), text, result });
+      return result;
+    };
+  };
+  return [new Proxy({}, { get }), tape];
+}
+
+/** A note changes nothing, so it may tell of a cache or a counter of the module. */
+const isIgnored = (method: string | symbol) => method === "note";
+
+function textOf(method: string | symbol, args: readonly unknown[]): string {
+  try {
+    return method === "update" ? encodeData(args) : JSON.stringify(args);
+  } catch {
+    return "";
+  }
+}
+
+/** A context that answers as the one on the tape did, and changes only `state`. Its calls are added to `uses`. */
+export function playing(tape: Tape, code: Code, state: { durable: unknown }, uses: Use[]): object {
+  const get = (_: object, name: string | symbol) => {
+    if (name === "monitor" || tape.values.has(name)) return tape.values.get(name);
+    return (...args: unknown[]) => {
+      if (isIgnored(name)) return undefined;
+      const use = { method: String(name), text: textOf(name, args) };
+      const { result } = tape.uses[uses.push(use) - 1] ?? {};
+      state.durable = durableAfter(code, state.durable, use);
+      return result;
+    };
+  };
+  return new Proxy({}, { get });
+}
+
+export function initialOf({ definition, attrs }: Code): unknown {
+  return (definition["~entity"] ?? definition).durable?.(attrs);
+}
+
+/** Changes a durable state as a call of the context does. */
+export function durableAfter(code: Code, durable: unknown, { method, text }: Use): unknown {
+  if (method === "delete") return initialOf(code);
+  if (method !== "append" && method !== "update") return durable;
+  const { definition, attrs, definition: { "~quick": quick = new QuickChecks() } } = code;
+  const record = method === "update"
+    ? definition["~updates"]?.recordOf(durable, (decodeData(text) as unknown[])[0], code)
+    : (readJson(text) as unknown[])[0];
+  if (definition["~entity"] !== undefined) {
+    return applyToEntity(
+      { ...code, quick },
+      durable,
+      readRecord(definition, quick, ["", record]) as [string, unknown],
+    );
+  }
+  definition.apply?.(durable, readRecord(definition, quick, record), attrs);
+  return durable;
+}

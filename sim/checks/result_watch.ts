@@ -1,0 +1,119 @@
+// Checks that the result of each activity reaches `onResult` once, whatever an operator and the attempts do. A handler
+// may run again only if a crash has taken back its step.
+
+import { fieldsOf } from "../../core/data/record.ts";
+import type { Note } from "../../core/messages/envelope.ts";
+import { ownNameOf } from "../../core/grid/grid.ts";
+import { agentIn } from "../../core/host/whole_agents.ts";
+import type { AgentId } from "../../core/id.ts";
+import { groupOf, roleOf, shardIn } from "../../core/grid/parts.ts";
+import { hostBroke } from "../search/run.ts";
+import type { Stage } from "../search/scenario.ts";
+import type { WorldEvent } from "../world/event.ts";
+import { shortId } from "../world/service_words.ts";
+import { pendingIn, type Runner } from "./work_checks.ts";
+
+/** A step that has taken a result, in this state and term of its agent. */
+interface Delivery {
+  readonly id: string;
+  readonly name: string;
+  readonly agent: AgentId;
+  readonly box: string;
+  readonly state: object;
+  readonly term: number | undefined;
+}
+
+export class ResultWatch {
+  readonly #stage: Stage<string>;
+  /** By id: the activities that have started, and have not had their result. */
+  readonly #awaited = new Map<string, { readonly agent: string; readonly name: string }>();
+  readonly #taken = new Set<string>();
+  readonly #uncommitted = new Set<Delivery>();
+  readonly #committed = new Set<string>();
+  /** How many records of each box a crash could still take. */
+  readonly #unsynced = new Map<string, number>();
+
+  constructor(stage: Stage<string>) {
+    const { world } = this.#stage = stage;
+    if (world.activities.states.size === 0) return;
+    world.observe((event) => this.#onEvent(event));
+    world.operator.onResult = (box, note) => this.#onResult(box, note);
+  }
+
+  /** Call it after every event. */
+  look(): void {
+    for (const delivery of this.#uncommitted) {
+      const { id, name, agent, box, state, term } = delivery;
+      const now = this.#runningAt(agent, box);
+      const isSame = now?.state === state && now.term === term;
+      if (isSame && !now.isCommitted) continue;
+      this.#uncommitted.delete(delivery);
+      if (!isSame) continue;
+      if (this.#committed.has(id)) this.#fail(id, name, "has reached onResult twice");
+      this.#committed.add(id);
+    }
+  }
+
+  /** @param runnersOf All shards of an agent, or none unless all of them run. */
+  conclude(runnersOf: (agent: string) => readonly Runner[]): void {
+    for (const [id, { agent, name }] of this.#awaited) {
+      const runners = runnersOf(agent);
+      if (runners.length === 0 || runners.flatMap(pendingIn).some(([each]) => each === id)) {
+        continue;
+      }
+      this.#fail(id, name, "is over, and onResult has not had its result");
+    }
+  }
+
+  #onResult(box: string, note: Note): void {
+    const { id, name, shard } = note.detail as { id: string; name: string; shard: number };
+    this.#awaited.delete(id);
+    this.#taken.add(id);
+    const places = [...this.#stage.world.grid.agents.values()].flatMap((entry) => {
+      const isOwn = (roleOf(entry.type) ?? "executor") === "executor" &&
+        ownNameOf(entry) === note.agent &&
+        (shardIn(groupOf(entry.id), note.agent)?.shard ?? 0) === shard;
+      const { state, term } = isOwn && this.#runningAt(entry.id, box) || {};
+      return state === undefined ? [] : { id, name, agent: entry.id, box, state, term };
+    });
+    // During a change, a box may have the old place and the new one.
+    if (places[0] !== undefined && places.length === 1) this.#uncommitted.add(places[0]);
+  }
+
+  #onEvent(event: WorldEvent): void {
+    const { agents } = this.#stage.world.grid;
+    if (event.kind === "append") this.#addUnsynced(event.box, 1);
+    else if (event.kind === "sync") this.#addUnsynced(event.box, -event.records);
+    else if (event.kind === "crash") this.#unsynced.delete(event.box);
+    else if (event.kind === "disk" && event.bytesMax === "lost") {
+      for (const [id, { agent }] of this.#awaited) {
+        if (agents.get(agent as AgentId)?.box === event.box) this.#awaited.delete(id);
+      }
+    } else if (event.kind === "output" && event.output.output.device === "activity") {
+      const [entry, start] = [agents.get(event.output.agent), event.output.output.output];
+      if (entry === undefined || start.type !== "start" || this.#taken.has(start.id)) return;
+      this.#awaited.set(start.id, { agent: ownNameOf(entry), name: start.name });
+    }
+  }
+
+  #addUnsynced(box: string, records: number): void {
+    this.#unsynced.set(box, (this.#unsynced.get(box) ?? 0) + records);
+  }
+
+  #runningAt(agent: AgentId, box: string) {
+    const { world } = this.#stage;
+    const entry = world.grid.agents.get(agent);
+    const state = entry?.box === box ? world.stateOf(agent) : undefined;
+    if (state === undefined) return undefined;
+    if (roleOf(entry?.type ?? "") === "executor") {
+      const running = agentIn(state);
+      return running &&
+        { ...running, isCommitted: running.isCommitted && !fieldsOf(state).gathers };
+    }
+    return { state, term: 0, isCommitted: !this.#unsynced.get(box) };
+  }
+
+  #fail(id: string, name: string, what: string): never {
+    return this.#stage.violated(`${hostBroke}: activity ${name} ${shortId(id)} ${what}`);
+  }
+}

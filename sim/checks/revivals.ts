@@ -1,0 +1,72 @@
+// Notes each result, answer or alarm that stores an entity again after its deletion. Its handler gets an initial state,
+// which is seldom what its author had in mind. But it may be, so no run fails for it.
+
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { HandlerCall } from "../../core/definitions/monitor.ts";
+import { dataOf, type Step } from "../../core/host/step.ts";
+import type { Use } from "./purity/tape.ts";
+import type { Stage } from "../search/scenario.ts";
+import { revivalWords } from "../world/service_words.ts";
+import { remark } from "./work_waits.ts";
+
+/** The handlers that no new request calls. */
+const lateParts = ["onResult", "onAnswer", "onTimeout", "onFailure", "onTimer"] as const;
+
+const markOf = (agent: string, handler: string) => `revived.${agent}.${handler}`;
+
+export class RevivalWatch {
+  readonly #stage: Stage<string>;
+  /** By agent and key, the entities that have ever been deleted. */
+  readonly #deleted = new Set<string>();
+  /** What the story has not been told yet. It cannot be told in the middle of a step. */
+  readonly #untold: (readonly [agent: string, words: string])[] = [];
+
+  constructor(stage: Stage<string>) {
+    this.#stage = stage;
+    stage.observeSteps?.((call) => this.#onStep(call));
+  }
+
+  /** Call it after every event. */
+  look(): void {
+    if (this.#untold.length === 0) return;
+    for (const [agent, words] of this.#untold.splice(0)) {
+      remark(this.#stage.world, { agent }, words);
+    }
+  }
+
+  #onStep({ name, args, contextAt }: HandlerCall): ((uses: readonly Use[]) => void) | undefined {
+    const step = args[contextAt] as Step;
+    const { self, scope, instance: { definition } } = step;
+    if (scope?.key === undefined || isWorkflow(definition)) return undefined;
+    const { key } = scope;
+    const entity = `${self} ${key}`;
+    // A crash may have undone the deletion, and a request may have stored the entity since.
+    const isGone = this.#deleted.has(entity) && !name.startsWith("on.") &&
+      dataOf(step).entities.peek(key) === undefined;
+    return (uses) => {
+      if (uses.some(({ method }) => method === "delete")) this.#deleted.add(entity);
+      if (!isGone || scope.isChanged !== true) return;
+      this.#stage.count(markOf(self, name));
+      this.#untold.push([self, `${name} of ${key} ${revivalWords}`]);
+    };
+  }
+}
+
+/** The lines of a summary about the handlers that have done so. */
+export function revivalsIn(
+  agents: Iterable<readonly [name: string, definition: AgentDefinition]>,
+  isReached: (mark: string) => boolean,
+): string[] {
+  const handlers = [...agents].flatMap(([agent, definition]) =>
+    lateParts.flatMap((part) =>
+      Object.keys(definition[part] ?? {}).map((name) => `${part}.${name}`)
+    )
+      .filter((handler) => isReached(markOf(agent, handler)))
+      .map((handler) => `${handler} of ${agent}`)
+  );
+  return handlers.length === 0 ? [] : [
+    `Deleted entities were stored again by: ${handlers.join(", ")}`,
+    "  If that is not intended, return from the handler when it gets an initial state.",
+  ];
+}

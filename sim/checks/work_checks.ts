@@ -1,0 +1,153 @@
+// Promises of the host about activities, which no invariant of a user could state: a retry waits no longer than its
+// limit, an activity that has a result does not run again, and a queue keeps its order and its concurrency.
+
+import { activityDefaults } from "../../core/contract/activity.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { OvidError } from "../../core/error.ts";
+import { attemptTimer } from "../../core/host/work/activities.ts";
+import {
+  type Activity,
+  isPostponed,
+  isQueued,
+  ledgerOf,
+  numberIn,
+  type Work,
+} from "../../core/host/records/ledger.ts";
+import type { Timer } from "../../core/host/timers.ts";
+import { waitAfterThrowMs } from "../../core/host/work/work.ts";
+import { describeGroup } from "../../core/grid/parts.ts";
+import { formatSpan } from "../../core/text/span.ts";
+import { hostBroke } from "../search/run.ts";
+import { describeWork } from "../world/service_words.ts";
+import type { World } from "../world/world.ts";
+
+/** An agent or a shard, where it runs now. */
+export interface Runner {
+  /** The name that the grid file has, and that of the shard. */
+  readonly agent: string;
+  readonly name: string;
+  readonly box: string;
+  readonly term: number;
+  readonly isCommitted: boolean;
+  readonly state: object;
+  readonly definition: AgentDefinition | undefined;
+  readonly timers: () => readonly Timer[];
+}
+
+/** How long a host may take to act once a wait is over. */
+const graceMs = 2000;
+
+/** A wait whose stored end is further ahead than its limit. */
+interface LongWait {
+  /** The latest end, by the monotonic clock of its box. */
+  readonly endsAt: number;
+  /** Since when, in the world, that has passed. */
+  overSince?: number;
+}
+
+export function pendingIn({ state }: Runner): [id: string, work: Work][] {
+  // Not by the Map's own method: see `workIn`.
+  const all: Iterable<[string, Work]> = Map.prototype.entries.call(
+    ledgerOf(state)?.work ?? new Map(),
+  );
+  return [...all].filter(([, { isGivenUp }]) => !isGivenUp);
+}
+
+function activitiesOf(runner: Runner): [id: string, work: Activity][] {
+  return pendingIn(runner).filter((each): each is [string, Activity] =>
+    each[1].kind === "activity"
+  );
+}
+
+function attemptsOf(runner: Runner): Timer[] {
+  return runner.timers().filter(({ name }) => name === attemptTimer);
+}
+
+function broken({ name }: Runner, work: Activity, what: string): OvidError {
+  const where = `in ${describeGroup(name)}, ${describeWork(work)}`;
+  return new OvidError("sim.safety", `${hostBroke}: ${where} ${what}`);
+}
+
+/** @throws {OvidError} if an attempt runs although `onResult` has had a result. */
+export function checkResultsKept(runner: Runner): void {
+  for (const [id, work] of activitiesOf(runner)) {
+    const hadResult = work.error?.startsWith("its handler threw");
+    if (!hadResult || !attemptsOf(runner).some(({ key }) => key === id)) continue;
+    throw broken(runner, work, "runs again, although onResult has had its result");
+  }
+}
+
+/** @throws {OvidError} if an attempt runs although its activity is not among the first of its value. */
+export function checkQueues(runner: Runner): void {
+  for (const [name, { queue }] of Object.entries(runner.definition?.activities ?? {})) {
+    if (queue === undefined) continue;
+    const { concurrency = 1 } = queue;
+    const running = new Set(attemptsOf(runner).map(({ key }) => key));
+    const all = activitiesOf(runner).filter(([, work]) => work.name === name && work.queue)
+      .sort(([a], [b]) => numberIn(a) - numberIn(b));
+    for (const [value, line] of Map.groupBy(all, ([, work]) => work.queue?.value)) {
+      const [, early] = line.slice(concurrency).find(([id]) => running.has(id)) ?? [];
+      if (early === undefined) continue;
+      const what = line.filter(([id]) => running.has(id)).length > concurrency
+        ? `exceeds the concurrency of ${concurrency}`
+        : "overtakes an earlier activity";
+      throw broken(runner, early, `${what} in the queue ${JSON.stringify(value)}`);
+    }
+  }
+}
+
+/** With the random half by which a retry may wait longer. */
+function limitOf({ definition }: Runner, work: Activity): number {
+  if (isPostponed(work)) return waitAfterThrowMs(Infinity);
+  return 1.5 * (definition?.activities?.[work.name]?.retryMsMax ?? activityDefaults.retryMsMax);
+}
+
+/** Watches the waits of activities once the faults are over. */
+export class RetryWatch {
+  readonly #world: World;
+  #waits = new Map<string, LongWait>();
+
+  constructor(world: World) {
+    this.#world = world;
+    // A host that starts an agent again cannot know how long it has waited.
+    world.observe(({ kind }) =>
+      void ((kind === "start" || kind === "fault") && this.#waits.clear())
+    );
+  }
+
+  /**
+   * Returns how much time may be skipped without hiding a wait that is too long.
+   *
+   * @throws {OvidError} if there is one.
+   */
+  check(runners: readonly Runner[]): number {
+    const world = this.#world;
+    const before = this.#waits;
+    this.#waits = new Map();
+    let roomMs = Infinity;
+    for (const runner of runners) {
+      const now = world.clock(runner.box).now(world.nowUs);
+      for (const [id, work] of activitiesOf(runner)) {
+        const key = `${runner.box} ${runner.term} ${id} ${work.at}`;
+        const [leftMs, limitMs] = [
+          work.at - world.timeOfDay(runner.box).agreed,
+          limitOf(runner, work),
+        ];
+        if (isQueued(work)) continue;
+        if (work.isHeld || (!before.has(key) && leftMs <= limitMs + graceMs)) continue;
+        const wait = before.get(key) ?? { endsAt: now + limitMs };
+        this.#waits.set(key, wait);
+        // It may be running, or waiting for room.
+        if (now >= wait.endsAt && attemptsOf(runner).length > 0) {
+          delete wait.overSince;
+          continue;
+        }
+        roomMs = Math.min(roomMs, wait.endsAt - now);
+        if (now < wait.endsAt || world.now - (wait.overSince ??= world.now) < graceMs) continue;
+        const over = `has waited longer than its limit of ${formatSpan(limitMs)}`;
+        throw broken(runner, work, `${over}, and is due only in ${formatSpan(leftMs)}`);
+      }
+    }
+    return roomMs;
+  }
+}

@@ -1,0 +1,74 @@
+// What holds for every workflow: no run gets stuck. And what need not: a run may wait, or go on, for ever.
+
+import { fieldsOf } from "../../core/data/record.ts";
+import type { Work } from "../../core/host/records/ledger.ts";
+import { readCaller } from "../../core/host/requests/requests.ts";
+import { stuckNote } from "../../core/workflow/runner.ts";
+import type { Stage } from "../search/scenario.ts";
+import { inHandlers, muted } from "../world/ambient.ts";
+import { linesOfRun, openRunsOf } from "../world/workflow_runs.ts";
+import type { Runner } from "./work_checks.ts";
+
+/** A run with more steps than this counts as a loop. */
+const loopSteps = 50;
+
+const pathAdvice = {
+  plain: "A workflow must depend only on its input and its flow, not on a variable of its module.",
+  upgraded:
+    "If the code has changed, raise `version`, and keep the old steps for runs with an older flow.version.",
+};
+
+export class StuckWatch {
+  readonly #stage: Stage<string>;
+  #advice = pathAdvice.plain;
+
+  constructor(stage: Stage<string>) {
+    const { world } = this.#stage = stage;
+    world.observe((event) => {
+      if (event.kind === "upgrade") this.#advice = pathAdvice.upgraded;
+      if (event.kind !== "note" || event.note.event !== stuckNote) return;
+      // The upgrade may be what mends it. If it is not, `conclude` finds the run.
+      if (world.oldBoxes.includes(event.box)) return;
+      const { key, error, line } = fieldsOf(event.note.detail);
+      this.#fail(`${event.note.agent} ${JSON.stringify(key)}`, String(error), line);
+    });
+  }
+
+  /** Replays the open runs. One that still waits may not have met the present code yet. */
+  conclude(runners: readonly Runner[]): void {
+    for (const runner of runners) {
+      for (const [key, run] of openRunsOf(runner)) {
+        const error = muted(() => inHandlers(() => runner.definition?.verify?.(run, key, {})));
+        if (error === undefined) continue;
+        const line = linesOfRun(runner.definition, run, key)?.end;
+        this.#fail(`${runner.agent} ${JSON.stringify(key)}`, error, line);
+      }
+    }
+  }
+
+  #fail(run: string, error: string, line: unknown): never {
+    const place = line ? ` (${line})` : "";
+    const advice = error.includes("takes another path") ? `\n${this.#advice}` : "";
+    return this.#stage.violated(`A workflow gets stuck, in ${run}: ${error}${place}${advice}`);
+  }
+}
+
+/** Makes the test of whether some work is a question that an open run will answer at its end, as a child does. */
+export function awaitsRunAmong(runners: readonly Runner[]): (asker: Runner, work: Work) => boolean {
+  let callers: ReadonlySet<string> | undefined;
+  return ({ agent }, work) => {
+    if (work.kind !== "question" || work.result !== undefined) return false;
+    callers ??= new Set(
+      runners.flatMap(openRunsOf).flatMap(([, { waiting }]) => Object.values(waiting).flat())
+        .map(readCaller).map((caller) => `${caller?.agent} ${caller?.number}`),
+    );
+    return callers.has(`${agent} ${work.number}`);
+  };
+}
+
+/** Whether an open run has restarted, or has many steps. Then there may never be a moment without work. */
+export function hasLoop(runners: readonly Runner[]): boolean {
+  return runners.flatMap(openRunsOf).some(([, { since, history: [start], steps }]) =>
+    start?.[1] !== since || steps.length > loopSteps
+  );
+}

@@ -1,0 +1,238 @@
+// The grids that the boxes of a run go through: each stage of each change, with the config agents and the clients of
+// the run. A box is started with the first file that names it, so all that it knows of a change is on its disk.
+// wrong_files.ts has the exceptions.
+
+import { asNew } from "../../../agents/new_group.ts";
+import { withParts } from "../../../agents/replicated/definitions.ts";
+import { onDisk, readConfigAgent, withConfigAgents } from "../../../agents/config_agent/on_box.ts";
+import type { displacedAtStart, missedChange } from "../../../agents/config_agent/starting.ts";
+import { configAgent } from "../../../agents/config_agent/config_agent.ts";
+import { hasTakenPart } from "../../../agents/stored_replica.ts";
+import {
+  configAgentOn,
+  configAgentType,
+  fingerprintOf,
+  type Progress,
+} from "../../../core/grid/change.ts";
+import type { WrittenGrid } from "../../../core/config/change/difference.ts";
+import { placedAfter } from "../../../core/config/change/placed.ts";
+import { discardedIn, type Plan, planChange } from "../../../core/config/change/plan.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import { assert } from "../../../core/error.ts";
+import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
+import { type AgentId, type BoxId, compareBytes } from "../../../core/id.ts";
+import { groupOf, nameOfProxy, proxyOn, roleOf } from "../../../core/grid/parts.ts";
+import type { Course, Images, Setting } from "../../world/staging.ts";
+
+type Definitions = ReadonlyMap<string, AgentDefinition>;
+
+/** The rules of a starting box that canaries break. */
+export interface StartingRules {
+  readonly missedChange: typeof missedChange;
+  readonly displacedAtStart: typeof displacedAtStart;
+}
+
+/** What a run applies. */
+export interface Itinerary {
+  /** The grid that runs first, and those that are applied after it, each when the one before is finished. */
+  readonly versions: readonly WrittenGrid[];
+  /** A grid that somebody else applies at the time of the first change. If it wins, it is the last. */
+  readonly rival?: WrittenGrid | undefined;
+  /** Those of the types that any of the files names. */
+  readonly definitions: Definitions;
+  /** For canaries: what takes the place of the real thing. */
+  readonly broken?: {
+    readonly withParts?: (definitions: Definitions, grid: Grid) => Definitions;
+    readonly plan?: (plan: Plan) => Plan;
+    readonly configAgent?: AgentDefinition;
+    readonly starting?: Partial<StartingRules>;
+  };
+}
+
+/** One change that a run may make. */
+export interface Planned {
+  readonly number: number;
+  readonly from: Grid;
+  readonly to: Grid;
+  /** That of `to`. */
+  readonly fingerprint: string;
+  /** The fingerprints of the versions before `from`. */
+  readonly earlier: readonly string[];
+  readonly plan: Plan;
+  /** The `Setting.order` of its first stage. */
+  readonly order: number;
+}
+
+/** A stage as people count it. */
+export function stageName(number: number, stage: number): string {
+  return `${stage < 0 ? "its wait" : `stage ${stage + 1}`}${
+    number > 1 ? ` of change ${number}` : ""
+  }`;
+}
+
+/** The changes of an itinerary, planned once for all runs. */
+export class Plans {
+  readonly first: Grid;
+  readonly changes: readonly Planned[];
+  readonly rival: Planned | undefined;
+  /** With the rival. */
+  readonly all: readonly Planned[];
+  /** The grid that runs first, and those of all stages; at the index of their `Setting.order`. */
+  readonly grids: readonly Grid[];
+  readonly boxes: readonly BoxId[];
+  readonly #itinerary: Itinerary;
+  readonly #whole: Definitions;
+  readonly #definitions = new Map<Grid, Definitions>();
+
+  /** @throws {RangeError} with a line for each reason, if a change would be refused. */
+  constructor(itinerary: Itinerary) {
+    const { rival, definitions, broken } = itinerary;
+    const versions: WrittenGrid[] = [];
+    for (const file of itinerary.versions) {
+      versions.push(placedAfter(versions.at(-1) ?? file, file));
+    }
+    const [first, ...later] = versions;
+    assert(first !== undefined && later.length > 0, "a change has two grids");
+    this.#itinerary = itinerary;
+    this.#whole = new Map([...definitions].filter(([type]) => roleOf(type) === undefined));
+    const grids = [first.grid];
+    const planned = (from: WrittenGrid, to: WrittenGrid, number: number): Planned => {
+      const sound = planChange(from, to, this.#whole);
+      const reasons = sound.refusals.map(({ found }) => found);
+      if (reasons.length > 0) throw new RangeError(reasons.join("\n"));
+      const plan = broken?.plan?.(sound) ?? sound;
+      const order = grids.length;
+      grids.push(...plan.stages.map(({ grid }) => grid));
+      const fingerprint = fingerprintOf(to.grid);
+      const earlier = versions.slice(0, number - 1).map(({ grid }) => fingerprintOf(grid));
+      return { number, from: from.grid, to: to.grid, fingerprint, earlier, plan, order };
+    };
+    this.first = first.grid;
+    this.changes = later.map((to, index) => planned(later[index - 1] ?? first, to, index + 1));
+    this.rival = rival && planned(first, placedAfter(first, rival), 1);
+    this.all = [...this.changes, ...this.rival ? [this.rival] : []];
+    this.grids = grids;
+    this.boxes = [...new Set(grids.flatMap(({ boxes }) => boxes))].sort(compareBytes);
+  }
+
+  /** The change that a box is in. */
+  of({ change: { number, to } }: Progress): Planned {
+    const found = this.all.find((each) =>
+      each.number === number && each.fingerprint === to.fingerprint
+    );
+    assert(found !== undefined, "boxes agree only on what was proposed");
+    return found;
+  }
+
+  /** The definitions for one of {@linkcode grids}. Those of parts depend on it. */
+  definitionsFor(grid: Grid): Definitions {
+    const { broken } = this.#itinerary;
+    return this.#definitions.getOrInsertComputed(grid, () =>
+      new Map([
+        ...(broken?.withParts ?? withParts)(this.#whole, grid),
+        [configAgentType, broken?.configAgent ?? configAgent],
+      ]));
+  }
+
+  /** Since which stage the group of an executor, or any other agent on its box, has been there without a break. */
+  sinceOf(entry: AgentEntry, order: number): number {
+    const isSame = ({ id, type, box }: AgentEntry) =>
+      type === entry.type &&
+      (roleOf(type) === "executor"
+        ? groupOf(id) === groupOf(entry.id)
+        : id === entry.id && box === entry.box);
+    const before = (order: number) => order === this.rival?.order ? 0 : order - 1;
+    let since = order;
+    while (this.grids[before(since)]?.agents.values().some(isSame)) since = before(since);
+    return since;
+  }
+}
+
+/** The course of a run with these clients, which live on boxes of their own. */
+export class RunCourse implements Course {
+  readonly all: Grid;
+  /** The first grid, with every box that takes part at some time. */
+  readonly first: Grid;
+  readonly #plans: Plans;
+  readonly #clients: Grid;
+  readonly #types: Definitions;
+
+  /** @param types Those of the clients. */
+  constructor(plans: Plans, clients: Grid, types: Definitions) {
+    this.#plans = plans;
+    this.#clients = clients;
+    this.#types = types;
+    const boxes = [...plans.boxes, ...clients.boxes].sort(compareBytes);
+    this.first = { ...this.#withClients(plans.first), boxes };
+    const agents = new Map(plans.grids.flatMap((grid) => [...this.#withClients(grid).agents]));
+    this.all = { ...this.first, agents };
+  }
+
+  settingOf(box: BoxId, progress: Progress | undefined, images: Images, isNew = false): Setting {
+    const plans = this.#plans;
+    const planned = progress && plans.of(progress);
+    const stage = progress && planned?.plan.stages[progress.stage];
+    const file = [plans.first, ...plans.all.map(({ to }) => to)]
+      .find(({ boxes }) => boxes.includes(box)) ?? plans.first;
+    const definitions = new Map([
+      ...plans.definitionsFor(stage?.grid ?? plans.first),
+      ...this.#types,
+    ]);
+    let grid = stage?.grid ?? (isNew ? asNew(plans.first, definitions) : plans.first);
+    // A new box runs nothing before the change is agreed.
+    if (stage === undefined && (file !== plans.first || progress !== undefined)) {
+      grid = { ...file, agents: new Map() };
+    }
+    const order = planned && stage ? planned.order + progress.stage : 0;
+    const title = stage &&
+      { stage: stageName(progress.change.number, progress.stage), words: stage.words };
+    const number = progress?.change.number ?? 0;
+    if (this.#clients.boxes.includes(box)) {
+      const { boxes } = this.first;
+      return {
+        grid: { ...this.#withClients(grid), boxes },
+        definitions,
+        discarded: [],
+        order,
+        number,
+      };
+    }
+    if (progress !== undefined && stage !== undefined) {
+      grid = onDisk(grid, definitions, {
+        box,
+        stored: { ...readConfigAgent(box, images.get(configAgentOn(box))), progress },
+        founded: stage.founded,
+        hasTakenPart: (replica) => hasTakenPart(replica, definitions, images),
+      });
+    }
+    const own = { box, fingerprint: fingerprintOf(file) };
+    return {
+      grid: this.#withClients(withConfigAgents(grid, own, progress)),
+      definitions,
+      discarded: planned && stage ? discardedIn(planned.plan, progress.stage, box) : [],
+      order,
+      number,
+      ...title && { title },
+    };
+  }
+
+  /** Their boxes have the same proxies as all others. */
+  #withClients(grid: Grid): Grid {
+    const { agents: clients, boxes } = this.#clients;
+    const agents = new Map<AgentId, AgentEntry>(grid.agents);
+    for (const [id, entry] of clients) {
+      if (agents.has(id)) {
+        throw new RangeError(`Cannot put agent "${id}" into the grid: it has one`);
+      }
+      agents.set(id, entry);
+    }
+    for (const proxy of grid.agents.values()) {
+      const name = nameOfProxy(proxy.box, proxy.id);
+      if (name === undefined) continue;
+      for (const box of boxes) {
+        agents.set(proxyOn(box, name), { ...proxy, id: proxyOn(box, name), box });
+      }
+    }
+    return { ...grid, agents, boxes: [...grid.boxes, ...boxes].sort(compareBytes) };
+  }
+}

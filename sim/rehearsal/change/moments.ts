@@ -1,0 +1,58 @@
+// The moments of a change at which crashes are aimed: when a box votes, when it stores a stage and when it enters it, and
+// when a task is done.
+
+import type { ConfigAgentRecord } from "../../../agents/config_agent/protocol.ts";
+import { entering, isConfigAgent } from "../../../core/grid/change.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import type { Aim } from "../../faults/aimed.ts";
+import type { WorldEvent } from "../../world/event.ts";
+import { enteredNote } from "../../world/service_words.ts";
+import { type Planned, type Plans, stageName } from "./course.ts";
+
+const promises = (box: string) => `${box} promises`;
+const votes = (box: string) => `${box} votes`;
+const stores = (box: string, stage: string) => `${box} stores ${stage}`;
+const enters = (box: string, stage: string) => `${box} enters ${stage}`;
+const isDone = (task: string) => `"${task}" is done`;
+
+/** All moments of a run, by kind. */
+export function aimsOf({ changes }: Plans): Aim[][] {
+  return changes.flatMap(aimsIn).filter((kind) => kind.length > 0);
+}
+
+function aimsIn({ number, from, to, plan: { stages } }: Planned): Aim[][] {
+  const boxes = [...new Set([...from.boxes, ...to.boxes])];
+  const added = boxes.filter((box) => !from.boxes.includes(box));
+  const own = ({ tasks }: (typeof stages)[number]) =>
+    tasks.filter((task) => !boxes.some((box) => task === entering(box)));
+  return [
+    [
+      ...added.map((box) => ({ at: stores(box, stageName(number, -1)), box })),
+      ...from.boxes.flatMap((box) => [promises, votes].map((does) => ({ at: does(box), box }))),
+    ],
+    ...stages.flatMap((stage, index) => [
+      boxes.flatMap((box) =>
+        [stores, enters].map((does) => ({ at: does(box, stageName(number, index)), box }))
+      ),
+      own(stage).map((task) => ({ at: isDone(task) })),
+    ]),
+  ];
+}
+
+/** Makes the function that tells which moments an event of one run is. */
+export function momentsInRun(): (event: WorldEvent) => string[] {
+  const numbers = new Map<string, number>();
+  return (event) => {
+    if (event.kind === "note" && event.note.event === enteredNote) {
+      return [enters(event.box, String(fieldsOf(event.note.detail).stage))];
+    }
+    if (event.kind !== "append" || !isConfigAgent(event.append.agent)) return [];
+    const { box } = event;
+    const record: ConfigAgentRecord = JSON.parse(event.append.record);
+    const { promised, vote, progress, stage = progress?.stage, done = [] } = record;
+    if (progress !== undefined) numbers.set(box, progress.change.number);
+    if (promised !== undefined) return [(vote ? votes : promises)(box)];
+    if (stage === undefined) return [];
+    return [stores(box, stageName(numbers.get(box) ?? 1, stage)), ...done.map(isDone)];
+  };
+}

@@ -1,0 +1,33 @@
+// The groups of replicas in a rehearsed grid: those of agents with `boxes`, of services, and of the user's own machines.
+
+import type { AgentEntry } from "../../../core/grid/grid.ts";
+import { roleOf } from "../../../core/grid/parts.ts";
+import { consensusOf } from "../../world/upgrade.ts";
+import type { World } from "../../world/world.ts";
+import type { Program } from "./mismatch.ts";
+
+/** The replicas and spares of each group. */
+export function groupsIn({ grid, definitions }: Program): AgentEntry[][] {
+  const replicas = [...grid.agents.values()]
+    .filter(({ type }) => consensusOf(definitions.get(type)) !== undefined);
+  return [...Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs.replicas)).values()];
+}
+
+/** Whether a replica runs, and its group has the version of its code, as far as it has executed the log. */
+export function hasVersion(world: World, replica: string): boolean {
+  const status = world.statusOf(replica);
+  return status?.position !== undefined && status.groupVersion === undefined;
+}
+
+/**
+ * Makes the test of whether clients may count on the new code: every box has it, and no machine still follows its old
+ * rules. An agent with `boxes` has no old rules once its old code is gone.
+ */
+export function upgradeTest(next: Program): (world: World) => boolean {
+  const machines = groupsIn(next).filter((group) =>
+    !group.some(({ type }) => roleOf(type) !== undefined)
+  );
+  return (world) =>
+    world.oldBoxes.length === 0 &&
+    machines.every((group) => group.some(({ id }) => hasVersion(world, id)));
+}

@@ -1,0 +1,87 @@
+// What keeps one grid from being the upgrade of another. New code explains other paths of plugins, other attrs and other
+// routes. It does not explain agents that come, go or move.
+
+import { quote } from "../../../core/config/wording.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
+import { agentId } from "../../../core/id.ts";
+import {
+  consensusOfType,
+  fieldIn,
+  groupOf,
+  isPartOf,
+  roleOf,
+  wholeType,
+} from "../../../core/grid/parts.ts";
+
+/** A grid, and the definitions by the names that it has for them. */
+export interface Program {
+  readonly grid: Grid;
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+}
+
+/** An entry of a grid file, as far as an upgrade must leave it alone. */
+interface Placed {
+  readonly definition: AgentDefinition | undefined;
+  /** Where it lives, in words. */
+  readonly place: string;
+}
+
+/** All reasons why `next` is no upgrade of `old`, a sentence each. */
+export function findMismatches(old: Program, next: Program): string[] {
+  const [before, after] = [placesIn(old), placesIn(next)];
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((id) => {
+    const [was, is] = [before.get(id), after.get(id)];
+    const agent = `agent ${quote(id)}`;
+    if (was === undefined) return `${agent} is only in the new grid`;
+    if (is === undefined) return `${agent} is only in the old grid`;
+    if (was.place !== is.place) {
+      return `${agent} lives ${was.place} in the old grid, and ${is.place} in the new one`;
+    }
+    const [from, to] = [was.definition, is.definition];
+    if (from === undefined || to === undefined) return [];
+    if (from.type !== to.type) {
+      return `${agent} has the type ${quote(from.type)} in the old grid, and ${
+        quote(to.type)
+      } in the new one`;
+    }
+    if (from.version <= to.version) return [];
+    return `${agent} has version ${from.version} in the old grid, and ${to.version} in the new one: ` +
+      "no agent goes back to an older version; are the grids in the wrong order?";
+  });
+}
+
+/** The agents of a grid; one that lives on several boxes by its own name. */
+function placesIn({ grid, definitions }: Program): Map<string, Placed> {
+  const entries = [...grid.agents.values()];
+  const executors = entries.filter(({ type }) => roleOf(type) === "executor");
+  const homes = Map.groupBy(executors, ({ attrs }) => String(attrs.name));
+  const places = new Map<string, Placed>();
+  for (const { id, type, box } of entries) {
+    if ([...homes.keys()].some((name) => isPartOf(id, name))) continue;
+    places.set(id, { definition: definitions.get(type), place: `on ${box}` });
+  }
+  for (const [name, own] of homes) {
+    const parts = entries.filter(({ id }) => isPartOf(id, name));
+    const shards = [...new Set(own.map(({ id }) => groupOf(id)))];
+    const boxes = [...new Set(own.map(({ box }) => box))];
+    const copies = own.length / shards.length;
+    const by = fieldIn(shards[0] ?? "", agentId(name));
+    const replica = parts.find(({ type }) => roleOf(type) === "replica");
+    const listed = replica?.attrs.replicas;
+    const founders = Array.isArray(listed) ? listed.length : undefined;
+    const former = parts.find(({ type }) => roleOf(type) === "former");
+    const place = [
+      `on ${boxes.join(", ")} by ${consensusOfType(replica?.type ?? "")}`,
+      ...by === undefined ? [] : [`in ${shards.length} shards by ${quote(by)}`],
+      ...copies === boxes.length ? [] : [`with ${copies} copies`],
+      ...founders === copies ? [] : [`with ${founders} founders`],
+      ...former === undefined ? [] : [`with data from ${former.box}`],
+    ].join(" ");
+    places.set(name, {
+      definition: definitions.get(wholeType(own[0]?.type ?? "")),
+      place,
+    });
+  }
+  return places;
+}

@@ -1,0 +1,144 @@
+// What a rehearsal adds to the play of a grid: requests around each upgrade, and checks. In the end the replicas of every
+// group catch up with each other, and then have the same state. A plain run compares only those that happen to be
+// equally far, and only for agents with `boxes`.
+
+import { describeFields } from "../../../core/config/field_report.ts";
+import { isRefused } from "../../../core/schema/field_check/tally.ts";
+import type { AgentEntry } from "../../../core/grid/grid.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { wholeType } from "../../../core/grid/parts.ts";
+import { randomInteger } from "../../../core/random.ts";
+import { GroupJudge, type Judge, paxosGroup, vrGroup } from "../../workload/replicated.ts";
+import { acceptLossFlag } from "../../report/repeat_command.ts";
+import type { Play, Stage } from "../../search/scenario.ts";
+import { consensusOf, refusal, sameVersionAdvice } from "../../world/upgrade.ts";
+import type { World } from "../../world/world.ts";
+import { checkFields } from "./fields.ts";
+import { groupsIn, hasVersion } from "./groups.ts";
+import type { Program } from "./mismatch.ts";
+
+/** How long replicas may differ once all have the new code: one of them has yet to hand its state to the others. */
+const settleMs = 3000;
+
+/** How many more requests each client makes at the start and after each upgrade, one in every `callMs`, unless it waits. */
+export const upgradeCallsRange = [0, 4] as const;
+const callMs = 125;
+
+/** How often replicas with different code are compared. Their own audits are too rare for the short time that this lasts. */
+const compareMs = 20;
+
+/** The play of a run in which boxes are upgraded to `next`. */
+export function rehearsed(
+  play: Play,
+  stage: Stage<string>,
+  next: Program,
+  old: Program,
+  acceptedLosses: readonly string[],
+): Play {
+  const { world, random, violated, sizes: { upgradeCalls = 0 } } = stage;
+  const groups = groupsIn(next);
+  const hasAgreed = agreementIn(next, stage);
+  // During the upgrade of an agent to another version, its replicas hold the state in different forms.
+  const comparable = groups.filter((group) => group.every(({ id }) => !isRaised(id, old, next)))
+    .map((group) =>
+      judgeOf(group, next, { world, violated: (what) => violated(`${what}\n${sameVersionAdvice}`) })
+    );
+  const compare = () => {
+    for (const judge of comparable) judge.requireAlike();
+    if (world.oldBoxes.length > 0) world.at(world.now + compareMs, compare);
+  };
+  if (comparable.length > 0) world.at(compareMs, compare);
+  let isHealed = false;
+  const callAll = () => {
+    for (const box of world.grid.boxes) {
+      for (let call = 0; call < upgradeCalls; call++) {
+        const atMs = world.now + call * callMs + randomInteger(random, 1, callMs);
+        world.at(atMs, () => isHealed || play.call?.(box));
+      }
+    }
+  };
+  callAll();
+  world.observe((event) => {
+    if (event.kind !== "upgrade") return;
+    const refused = refusedFields(world, event.box, next, acceptedLosses);
+    if (refused !== "") {
+      violated(`The new code would harm the data of box ${event.box}:\n${refused}`);
+    }
+    callAll();
+  });
+  return {
+    ...play,
+    healed(core) {
+      isHealed = true;
+      play.healed?.(core);
+    },
+    converged: () => (play.converged?.() ?? true) && hasAgreed(),
+  };
+}
+
+/** What `ovid check --data` would refuse in the data of a box; empty if nothing. */
+function refusedFields(
+  world: World,
+  box: BoxId,
+  next: Program,
+  accepted: readonly string[],
+): string {
+  try {
+    return checkFields(world, [box], next, accepted).filter(isRefused)
+      .map((report) => describeFields(report, acceptLossFlag)).join("\n");
+  } catch (error) {
+    throw refusal(box, error);
+  }
+}
+
+/** Makes the test of whether the replicas of every group have agreed. Call that after each event, once all is answered. */
+export function agreementIn(program: Program, stage: Stage<string>): () => boolean {
+  const judges = groupsIn(program).map((group) => judgeOf(group, program, stage));
+  const agreement = new Agreement(stage.world, judges);
+  return () => agreement.isReached();
+}
+
+/** Whether a replica keeps the records of an agent whose version the upgrade raises. */
+function isRaised(replica: AgentId, old: Program, next: Program): boolean {
+  const [before, after] = [old, next].map(({ grid, definitions }) =>
+    definitions.get(wholeType(grid.agents.get(replica)?.type ?? ""))?.version
+  );
+  return before !== after;
+}
+
+function judgeOf(
+  group: readonly AgentEntry[],
+  { definitions }: Program,
+  { world, violated }: Pick<Stage<string>, "world" | "violated">,
+): Judge {
+  const boxes = new Map(group.map(({ id, box }) => [id, box]));
+  return group.every(({ type }) => consensusOf(definitions.get(type)) === "paxos")
+    ? new GroupJudge(paxosGroup, world, boxes, violated)
+    : new GroupJudge(vrGroup, world, boxes, violated);
+}
+
+/** Watches the groups of a run until their replicas have the new version, and agree. */
+class Agreement {
+  readonly #world: World;
+  /** The groups that have not been seen to agree. */
+  #open: readonly Judge[];
+  #beganAt: number | undefined;
+
+  constructor(world: World, groups: readonly Judge[]) {
+    this.#world = world;
+    this.#open = groups;
+  }
+
+  /** Whether every group has agreed. Call it after each event, once all is answered. */
+  isReached(): boolean {
+    this.#beganAt ??= this.#world.now;
+    const isLate = this.#world.now >= this.#beganAt + settleMs;
+    this.#open = this.#open.filter((judge) => {
+      const members = judge.members();
+      if (!judge.agree(members) || !members.every((id) => hasVersion(this.#world, id))) return true;
+      if (isLate) judge.requireEqual(members);
+      return !judge.areEqual(members);
+    });
+    return this.#open.length === 0;
+  }
+}

@@ -1,0 +1,253 @@
+// The rehearsal of an upgrade: the scenario of the new grid, in which every box begins with the old grid's code.
+
+import { asNew } from "../../../agents/new_group.ts";
+import { withParts } from "../../../agents/replicated/definitions.ts";
+import { copyData, type Data } from "../../../core/data/data.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import { type AgentEntry, agentsOf, type Grid } from "../../../core/grid/grid.ts";
+import { agentId } from "../../../core/id.ts";
+import { partType, proxyOn, roleOf, wholeType } from "../../../core/grid/parts.ts";
+import { type Schema, validate } from "../../../core/schema/schema.ts";
+import { generatedWorkload } from "../../workload/generated.ts";
+import { withGeneratedStandIns } from "../../workload/generated_stand_ins.ts";
+import { declaredIn, mailWorkload } from "../../workload/mail.ts";
+import {
+  exposureOf,
+  gridScenario,
+  type GridSimulation,
+  withAskers,
+  workloadOf,
+} from "../../grid/scenario.ts";
+import { terminalWorkload } from "../../workload/terminal.ts";
+import type { Workload } from "../../workload/workload.ts";
+import { defineScenario, type Scenario, type Sizes } from "../../search/scenario.ts";
+import { ownAgentsOf } from "../../world/devices/activities.ts";
+import { differenceOf } from "../../world/difference.ts";
+import type { StackOf } from "../../world/thrown.ts";
+import { consensusOf } from "../../world/upgrade.ts";
+import { groupsIn, upgradeTest } from "./groups.ts";
+import { findMismatches, type Program } from "./mismatch.ts";
+import { rehearsed, upgradeCallsRange } from "./play.ts";
+import { deafToNovelties, mailTransition, type Release, terminalTransition } from "./requests.ts";
+import { completeWhole } from "../../../core/schema/updates/updates.ts";
+import { answerBodyFor } from "../../../core/schema/fields/message.ts";
+
+/** The grid that an upgrade begins with. */
+export interface OldRelease extends Release {
+  /** See `WorldOptions.stackOf`. */
+  readonly stackOf?: StackOf;
+  /** The fields whose stored values the upgrade may lose, as `--accept-loss` names them. */
+  readonly acceptedLosses?: readonly string[];
+}
+
+/** A scenario, and what its user should know about it, a sentence each. */
+export interface Rehearsal {
+  readonly scenario: Scenario;
+  readonly notices: readonly string[];
+}
+
+/** Small enough that most boxes have a snapshot of the old code, and large enough that some have none. */
+const compactBytesMin = 64;
+
+/** Longer than in other runs, since clients wait for many a request that a restart has lost. */
+const safetyMs = [1000, 4000] as const;
+
+/** After how many operations a replica makes a checkpoint. With the default, no run would have one. */
+const checkpointRange = [2, 60] as const;
+
+/**
+ * The rehearsal of the upgrade from `old` to `next`.
+ *
+ * @throws {RangeError} with a line for each reason, if there can be none.
+ */
+export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
+  const mismatches = findMismatches(old, next);
+  if (mismatches.length > 0) {
+    const rule =
+      "A rehearsal changes code, attrs and routes: both grids need the same agents on the same boxes";
+    throw new RangeError([...mismatches, rule].join("\n"));
+  }
+  const { workload, notices } = workloadFor(next, old);
+  const agents = [next, old].flatMap((each) => [...ownAgentsOf(each.grid, each.definitions)]);
+  const standIns = withGeneratedStandIns(agents, next.standIns);
+  const plain = gridScenario({
+    ...next,
+    ...standIns && { standIns },
+    workload,
+    shown: asUpgraded(next, old),
+    definitions: withOpenProxies(next.definitions, next, old),
+  });
+  const oldTypes = withOpenProxies(oldDefinitions(next, old), old, next);
+  for (const definition of workload.definitions ?? []) oldTypes.set(definition.type, definition);
+  const hasReplicas = groupsIn(next).length > 0;
+  const boxes = upgradedBoxes(next, old);
+  const firstGrid = asNew(old.grid, old.definitions);
+  const oldGrid = (grid: Grid, sizes: Sizes<string>) =>
+    withCheckpoints(withAskers(grid, workload, sizes), old, sizes);
+  const scenario = defineScenario({
+    ...plain,
+    sizes: {
+      ...plain.sizes,
+      upgradeCalls: upgradeCallsRange,
+      ...hasReplicas ? { checkpoint: checkpointRange } : {},
+    },
+    compactBytesMin,
+    safetyMs,
+    grid: (sizes) => withCheckpoints(plain.grid(sizes), next, sizes),
+    laterGrid: (sizes) => withCheckpoints(withAskers(next.grid, workload, sizes), next, sizes),
+    old: (sizes) => ({
+      boxes,
+      grid: oldGrid(firstGrid, sizes),
+      laterGrid: oldGrid(old.grid, sizes),
+      definitions: oldTypes,
+      stackOf: old.stackOf ?? (() => undefined),
+    }),
+    play: (stage) => rehearsed(plain.play(stage), stage, next, old, old.acceptedLosses ?? []),
+  });
+  return { scenario, notices: [...notices, ...restartNotices(next, boxes)] };
+}
+
+/** All boxes, but for those that the grid keeps from crashing, and that have nothing new to run. */
+function upgradedBoxes(next: GridSimulation, old: Program): readonly string[] {
+  const { victims } = exposureOf(next);
+  const isSame = ({ id, type, attrs, routes }: AgentEntry) => {
+    const before = old.grid.agents.get(id);
+    return before !== undefined &&
+      old.definitions.get(before.type) === next.definitions.get(type) &&
+      differenceOf([before.attrs, before.routes], [attrs, routes]) === undefined;
+  };
+  const boxes = next.grid.boxes.filter((box) =>
+    victims?.includes(box) ||
+    !agentsOf(next.grid, box).every((agent) => roleOf(agent.type) === "proxy" || isSame(agent))
+  );
+  return boxes.length > 0 ? boxes : next.grid.boxes;
+}
+
+/** A grid that spares a box all crashes may well lose something when it restarts. */
+function restartNotices(next: GridSimulation, boxes: readonly string[]): string[] {
+  const { victims = boxes } = exposureOf(next);
+  const { spares } = next.simulation.faults;
+  const spared = boxes.filter((box) => spares.includes("kill") || !victims.includes(box));
+  if (spared.length === 0) return [];
+  return [
+    `"faults" keeps ${
+      spared.join(", ")
+    } from being killed, but an upgrade restarts a box: its agents keep only their durable state`,
+  ];
+}
+
+/** The new grid's workload, adapted to the old code. One that is a module can ask `World.oldBoxes`. */
+function workloadFor(
+  next: GridSimulation,
+  old: Release,
+): { workload: Workload; notices: readonly string[] } {
+  const { workload: settings } = next.simulation;
+  if (typeof settings === "string") return { workload: workloadOf(next), notices: [] };
+  const isOver = upgradeTest(next);
+  if (settings.type === "generated") {
+    return { workload: generatedWorkload(settings, [old, next], isOver), notices: [] };
+  }
+  if (settings.type === "terminal") {
+    const { transition, notices } = terminalTransition(settings, old);
+    return {
+      workload: terminalWorkload(settings, next.grid, { lines: transition, isOver }),
+      notices,
+    };
+  }
+  const { transition, notices } = mailTransition(settings, old, next);
+  if (transition.before.length > 0) {
+    const declared = declaredIn(settings, [old, next]);
+    return { workload: mailWorkload(settings, declared, { ...transition, isOver }), notices };
+  }
+  throw new RangeError(
+    "the old code knows none of the messages of the new grid's workload, so it would have no data to upgrade: " +
+      'add one to "messages" that it knows',
+  );
+}
+
+/** Each definition that the old grid names, with the one that replaces it. Parts have that of their agent. */
+function successions(next: Program, old: Program) {
+  return [...old.grid.agents.values()].flatMap(({ id, type: part }) => {
+    const type = wholeType(part);
+    const before = old.definitions.get(type);
+    const after = next.definitions.get(
+      wholeType(next.grid.agents.get(id)?.type ?? ""),
+    );
+    return before === undefined || after === undefined ? [] : [{ type, before, after }];
+  });
+}
+
+function oldDefinitions(next: Program, old: Program): Program["definitions"] {
+  const { agents, boxes } = old.grid;
+  const isClient = (id: string) =>
+    !agents.has(agentId(id)) && !boxes.some((box) => agents.has(proxyOn(box, agentId(id))));
+  const types = new Map<string, AgentDefinition>();
+  for (const { type, before, after } of successions(next, old)) {
+    types.set(type, before === after ? before : deafToNovelties(before, after, isClient));
+  }
+  return withParts(types, old.grid);
+}
+
+/**
+ * A simulated agent may send only what its protocol has. But a proxy passes on what an executor has sent, which may run the
+ * other code.
+ */
+function withOpenProxies(
+  definitions: Program["definitions"],
+  own: Program,
+  other: Program,
+): Map<string, AgentDefinition> {
+  const all = new Map(definitions);
+  for (const { type, after } of successions(other, own)) {
+    const proxy = definitions.get(partType(type, "proxy"));
+    if (proxy === undefined) continue;
+    const either = Object.entries(after.protocol).map(([name, second]) => {
+      const first = proxy.protocol[name] ?? second;
+      const accept: Schema<unknown>["~standard"]["validate"] = (message) => {
+        const schema = validate(first, answerBodyFor(first, message)).ok ? first : second;
+        return schema["~standard"].validate(answerBodyFor(schema, message));
+      };
+      return [name, { "~standard": { version: 1, vendor: "ovid", validate: accept } }];
+    });
+    const protocol = { ...proxy.protocol, ...Object.fromEntries(either) };
+    all.set(partType(type, "proxy"), { ...proxy, protocol });
+  }
+  return all;
+}
+
+/** Invariants are written for the new code, so they see an old state as its `upgrade` would make it. */
+function asUpgraded(next: Program, old: Program): NonNullable<GridSimulation["shown"]> {
+  const all = successions(next, old);
+  return ({ type, version, "~updates": updates }, state) => {
+    const after = all.find(({ before }) => before.type === type && before.version === version)
+      ?.after;
+    if (after === undefined || (after.version === version && after["~updates"] === updates)) {
+      return state;
+    }
+    try {
+      const durable: Data = copyData(Reflect.get(state, "durable"));
+      const current = after.version === version ? durable : after.upgrade?.(durable, version);
+      completeWhole(after, current);
+      return current === undefined ? undefined : { ...state, durable: current };
+    } catch {
+      // The box that is upgraded with such a state fails, and says more about it.
+      return undefined;
+    }
+  };
+}
+
+/** Lets the replicas make checkpoints in a short run, unless the grid says how often. */
+function withCheckpoints(
+  grid: Grid,
+  { definitions }: Program,
+  { checkpoint }: Sizes<string>,
+): Grid {
+  if (checkpoint === undefined) return grid;
+  const often = { checkpointOperations: checkpoint, keepOperations: checkpoint };
+  const agents = new Map(grid.agents);
+  for (const [id, entry] of grid.agents) {
+    if (consensusOf(definitions.get(entry.type)) === undefined) continue;
+    agents.set(id, { ...entry, attrs: { ...often, ...entry.attrs } });
+  }
+  return { ...grid, agents };
+}

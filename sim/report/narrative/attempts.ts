@@ -1,0 +1,113 @@
+// The attempts of activities, and what they did to the other system.
+
+import type { ActivityEvent, ActivityOutput } from "../../../core/contract/activity.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import type { Note } from "../../../core/messages/envelope.ts";
+import type { WorldEvent } from "../../world/event.ts";
+import { describeAttemptNote, shortId } from "../../world/service_words.ts";
+import type { StandIns } from "../../world/devices/stand_in.ts";
+import type { Entity, Entry } from "./entry.ts";
+import type { Life, Lives } from "./lives.ts";
+import type { Log } from "./log.ts";
+import { describeChange, type Snapshot, snapshotOf } from "./state_change.ts";
+
+/** The error of the attempt says the same as these notes. */
+const impliedNotes = ["fault.failBefore", "fault.failAfter"];
+
+interface Activity {
+  readonly name: string;
+  readonly entity: Entity;
+  readonly step: Entry;
+  /** Set while an attempt runs. */
+  life?: Life | undefined;
+  isOver?: boolean;
+}
+
+export class Attempts {
+  readonly #log: Log;
+  readonly #lives: Lives;
+  readonly #standIns: StandIns;
+  readonly #activities = new Map<string, Activity>();
+  /** A stand-in acts after its note, so what it has done is seen at the next event. */
+  #acting: { entry: Entry; name: string; before: Snapshot } | undefined;
+
+  constructor(log: Log, lives: Lives, standIns: StandIns) {
+    this.#log = log;
+    this.#lives = lives;
+    this.#standIns = standIns;
+    log.world.observe((event) => this.#onEvent(event));
+  }
+
+  begin(id: string, activity: Activity): void {
+    this.#activities.set(id, activity);
+  }
+
+  /** A handler takes the result. Returns the step that began the activity. */
+  end(id: string): Entry | undefined {
+    const activity = this.#activities.get(id);
+    if (activity !== undefined) activity.isOver = true;
+    return activity?.step;
+  }
+
+  /** Completes the entry of the latest act of a stand-in. */
+  settle(): void {
+    if (this.#acting === undefined) return;
+    const { entry, name, before } = this.#acting;
+    this.#acting = undefined;
+    const change = describeChange(
+      before,
+      this.#snapshotOf(name),
+      (key) => this.#activities.has(key) ? shortId(key) : key,
+    );
+    entry.changes = change !== undefined;
+    entry.effects.push(`${name} acts, and ${change ? `now has ${change}` : "changes nothing"}`);
+  }
+
+  #snapshotOf(standIn: string): Snapshot {
+    return snapshotOf(this.#log.world.activities.states.get(standIn));
+  }
+
+  #onEvent(event: WorldEvent): void {
+    this.settle();
+    if (event.kind === "note") this.#onNote(event.note);
+    else if (event.kind === "input" && event.event.device === "activity") {
+      this.#onAttempt(event.box, event.event.event);
+    } else if (event.kind === "output" && event.output.output.device === "activity") {
+      this.#onAttempt(event.box, event.output.output.output);
+    }
+  }
+
+  #onAttempt(box: string, told: ActivityEvent | ActivityOutput): void {
+    if (told.type === "cancelAll" || told.type === "call" || told.type === "reply") return;
+    const activity = this.#activities.get(told.id);
+    if (activity === undefined) return;
+    const { entity, name } = activity;
+    activity.life?.volatile.delete(told.id);
+    if (told.type === "start") {
+      activity.isOver = false;
+      activity.life = this.#lives.on(box).find(({ agent }) => agent === entity.agent);
+      const what = `an attempt of ${name} ${shortId(told.id)}`;
+      activity.life?.volatile.set(told.id, { entity, what, isRepeated: true });
+    } else if (activity.isOver) return;
+    else if (told.type === "failed") {
+      this.#add(told.id, activity, `an attempt fails: ${told.error}`);
+    } else if (told.type === "cancel") this.#add(told.id, activity, "an attempt times out");
+  }
+
+  #onNote(note: Note): void {
+    const id = String(fieldsOf(note.detail).id);
+    const activity = this.#activities.get(id);
+    if (activity === undefined || impliedNotes.includes(note.event)) return;
+    if (note.event === "activity.acts") {
+      const name = this.#standIns[activity.entity.agent]?.name ?? "the other system";
+      this.#acting = { entry: this.#add(id, activity), name, before: this.#snapshotOf(name) };
+      return;
+    }
+    const words = describeAttemptNote(note);
+    if (words !== undefined) this.#add(id, activity, `an attempt ${words}`);
+  }
+
+  #add(id: string, { name, entity, step }: Activity, ...effects: string[]): Entry {
+    return this.#log.add("attempt", `${name} ${shortId(id)}`, { entity, effects, cause: step });
+  }
+}

@@ -1,0 +1,119 @@
+// What an agent loses when its box crashes or another box takes over: what it had only in memory, and its last steps.
+// Which steps are lost is known only at its next start, since a disk or a group may keep what it never confirmed.
+
+import { ledgerOf } from "../../../core/host/records/ledger.ts";
+import { digestOf } from "../../../core/data/digest.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import type { RecordingContext } from "../../../core/host/handlers/context.ts";
+import { Host } from "../../../core/host/host.ts";
+import { roleOf } from "../../../core/grid/parts.ts";
+import type { Entry, Loss } from "./entry.ts";
+import type { Log } from "./log.ts";
+
+/** An agent or a shard from one start to the next. */
+export interface Life {
+  readonly agent: string;
+  readonly box: string;
+  /** Undefined on a single box. */
+  readonly term: number | undefined;
+  /** What its end would destroy, under any unique names. */
+  readonly volatile: Map<string, Loss>;
+  /** The steps that have changed its stored data, with {@linkcode versionOf} before and after. */
+  readonly steps: { readonly step: Entry; readonly before: number; readonly after: number }[];
+  end?: Entry;
+}
+
+/** A number for the stored data: with a store the count of its records, otherwise a digest. */
+export function versionOf(
+  { instance: { data, state, memoryData, hasEntities } }: RecordingContext,
+  { term = 0 }: Life,
+): number {
+  // Each term begins with one record.
+  if (data && hasEntities && !memoryData) return data.position - term;
+  return digestOf([
+    fieldsOf(state).durable ?? null,
+    [...ledgerOf(state)?.work.keys() ?? []].sort(),
+  ]);
+}
+
+export class Lives {
+  readonly #log: Log;
+  readonly #byState = new WeakMap<object, Life>();
+  readonly #latest = new Map<string, Life>();
+
+  constructor(log: Log) {
+    this.#log = log;
+    log.world.observe((event) => {
+      if (event.kind === "disk" && event.bytesMax === "lost") {
+        log.add("fault", `${event.box} loses its disk`, {
+          isUnusual: this.on(event.box).some(({ term }) => term === undefined),
+        });
+      } else if (event.kind === "crash") {
+        const lives = this.on(event.box).filter(({ end }) => end === undefined);
+        const how = event.why === "stopped" ? "is stopped" : `crashes (${event.why})`;
+        if (lives.length > 0) this.#end(lives, `${event.box} ${how}`);
+      }
+    });
+  }
+
+  /** The agents and shards that have last run on a box. */
+  on(box: string): Life[] {
+    return [...this.#latest.values()].filter((life) => life.box === box);
+  }
+
+  /** The life that a handler belongs to. A new one ends the one before. */
+  of(ctx: RecordingContext): Life {
+    return this.#byState.getOrInsertComputed(ctx.instance.state, () => {
+      const life: Life = { agent: ctx.self, ...this.#placeOf(ctx), volatile: new Map(), steps: [] };
+      const shard = `${ctx.self} ${ctx.shard}`;
+      const before = this.#latest.get(shard);
+      if ((before?.term ?? 0) > (life.term ?? 0)) {
+        return { ...life, end: this.#log.draft("fault", "a later term has begun") };
+      }
+      this.#latest.set(shard, life);
+      if (before === undefined) return life;
+      const how = before.box === life.box ? "starts again on" : `moves from ${before.box} to`;
+      if (before.end === undefined) this.#end([before], `${ctx.self} ${how} ${life.box}`);
+      undoLostSteps(
+        before,
+        versionOf(ctx, life),
+        ctx.instance.hasEntities && !ctx.instance.memoryData,
+      );
+      return life;
+    });
+  }
+
+  #end(lives: readonly Life[], head: string): void {
+    const losses = lives.flatMap(({ volatile }) => [...volatile.values()]);
+    const end = this.#log.add("fault", head, { losses });
+    for (const life of lives) life.end = end;
+  }
+
+  #placeOf({ self, instance }: RecordingContext): Pick<Life, "box" | "term"> {
+    const { world } = this.#log;
+    for (const { id, type, box } of world.grid.agents.values()) {
+      if (roleOf(type) !== "executor") continue;
+      const { phase, term } = fieldsOf(world.stateOf(id));
+      const { host } = fieldsOf(phase);
+      if (host instanceof Host && host.instanceOf(self) === instance) {
+        return { box, term: Number(term) };
+      }
+    }
+    return { box: instance.entry.box, term: undefined };
+  }
+}
+
+function undoLostSteps({ steps, term, end }: Life, found: number, hasStore: boolean): void {
+  const first = hasStore
+    ? steps.findIndex(({ after }) => after > found)
+    : steps.at(-1)?.after === found
+    ? -1
+    : steps.findLastIndex(({ before }) => before === found);
+  for (const { step } of first < 0 ? [] : steps.slice(first)) {
+    step.isUndone = true;
+    const what = `a step that was not ${term === undefined ? "on disk" : "committed"}`;
+    if (step.entity && step.changes) {
+      end?.losses.push({ entity: step.entity, what, step, isRepeated: true });
+    }
+  }
+}

@@ -1,0 +1,74 @@
+// Says what has changed in a state, such as that of a stand-in.
+
+import { fieldsOf } from "../../../core/data/record.ts";
+import { formatValue } from "./entry.ts";
+
+/** A copy of a state to compare with: its parts by their names, or a text to compare. */
+export interface Snapshot {
+  readonly value: unknown;
+  readonly content: Map<string, Snapshot> | string;
+}
+
+const depthMax = 8;
+const changesMax = 3;
+const wholeUpdateLengthMax = 90;
+
+export function snapshotOf(value: unknown, depth = 0): Snapshot {
+  const isPlain = typeof value !== "object" || value === null || value instanceof Date;
+  if (isPlain || depth === depthMax) {
+    return {
+      value,
+      content: typeof value === "string" ? JSON.stringify(value) : formatValue(value),
+    };
+  }
+  const parts = value instanceof Map
+    ? [...value]
+    : Object.entries(value instanceof Set ? [...value] : value);
+  return {
+    value,
+    content: new Map(parts.map(([name, part]) => [String(name), snapshotOf(part, depth + 1)])),
+  };
+}
+
+/** `charges.a = 5`, or undefined if they are equal. The state must still be as it was for `after`. */
+export function describeChange(
+  before: Snapshot,
+  after: Snapshot,
+  rename = (name: string): string => name,
+): string | undefined {
+  const changes = changesOf(before, after, []).map(([path, now]) =>
+    formatChange(path.map(rename), now)
+  );
+  if (changes.length > changesMax) changes.splice(changesMax, Infinity, "…");
+  return changes.join(", ") || undefined;
+}
+
+/** The fields of an update. A long one is told by what it changes: most of a collection is usually as it was. */
+export function describeUpdate(fields: unknown, before: Snapshot, durable: unknown): string {
+  const whole = formatValue(fields);
+  if (whole.length <= wholeUpdateLengthMax) return whole;
+  const changes = changesOf(before, snapshotOf(durable), [])
+    .filter(([[name = ""]]) => Object.hasOwn(fieldsOf(fields), name));
+  const text = changes.map(([path, now]) =>
+    now === undefined ? `${path.join(".")} is removed` : formatChange(path, now)
+  ).join(", ");
+  const isWithinField = changes.some(([path]) => path.length > 1);
+  return isWithinField && text.length < whole.length ? text : whole;
+}
+
+function formatChange(path: readonly string[], now: Snapshot | undefined): string {
+  const place = path.join(".");
+  return now === undefined ? `no ${place}` : `${place} = ${formatValue(now.value)}`;
+}
+
+function changesOf(
+  before: Snapshot | undefined,
+  after: Snapshot | undefined,
+  path: readonly string[],
+): (readonly [path: readonly string[], now: Snapshot | undefined])[] {
+  const [was, is] = [before?.content, after?.content];
+  if (typeof was !== "object" || typeof is !== "object") return was === is ? [] : [[path, after]];
+  return [...new Set([...is.keys(), ...was.keys()])].flatMap((name) =>
+    changesOf(was.get(name), is.get(name), [...path, name])
+  );
+}

@@ -1,0 +1,103 @@
+// Copies of definitions whose handlers report to a tracer. Only the repetition of a failed run has them, so other runs
+// pay nothing. The events of a world would not do: they have neither timers nor the mail within a box.
+
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import { RecordingContext } from "../../../core/host/handlers/context.ts";
+import { roleOf } from "../../../core/grid/parts.ts";
+import { isInfrastructure } from "../../world/service_words.ts";
+
+/** The parts of a definition that have handlers by name. */
+const parts = [
+  "on",
+  "onAnswer",
+  "onTimeout",
+  "onFailure",
+  "onResult",
+  "onTimer",
+  "onDevice",
+] as const;
+
+/** A handler that is about to run. */
+export interface HandlerCall {
+  readonly part: typeof parts[number] | "start" | "onStop" | "~failed";
+  readonly name: string;
+  readonly args: readonly unknown[];
+  readonly ctx: RecordingContext;
+}
+
+/** A call of a method of `ctx` that has returned. */
+export interface ContextCall {
+  readonly method: string;
+  readonly args: readonly unknown[];
+  readonly result: unknown;
+}
+
+/** Must call `run`, which runs the handler, and return its result. */
+export type Tracer = (
+  call: HandlerCall,
+  run: (listen: (call: ContextCall) => void) => unknown,
+) => unknown;
+
+type Handler = (...args: never[]) => unknown;
+
+/** Whether an agent is a service of its user's. */
+export function isService(
+  { type, keyedBy, requests = {}, queries = {} }: AgentDefinition,
+): boolean {
+  return roleOf(type) === undefined &&
+    (keyedBy !== undefined || Object.keys({ ...requests, ...queries }).length > 0);
+}
+
+/** Returns a function that makes the copy of a definition, always the same one. */
+export function tracing(tracer: Tracer): (definition: AgentDefinition) => AgentDefinition {
+  const copies = new Map<AgentDefinition, AgentDefinition>();
+  const trace = (definition: AgentDefinition): AgentDefinition =>
+    copies.getOrInsertComputed(definition, () => {
+      const isOwn = roleOf(definition.type) === undefined && !isInfrastructure(definition.type);
+      return isOwn ? copyOf(definition, tracer) : definition["~withInner"]?.(trace) ?? definition;
+    });
+  return trace;
+}
+
+function copyOf(definition: AgentDefinition, tracer: Tracer): AgentDefinition {
+  const wrap =
+    (part: HandlerCall["part"], name: string, handler: Handler) => (...args: unknown[]) => {
+      const ctx = args.find((each) => each instanceof RecordingContext);
+      if (ctx === undefined) return Reflect.apply(handler, undefined, args);
+      return tracer(
+        { part, name, args, ctx },
+        (listen) =>
+          Reflect.apply(
+            handler,
+            undefined,
+            args.map((each) => each === ctx ? observed(ctx, listen) : each),
+          ),
+      );
+    };
+  const copy = { ...definition, start: definition.start ?? (() => {}) };
+  for (const part of ["start", "onStop", "~failed"] as const) {
+    if (copy[part] !== undefined) Reflect.set(copy, part, wrap(part, part, copy[part]));
+  }
+  for (const part of parts) {
+    if (copy[part] === undefined) continue;
+    const handlers = Object.entries(copy[part]).map((
+      [name, each],
+    ) => [name, wrap(part, name, each)]);
+    Reflect.set(copy, part, Object.fromEntries(handlers));
+  }
+  return Object.freeze(copy);
+}
+
+function observed(ctx: RecordingContext, listen: (call: ContextCall) => void): RecordingContext {
+  return new Proxy(ctx, {
+    get(_, name) {
+      const value: unknown = Reflect.get(ctx, name);
+      if (typeof value !== "function") return value;
+      return (...args: unknown[]) => {
+        const result: unknown = Reflect.apply(value, ctx, args);
+        listen({ method: String(name), args, result });
+        return result;
+      };
+    },
+  });
+}

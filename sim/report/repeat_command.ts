@@ -1,0 +1,58 @@
+// Writes the command line that repeats a run. Pages and programs that run simulations show it, as `ovid sim` does.
+
+import { faultNames } from "../../core/config/fault_kinds.ts";
+import { shellWord } from "../../core/config/wording.ts";
+import { formatScript } from "../faults/script.ts";
+import type { Changes } from "../search/plan.ts";
+import type { Verdict } from "../search/run.ts";
+
+/** The flags of `ovid sim` for these changes. */
+export function formatChanges({ sizes = {}, without = [], steps, script = [] }: Changes): string[] {
+  const set = Object.entries(sizes).map(([name, value]) => `${name}=${value}`);
+  const omitted = faultNames.every((kind) => without.includes(kind)) ? "all" : without.join(",");
+  return [
+    ...set.length === 0 ? [] : [`--set=${set.join(",")}`],
+    ...omitted === "" ? [] : [`--without=${omitted}`],
+    ...steps === undefined ? [] : [`--steps=${steps.length === 0 ? "none" : steps.join(",")}`],
+    ...script.length === 0 ? [] : [`--script=${formatScript(script)}`],
+  ];
+}
+
+/** The running grid that another one is applied to, in the rehearsal of a change. */
+export interface Applied {
+  readonly to: string;
+  readonly lost: readonly string[];
+  readonly isIdle: boolean;
+}
+
+/** The grid that an upgrade begins with, and the fields whose values it may lose. */
+export interface Upgraded {
+  readonly from: string;
+  readonly acceptedLosses: readonly string[];
+}
+
+export const acceptLossFlag = "--accept-loss";
+
+/** What a rehearsal begins with: the old grid of an upgrade, or that of a change. */
+export type Origin = Upgraded | Applied;
+
+/** The arguments of `ovid sim` for it. */
+export function originArguments(from: Origin | undefined): string[] {
+  if (from === undefined) return [];
+  if ("from" in from) {
+    return ["--from", from.from, ...from.acceptedLosses.flatMap((loss) => [acceptLossFlag, loss])];
+  }
+  const { to, lost, isIdle } = from;
+  const flags = [...lost.length > 0 ? ["--lost", lost.join(",")] : [], ...isIdle ? ["--idle"] : []];
+  return ["--apply-to", to, ...flags];
+}
+
+export function repeatCommand(name: string, seed: string, changes: Changes, from?: Origin): string {
+  const old = originArguments(from).map(shellWord);
+  return ["ovid", "sim", shellWord(name), seed, ...old, ...formatChanges(changes)].join(" ");
+}
+
+/** The command that says more about a failure than `command` does. A run that is not deterministic cannot be shrunk. */
+export function closerLook(command: string, verdict: Verdict): string {
+  return `${command} ${verdict === "determinism" ? "--check-determinism" : "--shrink"}`;
+}

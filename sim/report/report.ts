@@ -1,0 +1,306 @@
+// What `ovid sim` and `simulate` say: failures with the commands that reproduce them, and the summary of a batch.
+
+import { type Changes, makePlan } from "../search/plan.ts";
+import { closerLook, type Origin, repeatCommand } from "./repeat_command.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
+import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
+import { printable } from "../../core/text/escape.ts";
+import { formatUpgrade } from "../faults/rollout.ts";
+import { formatStep } from "../faults/step_words.ts";
+import { abbreviatorOf, type Cut, nameCut, shortenerOf } from "./narrative/abbreviations.ts";
+import type { Entity } from "./narrative/entry.ts";
+import { withoutInternals } from "./narrative/workflow_ends.ts";
+import { countTable } from "./count_table.ts";
+import { ownEventsOf } from "./own_story.ts";
+import { type ServiceStory, serviceStoryOf } from "./service_story.ts";
+import { tellBriefly, tellChange } from "./short_story.ts";
+import type { Result } from "../search/run.ts";
+import type { Scenario } from "../search/scenario.ts";
+import type { Summary } from "./summary.ts";
+
+/** A scenario, and how the command that repeats a run names it. */
+export interface Named {
+  readonly scenario: Scenario;
+  readonly name: string;
+  /** The old grid of a rehearsal. */
+  readonly from?: Origin | undefined;
+  /** Whether stories show the parts of agents with `boxes`; default false. */
+  readonly showsParts?: boolean;
+}
+
+/** How many states a failure shows, and how long the line of each may be. */
+const statesMax = 12;
+const stateCut: Cut = { lengthMax: 300, start: 170, end: 120, gap: " … " };
+
+/** The length that the failure of a service aims at. The other lines are blank, or say how to repeat it. */
+const serviceReport = { lines: 30, otherLines: 5, storyLinesMin: 12, statesMax: 4 };
+
+/** The size of a screen, less the line with the first seed. */
+const screen = { lines: 23, columns: 100 };
+
+/** The options that the scenario derived from the seed. */
+export function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): string {
+  const { sizes, weather, schedule, upgrades, safetyMs } = makePlan(scenario, seed, changes);
+  const { network: { latency, loss, duplicate, reorder }, disk, driftPpm } = weather;
+  const rest = latency?.heavyTail ? ", heavy-tailed" : "";
+  const lines = [
+    `sizes    ${Object.entries(sizes).map(([name, size]) => `${name}=${size}`).join(" ")}`,
+    `faults   ${weather.faults.join(", ") || "none"}`,
+    `network  ${latency?.minUs} to ${latency?.maxUs} us${rest}; ` +
+    `loss ${loss}, duplicate ${duplicate}, reorder ${reorder}`,
+    `disk     sync ${disk.sync?.minUs} to ${disk.sync?.maxUs} us, ` +
+    `torn tails ${disk.tornTails ? "yes" : "no"}, compaction at ${disk.compactBytes} bytes`,
+    `clocks   within ${driftPpm} ppm`,
+    `steps    ${schedule.length} up to ${safetyMs} ms`,
+    ...schedule.map((step) => `  ${formatStep(step)}`),
+    ...upgrades.length === 0
+      ? []
+      : [`upgrades ${upgrades.length}, each once the box before is back`],
+    ...upgrades.map((step) => `  ${formatUpgrade(step)}`),
+  ];
+  return lines.join("\n");
+}
+
+/** The result of a run as a heading. */
+export const describeVerdict = {
+  fine: "fine",
+  safety: "SAFETY: something happened that must never happen",
+  liveness: "LIVENESS: something that must happen did not",
+  unknown: "UNKNOWN: the history is too hard to judge",
+  determinism: "NOT DETERMINISTIC: this seed does not always give the same run",
+} as const;
+
+/** A failure in one line, and the command that reproduces it. */
+export function formatHeadline(
+  { name, from }: Omit<Named, "scenario">,
+  { seed, verdict, failure }: Result,
+  changes: Changes,
+): string {
+  return `${verdict}: ${failure?.split("\n", 1)[0]}\n  ${repeatCommand(name, seed, changes, from)}`;
+}
+
+/** The faults that struck, and how to leave one out. */
+function sparing({ counters }: Result): string[] {
+  const marks = Object.keys(counters);
+  const struck = faultNames.filter((kind) =>
+    marks.some((mark) =>
+      mark === `fault.${kind}` || (kind === "loss" && /^mail\.lost\./.test(mark))
+    )
+  );
+  if (struck.length === 0) return [];
+  const spares = `"simulation": {"faults": {"spares": ["${struck[0]}"]}}`;
+  return [`  It had these faults: ${struck.join(", ")}. To leave out one: ${spares}`];
+}
+
+/** The failure of a wrong answer says both already. */
+function mismatchLines(result: Result, statesMax: number, service?: ServiceStory): string[] {
+  const { expected, seen, call } = result;
+  if (expected === undefined || call?.returnUs !== undefined) return [];
+  const rows = stateRows(result, service);
+  return [
+    `  expected: ${expected}`,
+    `  seen:     ${seen}`,
+    ...rows.length === 0 ? [] : ["  in this state:", ...inColumns(rows.slice(0, statesMax))],
+    ...rows.length > statesMax ? [`    and ${rows.length - statesMax} more`] : [],
+  ];
+}
+
+function tellEvents(
+  { scenario, showsParts = false }: Named,
+  result: Result,
+  changes: Changes,
+): string[] {
+  const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
+  if (own !== undefined) return [...tellChange(own), ...tellBriefly(own, result)];
+  const { story = [], storyTitle = `The last ${plural(story.length, "event")}` } = result;
+  return [`${storyTitle}:`, ...story];
+}
+
+/** The story of a failure, which begins with its title, and the lines above it. */
+export interface ToldFailure {
+  readonly head: readonly string[];
+  readonly story: readonly string[];
+}
+
+export interface FailureOptions {
+  readonly isShrunk?: boolean;
+  /** What {@linkcode tellFailure} has returned; default: it is called. */
+  readonly told?: ToldFailure;
+  /** What repeats the failure, if no command does. */
+  readonly call?: string | undefined;
+}
+
+/** A failure with its story, which may repeat the run, and the command that reproduces it. */
+export function formatFailure(
+  named: Named,
+  result: Result,
+  changes: Changes,
+  { isShrunk, call, told = tellFailure(named, result, changes) }: FailureOptions = {},
+): string {
+  const command = call ?? repeatCommand(named.name, result.seed, changes, named.from);
+  return [
+    ...told.head,
+    "",
+    ...told.story,
+    "",
+    "Again with:",
+    `  ${command}`,
+    ...isShrunk || call !== undefined ? [] : [`  ${closerLook(command, result.verdict)}`],
+  ].join("\n");
+}
+
+/** For a service or an agent with `boxes`, this repeats the run. */
+export function tellFailure(
+  named: Named,
+  result: Result,
+  changes: Changes,
+): ToldFailure {
+  const { scenario, name, showsParts } = named;
+  const { seed, verdict, failure = "", virtualMs, events } = result;
+  const what = [describeVerdict[verdict], ...failure.split("\n").map((line) => `  ${line}`)];
+  const service = showsParts ? undefined : serviceStoryOf(scenario, result, changes);
+  if (service !== undefined) {
+    const head = [...what, ...mismatchLines(result, serviceReport.statesMax, service)];
+    const room = serviceReport.lines - serviceReport.otherLines - head.length;
+    return { head, story: service.tell(Math.max(serviceReport.storyLinesMin, room)) };
+  }
+  // The long list of faults comes first, so that a terminal shows the rest.
+  const head = [
+    `seed     ${seed}, after ${virtualMs} virtual ms and ${plural(events, "event")}`,
+    formatOptions(scenario, BigInt(seed), changes),
+    "",
+    ...what,
+    ...mismatchLines(result, statesMax),
+    ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
+  ];
+  return { head, story: tellEvents(named, result, changes) };
+}
+
+/** The name and the text of each state. */
+function stateRows({ states = {} }: Result, service: ServiceStory | undefined): string[][] {
+  const ends = new Map(Array.from(service?.runEnds ?? [], ([run, end]) => [stateNameOf(run), end]));
+  const names = namesToShow(Object.keys(states), service?.focus ?? []);
+  const whole = names.map((name) =>
+    JSON.stringify(withoutInternals(states[name] ?? null, ends.get(name)))
+  );
+  const texts = whole.map(service?.abbreviate ?? abbreviatorOf([...names, ...whole]));
+  const shortNames = names.map(shortenerOf(names, nameCut));
+  return texts.map(shortenerOf(texts, stateCut))
+    .map((text, index) => [`    ${printable(shortNames[index] ?? "")}`, text]);
+}
+
+const stateNameOf = ({ agent, key }: Entity): string =>
+  key === undefined ? agent : `${agent} ${key}`;
+
+/**
+ * The states of these entities: the story has what stand-ins did for them. Without a focus, all states, with one of
+ * each agent and stand-in first, since the list may be cut.
+ */
+function namesToShow(names: readonly string[], focus: readonly Entity[]): string[] {
+  const own = names.filter((name) => focus.map(stateNameOf).includes(name));
+  if (own.length > 0) return own;
+  const byAgent = [...Map.groupBy(names, (name) => name.split(" ", 1)[0]).values()];
+  return [...byAgent.flatMap((all) => all.slice(0, 1)), ...byAgent.flatMap((all) => all.slice(1))];
+}
+
+/** Which counts a summary has. */
+export interface CountOptions {
+  readonly scenario: Scenario;
+  /** How to ask for all counts, such as a flag. Without it, all are shown. */
+  readonly askForAll?: string | undefined;
+}
+
+/** @param otherLines How many lines the summary has beside the rows of its table. */
+function countsShown({ askForAll }: CountOptions, otherLines: number) {
+  const rowsMax = screen.lines - otherLines;
+  return askForAll === undefined ? "all" : { rowsMax, askForAll: `: ${askForAll}` };
+}
+
+/** The result of a single run without a failure. */
+export function formatRun(result: Result, options: CountOptions): string {
+  const advice = adviceLines(options.scenario.advice?.((mark) => mark in result.counters));
+  return [
+    `fine: ${
+      plural(result.events, "event")
+    } in ${result.virtualMs} virtual ms, hash ${result.hash}`,
+    ...countTable(
+      Object.entries(result.counters),
+      [],
+      options.scenario,
+      countsShown(options, 2 + advice.length),
+    ),
+    ...advice,
+  ].join("\n");
+}
+
+function adviceLines(advice: readonly string[] = []): string[] {
+  return advice.length === 0 ? [] : ["", ...advice.map((line) => `  ${line}`)];
+}
+
+/** The marks that a batch should have reached. */
+export function formatMissed(marks: readonly string[]): string {
+  return `never reached: ${marks.join(", ")}`;
+}
+
+/** The runs of a batch whose histories were too hard to judge, with the commands that repeat the first ones. */
+export function formatUnjudged(runs: number, commands: readonly string[]): string {
+  const more = runs - commands.length;
+  return [
+    `${plural(runs, "run")} with a history that is too hard to judge; the answers may be wrong:`,
+    ...commands.map((command) => `  ${command}`),
+    ...more > 0 ? [`  and ${more} more`] : [],
+  ].join("\n");
+}
+
+/** @param moments How many different ones a guided search has reached. */
+export function formatSummary(
+  summary: Summary,
+  seconds: number,
+  options: CountOptions,
+  moments?: number,
+): string {
+  const { runs, events, virtualMs, verdicts, tallies, unreached, missed } = summary;
+  const lines = [
+    `${plural(runs, moments === undefined ? "seed" : "run")} in ${seconds.toFixed(1)} s: ${
+      formatCount(events)
+    } events, ` +
+    `${formatCount(events / seconds)} a second; ${
+      (virtualMs / 3_600_000).toFixed(2)
+    } virtual hours`,
+    `  fine ${verdicts.fine}, safety ${verdicts.safety}, liveness ${verdicts.liveness}` +
+    (verdicts.unknown > 0 ? `, unknown ${verdicts.unknown}` : "") +
+    (verdicts.determinism > 0 ? `, not deterministic ${verdicts.determinism}` : "") +
+    (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`),
+    "",
+  ];
+  // The failure stands above, and should stay on the screen.
+  const hasFailure = summary.failed > verdicts.unknown;
+  if (hasFailure && options.askForAll !== undefined) {
+    return [...lines.slice(0, -1), `  to see what the runs reached, ${options.askForAll}`].join(
+      "\n",
+    );
+  }
+  const rare = unreached.filter(({ runsMin }) => runs < runsMin)
+    .map(({ mark, runsMin }) => `${mark} (in ${runsMin} seeds)`);
+  const columns = options.askForAll === undefined ? Infinity : screen.columns - 2;
+  const remarks = [
+    ...missed.length > 0 ? ["", `  ${formatMissed(missed)}`] : [],
+    ...rare.length > 0
+      ? ["", `  ${listWithin("to be reached by larger batches:", rare, columns)}`]
+      : [],
+    ...adviceLines(summary.advice),
+  ];
+  const rows = Array.from(tallies, ([mark, { count, runs }]) => [mark, count, runs] as const);
+  const shown = countsShown(options, lines.length + remarks.length + 2);
+  const table = countTable(rows, ["reached", "times", "in runs"], options.scenario, shown);
+  return [...lines, ...table, ...remarks].join("\n");
+}
+
+/** A line with as many items as fit, and the number of the others. */
+function listWithin(start: string, items: readonly string[], columns: number): string {
+  for (let count = items.length;; count--) {
+    const more = count === items.length ? "" : ` and ${items.length - count} more`;
+    const line = `${start} ${items.slice(0, count).join(", ")}${more}`;
+    if (line.length <= columns || count <= 1) return line;
+  }
+}

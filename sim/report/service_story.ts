@@ -1,0 +1,185 @@
+// The story of a failure in a grid with services. The run is repeated with traced handlers: see sim/report/narrative/.
+
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Call } from "../checker/history.ts";
+import { abbreviatorOf } from "./narrative/abbreviations.ts";
+import { type Entity, type Entry, nameOf } from "./narrative/entry.ts";
+import { focusOf, type InvariantReads, type Lapse } from "./narrative/focus.ts";
+import { Recorder, type Recording } from "./narrative/recorder.ts";
+import { partsOf, tell } from "./narrative/tell.ts";
+import { isService, type Tracer, tracing } from "./narrative/traced.ts";
+import type { RunEnd } from "./narrative/workflow_ends.ts";
+import { ownAgentsOf } from "../world/devices/activities.ts";
+import { definitionsOf } from "../world/definitions.ts";
+import { type Changes, makePlan } from "../search/plan.ts";
+import { type Result, runScenario } from "../search/run.ts";
+import type { Scenario } from "../search/scenario.ts";
+
+export interface ServiceStory {
+  /** The entities that the failure is about; empty if it points to none. */
+  readonly focus: readonly Entity[];
+  /** What is known of the runs of workflows beside their states. */
+  readonly runEnds: ReadonlyMap<Entity, RunEnd>;
+  /** Shortens the ids and the long strings in a state of the result, as the story does. */
+  readonly abbreviate: (text: string) => string;
+  /** Its title and lines, if possible no more than `room`. */
+  tell(room: number): string[];
+}
+
+/** Undefined if the grid has no service, if it changes during the run, or if nothing has happened to it. */
+export function serviceStoryOf(
+  scenario: Scenario,
+  result: Result,
+  changes: Changes,
+): ServiceStory | undefined {
+  const repeated = repeat(scenario, BigInt(result.seed), changes);
+  if (repeated === undefined) return undefined;
+  const { again, entries: all, runEnds, clash, wasRead } = repeated;
+
+  // If the second run differs, the story is still about the entities that the report names.
+  const [{ failure = "", seen }, { call }] = [result, again];
+  const calls = [...clash, ...call ? [call] : []];
+  const endUs = calls.length === 0
+    ? Infinity
+    : Math.max(...calls.map(({ returnUs = Infinity }) => returnUs));
+  const entries = all.filter(({ atUs }) => atUs <= endUs);
+  const isOfInvariant = /^Invariant |^Timed out .* an invariant /.test(failure);
+  const steps = isOfInvariant ? [] : stepsOf(entries, calls, failure);
+  // What follows a step that has failed a check is no cause of that.
+  const last = result.verdict === "determinism" ? steps.at(-1) : undefined;
+  if (last !== undefined) entries.length = entries.indexOf(last) + 1;
+  const focus = focusOf(entries, {
+    text: steps.length > 0 ? "" : (seen ?? failure).replace(/ \(seed .*/, ""),
+    steps,
+    wasRead: (entity) => isOfInvariant && again.seen === seen && wasRead(entity),
+  });
+  const isVague = isOfInvariant && focus.length === 0 && result.verdict === "liveness";
+  const lapse = isVague ? lapseOf(scenario, result, changes) : undefined;
+  if (lapse !== undefined) addHeld(entries, lapse.heldAtUs);
+  const isSudden = result.verdict !== "liveness";
+  const waits = [...runEnds].flatMap(([entity, { entry }]) =>
+    entry && (!isSudden || (entry.isUnusual && focus.includes(entity))) ? [entry] : []
+  );
+  const abbreviate = abbreviatorOf([
+    failure,
+    ...Object.entries(result.states ?? {}).flatMap((
+      [name, state],
+    ) => [name, JSON.stringify(state)]),
+    ...Array.from(runEnds.values(), ({ output, error }) => JSON.stringify([output, error])),
+    ...[...entries, ...waits].flatMap((entry) => [
+      ...entry.entity ? [nameOf(entry.entity)] : [],
+      ...partsOf(entry),
+    ]),
+  ]);
+  return {
+    focus,
+    runEnds,
+    abbreviate,
+    tell(room) {
+      const options = { focus, steps, room, isSudden, lapse, waits, abbreviate };
+      const [title = "", ...lines] = tell(entries, options);
+      return [again.hash === result.hash ? title : `${title.slice(0, -1)}, ${differs}:`, ...lines];
+    },
+  };
+}
+
+const namedStepsMax = 8;
+
+const differs = "in a second run that went differently (does a module keep state?)";
+
+/** Runs a seed again, and records its steps. */
+function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
+  if (scenario.course !== undefined) return undefined;
+  const { sizes } = makePlan(scenario, seed, changes);
+  const grid = scenario.grid(sizes);
+  const definitions = definitionsOf({
+    grid,
+    definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
+  });
+  const agents = ownAgentsOf(grid, definitions);
+  if (!agents.values().some(isService)) return undefined;
+  let recorder: Recorder | undefined;
+  let recording: Recording = { entries: [], runEnds: new Map() };
+  let clash: readonly Call[] = [];
+  const reads: InvariantReads = { entities: [], looksEarly: false };
+  const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
+  const again = runScenario(traced(noting(scenario, reads), definitions, tracer), seed, {
+    changes,
+    world: (world) => recorder = new Recorder(world, agents, scenario.standIns ?? {}),
+    // Further runs may follow, which are not told.
+    history: (_all, calls) =>
+      [clash, recording, recorder] = [calls, recorder?.conclude() ?? recording, undefined],
+  });
+  const wasRead = ({ agent, key }: Entity) =>
+    reads.entities.some((read) => read.key === key && read.type === agents.get(agent)?.type);
+  return recording.entries.length === 0 ? undefined : { again, ...recording, clash, wasRead };
+}
+
+/** Runs it a third time, to see when its `eventually` has become false. */
+function lapseOf(scenario: Scenario, { seed, hash }: Result, changes: Changes): Lapse | undefined {
+  const reads: InvariantReads = { entities: [], looksEarly: true };
+  const again = runScenario(noting(scenario, reads), BigInt(seed), { changes, brief: true });
+  return again.hash === hash ? reads.lapse : undefined;
+}
+
+/** See sim/checks/invariant_reads.ts. */
+function noting(scenario: Scenario, reads: InvariantReads): Scenario {
+  return { ...scenario, play: (stage) => scenario.play(Object.assign(stage, { reads })) };
+}
+
+function traced(
+  scenario: Scenario,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+  tracer: Tracer,
+): Scenario {
+  const trace = tracing(tracer);
+  const traceAll = (all: typeof definitions) =>
+    new Map(Array.from(all, ([type, each]) => [type, trace(each)]));
+  const { old } = scenario;
+  return {
+    ...scenario,
+    definitionsFor: () => traceAll(definitions),
+    ...old && {
+      old(sizes) {
+        const code = old.call(scenario, sizes);
+        return { ...code, definitions: traceAll(code.definitions) };
+      },
+    },
+  };
+}
+
+/** The steps that have thrown the failure, left its request unanswered, run the handler that it names, or served these calls. */
+function stepsOf(entries: readonly Entry[], calls: readonly Call[], failure: string): Entry[] {
+  const isNamed = (text: string | undefined) => text !== undefined && failure.includes(text);
+  const named = entries.findLast(({ thrown }) => isNamed(thrown)) ??
+    entries.find(({ unanswered }) => isNamed(unanswered));
+  if (named !== undefined) return [named];
+  if (calls.length === 0) {
+    return entries.filter(({ handler, entity: { agent, key } = {} }) =>
+      isNamed(`${handler} of ${agent} ${JSON.stringify(key) ?? ""}`)
+    ).slice(0, namedStepsMax);
+  }
+  return calls.flatMap(({ client, invokeUs, returnUs }) => {
+    const own = entries.filter(({ atUs, clients, isUndone }) =>
+      atUs >= invokeUs && atUs <= (returnUs ?? Infinity) && !isUndone &&
+      clients.includes(client.replace(/\.\d+$/, ""))
+    );
+    return returnUs === undefined ? own.filter(({ cause }) => !cause).slice(0, 1) : own.slice(-1);
+  });
+}
+
+function addHeld(entries: Entry[], atUs: number): void {
+  const index = entries.findLastIndex((entry) => entry.atUs < atUs);
+  const { skippedMs } = entries[index] ?? {};
+  if (skippedMs === undefined) return;
+  const head = "the invariant holds for the last time";
+  entries.splice(index + 1, 0, {
+    kind: "remark",
+    atUs,
+    skippedMs,
+    head,
+    effects: [],
+    losses: [],
+    clients: [],
+  });
+}

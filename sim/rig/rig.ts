@@ -1,0 +1,593 @@
+// The rig: one agent without a world, for tests that look at every message. It runs in a real host; the test plays all
+// other agents, the devices and the clock. What the agent appends is durable at once.
+
+import type { AnyMessage, Protocol } from "../../core/contract/agent.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { keepShared } from "../../core/data/sharing.ts";
+import type { Entities } from "../../core/definitions/entities.ts";
+import { finish } from "../../core/data/capture.ts";
+import { encodeData, type Json } from "../../core/data/data.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { DeviceEvent } from "../../core/contract/devices.ts";
+import type { Batch, Input, Note } from "../../core/messages/envelope.ts";
+import type { Published } from "../../core/host/subscriber_table.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { Host } from "../../core/host/host.ts";
+import { type AgentId, agentId } from "../../core/id.ts";
+import type {
+  EntityList,
+  EntityView,
+  ListOptions,
+  WorkAction,
+} from "../../core/messages/inspection.ts";
+import type { IndexField } from "../../core/contract/index_types.ts";
+import type { ValueCount } from "../../core/messages/list_steps.ts";
+import type {
+  CountByOptions,
+  CountOptions,
+  IndexOf,
+  PageOptions,
+  QueryOf,
+  ValueOf,
+} from "../../core/messages/list_types.ts";
+import { QuickChecks } from "../../core/schema/quick_check.ts";
+import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
+import { replay } from "../../core/host/records/replay.ts";
+import { validate } from "../../core/schema/schema.ts";
+import type { ActivityStart } from "../../core/contract/activity.ts";
+import { outcomeOfThrow, outcomeWith } from "../../core/activities/attempt_outcome.ts";
+import { ledgerOf, ownOf } from "../../core/host/records/ledger.ts";
+import { MapStores } from "../../core/host/rows/map_store.ts";
+import { dueTimer } from "../../core/host/work/work.ts";
+import {
+  answerField,
+  requestField,
+  requestTagOf,
+  withAnswerTag,
+  withoutTags,
+} from "../../core/contract/tags.ts";
+import { endOf, playAttempt, type StandIn, unplayed } from "../world/devices/stand_in.ts";
+import { inHandlers } from "../world/ambient.ts";
+import { boxId } from "../world/plain_grid.ts";
+import {
+  askForAction,
+  askForCount,
+  askForCounts,
+  askForEntity,
+  askForList,
+  operatorName,
+} from "../world/inspections.ts";
+import { readEmitted } from "../../core/activities/emitted.ts";
+import { encodeState } from "../../core/host/work/attempt_calls.ts";
+import { RigAttempts, type StartOf } from "./rig_attempts.ts";
+import { ownBox, peerBox, peersIn, rigGrid } from "./rig_grid.ts";
+import type { RigOptions, RigPage, RigRequest } from "./rig_types.ts";
+import { addEffects, type Effects, noEffects, type Sent, type Written } from "./rig_effects.ts";
+
+export type { Effects, RigOptions, RigRequest, Sent, Written };
+
+const unlimited = { entities: Infinity, rows: Infinity, recordsLength: Infinity };
+const stepsMax = 100_000;
+const strideMs = 1000;
+
+/**
+ * Creates a rig for one agent, and starts the agent.
+ *
+ * @example
+ * ```ts
+ * import { defineAgent, rig } from "ovid";
+ * import { assertEquals } from "@std/assert";
+ * import { z } from "zod";
+ *
+ * const counter = defineAgent({
+ *   type: "counter",
+ *   doc: "Counts the amounts that it was sent.",
+ *   protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
+ *   record: z.object({ amount: z.int() }),
+ *   durable: () => ({ value: 0 }),
+ *   apply(durable, { amount }) {
+ *     durable.value += amount;
+ *   },
+ *   on: {
+ *     add(state, { amount }, ctx) {
+ *       ctx.append({ amount });
+ *       ctx.reply({ type: "total", value: state.durable.value });
+ *     },
+ *   },
+ * });
+ *
+ * const agent = rig(counter, { peers: ["alice"] });
+ * agent.deliver("alice", { type: "add", amount: 2 });
+ * agent.restart();
+ * agent.deliver("alice", { type: "add", amount: 3 });
+ * assertEquals(agent.sent.map(({ message }) => message.value), [2, 5]);
+ * ```
+ *
+ * @throws {TypeError} if the attrs do not match the agent's schema.
+ */
+export function rig<G extends AgentDefinition, S = unknown>(
+  definition: G,
+  options: RigOptions<S> = {},
+): Rig<S, StartOf<G>, G> {
+  return new Rig(definition, options);
+}
+
+/**
+ * One agent and its surroundings; {@linkcode rig} makes it. Lists infer `_Agent` from `this`, so that one variable can
+ * hold the rigs of different agents.
+ */
+export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agent = Protocol> {
+  /** The agent's name. */
+  readonly id: string;
+  readonly #id: AgentId;
+  readonly #definition: AgentDefinition;
+  readonly #attrs: unknown;
+  readonly #peers: Set<string>;
+  readonly #makeGrid: () => Grid;
+  readonly #makeHost: (life: number) => Host;
+  #host: Host;
+  #life = 1;
+  #nowMs = 0;
+  /** How far its wall clock is ahead. A suspension adds to it. */
+  #aheadMs: number;
+  #wakeAt: number | undefined;
+  /** All durable records. */
+  #records: string[] = [];
+  #effects: Effects = noEffects();
+  /** For each request by its number, the answer to its latest copy. */
+  readonly #answers = new Map<number, AnyMessage | undefined>();
+  /** The messages that were sent, with their tags. */
+  readonly #tagged = new WeakMap<Sent, AnyMessage>();
+  readonly #attempts: RigAttempts;
+  /** The latest question of {@linkcode list} and the like. */
+  #operator: { readonly number: number; answer?: AnyMessage } = { number: 0 };
+  readonly #standIn: StandIn | undefined;
+  readonly #random: Random;
+  /** The state of the stand-in, if the rig has one. It survives restarts. */
+  readonly standInState: S;
+
+  /** Use {@linkcode rig}, which reads better. */
+  constructor(definition: AgentDefinition, options: RigOptions<S>) {
+    const { id = definition.type, attrs = {}, textOnly = [], seed = 1n } = options;
+    this.id = id;
+    this.#id = agentId(id);
+    this.#definition = definition;
+    const { standIn, wallNow = 0 } = options;
+    const missing = standIn === undefined ? [] : unplayed(standIn, definition.activities);
+    if (missing.length > 0) {
+      throw new TypeError(`Cannot rig ${id}: its stand-in lacks ${missing.join(", ")}`);
+    }
+    this.#aheadMs = wallNow;
+    this.#standIn = standIn;
+    this.standInState = standIn?.state() as S;
+    this.#attempts = new RigAttempts(this.#id);
+    this.#random = seededRandom(deriveSeed(seed, "activities"));
+    this.#peers = peersIn(options);
+    this.#peers.delete(id);
+    this.#makeGrid = () => rigGrid(definition.type, options, this.#peers);
+    const isOpen = options.peers === undefined && options.routes === undefined;
+    const textBoxes = new Set<string>(textOnly.map(peerBox));
+    this.#makeHost = (life) =>
+      new Host({
+        box: boxId(ownBox),
+        grid: this.#makeGrid(),
+        discover: (name) => {
+          if (isOpen) this.#addPeer(name);
+          return isOpen;
+        },
+        definitions: new Map([[definition.type, definition]]),
+        seed: deriveSeed(seed, String(life)),
+        checks: true,
+        // Nothing is flushed, so each entity stays in memory.
+        storage: { stores: new MapStores(), limits: unlimited },
+        isGuest: (agent) => agent === operatorName,
+        takesTyped: (box) => !textBoxes.has(box),
+        wallNow: () => this.wallNow,
+        published: (each) => void (this.#effects.published ??= []).push(each),
+      });
+    this.#host = this.#makeHost(this.#life);
+    const verdict = validate(definition.attrs, attrs);
+    this.#attrs = verdict.ok ? verdict.value : undefined;
+    this.#carryOut(inHandlers(() => this.#host.boot(this.#nowMs)));
+  }
+
+  /**
+   * Delivers a message to the agent.
+   *
+   * @throws {TypeError} if it does not accept such a message, or has ended.
+   * @throws what its handler threw; by then it has been rebuilt from its durable state.
+   */
+  deliver(from: string, message: AnyMessage): void {
+    if (from !== this.id && !this.#peers.has(from)) {
+      const known = [...this.#peers].join(", ") || "no peers yet";
+      throw new RangeError(
+        `Cannot deliver mail from "${from}": the rig knows ${known}, expected it among the rig's peers`,
+      );
+    }
+    const envelope = { from: agentId(from), to: this.#id, message };
+    const first = this.#effects.notes.length;
+    this.#step([{ kind: "mail", envelope }]);
+    for (const note of this.#effects.notes.slice(first)) this.#refuse(from, message, note);
+  }
+
+  /**
+   * Delivers a request or a query with an identity, as `AgentClient` does. It throws what {@linkcode deliver} throws.
+   *
+   * @param options `key`: an idempotency key, which makes requests with the same key count as one.
+   */
+  request(from: string, message: AnyMessage, options: { readonly key?: string } = {}): RigRequest {
+    this.#addPeer(from);
+    const answers = this.#answers;
+    const number = answers.size + 1;
+    const { key } = options;
+    const tag = [number, this.wallNow, 0, ...key === undefined ? [] : [{ key }]];
+    const repeat = () => {
+      answers.set(number, undefined);
+      this.deliver(from, { ...message, [requestField]: tag });
+    };
+    repeat();
+    return {
+      repeat,
+      get answer() {
+        return answers.get(number);
+      },
+    };
+  }
+
+  /**
+   * Answers a question that it has asked.
+   *
+   * @param question One of {@linkcode sent}.
+   * @throws {TypeError} if that is no question.
+   */
+  answer(question: Sent | undefined, message: AnyMessage): void {
+    const asked = question && this.#tagged.get(question);
+    const number = asked && (requestTagOf(asked)?.[0] ?? asked.id);
+    if (question === undefined || typeof number !== "number") {
+      throw new TypeError(
+        `Cannot answer ${JSON.stringify(question)}, expected a question from sent`,
+      );
+    }
+    const { id } = question.message;
+    const own = id === number ? { id, ...message } : message;
+    this.deliver(question.to, withAnswerTag(own, number, undefined));
+  }
+
+  /** The attempts of its activities that have started and not ended, oldest first. The `id` is the idempotency key. */
+  get activities(): readonly Start[] {
+    return [...this.#attempts.running.values()] as Start[];
+  }
+
+  /**
+   * Lets an attempt return a value.
+   *
+   * @param attempt One of {@linkcode activities}, or the name of an activity for its oldest attempt.
+   */
+  finish(attempt: ActivityStart | string, value?: unknown): void {
+    const start = this.#attempts.find(attempt);
+    const outcome = outcomeWith(value, this.#definition, start.name);
+    this.#step([this.#attempts.ending(endOf(start, outcome))]);
+  }
+
+  /** Lets an attempt throw. Unless that is a `NonRetryableError`, the next one starts when its wait has passed. */
+  fail(attempt: ActivityStart | string, error: Error | string): void {
+    const start = this.#attempts.find(attempt);
+    const outcome = outcomeOfThrow(error, this.#definition, start);
+    this.#step([this.#attempts.ending(endOf(start, outcome))]);
+  }
+
+  /** Lets an attempt emit an event, which {@linkcode published} then has. It throws what `context.emit` throws. */
+  emit(attempt: ActivityStart | string, given: AnyMessage): void {
+    const start = this.#attempts.find(attempt, "emit from");
+    const { event } = readEmitted(this.#definition, start.key, given);
+    this.#step([this.#attempts.emitting(start, event)]);
+  }
+
+  #addPeer(name: string): void {
+    if (name === this.id || this.#peers.has(name)) return;
+    this.#peers.add(agentId(name));
+    this.#host.reroute(this.#makeGrid(), new Map([[this.#definition.type, this.#definition]]));
+  }
+
+  #play(standIn: StandIn, start: ActivityStart): Input[] {
+    const inputs: Input[] = [];
+    const instance = this.#host.instanceOf(this.#id);
+    const end = playAttempt(standIn, this.standInState, start, this.#random, {
+      agent: this.#definition,
+      emit: (event) => inputs.push(this.#attempts.emitting(start, event)),
+      read: () => ({ ...instance && { state: encodeState(instance, start.key) } }),
+    });
+    return [...inputs, this.#attempts.ending(end)];
+  }
+
+  /**
+   * A page of its entities, as `client.list` gives it.
+   *
+   * @throws {TypeError} if it has no `index`, or an option is wrong.
+   */
+  list<A, K extends QueryOf<A> | undefined = undefined>(
+    this: Rig<S, Start, A>,
+    options?: PageOptions<A, K>,
+  ): RigPage<A, K>;
+  /** A page of its entities, by fields that the compiler does not check. */
+  list(options?: ListOptions): EntityList;
+  list(options: object = {}): unknown {
+    return askForList(this.#inspect, this.id, options);
+  }
+
+  /** How many entities a list would find, as `client.count` gives it. */
+  count<A>(this: Rig<S, Start, A>, options: CountOptions<A> = {}): number {
+    return askForCount(this.#inspect, this.id, options);
+  }
+
+  /** How many entities have each value of a field, as `client.countBy` gives it. */
+  countBy<A, F extends IndexField<IndexOf<A>>>(
+    this: Rig<S, Start, A>,
+    field: F,
+    options: CountByOptions<A> = {},
+  ): ValueCount<ValueOf<IndexOf<A>, F>>[] {
+    return askForCounts(this.#inspect, this.id, field, options);
+  }
+
+  /** The state and the pending work of an entity, as `ovid entity` shows them. */
+  entity(key: string): EntityView {
+    return askForEntity(this.#inspect, this.id, key);
+  }
+
+  /**
+   * Retries, holds, cancels or resolves some pending work, as `ovid work` does. What is due then happens at once.
+   *
+   * @param id That of one of {@linkcode activities}, or of the work of an {@linkcode entity}.
+   * @throws {Error} if there is no such work, or its schema refuses the value.
+   */
+  work(action: WorkAction, id: string, value?: Json): void {
+    askForAction(this.#inspect, action, id, value);
+    this.advance(0);
+  }
+
+  readonly #inspect = (question: AnyMessage): AnyMessage => {
+    this.#operator = { number: this.#operator.number + 1 };
+    const { number } = this.#operator;
+    const message = { ...question, [requestField]: [number, this.wallNow, number - 1] };
+    const envelope = { from: operatorName, to: this.#id, message };
+    const batch = inHandlers(() => this.#host.step(this.#nowMs, [{ kind: "mail", envelope }]));
+    // A list names an entity whose query throws in `failed`, so the rig must not throw that error.
+    const notes = batch.notes.filter(({ fault }) => !fault || question.ask === undefined);
+    this.#carryOut({ ...batch, notes });
+    if (this.#operator.answer !== undefined) return this.#operator.answer;
+    throw new TypeError(`Cannot reach ${this.id}: it has ended`);
+  };
+
+  /** Types a line at its terminal. */
+  line(text: string): void {
+    this.event({ device: "terminal", event: { type: "line", text } });
+  }
+
+  /** Ends the input of its terminal. */
+  eof(): void {
+    this.event({ device: "terminal", event: { type: "eof" } });
+  }
+
+  /**
+   * Delivers an event of a device.
+   *
+   * @throws {TypeError} if it does not use such a device.
+   */
+  event(event: DeviceEvent): void {
+    if (this.#definition.onDevice?.[event.device] === undefined) {
+      throw new TypeError(`Cannot reach ${this.id}: it does not listen to device ${event.device}`);
+    }
+    if (this.stopped) throw new TypeError(`Cannot reach ${this.id}: it has ended`);
+    this.#step([{ kind: "device", agent: this.#id, event }]);
+  }
+
+  /** Tells it that its box is about to stop: see `Agent.onStop`. */
+  stop(): void {
+    this.#step([{ kind: "stop", agent: this.#id }]);
+  }
+
+  /** Lets time pass, and fires each of its timers and alarms when it is due. */
+  advance(ms: number): void {
+    if (!(ms >= 0)) throw new RangeError(`Cannot advance by ${ms} ms, expected 0 or more`);
+    const endMs = this.#nowMs + ms;
+    let steps = 0;
+    for (let at = this.#dueAt(); at !== undefined && at <= endMs; at = this.#dueAt()) {
+      // Steps that take it a good way towards its end are as many as they must be.
+      if ((at - this.#nowMs < strideMs || ms === Infinity) && steps++ === stepsMax) {
+        throw new Error(`Cannot advance ${this.id} by ${ms} ms: its timers fire without end`);
+      }
+      this.#nowMs = Math.max(this.#nowMs, at);
+      this.#step([]);
+    }
+    this.#nowMs = endMs;
+  }
+
+  /** When the next step has something to do. A host also wakes each minute, only to look at the time of day. */
+  #dueAt({ skipsGivenUp = false } = {}): number | undefined {
+    if (this.#wakeAt === undefined || this.#host.nextTimer?.name !== dueTimer) return this.#wakeAt;
+    const { timers } = this.#host;
+    let at = timers.find(({ name }) => name !== dueTimer)?.at ?? Infinity;
+    let hasSkipped = false;
+    for (const [id, work] of ledgerOf(this.#host.stateOf(this.#id))?.work ?? []) {
+      const isUnderWay = work.at <= this.wallNow && !work.result &&
+        (this.#attempts.running.has(id) || timers.some(({ key }) => key === id));
+      if (work.isHeld || (work.isGivenUp && skipsGivenUp)) hasSkipped = true;
+      else if (!isUnderWay) at = Math.min(at, Math.ceil(Math.ceil(work.at) - this.#aheadMs));
+    }
+    if (at < Infinity) return Math.max(at, this.#wakeAt);
+    return hasSkipped ? undefined : this.#wakeAt;
+  }
+
+  /** Suspends its machine: only the wall clock goes on, and no timer fires. */
+  suspend(ms: number): void {
+    if (!(ms >= 0)) throw new RangeError(`Cannot suspend for ${ms} ms, expected 0 or more`);
+    this.#aheadMs += ms;
+  }
+
+  /**
+   * Crashes its box and starts it again: what is not durable is lost.
+   *
+   * @throws {Error} if its records do not reproduce its durable state: `apply` cannot be trusted then.
+   */
+  restart(): void {
+    this.#requireReplay();
+    this.#life++;
+    this.#attempts.running.clear();
+    this.#host = this.#makeHost(this.#life);
+    const images = new Map([[this.#id, { records: [...this.#records] }]]);
+    this.#carryOut(inHandlers(() => this.#host.boot(this.#nowMs, images)));
+  }
+
+  /** What the agent did since the last call; later calls and getters do not show it again. */
+  take(): Effects {
+    const effects = this.#effects;
+    this.#effects = noEffects();
+    return effects;
+  }
+
+  /** What it sent since the last {@linkcode take}. */
+  get sent(): readonly Sent[] {
+    return this.#effects.sent;
+  }
+
+  /** The events that it published since the last {@linkcode take}. */
+  get published(): readonly Published[] {
+    return this.#effects.published ?? [];
+  }
+
+  /** The lines that it printed since the last {@linkcode take}. */
+  get printed(): readonly string[] {
+    return this.#effects.printed;
+  }
+
+  /** The records that it appended since the last {@linkcode take}. */
+  get appended(): readonly Json[] {
+    return this.#effects.appended;
+  }
+
+  /** What it noted since the last {@linkcode take}, and what its host noted about it. */
+  get notes(): readonly Note[] {
+    return this.#effects.notes;
+  }
+
+  /** Its state, with the durable part under `durable`; read-only. */
+  get state(): Readonly<Record<string, unknown>> {
+    const fields = Object.entries(this.#host.inspect(this.#id)?.state ?? {});
+    return Object.fromEntries(fields.filter(([field]) => !field.startsWith("ovid.")));
+  }
+
+  /** Whether it has ended, gracefully or by `ctx.fail`. */
+  get stopped(): boolean {
+    return this.#host.hasEnded(this.#id);
+  }
+
+  /** The time that it sees, starting from 0. */
+  get now(): number {
+    return this.#nowMs;
+  }
+
+  /** The time of day that it sees, in whole milliseconds. */
+  get wallNow(): number {
+    return Math.floor(this.#nowMs + this.#aheadMs);
+  }
+
+  /** In how many milliseconds its next timer is due; undefined if none is armed. */
+  get nextTimerMs(): number | undefined {
+    const at = this.#dueAt({ skipsGivenUp: true });
+    return at === undefined ? undefined : at - this.#nowMs;
+  }
+
+  #step(inputs: readonly Input[]): void {
+    this.#carryOut(inHandlers(() => this.#host.step(this.#nowMs, inputs)));
+  }
+
+  #carryOut(first: Batch): void {
+    let batch = first;
+    let error: unknown;
+    let faulted = false;
+    for (let steps = 0;; steps++) {
+      if (steps === stepsMax) {
+        throw new Error(`Cannot go on: ${this.id} writes to itself without end`);
+      }
+      this.#collect(batch);
+      this.#wakeAt = batch.wakeAt;
+      const fault = batch.faults[0] ??
+        batch.notes.find(({ agent, fault }) =>
+          fault && agent === this.#id && this.#definition.keyedBy
+        )?.fault;
+      if (fault !== undefined && !faulted) [error, faulted] = [fault.error, true];
+      if (batch.faults.length > 0) {
+        finish(this.#host.rebuild(this.#id, { records: this.#records }));
+        batch = inHandlers(() => this.#host.revive(this.#nowMs, this.#id));
+      } else if (batch.busy) batch = inHandlers(() => this.#host.step(this.#nowMs, []));
+      else {
+        const [standIn, [start]] = [this.#standIn, this.#attempts.running.values()];
+        if (standIn === undefined || start === undefined) break;
+        const inputs = this.#play(standIn, start);
+        batch = inHandlers(() => this.#host.step(this.#nowMs, inputs));
+      }
+    }
+    // A test may hold the Map of its entities, which is brought up to date when it is asked for.
+    void fieldsOf(this.#host.inspect(this.#id)?.state).durable;
+    if (faulted) throw error;
+  }
+
+  #collect(batch: Batch): void {
+    const effects = this.#effects;
+    for (const { to, message } of batch.sends) {
+      if (to === operatorName) {
+        this.#operator.answer = message;
+        continue;
+      }
+      const sent = { to, message: withoutTags(message) };
+      effects.sent.push(sent);
+      this.#tagged.set(sent, message);
+      const number = Number(message[answerField]);
+      if (this.#answers.has(number)) this.#answers.set(number, sent.message);
+    }
+    for (const { record } of batch.appends) this.#records.push(record);
+    for (const { output: { device, output } } of batch.outputs) {
+      if (device === "activity") this.#attempts.command(output);
+    }
+    addEffects(effects, batch);
+  }
+
+  /** Throws if `note` says that the current message was refused. */
+  #refuse(from: string, { type }: AnyMessage, { agent, event, detail }: Note): void {
+    if (agent !== this.#id || typeof detail !== "object" || detail === null) return;
+    const said = new Map(Object.entries(detail));
+    if (said.get("from") !== from || said.get("type") !== type) return;
+    const act = `Cannot deliver ${JSON.stringify(type)} to ${this.id}`;
+    switch (event) {
+      case "mail.undeliverable":
+        throw new TypeError(`${act}: it has ended`);
+      case "mail.refused":
+        throw new TypeError(
+          `${act}, expected one of ${Object.keys(this.#definition.on).join(", ")}`,
+        );
+      case "mail.invalid":
+        throw new TypeError(`${act}: ${said.get("why")}`);
+    }
+  }
+
+  #requireReplay(): void {
+    const { state, definition } = this.#host.inspect(this.#id) ?? {};
+    if (state === undefined || (definition?.durable ?? ledgerOf(state)) === undefined) return;
+    const image = { records: this.#records };
+    const stored = finish(replay(this.#definition, new QuickChecks(), image, this.#attrs));
+    // Entities have no order.
+    const textOf = (own: unknown) =>
+      encodeData(
+        keepShared(
+          definition?.keyedBy === undefined
+            ? own
+            : new Map([...own as Entities].sort(([a], [b]) => a < b ? -1 : 1)),
+        ),
+      );
+    const [live, replayed] = [fieldsOf(state).durable, ownOf(stored)].map(textOf);
+    if (live === replayed) return;
+    throw new Error(
+      `Cannot trust apply() of ${this.id}: its records give ${replayed}, while it runs on ${live}`,
+    );
+  }
+}

@@ -1,0 +1,50 @@
+// The types that a rig takes and returns, other than its effects.
+
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { IndexFields } from "../../core/contract/index_fields.ts";
+import type { Json } from "../../core/data/data.ts";
+import type { IndexOf, PageOf } from "../../core/messages/list_types.ts";
+import type { PlainRoutes } from "../world/plain_grid.ts";
+import type { StandIn } from "../world/devices/stand_in.ts";
+import type { Compatibility } from "../../core/contract/compatibility.ts";
+
+/** The surroundings of the agent in a {@linkcode Rig}. */
+export interface RigOptions<S = unknown> {
+  /** The agent's id; default the name of its type. */
+  readonly id?: string;
+  /** As in a grid file. Default: none, so that the schema's defaults apply. */
+  readonly attrs?: { readonly [name: string]: Json };
+  /** The targets of its routes: `{ counter: ["c1"] }`, with ports for text `{ "200": { replica: 10 } }`. */
+  readonly routes?: PlainRoutes;
+  /** Other agents, beside the targets of its routes and the senders of requests. Without this and `routes`, it can ask any. */
+  readonly peers?: readonly string[];
+  /** The peers whose boxes accept only text, as GoOvid's do. */
+  readonly textOnly?: readonly string[];
+  /** The release whose rules it follows, as in a grid file; default "0.2". */
+  readonly compatibility?: Compatibility;
+  /** Default 1. */
+  readonly seed?: bigint;
+  /** The time of day at which it starts; default 0. */
+  readonly wallNow?: number;
+  /** Plays each attempt of an activity at once. Default: the test ends them, by `finish` and `fail`. */
+  readonly standIn?: StandIn<S>;
+}
+
+/** A request that a rig has delivered. */
+export interface RigRequest {
+  /** The answer to its latest copy, or the failure; undefined while it has got neither. */
+  readonly answer: AnyMessage | undefined;
+  /** Delivers another copy of it. */
+  repeat(): void;
+}
+
+/**
+ * A page of a rig's list. As in release 0.1.0, a test may read any field of an index without arrays.
+ *
+ * @internal
+ */
+export type RigPage<A, K, Index = IndexOf<A>> = PageOf<
+  A,
+  K,
+  Index extends IndexFields ? Index & IndexFields : Index
+>;

@@ -1,0 +1,585 @@
+// One run of a scenario: faults, then healing, then the remaining answers, then the verdict.
+
+import { standingByNotes } from "../../agents/new_group.ts";
+import { drainMsMax } from "../../core/host/drain.ts";
+import { stopMsMax } from "../../core/contract/agent.ts";
+import { activityFaults } from "../../core/config/fault_kinds.ts";
+import type { Json } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import type { Note } from "../../core/messages/envelope.ts";
+import { messageOf, OvidError } from "../../core/error.ts";
+import { agentId } from "../../core/id.ts";
+import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { AmbientError } from "../world/ambient.ts";
+import { causesOf } from "../report/causes.ts";
+import { strokeAt } from "../report/diagram/layout.ts";
+import { describeWrongAnswer, findWrongAnswer, type Mismatch } from "../checker/expected.ts";
+import { type Call, History } from "../checker/history.ts";
+import { AimedCrashes, isAimed } from "../faults/aimed.ts";
+import { ColdStart } from "../faults/cold_start.ts";
+import { drawCore, Injector } from "../faults/injector.ts";
+import { Rollout } from "../faults/rollout.ts";
+import { linksText, shorten } from "../report/diagram/mermaid.ts";
+import { type Changes, exposureOf, makePlan, type Plan } from "./plan.ts";
+import {
+  type CheckLimits,
+  checkLinearizable,
+  shownOthers,
+  verdictLines,
+} from "../checker/linearizable.ts";
+import type { Model } from "../checker/model.ts";
+import { describeStandingBy, unansweredIn, withoutFalseTimeout } from "./liveness.ts";
+import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
+import { describeThrown } from "../world/thrown.ts";
+import type { Observer } from "../world/transcript.ts";
+import { lacksUpgrade } from "../../core/schema/updates/upgrade_errors.ts";
+import { sameVersionAdvice } from "../world/upgrade.ts";
+import { type RunUntilOptions, World } from "../world/world.ts";
+import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
+import { StepChecks } from "../checks/purity/step_checks.ts";
+
+/**
+ * How a run ended. `safety`: something happened that must not. `liveness`: something did not happen that must.
+ * `determinism`: a second run differed, or no seed decides the run. `unknown`: its history is too hard to judge.
+ */
+export type Verdict = "fine" | "safety" | "liveness" | "determinism" | "unknown";
+
+/** Limits for judging the history of one run: it takes much less than a second. */
+const checkLimits: CheckLimits = {
+  stepsMax: 5_000_000,
+  configurationsMax: 200_000,
+  shrinkStepsMax: 5_000_000,
+};
+
+/** The result of a run, as JSON. */
+export interface Result {
+  readonly scenario: string;
+  readonly seed: string;
+  /** Only in a guided search, if it has added faults to the seed: the value for `--script` that repeats the run. */
+  readonly script?: string;
+  readonly verdict: Verdict;
+  readonly events: number;
+  readonly virtualMs: number;
+  /** Hash of all events: equal runs have equal hashes. */
+  readonly hash: string;
+  /**
+   * How often each mark was counted: `note.<name>`, `fault.<kind>`, `mail.<fate>.<type>`, and those of the scenario.
+   */
+  readonly counters: { readonly [mark: string]: number };
+  /** What was wrong, in a line or a few; undefined if the run was fine. */
+  readonly failure?: string;
+  /**
+   * For a wrong answer, an invariant, and whatever never finished: what should have happened, in words that complete
+   * "expected", such as `total to be at least 6`.
+   */
+  readonly expected?: string;
+  /** What happened instead, such as `4`. */
+  readonly seen?: string;
+  /** The call that got a wrong answer, or none. */
+  readonly call?: Call;
+  /** For an invariant, and for liveness: the states of the grid's agents and entities at the end, shortened. */
+  readonly states?: { readonly [name: string]: Json };
+  readonly storyTitle?: string;
+  /** The events that led to a failure: the last ones, or those behind contradictory answers. */
+  readonly story?: readonly string[];
+}
+
+/** The longest line of a story: a message may carry a whole store. */
+const storyLineLengthMax = 500;
+
+/** The longest list of links in a story. */
+const linksColumnsMax = 160;
+
+/** How many events are kept for each line of a story: many links may change at once. */
+const eventsOfLine = 8;
+
+/** How many messages are shown that were on their way when a run failed: the latest. */
+const flyingMax = 10;
+
+export interface RunOptions {
+  readonly changes?: Changes;
+  readonly observer?: Observer;
+  /** Called with the world before anything happens. */
+  readonly world?: (world: World) => void;
+  /**
+   * Called with the history when the run is over, with those of its calls that contradict each other, and with the
+   * others that the failure names.
+   */
+  readonly history?: (
+    calls: readonly Call[],
+    clash: readonly Call[],
+    others: readonly Call[],
+  ) => void;
+  /** Called for each message that was on its way when the run failed, and may have come too late. */
+  readonly flying?: (mail: Mail) => void;
+  /** Called with the events behind answers that contradict each other, if the run has more than `storyLines`. */
+  readonly story?: (events: readonly WorldEvent[]) => void;
+  /** How many events the story of a failure has; default 40. */
+  readonly storyLines?: number;
+  /** Whether to skip shrinking a history that cannot be explained: faster when only the number of failures matters. */
+  readonly brief?: boolean;
+  /** Gives up a run as soon as it has more events. Its verdict is `unknown` then, and it has no story. */
+  readonly eventsMax?: number;
+}
+
+/** Ends a run that has more events than it may. Made once, since a search ends thousands of runs by it. */
+const tooLong = new OvidError("sim.unknown", "The run has more events than it may");
+
+export const livenessMsDefault = 60_000;
+
+/** How long no journal may grow at the end of a run. */
+const quietMs = 1000;
+
+const verdicts: ReadonlyMap<string, Verdict> = new Map([
+  ["sim.determinism", "determinism"],
+  ["sim.liveness", "liveness"],
+  ["sim.unknown", "unknown"],
+]);
+
+/** Runs a scenario once. The same scenario, seed and changes give the same result, on every machine. */
+export function runScenario(scenario: Scenario, seed: bigint, options: RunOptions = {}): Result {
+  const plan = makePlan(scenario, seed, options.changes);
+  const schedule = plan.schedule.filter(({ act }) => act.kind !== "wrongClock");
+  if (scenario.wrongClocks !== "host" || schedule.length === plan.schedule.length) {
+    return runPlan(scenario, plan, options);
+  }
+  // An agent may rightly rely on the time of day. Callbacks hear only of the run that counts.
+  const trial = { brief: true, eventsMax: options.eventsMax ?? Infinity };
+  const tried = runPlan(scenario, plan, trial);
+  const isWatched = Object.values(options).some((each) => typeof each === "function");
+  if (tried.failure === undefined && !isWatched) return tried;
+  if (tried.failure === tooLong.message) return tried;
+  const counts = tried.failure?.startsWith(hostBroke) ?? true;
+  const result = runPlan(scenario, counts ? plan : { ...plan, schedule }, options);
+  if (tried.failure === undefined || result.failure !== undefined) return result;
+  // No clock explains a failure that does not repeat. A variable of a module may show only once.
+  return runPlan(scenario, plan, trial).failure === tried.failure ? result : tried;
+}
+
+/** How a failure begins that is no mistake of an agent. */
+export const hostBroke = "Ovid has broken a promise";
+
+function runPlan(scenario: Scenario, plan: Plan, options: RunOptions): Result {
+  const run = new Run(scenario, plan, options);
+  if (options.observer !== undefined) run.world.observe(options.observer);
+  const { eventsMax = Infinity } = options;
+  if (eventsMax !== Infinity) {
+    run.world.observe(() => {
+      if (run.world.transcript.events > eventsMax) throw tooLong;
+    });
+  }
+  options.world?.(run.world);
+  const result = run.result();
+  for (const mail of run.flying) options.flying?.(mail);
+  const { clash, others } = run;
+  options.history?.(run.calls, clash, others);
+  if (clash.length === 0 || options.brief || result.events <= run.storyLines) return result;
+  const story = explainClash(clash, others, new Run(scenario, plan, { ...options, brief: true }));
+  if (story.length === 0) return result;
+  options.story?.(story);
+  return { ...result, storyTitle: clashTitle, story: story.map(storyLine) };
+}
+
+const clashTitle = "How these answers came about";
+
+/** Runs a seed again, and collects the events that led to contradictory answers. */
+function explainClash(clash: readonly Call[], others: readonly Call[], run: Run): WorldEvent[] {
+  const events: WorldEvent[] = [];
+  run.world.observe((event) => events.push(event));
+  run.result();
+  const boxOf = (agent: string) => run.world.grid.agents.get(agentId(agent))?.box;
+  return causesOf(clash, others, events, boxOf);
+}
+
+/** The last events, a line each. What happened to several links at once is one line. */
+export function lastLines(events: readonly WorldEvent[], linesMax: number): string[] {
+  const lines = events.flatMap((event, index) => {
+    if (!isLink(event)) return storyLine(event);
+    const stroke = strokeAt(events, index);
+    if (stroke.length < 2) return stroke.map(storyLine);
+    const text = shorten(linksText(stroke), linksColumnsMax);
+    return `${formatMs(event.atUs).padStart(12)}  links ${text}`;
+  });
+  return lines.slice(-linesMax);
+}
+
+function storyLine(event: WorldEvent): string {
+  const line = formatEvent(event);
+  return line.length > storyLineLengthMax ? `${line.slice(0, storyLineLengthMax)} ...` : line;
+}
+
+class Run {
+  readonly world: World;
+  readonly history = new History();
+  readonly storyLines: number;
+  /** The history once it is judged, and those of its answers that contradict each other. */
+  calls: readonly Call[] = [];
+  clash: readonly Call[] = [];
+  /** The other calls that the failure names. */
+  others: readonly Call[] = [];
+  /** What was on its way when the run failed, unless its answers were judged at the end. */
+  flying: readonly Mail[] = [];
+  readonly #scenario: Scenario;
+  readonly #plan: Plan;
+  readonly #limits: CheckLimits;
+  readonly #random: Random;
+  readonly #counters = new Map<string, number>();
+  /** The replicas that have stood by at some time. */
+  readonly #standingBy = new Set<string>();
+  readonly #isBrief: boolean;
+  readonly #steps = new StepChecks();
+  #play: Play | undefined;
+  /** What to say if the run fails now. */
+  #mismatch: () => Pick<Result, keyof Mismatch | "call"> | undefined = () => undefined;
+  /** Every story shows them, however long ago they were. */
+  readonly #upgrades: WorldEvent[] = [];
+
+  constructor(scenario: Scenario, plan: Plan, { storyLines = 40, brief = false }: RunOptions) {
+    this.#scenario = scenario;
+    this.#plan = plan;
+    this.storyLines = storyLines;
+    this.#isBrief = brief;
+    this.#limits = brief ? { ...checkLimits, shrinkStepsMax: 0 } : checkLimits;
+    const { seed, sizes, weather: { network, disk } } = plan;
+    this.#random = seededRandom(deriveSeed(seed, "run"));
+    this.world = new World({
+      grid: scenario.grid(sizes),
+      ...scenario.laterGrid === undefined ? {} : { laterGrid: scenario.laterGrid(sizes) },
+      definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
+      ...scenario.old === undefined ? {} : { old: scenario.old(sizes) },
+      ...scenario.course && { course: scenario.course(sizes) },
+      ...scenario.standIns && { standIns: scenario.standIns },
+      seed,
+      network,
+      disk: scenario.storeRules === undefined ? disk : { ...disk, storeRules: scenario.storeRules },
+      allowFaults: scenario.allowFaults ?? false,
+      sendBeforeSync: scenario.sendBeforeSync ?? false,
+      ...scenario.stackOf === undefined ? {} : { stackOf: scenario.stackOf },
+      monitor: this.#steps.monitor,
+      transcriptLines: eventsOfLine * storyLines,
+    });
+    this.world.activities.faults = plan.weather.activities ?? {};
+    this.world.observe((event) => this.#countEvent(event));
+  }
+
+  result(): Result {
+    let verdict: Verdict = "fine";
+    let failure: string | undefined;
+    try {
+      this.#perform();
+    } catch (error) {
+      verdict = verdictOf(error);
+      failure = withoutFalseTimeout(whatOf(error), this.#play);
+      if (lacksUpgrade(error)) failure += `\n${upgradeAdvice}`;
+      if (verdict === "liveness") failure += describeStandingBy(this.world, this.#standingBy);
+      if (verdict === "safety" && this.calls.length === 0) {
+        this.flying = this.world.flying().slice(-flyingMax);
+      }
+    }
+    const { world } = this;
+    if (this.calls.length === 0) this.calls = this.history.calls();
+    this.#countDisks();
+    const story = () => {
+      if (failure === tooLong.message) return [];
+      const events = world.transcript.latest(eventsOfLine * this.storyLines);
+      const last = lastLines(events, this.storyLines);
+      const earlier = this.#upgrades.map(storyLine).filter((line) => !last.includes(line));
+      return [...earlier, ...last, ...this.flying.map(storyLine)];
+    };
+    return {
+      scenario: this.#scenario.name,
+      seed: String(this.#plan.seed),
+      verdict,
+      events: world.transcript.events,
+      virtualMs: world.now,
+      hash: world.transcript.hash,
+      counters: Object.fromEntries([...this.#counters].sort(([a], [b]) => a < b ? -1 : 1)),
+      ...failure === undefined ? {} : { failure, ...this.#details(verdict), story: story() },
+    };
+  }
+
+  #details(verdict: Verdict): Partial<Result> {
+    if (this.#isBrief || (verdict !== "safety" && verdict !== "liveness")) return {};
+    if (this.clash.length > 0) return { ...this.#mismatch() };
+    const mismatch = verdict === "liveness" ? this.#mismatch() : this.#play?.broken?.();
+    const states = mismatch && this.#play?.states?.(mismatch.seen ?? "");
+    return { ...mismatch, ...states && { states } };
+  }
+
+  #perform(): void {
+    const { world } = this;
+    const { sizes, schedule, upgrades, safetyMs } = this.#plan;
+    const { boxes } = world.grid;
+    const exposure = exposureOf(this.#scenario, sizes, boxes);
+    this.#setClocks();
+    let random = seededRandom(deriveSeed(this.#plan.seed, "play"));
+    const { fork } = this.#plan;
+    if (fork !== undefined) {
+      world.at(fork.atUs / 1000, () => {
+        world.reseedNetwork(fork.seed);
+        random = seededRandom(deriveSeed(fork.seed, "play"));
+      });
+    }
+    let unjudged: string | undefined;
+    const play = this.#play = this.#scenario.play({
+      world,
+      sizes,
+      safetyMs,
+      random: () => random(),
+      history: this.history,
+      count: this.#count,
+      violated,
+      unjudged: (what) => void (unjudged ??= what),
+      observeSteps: (observer) => void this.#steps.observers.push(observer),
+    });
+    const injector = new Injector(world, exposure, this.#count, play);
+    injector.plan(schedule.filter((step) => !isAimed(step)));
+    const { change } = play;
+    const aimed = change &&
+      new AimedCrashes(world, schedule.filter(isAimed), this.#count, change.momentsOf);
+    new Rollout(world, upgrades, this.#count);
+    world.start();
+    const isUpgraded = () => upgrades.length === 0 || world.oldBoxes.length === 0;
+    const isChanged = () => isUpgraded() && (change?.isOver() ?? true);
+    world.runUntil(() => (play.done() && isChanged()) || world.now >= safetyMs, {
+      withinMs: safetyMs,
+    });
+    // An upgrade is over only when it has reached every box.
+    const core = change?.core ??
+      (this.#plan.isCalm || upgrades.length > 0
+        ? boxes
+        : play.core?.(this.#random) ?? drawCore(this.#random, boxes, exposure.quorum));
+    if (change !== undefined) {
+      injector.heal(core);
+      this.#awaitChange(play, change);
+      aimed?.end();
+      play.healed?.(core);
+    } else if (upgrades.length > 0) {
+      // First, so that each client has an answer from the new code.
+      injector.heal(core);
+      world.runUntil(() => (play.done(), isUpgraded()), {
+        withinMs: safetyMs + upgrades.length * (drainMsMax + 2 * stopMsMax),
+        what: "all boxes to be upgraded",
+      });
+      play.healed?.(core);
+    } else {
+      play.healed?.(core);
+      injector.heal(core);
+    }
+    if (!this.#plan.isCalm) this.#cutLink(play);
+    if (change === undefined && upgrades.length === 0) play.rounds?.allow();
+    do this.#awaitAnswers(play); while (play.rounds?.beginNext());
+    play.aiming?.disarm();
+    if (upgrades.length === 0) this.#startCold(play, exposure, core, injector);
+    if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
+    play.conclude?.();
+    if (play.model !== undefined) this.#explain(play.model);
+    this.#steps.conclude();
+    if (unjudged !== undefined) throw new OvidError("sim.unknown", unjudged);
+  }
+
+  /** Like `World.runUntil`. An aimed fault may still strike, and the time then counts from its end. */
+  #await(play: Play, reached: () => boolean, options: RunUntilOptions): void {
+    const isStriking = () => play.aiming?.isStriking === true;
+    do {
+      while (isStriking() && this.world.step()) play.done();
+      this.world.runUntil(() => isStriking() || reached(), options);
+    } while (isStriking());
+  }
+
+  #awaitChange(play: Play, change: ChangePlay): void {
+    const withinMs = Math.max(livenessMsDefault, this.#scenario.livenessMs ?? 0);
+    this.world.runUntil(() => (play.done(), change.isOver()), {
+      withinMs,
+      get what() {
+        return `the change to finish: ${change.waitsFor()}`;
+      },
+    });
+  }
+
+  /** Cuts one link for good, as long as there is a way around it. */
+  #cutLink(play: Play): void {
+    const random = seededRandom(deriveSeed(this.#plan.seed, "broken link"));
+    const boxes = random() < 0.5 ? play.bridged?.() ?? [] : [];
+    if (boxes.length < 3) return;
+    const first = randomInteger(random, 0, boxes.length - 1);
+    const second = (first + randomInteger(random, 1, boxes.length - 1)) % boxes.length;
+    const [a, b] = [boxes[first], boxes[second]];
+    if (a === undefined || b === undefined) return;
+    this.world.cut(a, b);
+    this.#count("broken link");
+  }
+
+  /** Restarts the groups once their logs are as long as they get, and nothing else can explain an election. */
+  #startCold(play: Play, exposure: Exposure, core: readonly string[], injector: Injector): void {
+    const { groups, victims = core } = exposure;
+    if (groups === undefined || !this.#plan.weather.faults.includes("coldStart")) return;
+    if (!groups.boxes.every((box) => victims.includes(box))) return;
+    // A link may have been cut for good.
+    injector.heal(core);
+    const start = new ColdStart(this.world, groups, core, this.#count);
+    for (const box of core) play.call?.(box);
+    this.world.runUntil(() => play.done() && start.isOver, {
+      withinMs: this.#scenario.livenessMs ?? livenessMsDefault,
+      what: "all groups to serve again after their boxes restarted at once",
+    });
+    start.end();
+    this.#awaitAnswers(play);
+  }
+
+  #explain(model: Model<unknown>): void {
+    this.calls = this.history.calls();
+    const verdict = checkLinearizable(this.calls, model, this.#limits);
+    if (verdict.kind === "linearizable") return;
+    if (verdict.kind === "not linearizable") this.clash = verdict.clash;
+    this.others = shownOthers(verdict);
+    const code = verdict.kind === "unknown" ? "sim.unknown" : "sim.safety";
+    const lines = verdictLines(verdict);
+    const wrong = this.#isBrief ? undefined : findWrongAnswer(this.calls, model, this.clash);
+    this.#mismatch = () =>
+      wrong && { expected: wrong.expected, seen: wrong.seen, call: wrong.call };
+    if (wrong !== undefined) lines.splice(1, 0, describeWrongAnswer(wrong));
+    throw new OvidError(code, lines.join("\n"));
+  }
+
+  #awaitAnswers(play: Play): void {
+    const { livenessMs: withinMs = livenessMsDefault } = this.#scenario;
+    const over = (what: string) => {
+      const open = play.waitsFor?.();
+      const why = [open, play.pending?.()].filter((each) => each !== undefined).join("; ");
+      return `${what} after the last fault${why === "" ? "" : `: ${why}`}`;
+    };
+    const inTime = `within ${withinMs / 1000} s of the last fault`;
+    this.#mismatch = () => {
+      const expected = `an answer to each call ${inTime}`;
+      return {
+        expected,
+        ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
+      };
+    };
+    this.#await(play, () => play.done(), {
+      withinMs,
+      get what() {
+        return over("all answers");
+      },
+    });
+    if (play.committed() === 0) throw new OvidError("sim.liveness", "Nothing was ever answered");
+    this.#mismatch = () => {
+      const seen = play.pending?.();
+      if (seen === undefined) return play.broken?.();
+      return { expected: `all pending work to end ${inTime}`, seen };
+    };
+    this.#await(play, () => play.rounds?.isDue || (play.converged?.() ?? true), {
+      withinMs,
+      get what() {
+        const pending = play.pending?.();
+        if (pending !== undefined) return `pending work after the last fault: ${pending}`;
+        // The work that a request was waiting for has ended without an answer.
+        if (!play.done()) return over("all answers");
+        return over(
+          play.waitsFor?.() === undefined ? "all boxes to agree" : "an invariant",
+        );
+      },
+    });
+    this.#mismatch = () => undefined;
+  }
+
+  /**
+   * Once all is answered and healed, nothing should be written to disk any more. An agent that goes on writing keeps
+   * repeating a request, at the expense of all others.
+   */
+  #awaitQuiet(core: readonly string[]): void {
+    const { world } = this;
+    const { livenessMs = livenessMsDefault } = this.#scenario;
+    let writtenAt = world.now;
+    let writer = "";
+    world.observe((event) => {
+      if (event.kind !== "append" || !core.includes(event.box)) return;
+      writtenAt = world.now;
+      writer = event.append.agent;
+    });
+    world.runUntil(() => world.now >= writtenAt + quietMs, {
+      withinMs: livenessMs + quietMs,
+      get what() {
+        return `the journals to stop growing: ${writer} keeps writing, though it gets no requests`;
+      },
+    });
+  }
+
+  #setClocks(): void {
+    const { driftPpm } = this.#plan.weather;
+    if (driftPpm === 0) return;
+    for (const box of this.world.grid.boxes) {
+      this.world.driftClock(box, randomInteger(this.#random, -driftPpm, driftPpm));
+    }
+  }
+
+  readonly #count = (mark: string, by = 1): void => {
+    this.#counters.set(mark, (this.#counters.get(mark) ?? 0) + by);
+  };
+
+  #countEvent(event: WorldEvent): void {
+    if (event.kind === "note") this.#countNote(event.note);
+    else if (event.kind === "mail" && event.fate !== "delivered") {
+      const { type, message } = event.envelope.message;
+      this.#count(`mail.${event.fate}.${type}`);
+      // Between the parts of an agent on several boxes a message travels inside another.
+      const inner = fieldsOf(message).type;
+      if (type.startsWith("ovid.") && typeof inner === "string") {
+        this.#count(`mail.${event.fate}.${inner}`);
+      }
+    } else if (event.kind === "start") this.#count("start");
+    else if (event.kind === "snapshot") this.#count("compaction");
+    else if (event.kind === "upgrade") this.#upgrades.push(event);
+  }
+
+  #countNote({ event, agent, detail }: Note): void {
+    const isFault = activityFaults.some((kind) => event === `fault.${kind}`);
+    this.#count(isFault ? event : `note.${event}`);
+    if (event === "replicas.differ") violated(differ(agent, detail, this.#plan));
+    if (agent !== undefined && standingByNotes.includes(event)) this.#standingBy.add(agent);
+  }
+
+  #countDisks(): void {
+    const { duplicated, reordered } = this.world.mail;
+    if (duplicated > 0) this.#count("fault.duplicate", duplicated);
+    if (reordered > 0) this.#count("fault.reorder", reordered);
+    for (const box of this.world.grid.boxes) {
+      const { droppedBytes, tornTails } = this.world.disk(box);
+      if (droppedBytes > 0) this.#count("fault.unsyncedBytes", droppedBytes);
+      if (tornTails > 0) this.#count("fault.tornTail", tornTails);
+    }
+  }
+}
+
+function violated(what: string): never {
+  throw new OvidError("sim.safety", what);
+}
+
+const upgradeAdvice =
+  "The new code raises `version`, so it needs upgrade(durable, fromVersion), which converts the old state";
+
+/** The failure for the note `replicas.differ`. */
+function differ(agent: string | undefined, detail: unknown, { upgrades }: Plan): string {
+  const cause = upgrades.length === 0
+    ? "`apply` must depend on nothing but the state and the record"
+    : sameVersionAdvice;
+  const { from, position } = fieldsOf(detail);
+  const found =
+    `${agent} and ${from} have different states after the same ${position} entries of their log`;
+  return `Replicas differ: ${found}\n${cause}`;
+}
+
+function verdictOf(error: unknown): Verdict {
+  if (error instanceof AmbientError) return "determinism";
+  return error instanceof OvidError ? verdicts.get(error.code) ?? "safety" : "safety";
+}
+
+// The error of a world ends with its story, which a result has in its own field.
+function whatOf(error: unknown): string {
+  if (!(error instanceof Error)) return messageOf(error);
+  if (error instanceof AmbientError) return describeThrown(error);
+  if (!(error instanceof OvidError)) return `${error.name}: ${describeThrown(error)}`;
+  const text = error.message;
+  return text.split("; the last ", 1)[0] ?? text;
+}

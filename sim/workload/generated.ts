@@ -1,0 +1,113 @@
+// The workload of a grid that describes none: clients send the requests and queries that its agents declare.
+// Its scripted clients run beside them.
+
+import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { failureType } from "../../core/messages/failure.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { type Offer, offersOf } from "./generated/offers.ts";
+import { GeneratedRequests } from "./generated/requests.ts";
+import type { Play } from "../search/scenario.ts";
+import { ownAgentsOf } from "../world/devices/activities.ts";
+import { askerType } from "../world/plain_grid.ts";
+import type { StackOf } from "../world/thrown.ts";
+import type { World } from "../world/world.ts";
+import { makeAsker } from "./asker.ts";
+import { effectMark } from "./effects.ts";
+import { GeneratedClient, type GeneratedSizes, type Run } from "./generated_client.ts";
+import { OpenRequests } from "./open_requests.ts";
+import { askerOn } from "./request_sender.ts";
+import { Rivals } from "./rivals.ts";
+import type { ScriptedClient } from "./scripted_client.ts";
+import { scriptedBoxes, scriptedSizes, withScripted } from "./scripted_play.ts";
+import { ScriptedTargets } from "./scripted_targets.ts";
+import { playOf, type Workload } from "./workload.ts";
+
+interface Version {
+  readonly grid: Grid;
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+  readonly stackOf?: StackOf;
+  readonly simulation?: Simulation | undefined;
+  /** Only those of the last version run. */
+  readonly scriptedClients?: readonly ScriptedClient[];
+}
+
+/** What clients may send to all of these versions of a grid. */
+export function offersIn({ to }: GeneratedSettings, versions: readonly Version[]): Offer[] {
+  const agents = versions.flatMap(({ grid, definitions }) => [...ownAgentsOf(grid, definitions)])
+    .filter(([name]) => [to ?? name].flat().includes(name));
+  return [...Map.groupBy(agents, ([name]) => name)]
+    .flatMap(([name, all]) => offersOf(name, all.map(([, definition]) => definition)));
+}
+
+/**
+ * @param versions The grids of a run, the oldest first.
+ * @param isUpgraded Whether clients may send what only the last one understands.
+ */
+export function generatedWorkload(
+  settings: GeneratedSettings,
+  versions: readonly Version[],
+  isUpgraded?: (world: World) => boolean,
+): Workload {
+  const early = offersIn(settings, versions);
+  const late = isUpgraded ? offersIn(settings, versions.slice(-1)) : [];
+  const { scriptedClients: definitions = [], simulation } = versions.at(-1) ?? {};
+  if (early.length + late.length + definitions.length === 0) {
+    return {
+      sizes: {},
+      play: () => ({ ...playOf([]), committed: () => 1 }),
+    };
+  }
+  const keyFields = new Set(
+    versions.flatMap(({ definitions }) => [...definitions.values()])
+      .flatMap(({ keyedBy }) => keyedBy ?? []),
+  );
+  const { clients, requests, keys } = settings;
+  const targets = new ScriptedTargets(
+    versions.map((each) => ownAgentsOf(each.grid, each.definitions)),
+  );
+  const { requestTypes, answerTypes } = targets;
+  const workload: Workload<GeneratedSizes> = {
+    sizes: { clients, requests, keys, ...scriptedSizes(definitions) },
+    definitions: [
+      makeAsker(askerType, requestTypes, [...answerTypes, failureType], { keepsOpen: true }),
+    ],
+    agents: (sizes) =>
+      Object.fromEntries([
+        ...Array.from({ length: sizes.clients }, (_, index) => `client${index + 1}`),
+        ...definitions.flatMap((each) => scriptedBoxes(each, sizes)),
+      ].map((box) => [askerOn(box), { type: askerType, box, isClient: true }])),
+    play(stage) {
+      const run: Run = {
+        stage,
+        settings,
+        stackOf: versions.at(-1)?.stackOf,
+        offers: () => isUpgraded?.(stage.world) ? late : early,
+        requests: new GeneratedRequests({
+          random: stage.random,
+          keys: stage.sizes.keys,
+          offers: [...early, ...late],
+          keyFields,
+          onEffect: ({ agent, type }) => stage.count(effectMark(agent, type)),
+        }),
+        open: new OpenRequests(stage, settings.mayWait),
+        rivals: new Rivals(stage),
+      };
+      stage.observeSteps?.(run.requests.observe);
+      const { clients: length } = stage.sizes;
+      const asking = Array.from({ length }, (_, index) => new GeneratedClient(index + 1, run));
+      run.rivals.clients.push(...asking);
+      stage.world.observe((event) => {
+        for (const client of asking) client.see(event);
+      });
+      const visit: Play["visit"] = (aim, inMs) => asking.forEach((each) => each.visit(aim, inMs));
+      const play = { ...playOf(asking), ...run.requests.isDeep && length > 0 && { visit } };
+      // A run without any answer is fine here: all of its requests may rightly wait.
+      const generated = { ...play, committed: () => 1 + play.committed() };
+      return definitions.length === 0
+        ? run.open.awaitedBy(generated)
+        : withScripted(generated, { definitions, targets, simulation, isUpgraded }, run);
+    },
+  };
+  return workload;
+}

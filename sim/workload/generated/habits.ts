@@ -1,0 +1,55 @@
+// How the generated clients of one run behave. Each seed has other habits, so that some runs fill what others would
+// empty: Groce and others, "Swarm Testing" (ISSTA 2012).
+
+import { pick, type Random } from "../../../core/random.ts";
+import type { Offer } from "./offers.ts";
+
+export interface Habits {
+  /** Whether clients keep to few entities, and come back to each around its deadlines. */
+  readonly isDeep: boolean;
+  /** The share of texts that get another spelling. */
+  readonly spellingShare: number;
+  /** The weight of a known amount. */
+  readonly knownAmount: number;
+  /** The shares of values that are at a bound, and that are anywhere in their range. */
+  readonly boundaryShare: number;
+  readonly wideShare: number;
+  /** The share of flags that are true. */
+  readonly trueShare: number;
+  /** The share of requests that repeat an earlier one. */
+  readonly repeatShare: number;
+  /** The weights of the entity that has changed last, of the request that is declared next, and of a lead. */
+  readonly focus: number;
+  readonly order: number;
+  readonly lead: number;
+  /** The weight of a value that fits a field by its form alone, and of one that the request has already. */
+  readonly otherName: number;
+  readonly sameValue: number;
+  /** The weight of a new key while enough are in use. */
+  readonly turnover: number;
+  /** The weight of each type of request, by agent and type. */
+  readonly types: ReadonlyMap<string, number>;
+}
+
+export function drawHabits(random: Random, offers: readonly Offer[]): Habits {
+  const among = (...values: number[]) => pick(random, values) ?? 0;
+  return {
+    isDeep: random() < 0.5,
+    spellingShare: among(0, 0.1, 0.3),
+    knownAmount: among(1, 5, 20),
+    boundaryShare: among(0, 0.1, 0.3),
+    wideShare: among(0.05, 0.25, 0.6),
+    trueShare: among(0.5, 0.7, 0.9),
+    repeatShare: among(0.03, 0.1, 0.2),
+    focus: among(1, 3, 6),
+    order: among(1, 4, 10),
+    lead: among(1, 3, 10),
+    otherName: among(0.5, 1, 3),
+    sameValue: among(0.03, 0.1, 0.5),
+    turnover: among(0.02, 0.1, 0.3),
+    types: new Map(offers.map(({ agent, type }) => [`${agent} ${type}`, among(0.1, 1, 1, 1, 3)])),
+  };
+}
+
+export const weightOfType = ({ types }: Habits, { agent, type }: Offer): number =>
+  types.get(`${agent} ${type}`) ?? 1;

@@ -1,0 +1,245 @@
+// What generated clients know of a run: its entities, the values that have passed through them, and which requests have
+// had an effect. It comes from the handlers' own steps, so it has what a user would get by mail or from an event.
+// A crash may undo a step. Clients then send a value that the service has never given out, which any client may do.
+
+import { isWorkflow } from "../../../core/contract/is_workflow.ts";
+import { withoutTags } from "../../../core/contract/tags.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { encodeData } from "../../../core/data/data.ts";
+import { readJson } from "../../../core/data/json.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import type { HandlerCall } from "../../../core/definitions/monitor.ts";
+import { unlessThrown } from "../../../core/error.ts";
+import type { Step } from "../../../core/host/step.ts";
+import { ownState } from "../../../core/host/whole_agents.ts";
+import { asRun } from "../../../core/workflow/views.ts";
+import type { StepObserver } from "../../checks/purity/step_checks.ts";
+import type { Use } from "../../checks/purity/tape.ts";
+import { subjectOf } from "../values/field_names.ts";
+import type { Scalar } from "../values/scalars.ts";
+import { type Fact, FactReader, type Value } from "./facts.ts";
+import { phaseOf, phaseOfRun } from "./phase.ts";
+
+/** An entity, or an agent that has none. */
+export interface Aim {
+  readonly agent: string;
+  readonly key: string | undefined;
+  /** Set if it is asked because one of its alarms is about to fire, or has just fired. */
+  readonly isAtDeadline?: true;
+}
+
+export interface Entity extends Aim {
+  /** Its key, with the name of its field. */
+  readonly identity: Fact;
+  phase: string;
+  /** The facts of its state. */
+  state: readonly Fact[];
+  /** The facts of its latest messages, activities and events, oldest first. */
+  readonly seen: Fact[];
+}
+
+/** A fact with values that are new, and that no client has sent. */
+export interface News {
+  readonly fact: Fact;
+  readonly made: readonly Value[];
+}
+
+/** A handler that has returned. */
+export interface Observation {
+  readonly entity: Entity;
+  /** The message that it took, if it took one. */
+  readonly message: AnyMessage | undefined;
+  /** The phase of the entity before it. */
+  readonly phase: string;
+  /** Whether no earlier step of the entity is known. */
+  readonly isNew: boolean;
+  readonly hasEffect: boolean;
+  readonly hasAnswered: boolean;
+  /** Whether it has cleared an alarm, and set none. */
+  readonly endsWait: boolean;
+  readonly news: readonly News[];
+}
+
+/** How many entities of an agent, and how many facts of an entity's steps, are remembered. */
+const limits = { entities: 12, seen: 12 };
+
+/** The calls of a context that reach beyond the entity's state, with the place of the argument that has data. */
+const acts: ReadonlyMap<string, number | undefined> = new Map([
+  ["run", 1],
+  ["ask", 1],
+  ["askTo", 1],
+  ["send", 1],
+  ["sendTo", 1],
+  ["publish", 0],
+  ["output", 1],
+  ["setAlarm", undefined],
+  ["setTimer", undefined],
+  ["cancel", undefined],
+]);
+
+/** The records of a workflow that tell of a request, and leave its run as it is. */
+const idleRecord = /^\[\["(noticed|waits|answered|kept)"/;
+
+export class Knowledge {
+  /** By agent, the entities that have changed, the latest last. */
+  readonly #entities = new Map<string, Entity[]>();
+  /** The entities that have not changed, and have answered with values. */
+  readonly #unchanged: Entity[] = [];
+  /** Each value that a step has had. */
+  readonly #values = new Set<Scalar>();
+  /** The values that came from a service or from an activity before any client sent them, each with its subject then. */
+  readonly #made = new Map<Scalar, readonly string[]>();
+  readonly #tell: (observation: Observation) => void;
+
+  constructor(tell: (observation: Observation) => void) {
+    this.#tell = tell;
+  }
+
+  /** The entities of an agent that have changed, the latest last. */
+  entitiesOf(agent: string): readonly Entity[] {
+    return this.#entities.get(agent) ?? [];
+  }
+
+  /** All entities that have values. */
+  get entities(): Entity[] {
+    return [this.#unchanged, ...this.#entities.values()].flat();
+  }
+
+  find({ agent, key }: Aim): Entity | undefined {
+    const isIt = (each: Entity) => each.key === key && each.agent === agent;
+    return this.entitiesOf(agent).find(isIt) ?? this.#unchanged.find(isIt);
+  }
+
+  /** The first subject of a value that no client could have guessed; undefined for one that a client has made up. */
+  originOf(value: Scalar): readonly string[] | undefined {
+    return this.#made.get(value);
+  }
+
+  readonly observe: StepObserver = (call) => {
+    const step = call.args[call.contextAt] as Step;
+    const [aim, { definition }] = [{ agent: step.self, key: step.scope?.key }, step.instance];
+    const subject = subjectOf(definition.keyedBy ?? "");
+    const about = subject.length > 0 ? subject : subjectOf(definition.type);
+    const before = viewOf(call, step, about);
+    return (uses) => {
+      const message = call.name.startsWith("on.")
+        ? withoutTags(call.args[1] as AnyMessage)
+        : undefined;
+      const after = step.scope?.isQuery ? before : viewOf(call, step, about);
+      const hasChanged = before.text === undefined || after.text === undefined
+        ? uses.some((use) => isRecord(use, isWorkflow(definition)))
+        : before.text !== after.text;
+      const hasEffect = hasChanged || uses.some(({ method }) => acts.has(method));
+      const known = this.find(aim);
+      const key = message?.[definition.keyedBy ?? ""] ?? aim.key;
+      const identity = typeof key === "string" || typeof key === "number"
+        ? [{ subject: about, value: key }]
+        : [];
+      const entity = known ?? { ...aim, identity, phase: "", state: [], seen: [] };
+      entity.phase = after.phase;
+      entity.state = after.facts;
+      const news = this.#read(entity, { call, uses, message, about, hasEffect });
+      if (hasEffect) this.#promote(entity);
+      else if (known === undefined && news.length > 0) {
+        keep(this.#unchanged, entity, limits.entities);
+      }
+      const calls = (name: string) => uses.some(({ method }) => method === name);
+      this.#tell({
+        entity,
+        message,
+        phase: before.phase,
+        isNew: known === undefined,
+        hasEffect,
+        hasAnswered: calls("answer") || calls("reply"),
+        endsWait: calls("clearAlarm") && !calls("setAlarm"),
+        news,
+      });
+    };
+  };
+
+  /** Remembers the values of a step. Returns the facts that have news. */
+  #read(entity: Entity, { call, uses, message, about, hasEffect }: Reading): News[] {
+    const reader = new FactReader();
+    // The plain `id` in the answer to `addComment` is that of a comment.
+    const subject = [...new Set([...subjectOf(message?.type ?? "").slice(1), ...about])];
+    if (message !== undefined) {
+      reader.read(message, about);
+      for (const { value } of reader.facts.flat()) this.#values.add(value);
+    } else if (!call.name.startsWith("onTimer.")) {
+      const [, name = ""] = call.name.split(".");
+      const { value = call.args[1] } = fieldsOf(call.args[1]);
+      reader.read([value].flat()[0], subjectOf(name));
+    }
+    for (const use of uses) {
+      const at = use.method === "answer" || use.method === "reply" ? 0 : acts.get(use.method);
+      if (at === undefined || use.text === "") continue;
+      const args = readJson(use.text) as unknown[];
+      reader.read(args[at], use.method === "run" ? subjectOf(String(args[0])) : subject);
+    }
+    const news = [...reader.facts, ...entity.state].flatMap((fact) => {
+      const made = fact.filter(({ value }) => !this.#values.has(value));
+      for (const { value, subject } of made) {
+        this.#values.add(value);
+        this.#made.getOrInsert(value, subject);
+      }
+      return made.length > 0 ? { fact, made } : [];
+    });
+    // The values of a refused request are no use to the next one.
+    if (hasEffect || news.length > 0) {
+      for (const fact of reader.facts) if (fact.length > 0) keep(entity.seen, fact, limits.seen);
+    }
+    return news;
+  }
+
+  forget(entity: Entity): void {
+    for (const list of [this.#entities.get(entity.agent) ?? [], this.#unchanged]) {
+      if (list.includes(entity)) list.splice(list.indexOf(entity), 1);
+    }
+  }
+
+  #promote(entity: Entity): void {
+    this.forget(entity);
+    keep(this.#entities.getOrInsert(entity.agent, []), entity, limits.entities);
+  }
+}
+
+function isRecord({ method, text }: Use, isOfWorkflow: boolean): boolean {
+  if (method === "append") return !(isOfWorkflow && idleRecord.test(text));
+  return method === "update" || method === "delete";
+}
+
+interface Reading {
+  readonly call: HandlerCall;
+  readonly uses: readonly Use[];
+  readonly message: AnyMessage | undefined;
+  /** What the entity is, such as `["listing"]`. */
+  readonly about: readonly string[];
+  readonly hasEffect: boolean;
+}
+
+function keep<T>(list: T[], item: T, lengthMax: number): void {
+  if (list.push(item) > lengthMax) list.shift();
+}
+
+/** The state of an entity as clients use it. */
+interface View {
+  readonly phase: string;
+  readonly facts: readonly Fact[];
+  /** Differs for states that differ; undefined if only the records can tell. */
+  readonly text: string | undefined;
+}
+
+function viewOf({ args: [state] }: HandlerCall, step: Step, about: readonly string[]): View {
+  const reader = new FactReader();
+  const { durable } = fieldsOf(state);
+  if (isWorkflow(step.instance.definition)) {
+    const run = asRun(durable);
+    reader.read(run.beginning?.input, about);
+    reader.read(run.output, about);
+    return { phase: phaseOfRun(run), facts: reader.facts, text: undefined };
+  }
+  const own = { ...ownState(fieldsOf(state)) };
+  reader.read(own, about);
+  const text = reader.isWhole ? unlessThrown(() => encodeData(own)) : undefined;
+  return { phase: phaseOf(durable), facts: reader.facts, text };
+}

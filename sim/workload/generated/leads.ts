@@ -1,0 +1,82 @@
+// A lead is a value that a service has given out, such as an id or a mailed code, with a type of request that has a field
+// for it. People use such a value soon, and so do generated clients.
+
+import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { likenessOf, subjectOf } from "../values/field_names.ts";
+import type { Scalar } from "../values/scalars.ts";
+import { isToken, kindOf, likenessMin, valueAs } from "./affinity.ts";
+import { FactReader, type Value } from "./facts.ts";
+import type { Entity, News } from "./knowledge.ts";
+import type { Offer } from "./offers.ts";
+import type { Anchor } from "./recall.ts";
+
+export interface Lead extends Anchor {
+  readonly offer: Offer;
+  /** The values that the offer has fields for. */
+  readonly values: readonly Scalar[];
+  /** Whether its value is only the key of an entity that has got further. */
+  readonly isOfKey: boolean;
+  /** How often it was followed, or one of its values was sent. */
+  uses: number;
+}
+
+const leadsMax = 16;
+
+export class Leads {
+  #ofValues: readonly Lead[] = [];
+  #ofKeys: readonly Lead[] = [];
+  readonly #offers: readonly Offer[];
+  readonly #keyFields: ReadonlySet<string>;
+
+  constructor(offers: readonly Offer[], keyFields: ReadonlySet<string>) {
+    this.#offers = offers;
+    this.#keyFields = keyFields;
+  }
+
+  /** The leads for these offers. */
+  among(offers: readonly Offer[]): Lead[] {
+    return [...this.#ofKeys, ...this.#ofValues].filter(({ offer }) => offers.includes(offer));
+  }
+
+  add(entity: Entity, { fact, made }: News): void {
+    for (const offer of this.#offers) {
+      const values = made.filter((each) => this.#takes(offer, entity, each)).map(({ value }) =>
+        value
+      );
+      if (values.length === 0) continue;
+      this.#ofValues = [...this.#ofValues, { offer, entity, fact, values, isOfKey: false, uses: 0 }]
+        .slice(-leadsMax);
+    }
+  }
+
+  /** An entity has reached another phase, so the requests to other agents that name it may do more than before. */
+  addKey(entity: Entity): void {
+    const { identity: fact, identity: [key] } = entity;
+    if (key === undefined) return;
+    const leads = this.#offers
+      .filter((offer) => offer.agent !== entity.agent && this.#takes(offer, entity, key))
+      .map((offer) => ({ offer, entity, fact, values: [key.value], isOfKey: true, uses: 0 }));
+    const others = this.#ofKeys.filter((lead) => lead.entity !== entity);
+    this.#ofKeys = [...others, ...leads].slice(-leadsMax);
+  }
+
+  /** Call it for each request that is sent, with the lead that it follows, if it does. */
+  use(offer: Offer, message: AnyMessage, followed: Lead | undefined): void {
+    const reader = new FactReader();
+    reader.read(message, []);
+    const sent = new Set(reader.facts.flat().map(({ value }) => String(value)));
+    for (const lead of this.among([offer])) {
+      if (lead.values.some((value) => sent.has(String(value)))) lead.uses++;
+      else if (lead === followed) lead.uses += 0.3;
+    }
+  }
+
+  #takes(offer: Offer, { agent }: Entity, { subject, value }: Value): boolean {
+    const isOwn = offer.agent === agent;
+    return offer.fields.some((field) =>
+      kindOf(field, this.#keyFields) === "reference" && !(isOwn && field.name === offer.keyedBy) &&
+      (likenessOf(subjectOf(field.name), subject) > likenessMin || (isOwn && isToken(value))) &&
+      valueAs(field, value) !== undefined
+    );
+  }
+}

@@ -1,0 +1,56 @@
+// The types of requests and queries that generated clients may send.
+
+import { isWorkflow } from "../../../core/contract/is_workflow.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import { rewindType } from "../../../core/workflow/protocol.ts";
+import { type Drawer, drawerOf, fieldsIn } from "../values/drawer.ts";
+import type { Field } from "../values/scalars.ts";
+
+/** A type of request or query that clients may send to an agent. */
+export interface Offer {
+  readonly agent: string;
+  readonly type: string;
+  /** Its place among the requests and then the queries that its agent declares. */
+  readonly order: number;
+  readonly answers: readonly string[];
+  /** Whether it is meant to change nothing. */
+  readonly isRead: boolean;
+  readonly isOfWorkflow: boolean;
+  readonly keyedBy: string | undefined;
+  readonly fields: readonly Field[];
+  readonly draw: Drawer;
+}
+
+export const isStart = ({ isOfWorkflow, type }: Offer): boolean => isOfWorkflow && type === "start";
+
+/** The types of the requests and queries that clients may send. */
+export function offeredBy(
+  { requests, queries, fromClients }: Pick<AgentDefinition, "requests" | "queries" | "fromClients">,
+): string[] {
+  return Object.keys({ ...requests, ...queries })
+    .filter((type) => fromClients?.includes(type) ?? true);
+}
+
+/** What all versions of an agent offer, in the form of the first. */
+export function offersOf(agent: string, versions: readonly AgentDefinition[]): Offer[] {
+  const [first] = versions;
+  if (first === undefined) return [];
+  const isOfWorkflow = isWorkflow(first);
+  return offeredBy(first)
+    .filter((type) => !(isOfWorkflow && type === rewindType)) // Only operators rewind a run.
+    .filter((type) => versions.every((each) => offeredBy(each).includes(type)))
+    .map((type, order) => ({
+      agent,
+      type,
+      order,
+      answers: versions.flatMap(({ requests, queries }) =>
+        ({ ...requests, ...queries })[type] ?? []
+      ),
+      isRead: Object.hasOwn(first.queries ?? {}, type) ||
+        (isOfWorkflow && type === "result"),
+      isOfWorkflow,
+      keyedBy: first.keyedBy,
+      fields: fieldsIn(first.protocol[type]),
+      draw: drawerOf(versions.flatMap(({ protocol }) => protocol[type] ?? [])),
+    }));
+}

@@ -1,0 +1,37 @@
+// The phase of an entity: its state without the data. Entities in one phase tend to accept the same requests.
+
+import type { Run } from "../../../core/workflow/run.ts";
+
+const limits = { fields: 24, depth: 2 };
+
+/** Keeps flags and words such as "paid", the sign of a number, and whether a list is empty. */
+export function phaseOf(value: unknown, depth = 0): string {
+  if (typeof value === "string") return /^[a-z_-]{0,24}$/i.test(value) ? value : "text";
+  if (typeof value === "number") return String(Math.sign(value));
+  if (typeof value !== "object" || value === null) return String(value);
+  if (Array.isArray(value)) return sizeOf(value.length);
+  if (value instanceof Map || value instanceof Set) return sizeOf(value.size);
+  const fields = Object.entries(value);
+  if (depth >= limits.depth || fields.length > limits.fields) return sizeOf(fields.length);
+  const [first] = fields;
+  // The keys are ids, so the first element stands for all.
+  if (first !== undefined && /[^a-z_]/i.test(first[0])) {
+    return `${sizeOf(fields.length)} ${phaseOf(first[1], depth)}`;
+  }
+  return `{${fields.map(([, part]) => phaseOf(part, depth + 1))}}`;
+}
+
+const sizeOf = (size: number) => `[${Math.min(size, 2)}]`;
+
+/** The phase of a workflow's run: its status, and the steps that it waits for. */
+export function phaseOfRun({ status, steps }: Run): string {
+  const waits = steps.filter(({ end }) => end === undefined);
+  return [status, ...waits.map(({ kind, name }) => `${kind} ${name}`)].join();
+}
+
+/** Whether a run in a phase waits for a signal. */
+export const awaitsSignal = (phase: string, name: string): boolean =>
+  phase.split(",").includes(`signal ${name}`);
+
+/** Whether a run in a phase has begun and not ended. */
+export const isOpenPhase = (phase: string): boolean => /^(running|stuck)/.test(phase);

@@ -1,0 +1,160 @@
+// Fills the fields of one request with values from earlier in the run. An id is of little use alone: a quote belongs to
+// its listing, and a code to its account. So each value that is chosen draws the later fields towards its own fact.
+
+import { pickWeighted, type Random } from "../../../core/random.ts";
+import type { Field, Scalar } from "../values/scalars.ts";
+import { nearby } from "../values/variants.ts";
+import { affinityOf, valueAs, type Want, wantOf } from "./affinity.ts";
+import type { Fact } from "./facts.ts";
+import type { Habits } from "./habits.ts";
+import type { Entity, Knowledge } from "./knowledge.ts";
+import type { Offer } from "./offers.ts";
+
+/** A fact, and the entity that it is about. */
+export interface Anchor {
+  readonly entity: Entity;
+  readonly fact: Fact;
+}
+
+/**
+ * The weights of a value by where it is from: a fact that the request uses, that fact's entity, the receiver, an entity
+ * that the receiver's state names, or any other.
+ */
+const places = { fact: 30, anchor: 6, receiver: 4, named: 4, other: 1 };
+
+type Place = keyof typeof places;
+
+/** The weights of a value that is drawn anew: one of the few keys, or one that no request has had. */
+const novelties = {
+  reference: { few: 0.25, unused: 0.15 },
+  other: { few: 5, unused: 2 },
+};
+
+/** Each kind of new value has at least this share of the weight of the known values that clients have made up. */
+const novelShare = 0.1;
+
+export interface RecallOptions {
+  readonly random: Random;
+  readonly knowledge: Knowledge;
+  readonly keyFields: ReadonlySet<string>;
+  readonly habits: Habits;
+  readonly offer: Offer;
+  readonly receiver: Entity | undefined;
+  readonly anchor?: Anchor | undefined;
+  /** How well a source has served so far, as `Recall.sources` names it; 1 if it is untried. */
+  meritOf(source: string): number;
+}
+
+/** A value that a field could get; without one, it would get a new one. */
+interface Option {
+  readonly source: string;
+  readonly weight: number;
+  readonly found?: Anchor & { readonly value: Scalar };
+}
+
+export class Recall {
+  /** Whether the latest field is to get a key that no request has had. */
+  wantsUnused = false;
+  readonly #options: RecallOptions;
+  readonly #anchors: Anchor[];
+  /** The values in the receiver's state, some of which are keys of other entities. */
+  readonly #named: ReadonlySet<string | undefined>;
+  /** For each field so far, its latest source and value. */
+  readonly #chosen = new Map<string, { source: string; value: Scalar | undefined }>();
+
+  constructor(options: RecallOptions) {
+    this.#options = options;
+    this.#anchors = options.anchor ? [options.anchor] : [];
+    this.#named = new Set(options.receiver?.state.flat().map(({ value }) => String(value)));
+  }
+
+  /** For each field so far, its name and that of its source. */
+  get sources(): string[] {
+    return Array.from(this.#chosen, ([field, { source }]) => `${field} from ${source}`);
+  }
+
+  /** Undefined if the field is to get a new value. */
+  valueFor(field: Field): Scalar | undefined {
+    const { random, offer, keyFields, knowledge, meritOf } = this.#options;
+    const want = wantOf(field, offer, keyFields);
+    const isReferring = want.kind === "key" || want.kind === "reference";
+    const known = this.#optionsFor(want);
+    // Known values must not crowd out new ones, such as the next member of a team.
+    const guessable = known.filter(({ found }) => found && !knowledge.originOf(found.value))
+      .reduce((sum, { weight }) => sum + Math.min(weight, places.anchor), 0);
+    const novel = Object.entries(novelties[isReferring ? "reference" : "other"])
+      .map(([source, least]): Option => ({
+        source,
+        weight: Math.max(least, guessable * novelShare) * meritOf(`${field.name} from ${source}`),
+      }));
+    const { source = "few", found } =
+      pickWeighted(random, [...known, ...novel], ({ weight }) => weight) ?? {};
+    this.#chosen.set(field.name, { source, value: found?.value });
+    this.wantsUnused = source === "unused";
+    if (found === undefined) return undefined;
+    if (!isReferring) {
+      return nearby(field, found.value, found.fact.map(({ value }) => value), random);
+    }
+    this.#anchors.push(found);
+    return found.value;
+  }
+
+  /** Each value once, from its best source. The values of a source share some of its weight, and the latest has most. */
+  #optionsFor(want: Want): Option[] {
+    const best = new Map<Scalar | undefined, Option>();
+    for (const [source, all] of Map.groupBy(this.#findAll(want), (each) => each.source)) {
+      const merit = this.#options.meritOf(`${want.field.name} from ${source}`);
+      const count = new Set(all.map(({ found }) => found?.value)).size;
+      for (const each of all) {
+        const weight = each.weight * merit / (each === all.at(-1) ? Math.sqrt(count) : count);
+        const value = each.found?.value;
+        if (weight >= (best.get(value)?.weight ?? 0)) best.set(value, { ...each, weight });
+      }
+    }
+    return [...best.values()];
+  }
+
+  #findAll(want: Want): Option[] {
+    const { knowledge, receiver, habits, offer } = this.#options;
+    const used = new Set(
+      this.#chosen.entries().filter(([name]) => name !== want.field.name).map(([, { value }]) =>
+        value
+      ),
+    );
+    const all: Option[] = [];
+    const add = (entity: Entity, fact: Fact, place: Place, kind: string) => {
+      for (const each of fact) {
+        const value = valueAs(want.field, each.value);
+        if (value === undefined) continue;
+        const origin = knowledge.originOf(each.value);
+        const candidate = { ...each, origin, isFar: place === "other", isUsed: used.has(value) };
+        // A run that still waits has had no use for what it was sent.
+        const isSpent = offer.isOfWorkflow && entity === receiver && origin === undefined;
+        // A request that names no entity is often refused only by the next agent, so its score does not tell.
+        const isWanted = habits.isDeep && kind === "key" && entity.agent !== offer.agent &&
+          want.kind !== "key";
+        const weight = places[isWanted ? "fact" : isSpent ? "other" : place] *
+          affinityOf(want, candidate, habits);
+        const source = `${place} ${kind} ${each.subject.join("_")}`;
+        if (weight > 0) all.push({ source, weight, found: { entity, fact, value } });
+      }
+    };
+    for (const entity of knowledge.entities) {
+      const place = this.#placeOf(entity);
+      // A request has the key of its receiver already. Another field, such as `to`, mostly means another entity.
+      add(entity, entity.identity, entity === receiver ? "other" : place, "key");
+      for (const fact of entity.state) add(entity, fact, place, "state");
+      for (const fact of entity.seen) add(entity, fact, place, "message");
+    }
+    for (const { entity, fact } of this.#anchors) {
+      add(entity, fact.filter(({ value }) => !used.has(value)), "fact", "used");
+    }
+    return all;
+  }
+
+  #placeOf(entity: Entity): Place {
+    if (entity === this.#options.receiver) return "receiver";
+    if (this.#anchors.some((each) => each.entity === entity)) return "anchor";
+    return this.#named.has(entity.key) ? "named" : "other";
+  }
+}

@@ -1,0 +1,302 @@
+// Chooses the requests of a generated workload. Uniform draws seldom get an entity past its first states. So clients stay
+// with the entities that have just changed, try what is untried in their phases, repeat what has had an effect, and follow
+// up the values that a service gives out. They learn within one run only, so that a seed repeats its run by itself.
+
+import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { pick, pickWeighted, type Random } from "../../../core/random.ts";
+import type { StepObserver } from "../../checks/purity/step_checks.ts";
+import { Composer, type Fields, type GeneratedRequest } from "./composer.ts";
+import { Depth } from "./depth.ts";
+import { drawHabits, type Habits, weightOfType } from "./habits.ts";
+import { type Aim, type Entity, Knowledge, type Observation } from "./knowledge.ts";
+import { type Lead, Leads } from "./leads.ts";
+import { isStart, type Offer } from "./offers.ts";
+import { awaitsSignal, isOpenPhase } from "./phase.ts";
+import { Scores } from "./scores.ts";
+
+/** A request that could be next. Without an entity, it is for a key that has none yet. */
+interface Choice {
+  readonly offer: Offer;
+  readonly entity: Entity | undefined;
+  readonly weight: number;
+  readonly lead?: Lead;
+}
+
+/** How many requests are remembered that have had an effect, and that no handler has seen yet. */
+const limits = { effective: 12, sent: 16 };
+
+/** The share of the requests to a busy entity that repeat the one before, as a second click does. */
+const secondClickShare = 0.4;
+
+/** A type gains weight while up to so many other requests are made. */
+const waitedMax = 40;
+
+/** The factor for the weight of a request that a deep run avoids. */
+const avoided = 0.002;
+
+export interface RequestsOptions {
+  readonly random: Random;
+  /** How many keys of an agent are in use at a time. */
+  readonly keys: number;
+  /** All that clients may send at some time. */
+  readonly offers: readonly Offer[];
+  /** The fields by which agents are keyed. */
+  readonly keyFields: ReadonlySet<string>;
+  /** A request of this type has changed something. */
+  onEffect(offer: Offer): void;
+}
+
+/** The requests of one run. */
+export class GeneratedRequests {
+  readonly #options: RequestsOptions;
+  readonly #habits: Habits;
+  readonly #knowledge = new Knowledge((observation) => this.#learn(observation));
+  readonly #scores = new Scores();
+  readonly #leads: Leads;
+  readonly #depth: Depth | undefined;
+  readonly #composer: Composer;
+  /** For each entity, the latest type of request that has changed it. */
+  readonly #latest = new WeakMap<Entity, Offer>();
+  /** For each agent, the phase of a key without an entity. */
+  readonly #firstPhases = new Map<string, string>();
+  #effective: readonly GeneratedRequest[] = [];
+  #sent: readonly GeneratedRequest[] = [];
+  /** How many requests were made, and how many when each type was made last. */
+  #count = 0;
+  readonly #chosenAt = new Map<Offer, number>();
+  /** The entity that has changed last. */
+  #changed: Entity | undefined;
+  /** Must be told of each step of the run. */
+  readonly observe: StepObserver = this.#knowledge.observe;
+
+  constructor(options: RequestsOptions) {
+    const { random, offers, keyFields } = this.#options = options;
+    const habits = this.#habits = drawHabits(random, offers);
+    if (habits.isDeep) this.#depth = new Depth({ ...options, scores: this.#scores });
+    this.#leads = new Leads(offers, keyFields);
+    this.#composer = new Composer({
+      ...options,
+      habits,
+      knowledge: this.#knowledge,
+      scores: this.#scores,
+    });
+  }
+
+  get isDeep(): boolean {
+    return this.#habits.isDeep;
+  }
+
+  /**
+   * Undefined if no message was found that the schema accepts.
+   *
+   * @param aim An entity that is in the middle of something.
+   */
+  next(offers: readonly Offer[], wallNow: number, aim?: Aim): GeneratedRequest | undefined {
+    const repeatShare = aim && !aim.isAtDeadline ? secondClickShare : this.#habits.repeatShare;
+    let request = this.#options.random() < repeatShare
+      ? this.#repeat(offers, wallNow, aim)
+      : undefined;
+    if (request === undefined) {
+      const all = aim ? this.#choicesAt(offers, aim) : this.#choices(offers);
+      const choices = aim?.isAtDeadline ? all : all.map((each) => this.#deepened(each));
+      request = this.#choose(choices, wallNow, aim?.key);
+    }
+    if (request === undefined) return undefined;
+    this.#sent = [...this.#sent, request].slice(-limits.sent);
+    this.#chosenAt.set(request.offer, ++this.#count);
+    return request;
+  }
+
+  /** A request was refused for a unique value, so the step that clients have seen is rolled back. */
+  retract(message: AnyMessage): void {
+    const request = this.#effective.find((each) => each.message === message);
+    this.#effective = this.#effective.filter((each) => each !== request);
+    if (request?.created !== undefined) this.#knowledge.forget(request.created);
+  }
+
+  /** Sends a request again that has had an effect; or the same with one field changed. */
+  #repeat(
+    offers: readonly Offer[],
+    wallNow: number,
+    aim: Aim | undefined,
+  ): GeneratedRequest | undefined {
+    const { random } = this.#options;
+    const all = [...this.#effective, ...aim ? this.#sent : []].filter(({ offer, agent, key }) =>
+      offers.includes(offer) && !offer.isRead &&
+      (aim === undefined || (aim.agent === agent && aim.key === key))
+    );
+    const earlier = aim !== undefined || random() < 0.5 ? all.at(-1) : pick(random, all);
+    if (earlier === undefined) return undefined;
+    const { offer, message } = earlier;
+    const fields = Object.keys(message).filter((field) => field !== "type");
+    const changed = random() < 0.5
+      ? (isStart(offer) ? offer.keyedBy : pick(random, fields))
+      : undefined;
+    const fixed = Object.fromEntries(
+      Object.entries(message).filter(([field]) => field !== changed),
+    );
+    const isElsewhere = changed !== undefined && changed === offer.keyedBy;
+    if (isElsewhere && this.#isFull(offer)) return undefined;
+    const entity = isElsewhere ? undefined : this.#knowledge.find(earlier);
+    return this.#composer.compose({ offer, entity, fixed: fixed as Fields }, wallNow);
+  }
+
+  #choose(choices: readonly Choice[], wallNow: number, key?: string): GeneratedRequest | undefined {
+    const choice = pickWeighted(this.#options.random, choices, ({ weight }) => weight);
+    if (choice === undefined) return undefined;
+    const { offer, offer: { keyedBy }, entity, lead } = choice;
+    const given = entity?.identity[0]?.value ?? this.#sentKey(offer, key);
+    const fixed = keyedBy === undefined || given === undefined ? {} : { [keyedBy]: given };
+    const request = this.#composer.compose({ offer, entity, fixed, anchor: lead }, wallNow);
+    if (request !== undefined) {
+      this.#leads.use(offer, request.message, lead);
+      return request;
+    }
+    // Such a search takes long, and is likely to fail again.
+    this.#scores.add(offer, `in ${this.#phaseOf(offer, entity)}`, false);
+    return this.#choose(choices.filter((each) => each.offer !== offer), wallNow, key);
+  }
+
+  /** A key as its latest request had it, which may be a number. */
+  #sentKey({ agent, keyedBy = "" }: Offer, key: string | undefined): Fields[string] | undefined {
+    if (key === undefined) return undefined;
+    const sent = this.#sent.findLast((each) => each.agent === agent && each.key === key);
+    return sent?.message[keyedBy] ?? key;
+  }
+
+  /** Also for the entities that it names: clients often reach a run only through the entity that has started it. */
+  #choicesAt(offers: readonly Offer[], aim: Aim): Choice[] {
+    const entity = this.#knowledge.find(aim);
+    const named = [aim.key, ...entity?.state.flat().map(({ value }) => String(value)) ?? []];
+    return offers.flatMap((offer): Choice[] => {
+      if (offer.agent === aim.agent) {
+        return [{ offer, entity, weight: this.#weightOf(offer, entity) }];
+      }
+      return this.#knowledge.entitiesOf(offer.agent).filter(({ key }) => named.includes(key))
+        .map((entity) => ({ offer, entity, weight: 0.2 * this.#weightOf(offer, entity) }));
+    });
+  }
+
+  #choices(offers: readonly Offer[]): Choice[] {
+    const choices: Choice[] = [];
+    for (const offer of offers) {
+      const entities = this.#knowledge.entitiesOf(offer.agent).toReversed();
+      for (const [index, entity] of entities.entries()) {
+        const share = index < this.#options.keys ? 1 / (1 + index) : 0.1 / index;
+        const focus = entity === this.#changed ? this.#habits.focus : 1;
+        choices.push({ offer, entity, weight: share * focus * this.#weightOf(offer, entity) });
+      }
+      const weight = this.#shareOfNew(offer, entities) * this.#weightOf(offer, undefined);
+      choices.push({ offer, entity: undefined, weight });
+    }
+    for (const lead of this.#leads.among(offers)) {
+      const { offer, uses, isOfKey } = lead;
+      const entity = offer.agent === lead.entity.agent && !isStart(offer) ? lead.entity : undefined;
+      const habit = weightOfType(this.#habits, offer) * (isOfKey ? 0.5 : this.#habits.lead);
+      const weight = habit * (offer.isRead ? 0.1 : 1) * this.#rarityOf(offer) /
+        (1 + 30 * uses * uses * uses);
+      choices.push({ offer, entity, lead, weight });
+    }
+    // No type may crowd out the others for long.
+    return choices.map((choice) => {
+      const waited = this.#count - (this.#chosenAt.get(choice.offer) ?? 0);
+      const share = choice.offer.isRead ? 1 : 1 + Math.min(waited, waitedMax) / 8;
+      return { ...choice, weight: choice.weight * share };
+    });
+  }
+
+  #isFull({ agent }: Offer): boolean {
+    return this.#depth?.areEnough(this.#knowledge.entitiesOf(agent), this.#count) === true;
+  }
+
+  /** A choice with its weight in a deep run. */
+  #deepened(choice: Choice): Choice {
+    const { offer, entity, weight } = choice;
+    const isAvoided = entity ? this.#depth?.spares(entity, offer) : this.#isSurplus(choice);
+    return isAvoided ? { ...choice, weight: weight * avoided } : choice;
+  }
+
+  /** Whether a request is likely to create an entity too many. A lead may also name one that exists. */
+  #isSurplus({ offer, lead }: Choice): boolean {
+    if (!this.#isFull(offer)) return false;
+    return lead === undefined || (lead.isOfKey && this.#scores.of(offer, "to none").effects > 0);
+  }
+
+  #rarityOf(offer: Offer): number {
+    return 1 / Math.sqrt(1 + this.#scores.of(offer).effects);
+  }
+
+  /** How much clients want another entity of an agent, beside these. */
+  #shareOfNew({ keyedBy, isOfWorkflow }: Offer, entities: readonly Entity[]): number {
+    if (keyedBy === undefined) return entities.length === 0 ? 1 : 0;
+    const inUse = entities.filter(({ phase }) => !isOfWorkflow || isOpenPhase(phase));
+    return inUse.length < this.#options.keys ? 1 / (1 + inUse.length) : this.#habits.turnover;
+  }
+
+  #phaseOf({ agent }: Offer, entity: Entity | undefined): string {
+    return entity?.phase ?? this.#firstPhases.get(agent) ?? "";
+  }
+
+  #weightOf(offer: Offer, entity: Entity | undefined): number {
+    const habit = weightOfType(this.#habits, offer);
+    if (offer.isRead) {
+      const { tries } = this.#scores.of(offer, `in ${this.#phaseOf(offer, entity)}`);
+      return habit * (entity === undefined ? 0.02 : offer.isOfWorkflow ? 0.04 : 0.2) / (1 + tries);
+    }
+    const rarity = this.#rarityOf(offer);
+    if (offer.isOfWorkflow) return habit * weightInRun(offer, entity?.phase, rarity);
+    const { tries, effects } = this.#scores.of(offer, `in ${this.#phaseOf(offer, entity)}`);
+    // A request that creates an entity is refused in all later phases.
+    const later = this.#scores.of(offer, entity === undefined ? "to none" : "to existing");
+    const promise = tries === 0
+      ? 1.5 * Math.sqrt((later.effects + 0.5) / (later.tries + 0.5))
+      : (effects + 0.25) / (tries + 0.25);
+    // Authors tend to declare requests in the order of their use.
+    const isNext = offer.order === ((entity && this.#latest.get(entity)?.order) ?? -1) + 1;
+    return habit * promise * rarity * (isNext ? this.#habits.order * (entity ? 1 : 3) : 1);
+  }
+
+  #learn(observation: Observation): void {
+    const { entity, message, phase, isNew, hasEffect, hasAnswered, news } = observation;
+    const { agent, key } = entity;
+    if (isNew) this.#firstPhases.getOrInsert(agent, phase);
+    if (hasEffect) this.#changed = entity;
+    if (hasEffect && entity.phase !== phase) this.#leads.addKey(entity);
+    for (const each of news) this.#leads.add(entity, each);
+    const offer = this.#options.offers.find((each) =>
+      each.agent === agent && each.type === message?.type
+    );
+    if (offer === undefined) return;
+    const request = this.#sent.find((each) =>
+      each.agent === agent && each.key === key && each.offer.type === offer.type
+    );
+    this.#sent = this.#sent.filter((each) => each !== request);
+    // A read has no effect, and a run starts, whatever their fields are.
+    const sources = offer.isRead || offer.isOfWorkflow ? [] : request?.sources ?? [];
+    const receiver = phase === this.#firstPhases.get(agent) ? "to none" : "to existing";
+    for (const when of ["", `in ${phase}`, receiver, ...sources]) {
+      this.#scores.add(offer, when, hasEffect);
+    }
+    if (request !== undefined && !hasAnswered) request.isWaiting = true;
+    if (!hasEffect) return;
+    this.#options.onEffect(offer);
+    this.#latest.set(entity, offer);
+    this.#depth?.learn(offer, observation);
+    if (request !== undefined) {
+      if (isNew) request.created = entity;
+      this.#effective = [...this.#effective, request].slice(-limits.effective);
+    }
+  }
+}
+
+/**
+ * A key runs once, and any signal is recorded. So for a workflow, what a run waits for says more than earlier effects.
+ *
+ * @param phase Undefined for a key without a run.
+ */
+function weightInRun(offer: Offer, phase: string | undefined, rarity: number): number {
+  if (phase === undefined) return isStart(offer) ? rarity * rarity : 0.02;
+  if (!isOpenPhase(phase)) return 0.01;
+  if (offer.type === "cancel") return 0.3 * rarity;
+  return awaitsSignal(phase, offer.type) ? Math.max(1, 6 * rarity) : 0.1;
+}

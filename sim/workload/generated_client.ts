@@ -1,0 +1,153 @@
+// A client of the generated workload. It makes one request after the other, at a pace that the seed decides.
+
+import { randomInteger } from "../../core/random.ts";
+import type { Aim } from "./generated/knowledge.ts";
+import type { Offer } from "./generated/offers.ts";
+import type { GeneratedRequest } from "./generated/composer.ts";
+import type { Stage } from "../search/scenario.ts";
+import type { WorldEvent } from "../world/event.ts";
+import { isPresent } from "./open_requests.ts";
+import { RequestSender, type Sending } from "./request_sender.ts";
+import type { Rival } from "./rivals.ts";
+import { paceOf } from "./typist.ts";
+import type { Client } from "./workload.ts";
+
+export type GeneratedSizes = "clients" | "requests" | "keys";
+
+/** For how long after the faults clients go on. Each request may wait, and all must fit into the time for liveness. */
+const afterFaultsMs = 5000;
+
+/** The longest pause between requests while faults last, and after them. */
+const thinkMsMax = { faults: 2000, healed: 40 };
+
+/** After its own requests, a client makes a few more whenever it is called, as when days have passed. */
+const burst = { requests: 8, ms: 1000 };
+
+/** A request at a deadline is sent up to this long before it, and mostly much closer. */
+const raceMsMax = 20;
+
+/** What the clients of a run share. */
+export interface Run extends Sending {
+  readonly stage: Stage<GeneratedSizes>;
+  offers(): readonly Offer[];
+}
+
+export class GeneratedClient implements Client, Rival {
+  readonly box: string;
+  readonly #sender: RequestSender;
+  readonly #run: Run;
+  readonly #think: () => number;
+  /** How many more requests it makes. */
+  #left: number;
+  /** How many it may still add to those. */
+  #spare: number;
+  /** Infinity while faults last. */
+  #endsAt = Infinity;
+  #latest: GeneratedRequest | undefined;
+  /** Counts the plans to ask: those before the last one are ignored. */
+  #plans = 0;
+  /** How many requests around a deadline it has yet to make. */
+  #visits = 0;
+
+  constructor(number: number, run: Run) {
+    const { random, sizes, safetyMs } = run.stage;
+    this.box = `client${number}`;
+    this.#sender = new RequestSender(this.box, run, {
+      onFree: () => this.#plan(),
+      movesOn: () => this.#latest?.isWaiting === true,
+    });
+    this.#run = run;
+    this.#left = this.#spare = sizes.requests;
+    this.#think = paceOf(random, sizes.requests, safetyMs);
+    this.#plan();
+  }
+
+  get committed(): number {
+    return this.#sender.committed;
+  }
+
+  get done(): boolean {
+    return this.#left <= 0 && this.#visits === 0 && this.#sender.isFree;
+  }
+
+  get waitsFor(): string | undefined {
+    return this.#sender.waitsFor;
+  }
+
+  askNow(): void {
+    if (!this.#sender.isFree) return;
+    if (this.#endsAt < Infinity) {
+      this.#extend(randomInteger(this.#run.stage.random, 1, burst.requests));
+    }
+    this.#ask();
+  }
+
+  askAt(aim: Aim): boolean {
+    if (!this.#sender.isFree) return false;
+    this.#extend(1);
+    if (this.#left <= 0) return false;
+    this.#ask(aim);
+    return true;
+  }
+
+  /** May ask an entity before, at and after its deadline. Each is left out at times, since it may end the wait. */
+  visit(aim: Aim, inMs: number): void {
+    const { world, random, sizes } = this.#run.stage;
+    const before = [inMs * random(), inMs * random()];
+    const at = inMs - raceMsMax * random() * random() * random();
+    const after = Array.from({ length: 3 }, () => inMs * (1 + random()));
+    for (const ms of [...before, at, ...after]) {
+      if (random() >= Math.min(0.6, sizes.requests / 10) / sizes.clients) continue;
+      this.#visits++;
+      world.at(world.now + ms, () => {
+        this.#visits--;
+        if (!this.#sender.isFree) return;
+        if (ms === at && random() < 0.5) this.#run.rivals.stall(aim);
+        this.#left++;
+        this.#ask({ ...aim, isAtDeadline: true });
+      });
+    }
+  }
+
+  heal(): void {
+    this.#left = Math.max(1, this.#left);
+    this.#endsAt = this.#run.stage.world.now + afterFaultsMs;
+    if (this.#sender.isFree) this.#plan();
+  }
+
+  see(event: WorldEvent): void {
+    this.#sender.see(event);
+  }
+
+  /** Lets a client that has made all its requests make some more. */
+  #extend(requests: number): void {
+    if (this.#left > 0) return;
+    this.#left = Math.min(requests, this.#spare);
+    this.#spare -= this.#left;
+    this.#endsAt = Math.max(this.#endsAt, this.#run.stage.world.now + burst.ms);
+  }
+
+  #plan(): void {
+    const { world } = this.#run.stage;
+    const plan = ++this.#plans;
+    if (world.now > this.#endsAt) this.#left = 0;
+    if (this.#left <= 0) return;
+    const thinkMs = this.#endsAt === Infinity
+      ? Math.min(this.#think(), thinkMsMax.faults)
+      : this.#think() % thinkMsMax.healed;
+    world.at(world.now + thinkMs, () => {
+      if (plan === this.#plans) this.#ask();
+    });
+  }
+
+  #ask(aim?: Aim): void {
+    const { stage: { world }, requests, offers } = this.#run;
+    this.#plans++;
+    this.#left--;
+    const present = offers().filter(({ agent }) => isPresent(agent, this.#sender.asker, world));
+    const drawn = requests.next(present, world.clock(this.box).wallNow(world.nowUs), aim);
+    if (drawn === undefined) return this.#plan();
+    this.#latest = drawn;
+    this.#sender.send(drawn);
+  }
+}

@@ -1,0 +1,112 @@
+// What a run does once all is answered and its long waits are skipped: clients ask again, and time passes although
+// nothing is pending. Deep states, such as that after a sleep of days, are reached only then.
+
+import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import type { Play, Rounds, Stage } from "../search/scenario.ts";
+import type { PendingWatch } from "./pending.ts";
+import type { Wait } from "../checks/work_waits.ts";
+
+const hourMs = 3_600_000;
+
+/** `longIdle` lasts from an hour to 2 ** this many, which is almost a year. */
+const doublingsMax = 13;
+
+/** How often clients ask again in one run, at most. They also do after `longIdle`. */
+const callsMax = 3;
+
+/** How likely they ask between two skips. The last call of a run waits until nothing is left to skip. */
+const earlyChance = 1 / 3;
+
+/** How many alarms clients visit in a run at most, how likely each, and how long before it they begin. */
+const visiting = { alarmsMax: 12, chance: 0.75, leadMs: 200 };
+
+export interface LateRoundsOptions {
+  /** Makes all clients ask; undefined if they may not. */
+  readonly call: (() => void) | undefined;
+  readonly visit: Play["visit"];
+  /** False if a model judges the answers: it knows nothing of what expires without an alarm. */
+  readonly callsAfterIdle: boolean;
+}
+
+export class LateRounds implements Rounds {
+  isDue = false;
+  readonly #stage: Stage<string>;
+  readonly #pending: PendingWatch;
+  readonly #options: LateRoundsOptions;
+  readonly #random: Random;
+  #calls: number;
+  #visits = 0;
+  /** The alarm that the next round visits. */
+  #alarm: Wait | undefined;
+  /** How much time had been skipped when the clients last asked; undefined until the first round may begin. */
+  #askedAtSkippedMs: number | undefined;
+  /** For how long `longIdle` will last; 0 if it is not armed. */
+  #idleMs = 0;
+
+  constructor(stage: Stage<string>, pending: PendingWatch, options: LateRoundsOptions) {
+    this.#stage = stage;
+    this.#pending = pending;
+    this.#options = options;
+    this.#random = seededRandom(deriveSeed(stage.world.seed, "late rounds"));
+    this.#calls = options.call === undefined ? 0 : randomInteger(this.#random, 1, callsMax);
+    pending.holdsSkip = (alarm) => {
+      this.isDue ||= this.#calls > 1 && this.#hasSkipped && this.#random() < earlyChance;
+      if (alarm && !this.isDue && this.#visits > 0 && this.#random() < visiting.chance) {
+        stage.world.skip(alarm.inMs - visiting.leadMs);
+        this.#alarm = alarm;
+        this.isDue = true;
+      }
+      return this.isDue;
+    };
+  }
+
+  /** Arms the fault `longIdle`. */
+  armIdle(random: Random): void {
+    this.#idleMs = hourMs * 2 ** randomInteger(random, 0, doublingsMax);
+  }
+
+  allow(): void {
+    if (this.#options.visit !== undefined) this.#visits = visiting.alarmsMax;
+    this.#askedAtSkippedMs = this.#stage.world.skippedMs;
+  }
+
+  beginNext(): boolean {
+    this.isDue = false;
+    if (this.#alarm !== undefined) this.#visit(this.#alarm);
+    else if (this.#calls > 0 && this.#hasSkipped) this.#call();
+    else if (this.#idleMs > 0) this.#idle();
+    else {
+      this.#calls = this.#visits = 0;
+      return false;
+    }
+    return true;
+  }
+
+  get #hasSkipped(): boolean {
+    return this.#stage.world.skippedMs > (this.#askedAtSkippedMs ?? Infinity);
+  }
+
+  #call(): void {
+    const { world, count } = this.#stage;
+    this.#calls--;
+    this.#askedAtSkippedMs = world.skippedMs;
+    count("asked after a skip");
+    this.#pending.beginRound();
+    this.#options.call?.();
+  }
+
+  #visit({ runner: { agent }, entity: key }: Wait): void {
+    this.#visits--;
+    this.#alarm = undefined;
+    this.#pending.beginRound();
+    this.#options.visit?.({ agent, key }, visiting.leadMs);
+  }
+
+  #idle(): void {
+    const { call, callsAfterIdle } = this.#options;
+    this.#stage.count("fault.longIdle");
+    this.#pending.beginRound(this.#idleMs);
+    this.#idleMs = this.#visits = 0;
+    this.#calls = call !== undefined && callsAfterIdle ? 1 : 0;
+  }
+}

@@ -1,0 +1,157 @@
+// The declared requests that clients have stopped waiting for. Once the faults are over they are repeated, and each must
+// be answered, unless an agent still keeps its caller: it may rightly wait for an alarm, or for a request that never comes.
+
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { ledgerOf, workIn } from "../../core/host/records/ledger.ts";
+import { readCaller } from "../../core/host/requests/requests.ts";
+import { agentIn } from "../../core/host/whole_agents.ts";
+import { agentId } from "../../core/id.ts";
+import { proxyOn, roleOf } from "../../core/grid/parts.ts";
+import type { Play, Stage } from "../search/scenario.ts";
+import type { WorldEvent } from "../world/event.ts";
+import type { World } from "../world/world.ts";
+import { formatRequest, numberIn, parseMessage } from "./asker.ts";
+
+/** The note of a request that was kept from old code, which would not understand it. */
+export const withheld = "upgrade.withheld";
+
+/** How long a client waits before it repeats a declared request: the default of AgentClient. */
+export const retryMsDefault = 250;
+
+/** The mark of the requests of a type that were still waiting at the end of a run. */
+export const waitingMark = (type: string): string => `left waiting.${type}`;
+
+export interface OpenRequest {
+  readonly asker: string;
+  readonly number: number;
+  /** Its repetitions go to these in turn. */
+  readonly targets: readonly string[];
+  readonly message: AnyMessage;
+  onReply(reply: AnyMessage): void;
+}
+
+/** Whether an asker can write to an agent now. A change adds and removes agents. */
+export function isPresent(name: string, asker: string, world: World): boolean {
+  const { staging, grid: { agents } } = world;
+  return staging === undefined || agents.has(agentId(name)) ||
+    agents.has(proxyOn(world.boxOf(asker), agentId(name)));
+}
+
+export class OpenRequests {
+  readonly #stage: Stage<never>;
+  readonly #mayWait: readonly string[];
+  /** By asker and number. */
+  readonly #open = new Map<string, OpenRequest>();
+  /** By asker and type. The host has recorded such a request, but no handler has seen it. */
+  readonly #withheld = new Set<string>();
+  /** Undefined while faults last. */
+  #core: readonly string[] | undefined;
+  /** Undefined if it may have changed. */
+  #kept: ReadonlySet<string> | undefined;
+
+  /** @param mayWait The types that need no answer. */
+  constructor(stage: Stage<never>, mayWait: readonly string[] = []) {
+    this.#stage = stage;
+    this.#mayWait = mayWait;
+    stage.world.observe((event) => this.#see(event));
+  }
+
+  add(request: OpenRequest): void {
+    this.#open.set(nameOf(request), request);
+    if (this.#core !== undefined) this.#repeat(request, 0);
+  }
+
+  /** A play that also waits for these requests. */
+  awaitedBy(play: Play): Play {
+    return {
+      ...play,
+      done: () => play.done() && this.#owed() === undefined,
+      converged: () => this.#owed() === undefined,
+      waitsFor: () => play.waitsFor?.() ?? describeOwed(this.#owed()),
+      healed: (core) => {
+        this.#core = core;
+        play.healed?.(core);
+        for (const request of this.#open.values()) this.#repeat(request, 0);
+      },
+      conclude: () => {
+        for (const { message } of this.#open.values()) this.#stage.count(waitingMark(message.type));
+      },
+    };
+  }
+
+  #see(event: WorldEvent): void {
+    if (event.kind === "append") this.#kept = undefined;
+    else if (event.kind === "note" && event.note.event === withheld) {
+      const { from, message } = fieldsOf(event.note.detail);
+      this.#withheld.add(`${from} ${fieldsOf(message).type}`);
+    } else if (event.kind === "output" && this.#open.size > 0) {
+      const { agent, output: { output } } = event.output;
+      if (output.type !== "print") return;
+      const name = `${agent} ${numberIn(output.text)}`;
+      const request = this.#open.get(name);
+      this.#open.delete(name);
+      request?.onReply(parseMessage(output.text));
+    }
+  }
+
+  #repeat(request: OpenRequest, turn: number): void {
+    const { world } = this.#stage;
+    const { asker, message, number } = request;
+    world.at(world.now + Math.min(turn, 8) * retryMsDefault, () => {
+      if (!this.#open.has(nameOf(request))) return;
+      this.#kept = undefined;
+      const targets = request.targets.filter((name) => {
+        const box = world.grid.agents.get(agentId(name))?.box;
+        return isPresent(name, asker, world) && (box === undefined || this.#core?.includes(box));
+      });
+      const target = targets[turn % targets.length];
+      if (target === undefined || this.#withheld.has(`${asker} ${message.type}`)) {
+        return void this.#open.delete(nameOf(request));
+      }
+      world.line(asker, formatRequest(target, message, number));
+      this.#repeat(request, turn + 1);
+    });
+  }
+
+  /** The oldest request that has neither an answer nor a reason to wait. */
+  #owed(): OpenRequest | undefined {
+    for (const [name, request] of this.#open) {
+      if (this.#mayWait.includes(request.message.type)) continue;
+      if (!(this.#kept ??= keptCallers(this.#stage.world)).has(name)) return request;
+    }
+  }
+}
+
+const nameOf = ({ asker, number }: OpenRequest) => `${asker} ${number}`;
+
+function describeOwed(request: OpenRequest | undefined): string | undefined {
+  if (request === undefined) return undefined;
+  const { asker, message, targets } = request;
+  return `${asker.split("/", 1)[0]} has no answer to ${JSON.stringify(message)}, and ${
+    targets.join(" or ")
+  } has neither pending work for it nor its ctx.request`;
+}
+
+/** The requests that an agent could still answer, by asker and number. */
+function keptCallers(world: World): Set<string> {
+  const parts = new Set<unknown>(world.activities.states.values());
+  for (const { id, type } of world.grid.agents.values()) {
+    const role = roleOf(type);
+    const outer = (role ?? "executor") === "executor" ? world.stateOf(id) : undefined;
+    const state = outer && role === "executor" ? agentIn(outer)?.state : outer;
+    if (state === undefined) continue;
+    parts.add(state).add(fieldsOf(state).durable).add([...workIn(ledgerOf(state))]);
+  }
+  const kept = new Set<string>();
+  for (const part of parts) {
+    const { agent, number, answer, isGivenUp } = fieldsOf(readCaller(part) ?? part);
+    if (typeof agent === "string" && typeof number === "number" && answer !== undefined) {
+      kept.add(`${agent} ${number}`);
+    }
+    if (typeof part !== "object" || part === null || isGivenUp === true) continue;
+    const isCollection = part instanceof Map || part instanceof Set || Array.isArray(part);
+    for (const inner of isCollection ? part : Object.entries(part).flat()) parts.add(inner);
+  }
+  return kept;
+}

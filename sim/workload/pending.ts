@@ -1,0 +1,367 @@
+// What the agents of a grid still have to do, and the time that a run skips to get there. All clocks go forward at once,
+// as if every box and the network had paused. No agent may rely on that never happening.
+
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
+import { agentIn } from "../../core/host/whole_agents.ts";
+import { plural } from "../../core/config/wording.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
+import { attemptTimer } from "../../core/host/work/activities.ts";
+import { ledgerOf, type Work, workIn } from "../../core/host/records/ledger.ts";
+import { dueTimer } from "../../core/host/work/work.ts";
+import type { AgentId } from "../../core/id.ts";
+import { describeGroup, groupOf, roleOf, shardIn } from "../../core/grid/parts.ts";
+import { deriveSeed, seededRandom } from "../../core/random.ts";
+import { formatSpan } from "../../core/text/span.ts";
+import { describeWork } from "../world/service_words.ts";
+import type { World } from "../world/world.ts";
+import { isMajority } from "../../core/grid/majority.ts";
+import { checkResultsKept, RetryWatch, type Runner } from "../checks/work_checks.ts";
+import { type Wait, waitsOf } from "../checks/work_waits.ts";
+import { awaitsRunAmong, hasLoop } from "../checks/workflow_checks.ts";
+import { isRetention } from "../world/workflow_runs.ts";
+
+/** How often it looks whether time can be skipped. */
+const lookMs = 50;
+
+/** What is due sooner than this is waited for. For a plain timer that is longer: agents poll and retry by those. */
+const nearMs = { work: 1000, timer: 10_000 };
+
+/** After this long, time is skipped although something is near: that may be periodic, or wait for what is far. */
+const patienceMs = 2000;
+
+/** A skip ends this long before its aim. */
+const leadMs = 10;
+
+/** After this many skips each goes to the last aim, so that a frequent alarm does not hide one that is months ahead. */
+const stepwiseSkipsMax = 50;
+
+/** For how long and how many skips a run goes on only to let alarms fire. */
+const draining = { ms: 5000, skips: 10 };
+
+/** For how long and how many skips `longIdle` goes on. It skips no alarm, so a frequent one ends it early. */
+const idling = { ms: 5000, skips: 30 };
+
+/** For how long after the faults most runs skip no time while clients are still asking. What they were told would lapse. */
+const asking = { ms: 6000, share: 3 / 4 };
+
+const workOf = (runner: Runner): Work[] =>
+  [...workIn(ledgerOf(runner.state))].filter((work) => !isRetention(runner, work));
+
+/** Watches the pending work and the timers of one run. */
+export class PendingWatch {
+  /** False while a fault decides how time passes. */
+  maySkip = true;
+  /**
+   * Asked before each skip, once all is answered, with the alarm that the skip would reach. Returns true if something else
+   * must happen first.
+   */
+  holdsSkip = (_alarm: Wait | undefined): boolean => false;
+  readonly #world: World;
+  readonly #grid: Grid;
+  readonly #livenessMs: number;
+  readonly #retries: RetryWatch | undefined;
+  /** The boxes that count; undefined while faults last. */
+  #core: readonly string[] | undefined;
+  /** The shards that have been seen with a ledger. */
+  readonly #services = new Set<string>();
+  #committed = (): number => 0;
+  #skips = 0;
+  /** When time was last skipped, or a request was answered. */
+  #movedAt = 0;
+  /** Since all was answered: when that was, and the time of day of the last alarm then. */
+  #drain:
+    | { readonly committed: number; readonly since: number; readonly until: number }
+    | undefined;
+
+  /** During `longIdle`: the time of day that it aims at, and when it gives up. */
+  #idle: { readonly until: number; readonly endsAt: number } | undefined;
+  /** Until when clients may ask without a skip. */
+  #askingUntil = 0;
+
+  /** When it next looks for a workflow that loops, and the time of day at which it has found one. */
+  #loopCheckAt: number | undefined;
+  #loopsSince = Infinity;
+
+  /** @param grid The agents to watch: those of the file, without the clients. */
+  constructor(world: World, grid: Grid, livenessMs: number) {
+    this.#world = world;
+    this.#grid = grid;
+    this.#livenessMs = livenessMs;
+    if (world.activities.states.size === 0) return;
+    this.#retries = new RetryWatch(world);
+    world.observe((event) => {
+      if (event.kind !== "note" || event.note.event !== "activity.acts") return;
+      if (world.failures.length > 0) this.runners().forEach(checkResultsKept);
+    });
+  }
+
+  /** While faults last: skips to `beforeMs` before the next alarm. Returns whether one was far enough. */
+  skipToAlarm(beforeMs: number): boolean {
+    const waits = this.runners().flatMap((runner) =>
+      workOf(runner).filter(({ kind }) => kind === "alarm").map(({ at }) =>
+        at - this.#wallOf(runner)
+      )
+    ).filter((ms) => ms >= nearMs.work);
+    if (waits.length > 0) this.#world.skip(least(waits) - beforeMs);
+    return waits.length > 0;
+  }
+
+  /** The faults are over. From now on time is skipped whenever the run waits only for what is far ahead. */
+  heal(core: readonly string[], play: { committed(): number; done(): boolean }): void {
+    const world = this.#world;
+    this.runners();
+    this.#core = core;
+    this.#committed = () => play.committed();
+    if (seededRandom(deriveSeed(world.seed, "patience"))() < asking.share) {
+      this.#askingUntil = world.now + Math.min(asking.ms, this.#livenessMs / 10);
+    }
+    let committed = -1;
+    const look = () => {
+      if (committed !== play.committed() || !this.maySkip) this.#movedAt = world.now;
+      committed = play.committed();
+      if (this.maySkip) this.#skipIfIdle(play.done());
+      world.at(world.now + lookMs, look);
+    };
+    world.at(world.now + lookMs, look);
+  }
+
+  /** The run goes on, and waits for its alarms anew. It also lets `idleMs` pass, from one alarm to the next. */
+  beginRound(idleMs = 0): void {
+    const { now, wallNow } = this.#world;
+    this.#skips = 0;
+    this.#movedAt = now;
+    this.#drain = undefined;
+    this.#idle = undefined;
+    if (idleMs === 0) return;
+    // Ended runs of workflows must stay, also through the next round: see `isRetention`.
+    const keptMs = this.runners().flatMap((runner) =>
+      [...workIn(ledgerOf(runner.state))].filter((work) => isRetention(runner, work))
+        .map(({ at }) => at - wallNow)
+    );
+    this.#idle = {
+      until: wallNow + Math.min(idleMs, least(keptMs) / 2),
+      endsAt: now + Math.min(idling.ms, this.#livenessMs / 4),
+    };
+  }
+
+  /** How much time `longIdle` still wants to pass; 0 if none. */
+  get #idleMs(): number {
+    const { now, wallNow } = this.#world;
+    if (this.#idle === undefined || now >= this.#idle.endsAt || this.#skips >= idling.skips) {
+      return 0;
+    }
+    return Math.max(0, this.#idle.until - wallNow);
+  }
+
+  /** Whether each service runs on a box that is not paused, and has committed its steps. */
+  get isWhole(): boolean {
+    return this.#areWhole(this.runners().filter(({ box }) => !this.#world.isPaused(box)));
+  }
+
+  /** Whether nothing is left that a run must wait for. Call it once all is answered. */
+  isSettled(): boolean {
+    const runners = this.runners();
+    if (this.#isElecting(runners)) return false;
+    if (this.#services.size === 0) return true;
+    const loops = this.#loops(runners);
+    const isBusy = !loops && this.#world.activities.isBusy;
+    if (isBusy || !this.#areWhole(runners)) return false;
+    const awaited = this.#awaitedOf(runners);
+    const work = awaited.map(({ work }) => work);
+    if (work.some(mustEnd)) return false;
+    if (loops) return true;
+    if (this.#idleMs > 0) return false;
+    const { now } = this.#world;
+    const committed = this.#committed();
+    // Clients may ask again after a restart of all boxes.
+    if (this.#drain?.committed !== committed) this.#drain = undefined;
+    const { since, until } = this.#drain ??= {
+      committed,
+      since: now,
+      until: most(work.map(({ at }) => at)),
+    };
+    const hasWaited = now - since >= Math.min(draining.ms, this.#livenessMs / 2);
+    // A workflow's next sleep is a further step, and no repetition.
+    return hasWaited || this.#skips >= draining.skips ||
+      awaited.every(({ runner, work }) => work.at > until && !isWorkflow(runner.definition));
+  }
+
+  /** Whether a group has a quorum, but no box has taken over its agent yet. Invariants would see nothing of it. */
+  #isElecting(runners: readonly Runner[]): boolean {
+    const executors = [...this.#grid.agents.values()].filter(({ type, box }) =>
+      roleOf(type) === "executor" && this.#core?.includes(box)
+    );
+    return Map.groupBy(executors, ({ id }) => groupOf(id)).entries().some(([group, own]) => {
+      if (runners.some(({ name }) => name === group) || !this.#canRun(group)) return false;
+      // An agent that has stopped itself has an acting executor, and never runs again.
+      const states = own.flatMap(({ id }) => this.#world.stateOf(id) ?? []);
+      return !states.some((state) => fieldsOf(fieldsOf(state).phase).status === "acting");
+    });
+  }
+
+  /** Whether a workflow still loops, a while after all was answered. */
+  #loops(runners: readonly Runner[]): boolean {
+    const { now } = this.#world;
+    const waitMs = Math.min(draining.ms, this.#livenessMs / 2);
+    if (now >= (this.#loopCheckAt ??= now + waitMs)) {
+      this.#loopCheckAt = now + waitMs;
+      const wallNow = least(runners.map((runner) => this.#wallOf(runner)));
+      this.#loopsSince = hasLoop(runners) ? Math.min(this.#loopsSince, wallNow) : Infinity;
+    }
+    return this.#loopsSince < Infinity;
+  }
+
+  /** All work, but for what workflows may have for ever. */
+  #awaitedOf(runners: readonly Runner[]): { runner: Runner; work: Work }[] {
+    const awaitsRun = awaitsRunAmong(runners);
+    return runners.flatMap((runner) =>
+      workOf(runner).filter((work) =>
+        !(work.since > this.#loopsSince && isWorkflow(runner.definition)) &&
+        !awaitsRun(runner, work)
+      ).map((work) => ({ runner, work }))
+    );
+  }
+
+  /** The work that must end and has not, and why; undefined if all has. */
+  waitsFor(): string | undefined {
+    const all = this.#awaitedOf(this.runners()).filter(({ work }) => mustEnd(work));
+    if (all[0] === undefined) return undefined;
+    const { runner, work } = all[0];
+    const age = formatSpan(this.#wallOf(runner) - work.since);
+    const more = all.length > 1 ? `, and ${all.length - 1} more` : "";
+    return `${describeGroup(runner.name)} has ${describeWork(work)} pending for ${age} (${
+      whyPending(work)
+    })${more}`;
+  }
+
+  #skipIfIdle(isAnswered: boolean): void {
+    const world = this.#world;
+    const isStuck = world.now - this.#movedAt >= patienceMs;
+    if (!isAnswered && (!isStuck || world.now < this.#askingUntil)) return;
+    const runners = this.runners();
+    const roomMs = this.#retries?.check(runners) ?? Infinity;
+    // The operator is about to retry held work.
+    if (roomMs <= 0 || runners.flatMap(workOf).some(({ isHeld }) => isHeld)) return;
+    const [far, near]: [number[], number[]] = [[], []];
+    const add = (ms: number, limit: number) => (ms >= limit ? far : near).push(ms);
+    for (const runner of runners) {
+      for (const { at } of workOf(runner)) {
+        // An attempt or a question that is under way has a timer instead.
+        if (at > this.#wallOf(runner)) add(at - this.#wallOf(runner), nearMs.work);
+      }
+      const now = world.clock(runner.box).now(world.nowUs);
+      for (const { name, at } of runner.timers()) {
+        if (name === dueTimer && at - now >= nearMs.work) continue;
+        add(at - now, name === attemptTimer ? nearMs.work : nearMs.timer);
+      }
+    }
+    if (this.#idleMs > 0) far.push(this.#idleMs + leadMs);
+    if (far.length === 0 || world.activities.isBusy) return;
+    const isIdle = this.#services.size > 0 && near.length === 0 && this.#areWhole(runners);
+    if (!isIdle && !isStuck) return;
+    // An agent that knows nothing of alarms may have a long timer only to give up. It gets its time first.
+    const mayBeWorking = this.#services.size === 0 && this.#skips === 0 &&
+      (near.length > 0 || !isAnswered);
+    if (mayBeWorking && world.now - this.#movedAt < this.#livenessMs / 2) return;
+    const reachMs = Math.min(roomMs, least(far));
+    const alarm = runners.flatMap((runner) => waitsOf(runner, world))
+      .find(({ kind, inMs }) => kind === "alarm" && inMs === reachMs);
+    if (isAnswered && this.holdsSkip(alarm)) return;
+    // A client waits only for its latest request.
+    const isStepwise = isAnswered && this.#skips++ < stepwiseSkipsMax;
+    world.skip(Math.min(roomMs, (isStepwise ? least(far) : most(far)) - leadMs));
+    this.#movedAt = world.now;
+  }
+
+  #wallOf({ box }: Runner): number {
+    return this.#world.timeOfDay(box).agreed;
+  }
+
+  /** Whether each service runs somewhere, with nothing that it could still take back. */
+  #areWhole(runners: readonly Runner[]): boolean {
+    if (runners.some(({ box }) => this.#world.inboxOf(box).isBehind)) return false;
+    const running = new Set(runners.filter((each) => each.isCommitted).map(({ name }) => name));
+    return this.#services.isSubsetOf(running);
+  }
+
+  /** All shards of an agent; none unless each of them runs among the healed boxes, with a quorum. */
+  shardsOf(agent: string): Runner[] {
+    const own = this.runners().filter((each) => each.agent === agent && this.#canRun(each.name));
+    return own.length >= (shardIn(own[0]?.name ?? "", agent)?.into ?? 1) ? own : [];
+  }
+
+  /** The agents and shards that run now; once the faults are over, on the healed boxes. */
+  runners(): Runner[] {
+    const runners = this.#runnersOn(this.#core);
+    for (const { name, state } of runners.values()) {
+      if (ledgerOf(state) !== undefined) this.#services.add(name);
+    }
+    for (const name of this.#services) {
+      // It has ended, or is left without a quorum.
+      if (this.#core && !runners.has(name) && !this.#canRun(name)) {
+        this.#services.delete(name);
+      }
+    }
+    return [...runners.values()];
+  }
+
+  /** Also those on boxes that stay cut off or paused, which invariants still see. */
+  allRunners(): Runner[] {
+    return [...this.#runnersOn(undefined).values()];
+  }
+
+  #runnersOn(boxes: readonly string[] | undefined): Map<string, Runner> {
+    const runners = new Map<string, Runner>();
+    for (const entry of this.#grid.agents.values()) {
+      const { id, type, box } = entry;
+      const isExecutor = roleOf(type) === "executor";
+      if (!isExecutor && roleOf(type) !== undefined) continue;
+      if (boxes?.includes(box) === false) continue;
+      const name = isExecutor ? groupOf(id) : ownNameOf(entry);
+      const state = this.#world.stateOf(id);
+      const runner = state && (isExecutor ? actingIn(state) : {
+        term: 0,
+        isCommitted: true,
+        state,
+        definition: this.#world.inspect(id)?.definition,
+        timers: () => this.#world.hostOf(id)?.timers.filter(({ agent }) => agent === id) ?? [],
+      });
+      if (runner === undefined || (runners.get(name)?.term ?? 0) > runner.term) continue;
+      runners.set(name, { ...runner, agent: ownNameOf(entry), name, box });
+    }
+    return runners;
+  }
+
+  #canRun(name: string): boolean {
+    const all = [...this.#grid.agents.values()]
+      .filter(({ id, type }) => roleOf(type) === "executor" && groupOf(id) === name);
+    const inCore = all.filter(({ box }) => this.#core?.includes(box));
+    if (all.length > 0) return isMajority(inCore.length, all.length);
+    // A change has removed it.
+    if (!this.#grid.agents.has(name as AgentId)) return false;
+    const { status = "idle" } = this.#world.inspect(name) ?? {};
+    return this.#core?.includes(this.#world.boxOf(name)) === true &&
+      status !== "stopped" && status !== "failed";
+  }
+}
+
+function actingIn(executor: object): Omit<Runner, "agent" | "name" | "box"> | undefined {
+  const agent = agentIn(executor);
+  const { gathers } = fieldsOf(executor);
+  return agent &&
+    { ...agent, isCommitted: agent.isCommitted && !gathers, timers: () => agent.host.timers };
+}
+
+/** A run may end with an alarm that is set, but not with one whose handler throws. */
+const mustEnd = ({ kind, error }: Work) => kind !== "alarm" || error !== undefined;
+
+function whyPending(work: Work): string {
+  if (work.isHeld) return "it is on hold";
+  if (work.kind === "question") return work.error ?? "it gets no answer";
+  if (work.error === undefined) return "its attempt has not ended";
+  return `${plural((work.failures ?? 0) + (work.throws ?? 0), "failure")}, last: ${work.error}`;
+}
+
+const least = (all: readonly number[]) => all.reduce((a, b) => Math.min(a, b), Infinity);
+const most = (all: readonly number[]) => all.reduce((a, b) => Math.max(a, b), 0);

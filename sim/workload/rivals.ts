@@ -1,0 +1,142 @@
+// Aims a second request at an entity while it waits. Such a wait takes a few milliseconds, so chance seldom hits it.
+//
+// A wait for an agent on the same box takes no time at all. On a real box, a request still gets into it in two ways: it is
+// in one batch with the input that begins the wait, or the budget ends before the local mail is delivered.
+
+import type { HandlerCall } from "../../core/definitions/monitor.ts";
+import { ownNameOf } from "../../core/grid/grid.ts";
+import { roleOf } from "../../core/grid/parts.ts";
+import type { Step } from "../../core/host/step.ts";
+import type { Aim } from "./generated/knowledge.ts";
+import type { Use } from "../checks/purity/tape.ts";
+import type { Stage } from "../search/scenario.ts";
+import type { WorldEvent } from "../world/event.ts";
+
+/** A client that can be aimed. */
+export interface Rival {
+  /** Makes its next request now, unless it is busy or has made too many. Returns whether it has. */
+  askAt(aim: Aim): boolean;
+}
+
+/** The shares of requests, of attempts of activities, and of handlers that send mail, that get a rival. */
+const shares = { request: 0.2, attempt: 0.5, sender: 0.1 };
+
+/** The shares of requests, of answers and results, and of alarms and timers, that get a rival in their batch. */
+const batchShares = { request: 0.1, outcome: 0.15, alarm: 0.25 };
+
+/** A rival follows a request within this time, and mostly much sooner. */
+const delayMsMax = 20;
+
+/** For how long a box gathers a batch. */
+const batchMs = 10;
+
+const sendingMethods: readonly unknown[] = ["send", "sendTo", "ask", "askTo"];
+const waitingMethods: readonly unknown[] = ["run", "ask", "askTo"];
+
+export class Rivals {
+  readonly clients: Rival[] = [];
+  readonly #stage: Stage<never>;
+  /** The agents that clients have asked. */
+  readonly #targets = new Set<string>();
+  /** The alarms and timers that will get a rival, each with its time of day. */
+  readonly #alarms = new Map<string, { readonly aim: Aim; readonly at: number }>();
+  /** Whether the running handler will use up the budget of its box. */
+  #isSlow = false;
+  /** Whether the next one will too. Only a backlog that lasts lets requests go ahead of timers. */
+  #isNextSlow = false;
+
+  constructor(stage: Stage<never>) {
+    const { world } = this.#stage = stage;
+    world.observe((event) => this.#onEvent(event));
+    stage.observeSteps?.((call) => (uses) => this.#onStep(call, uses));
+    world.handlers.observe({
+      ended: (box) => {
+        if (this.#isSlow) world.inboxOf(box).spendBudget();
+        this.#isSlow = false;
+      },
+    });
+  }
+
+  /** Call it when a request is first sent. */
+  follow(aim: Aim, isWaiting: () => boolean): void {
+    const { world, random } = this.#stage;
+    this.#targets.add(aim.agent);
+    if (random() < batchShares.request) return this.#sendInBatch(aim);
+    if (random() >= shares.request) return;
+    world.at(world.now + delayMsMax * random() * random() * random(), () => {
+      if (isWaiting()) this.#send(aim);
+    });
+  }
+
+  #onEvent(event: WorldEvent): void {
+    const { world, random } = this.#stage;
+    if (event.kind === "wake") return this.#onWake(event.box);
+    if (event.kind !== "output" || event.output.output.device !== "activity") return;
+    const { output } = event.output.output;
+    const entry = world.grid.agents.get(event.output.agent);
+    if (output.type !== "start" || entry === undefined || random() >= shares.attempt) return;
+    world.at(world.now, () => this.#send({ agent: ownNameOf(entry), key: output.key }));
+  }
+
+  /** A box is about to fire its timers. */
+  #onWake(box: string): void {
+    for (const [id, { aim, at }] of this.#alarms) {
+      if (at > this.#stage.world.timeOfDay(box).agreed || !this.#boxesOf(aim).includes(box)) {
+        continue;
+      }
+      this.#alarms.delete(id);
+      this.#sendInBatch(aim);
+    }
+  }
+
+  #onStep({ args, contextAt }: HandlerCall, uses: readonly Use[]): void {
+    const { world, random } = this.#stage;
+    const step = args[contextAt] as Step;
+    this.#isSlow = this.#isNextSlow;
+    this.#isNextSlow &&= random() < 0.5;
+    if (!this.#targets.has(step.self)) return;
+    const aim = { agent: step.self, key: step.scope?.key };
+    for (const use of uses) this.#followAlarm(aim, use, step);
+    const calls = (methods: readonly unknown[]) =>
+      uses.some(({ method }) => methods.includes(method));
+    if (calls(sendingMethods) && random() < shares.sender) {
+      this.#isSlow = true;
+      this.#isNextSlow = random() < 0.5;
+      world.at(world.now, () => this.#send(aim));
+    } else if (calls(waitingMethods) && random() < batchShares.outcome) {
+      world.at(world.now + batchMs * random(), () => this.#sendInBatch(aim));
+    }
+  }
+
+  #followAlarm(aim: Aim, { method, text }: Use, step: Step): void {
+    if (!/^(set|clear)(Alarm|Timer)$/.test(method)) return;
+    const [name, ms] = JSON.parse(text || "[]");
+    const id = JSON.stringify([aim, name]);
+    this.#alarms.delete(id);
+    if (method.startsWith("clear") || this.#stage.random() >= batchShares.alarm) return;
+    this.#alarms.set(id, { aim, at: Number(ms) + (method === "setTimer" ? step.wallNow : 0) });
+  }
+
+  /** Keeps the entity's boxes busy for a moment, so that a rival joins whatever else reaches them. */
+  stall(aim: Aim): void {
+    for (const box of this.#boxesOf(aim)) this.#stage.world.inboxOf(box).stall(1000 * batchMs);
+  }
+
+  #sendInBatch(aim: Aim): void {
+    const { world, random } = this.#stage;
+    this.stall(aim);
+    world.at(world.now + batchMs * random(), () => this.#send(aim));
+  }
+
+  /** The running boxes on which the entity may be served. */
+  #boxesOf({ agent }: Aim): string[] {
+    const { world } = this.#stage;
+    return [...world.grid.agents.values()].filter((entry) =>
+      (roleOf(entry.type) ?? "executor") === "executor" && ownNameOf(entry) === agent
+    ).map(({ box }) => box).filter((box) => world.isUp(box));
+  }
+
+  #send(aim: Aim): void {
+    if (this.clients.some((each) => each.askAt(aim))) this.#stage.count("requests while one waits");
+  }
+}

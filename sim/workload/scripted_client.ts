@@ -1,0 +1,177 @@
+// A scripted client as its user writes it: a generator function that makes requests and sees their answers. "Script"
+// alone means the input of the master, or the faults of `--script`. scripted_code.ts runs the function.
+
+import type { Protocol } from "../../core/contract/agent.ts";
+import { simulationLimits } from "../../core/config/simulation.ts";
+import { show } from "../../core/config/wording.ts";
+import { fieldsOf, isObject } from "../../core/data/record.ts";
+import { isAgentDefinition } from "../../core/definitions/define.ts";
+import type {
+  AgentAnswer,
+  AgentQuestion,
+  Declared,
+  ProtocolOf,
+} from "../../core/messages/client_types.ts";
+import type { CountOptions, PageOf, PageOptions, QueryOf } from "../../core/messages/list_types.ts";
+import type { StandIn } from "../world/devices/stand_in.ts";
+
+/**
+ * What a step yields. Only a {@linkcode ScriptedContext} makes one.
+ *
+ * @internal
+ */
+export interface ScriptedInstruction {
+  /** What the step waits for. */
+  readonly kind: "ask" | "inspect" | "sleep";
+}
+
+/** Something that a scripted client waits for, with `yield*`. */
+export interface ScriptedStep<T> {
+  /** Begins the step. */
+  [Symbol.iterator](): Iterator<ScriptedInstruction, T, unknown>;
+}
+
+/** The definitions of agents, by the names that the grid has for them. */
+export type ScriptedAgents = {
+  readonly [name: string]: { readonly type: string; readonly protocol: Protocol };
+};
+
+/**
+ * The types of the requests and queries of an agent.
+ *
+ * @internal
+ */
+type RequestOf<A> = string extends keyof ProtocolOf<A> ? string
+  : keyof Declared<ProtocolOf<A>> & string;
+
+/** All that the code of a scripted client can do and know. */
+export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
+  /** The name of its definition and its number, such as `guest2`. No other client of the run has it. */
+  readonly name: string;
+  /** The true time of day, in whole milliseconds. */
+  readonly wallNow: number;
+  /** A number from 0 to below 1, which the seed decides. */
+  random(): number;
+  /** A whole number from `least` to `most`, which the seed decides. */
+  integer(least: number, most: number): number;
+  /** One of the choices, which the seed decides. */
+  pick<const T>(choices: readonly T[]): T;
+  /** A UUID of version 4, which the seed decides. */
+  uuid(): string;
+  /**
+   * Sends a request or a query, repeats it until it is answered, and returns the answer. A request takes effect once.
+   *
+   * @throws {OperationError} if it fails, as with the code `taken`.
+   */
+  ask<N extends keyof A & string, K extends RequestOf<A[N]>>(
+    agent: N,
+    message: { readonly type: K } & NoInfer<AgentQuestion<ProtocolOf<A[N]>, K>>,
+  ): ScriptedStep<AgentAnswer<ProtocolOf<A[N]>, K>>;
+  /** Returns a page of the entities of an agent with `index`, as `AgentClient.list` does. */
+  list<N extends keyof A & string, K extends QueryOf<A[N]> | undefined = undefined>(
+    agent: N,
+    options?: PageOptions<A[N], K>,
+  ): ScriptedStep<PageOf<A[N], K>>;
+  /** Counts the entities that `list` would find. */
+  count<N extends keyof A & string>(agent: N, options?: CountOptions<A[N]>): ScriptedStep<number>;
+  /** Waits for at least `ms`. For a second or more, the simulator skips ahead, from alarm to alarm. */
+  sleep(ms: number): ScriptedStep<void>;
+  /** A copy of the present state of a stand-in. */
+  standIn<S>(standIn: StandIn<S>): S;
+  /** Waits until `check` returns a truthy value, and returns that. Time is skipped as in `sleep`. */
+  until<T>(check: () => T): ScriptedStep<Exclude<T, false | null | undefined>>;
+  /** The same, and returns undefined after `timeoutMs`. */
+  until<T>(
+    check: () => T,
+    options: { readonly timeoutMs: number },
+  ): ScriptedStep<Exclude<T, false | null> | undefined>;
+}
+
+/** A kind of client, and what each of them does. Give it to {@linkcode defineScriptedClient}. */
+export interface ScriptedClient<A extends ScriptedAgents = ScriptedAgents> {
+  /** A word such as `guest`. Stories call its clients `guest1`, `guest2` and so on. */
+  readonly name: string;
+  /** The agents that it asks, by their names in the grid. This gives requests and answers their types. */
+  readonly agents?: A;
+  /** How many clients run it at once, the least and the most; default 1 to 3. */
+  readonly clients?: readonly [least: number, most: number];
+  /** What one client does, from its start to its end. A throw fails the run. */
+  run(client: ScriptedContext<A>): Generator<ScriptedInstruction, unknown, unknown>;
+}
+
+/**
+ * Makes a scripted client from its definition, for a module that the "simulation" of a grid names under
+ * `scriptedClients`.
+ *
+ * @example A client that expects to see its own addition.
+ * ```ts
+ * import { defineAgent } from "ovid";
+ * import { defineScriptedClient } from "ovid/sim";
+ * import { z } from "zod";
+ *
+ * const counter = defineAgent({
+ *   type: "counter",
+ *   protocol: { add: z.object({ amount: z.int().min(1) }), total: z.object({ total: z.int() }) },
+ *   requests: { add: "total" },
+ *   durable: z.object({ total: z.int().default(0) }),
+ *   on: {
+ *     add({ durable }, { amount }, ctx) {
+ *       ctx.update({ total: durable.total + amount });
+ *       ctx.answer({ type: "total", total: durable.total });
+ *     },
+ *   },
+ * });
+ *
+ * const adder = defineScriptedClient({ // To be the default export of a file.
+ *   name: "adder",
+ *   agents: { counter },
+ *   *run(client) {
+ *     const amount = client.integer(1, 9);
+ *     const { total } = yield* client.ask("counter", { type: "add", amount });
+ *     if (total < amount) throw new Error(`the total is ${total} after adding ${amount}`);
+ *   },
+ * });
+ * ```
+ *
+ * @throws {TypeError} if a part is missing or wrong.
+ */
+export function defineScriptedClient<A extends ScriptedAgents = ScriptedAgents>(
+  definition: ScriptedClient<A>,
+): ScriptedClient {
+  const problem = validateScriptedClient(definition);
+  if (problem !== undefined) throw new TypeError(`Cannot define a scripted client: ${problem}`);
+  // The grid checks each message again when it is sent.
+  return Object.freeze(definition) as unknown as ScriptedClient;
+}
+
+const parts = ["name", "agents", "clients", "run"];
+
+export function validateScriptedClient(value: unknown): string | undefined {
+  if (!isObject(value)) return "it is not an object, expected { name, agents, *run(client) {} }";
+  const { name, agents = {}, clients = [1, 1], run } = fieldsOf(value);
+  const stray = Object.keys(value).find((key) => !parts.includes(key));
+  if (stray !== undefined) return `it has the key ${show(stray)}, expected ${parts.join(", ")}`;
+  // A number is appended to it, and generated clients are called client1, client2 and so on.
+  if (typeof name !== "string" || !/^[A-Za-z][A-Za-z_]{0,39}$/.test(name) || name === "client") {
+    return `name is ${show(name)}, expected a word such as guest: up to 40 letters, and not client`;
+  }
+  if (!isObject(agents) || Array.isArray(agents) || isAgentDefinition(agents)) {
+    return "agents is not an object of definitions, expected one such as { orders: order }";
+  }
+  const [wrong] = Object.entries(agents).find(([, each]) => !isAgentDefinition(each)) ?? [];
+  if (wrong !== undefined) return `agents.${wrong} is not from defineAgent or defineWorkflow`;
+  if (!isRange(clients)) {
+    return `clients is ${
+      JSON.stringify(clients)
+    }, expected [least, most], from 0 to ${simulationLimits.clientsMax}`;
+  }
+  return Object.prototype.toString.call(run) === "[object GeneratorFunction]"
+    ? undefined
+    : "run is not a generator function: write *run(client), without async, and with yield* in place of await";
+}
+
+function isRange(value: unknown): boolean {
+  if (!Array.isArray(value) || value.length !== 2 || !value.every(Number.isInteger)) return false;
+  const [least, most] = value;
+  return least >= 0 && least <= most && most <= simulationLimits.clientsMax;
+}

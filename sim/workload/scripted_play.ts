@@ -1,0 +1,115 @@
+// The part of a generated workload that its scripted clients make up: their sizes, their boxes and their pace.
+
+import type { Simulation } from "../../core/config/simulation.ts";
+import { pick } from "../../core/random.ts";
+import { livenessMsDefault } from "../search/run.ts";
+import type { Play, Sizes } from "../search/scenario.ts";
+import type { World } from "../world/world.ts";
+import type { PendingWatch } from "./pending.ts";
+import type { Sending } from "./request_sender.ts";
+import type { ScriptedClient } from "./scripted_client.ts";
+import { endedMark, ScriptedPlayer, type Scripting } from "./scripted_player.ts";
+import type { ScriptedTargets } from "./scripted_targets.ts";
+import { Sleepers } from "./sleepers.ts";
+import { playOf, type Workload } from "./workload.ts";
+
+/** A play that skips time by itself. */
+export interface SkippingPlay extends Play {
+  /** Gives it the pending work of the run, before any time passes. */
+  watchWork?(pending: PendingWatch): void;
+}
+
+/** The scripted clients of a grid. */
+export interface Scripted {
+  readonly definitions: readonly ScriptedClient[];
+  readonly targets: ScriptedTargets;
+  readonly simulation: Simulation | undefined;
+  /** In the rehearsal of an upgrade: whether that is over. A change is over when the faults are. */
+  readonly isUpgraded: ((world: World) => boolean) | undefined;
+}
+
+const clientsDefault = [1, 3] as const;
+
+/** The longest pause before a request; each run takes one of these. Without any, a client is done before most faults. */
+const thinkMsMaxes = [0, 20, 200, 200];
+
+/** In half of the runs all clients begin within this time, so that they race. */
+const togetherMs = 20;
+
+const patienceMsMax = 10_000;
+
+const sizeOf = ({ name }: ScriptedClient) => `${name}Clients`;
+
+export function scriptedSizes(definitions: readonly ScriptedClient[]): Workload["sizes"] {
+  return Object.fromEntries(
+    definitions.map((each) => [sizeOf(each), each.clients ?? clientsDefault]),
+  );
+}
+
+/** The boxes of the clients that run a definition. */
+export function scriptedBoxes(definition: ScriptedClient, sizes: Sizes<string>): string[] {
+  const length = sizes[sizeOf(definition)] ?? 0;
+  return Array.from({ length }, (_, index) => `${definition.name}${index + 1}`);
+}
+
+/** A line of the summary, unless each definition has run to its end at least once. */
+export function unendedAdvice(
+  definitions: readonly ScriptedClient[],
+  isReached: (mark: string) => boolean,
+): string[] {
+  const names = definitions.map(({ name }) => name).filter((name) => !isReached(endedMark(name)));
+  return names.length === 0
+    ? []
+    : [`Scripted clients that never ran to their end: ${names.join(", ")}`];
+}
+
+/** Starts the scripted clients beside those of `others`, and returns the play of them all. */
+export function withScripted(others: Play, scripted: Scripted, sending: Sending): SkippingPlay {
+  const { stage: { world, random, sizes, safetyMs }, open } = sending;
+  const { definitions, targets, simulation, isUpgraded } = scripted;
+  const livenessMs = simulation?.livenessMs ?? livenessMsDefault;
+  let isHealed = false;
+  const sleepers: Sleepers = new Sleepers(world, {
+    livenessMs,
+    skipsEarly: !simulation?.faults.spares.includes("idle"),
+    isAnyBusy: () => players.some(({ isBusy }) => isBusy),
+  });
+  const thinkMsMax = pick(random, thinkMsMaxes) ?? 0;
+  const run: Scripting = {
+    ...sending,
+    targets,
+    sleepers,
+    patienceMs: Math.min(patienceMsMax, livenessMs / 4),
+    think: () => thinkMsMax * random(),
+    isCurrent: () => isUpgraded?.(world) ?? isHealed,
+  };
+  const firstMs = random() * safetyMs / 2;
+  const spreadMs = random() < 0.5 ? togetherMs : safetyMs / 2;
+  const players = definitions.flatMap((definition) =>
+    scriptedBoxes(definition, sizes).map((box) =>
+      new ScriptedPlayer(definition, box, run, firstMs + random() * spreadMs)
+    )
+  );
+  world.observe((event) => {
+    for (const player of players) player.see(event);
+  });
+  const own = playOf(players);
+  const all = open.awaitedBy({
+    ...others,
+    // While this grows, `PendingWatch` leaves the skipping to the sleepers.
+    committed: () => others.committed() + own.committed() + sleepers.moves,
+    done: () => others.done() && own.done(),
+    waitsFor: () => others.waitsFor?.() ?? own.waitsFor?.(),
+    healed(core) {
+      isHealed = true;
+      sleepers.heal();
+      others.healed?.(core);
+      own.healed?.(core);
+    },
+  });
+  return {
+    ...all,
+    converged: () => players.every(({ isSettled }) => isSettled) && all.converged?.() !== false,
+    watchWork: (pending) => void (sleepers.pending = pending),
+  };
+}

@@ -1,0 +1,131 @@
+// Lets time pass for the scripted clients that sleep for long. One jump would fire only the first of a chain of alarms
+// before they wake. So time is skipped from one piece of pending work to the next, each time that the agents are idle.
+
+import { isQueued } from "../../core/host/records/ledger.ts";
+import { isRetention } from "../world/workflow_runs.ts";
+import type { World } from "../world/world.ts";
+import type { PendingWatch } from "./pending.ts";
+import { pendingIn } from "../checks/work_checks.ts";
+
+export interface Sleeper {
+  /** A time of day, or Infinity. */
+  readonly wakesAt: number;
+  readonly endsEarly: (() => boolean) | undefined;
+  wake(): void;
+}
+
+export interface SleepersOptions {
+  readonly livenessMs: number;
+  /** Whether time may be skipped while faults last. */
+  readonly skipsEarly: boolean;
+  /** Whether a scripted client is awake, and about to go on. */
+  isAnyBusy(): boolean;
+}
+
+/** How often it looks at the agents. */
+const lookMs = 20;
+
+/** How long it waits, once the faults are over, for agents or clients that stay busy. */
+const patienceMs = 1500;
+
+/** A durable question that is older than this waits for something far ahead, such as the end of a child. */
+const questionMs = 500;
+
+/** After this many skips without a client waking, the next one goes all the way. */
+const stepwiseSkipsMax = 100;
+
+export class Sleepers {
+  /** How often it has skipped time or woken a client. */
+  moves = 0;
+  /** Set before time passes. */
+  pending: PendingWatch | undefined;
+  readonly #world: World;
+  readonly #options: SleepersOptions;
+  readonly #all = new Set<Sleeper>();
+  #isLooking = false;
+  #healedAt = Infinity;
+  #wokeAt = 0;
+  #movedAt = 0;
+  #skips = 0;
+
+  constructor(world: World, options: SleepersOptions) {
+    this.#world = world;
+    this.#options = options;
+  }
+
+  add(sleeper: Sleeper): void {
+    if (this.#all.size === 0) this.#wokeAt = this.#movedAt = this.#world.now;
+    this.#all.add(sleeper);
+    this.#planLook();
+  }
+
+  heal(): void {
+    this.#healedAt = this.#world.now;
+  }
+
+  #planLook(): void {
+    if (this.#isLooking || this.#all.size === 0) return;
+    this.#isLooking = true;
+    this.#world.at(this.#world.now + lookMs, () => {
+      this.#isLooking = false;
+      if (!this.#wake(({ endsEarly }) => endsEarly?.() === true)) this.#advance();
+      this.#planLook();
+    });
+  }
+
+  /** Returns whether any has woken. */
+  #wake(isDue: (sleeper: Sleeper) => boolean): boolean {
+    const due = [...this.#all].filter(isDue);
+    for (const sleeper of due) {
+      this.#all.delete(sleeper);
+      this.#wokeAt = this.#movedAt = this.#world.now;
+      this.#skips = 0;
+      this.moves++;
+      sleeper.wake();
+    }
+    return due.length > 0;
+  }
+
+  #advance(): void {
+    const [world, { skipsEarly, isAnyBusy }] = [this.#world, this.#options];
+    const idleMs = this.#hasWaited(this.#movedAt) ? Infinity : this.#idleMs();
+    if (idleMs === undefined || this.#wake(({ wakesAt }) => wakesAt <= world.wallNow)) return;
+    if (this.pending?.maySkip === false || (!skipsEarly && world.now < this.#healedAt)) return;
+    if (isAnyBusy() && !this.#hasWaited(this.#wokeAt)) return;
+    const restMs = Math.min(...Array.from(this.#all, ({ wakesAt }) => wakesAt)) - world.wallNow;
+    const ms = this.#skips < stepwiseSkipsMax ? Math.min(restMs, idleMs) : restMs;
+    if (ms === Infinity) return;
+    world.skip(Math.ceil(ms));
+    this.#movedAt = world.now;
+    this.#skips++;
+    this.moves++;
+  }
+
+  /** Patience ends for good after half of the time for liveness, so that many sleeps fit into it. */
+  #hasWaited(since: number): boolean {
+    const { now } = this.#world;
+    return now - Math.max(since, this.#healedAt) >= patienceMs ||
+      now - this.#healedAt >= this.#options.livenessMs / 2;
+  }
+
+  /** For how long the agents have nothing to do; undefined if one has now, or does not run. */
+  #idleMs(): number | undefined {
+    const [world, pending] = [this.#world, this.pending];
+    if (pending?.isWhole === false || world.activities.isBusy) return undefined;
+    const isHealed = world.now >= this.#healedAt;
+    let idleMs = Infinity;
+    for (const runner of pending?.runners() ?? []) {
+      const wallNow = world.timeOfDay(runner.box).agreed;
+      for (const [, work] of pendingIn(runner)) {
+        // Invariants may read the runs that have ended, so only a sleep that asks for it passes their deletion.
+        if (isRetention(runner, work)) continue;
+        if (work.isHeld) return undefined;
+        if (work.kind === "question") {
+          if (!isHealed || wallNow - work.since < questionMs) return undefined;
+        } else if (work.at <= wallNow && !isQueued(work)) return undefined;
+        if (work.at > wallNow) idleMs = Math.min(idleMs, work.at - wallNow);
+      }
+    }
+    return idleMs;
+  }
+}

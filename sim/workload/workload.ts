@@ -1,0 +1,115 @@
+// A workload: the clients of a grid in simulated runs. The grid's "simulation" says what must be true of the answers,
+// and which faults happen.
+
+import type { Json } from "../../core/data/data.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { PlainAgent } from "../world/plain_grid.ts";
+import {
+  type Play,
+  type Scenario,
+  type Sizes,
+  type Stage,
+  validateSizes,
+} from "../search/scenario.ts";
+
+/** A request of a client in an exploration. */
+export interface Asked {
+  /** At whose terminal it is typed. */
+  readonly agent: string;
+  /** What is typed: several lines if the request is sent to several agents. */
+  readonly lines: readonly string[];
+  /** What is typed if the client repeats the request; default: nothing. */
+  readonly again?: readonly string[];
+  /** The request as the model takes it. Without it, the client awaits no answer. */
+  readonly operation?: Json | undefined;
+  /** Whether the model is told of it; default: true. */
+  readonly isJudged?: boolean;
+  /** The result that a printed line stands for; undefined if the line does not answer this request. */
+  resultOf?(printed: string): Json | undefined;
+}
+
+/** What clients ask of a grid. Give it to {@linkcode defineWorkload}. */
+export interface Workload<S extends string = string> {
+  /** The sizes of a run: a seed draws from these ranges, and shrinking goes towards the minimum. */
+  readonly sizes: { readonly [K in S]: readonly [least: number, most: number] };
+  /** Agents that are added to the grid to make requests; their boxes do not crash. */
+  agents?(sizes: Sizes<S>): { readonly [id: string]: PlainAgent };
+  /** The types of these agents. */
+  readonly definitions?: readonly AgentDefinition[];
+  /** What it must reach in a batch, besides what the grid file names; see `Scenario.sometimes`. */
+  readonly sometimes?: Scenario["sometimes"];
+  /**
+   * What a client may ask next, of which an exploration tries each; `client` and `turn` count from 0. Without it the grid
+   * cannot be explored.
+   */
+  asks?(client: number, turn: number, sizes: Sizes<S>): readonly Asked[];
+  /** Begins the workload of one run. The world has started, and no time has passed. */
+  play(stage: Stage<S>): Play;
+}
+
+/**
+ * Makes a workload from its definition, for a module that the "simulation" of a grid names.
+ *
+ * @example Types numbers, and counts what is printed.
+ * ```ts
+ * import { defineWorkload } from "ovid/sim";
+ *
+ * const counting = defineWorkload({ // To be the default export of a file.
+ *   sizes: { lines: [1, 9] },
+ *   play({ world, sizes }) {
+ *     for (let i = 1; i <= sizes.lines; i++) world.at(10 * i, () => world.line("echo", `${i}`));
+ *     return {
+ *       committed: () => world.printed("echo").length,
+ *       done: () => world.printed("echo").length >= sizes.lines,
+ *     };
+ *   },
+ * });
+ * ```
+ *
+ * @throws {TypeError} if the definition contradicts itself.
+ */
+export function defineWorkload<const S extends string>(workload: Workload<S>): Workload {
+  const problem = validateWorkload(workload);
+  if (problem !== undefined) throw new TypeError(`Cannot define a workload: ${problem}`);
+  return Object.freeze(workload);
+}
+
+export function validateWorkload(value: unknown): string | undefined {
+  if (typeof value !== "object" || value === null) return "it is not an object";
+  const { sizes, agents, definitions, play } = value as Partial<Workload>;
+  const problem = validateSizes(sizes);
+  if (problem !== undefined) return problem;
+  if (agents !== undefined && typeof agents !== "function") return "agents is not a function";
+  if (definitions !== undefined && !Array.isArray(definitions)) return "definitions is not a list";
+  return typeof play === "function" ? undefined : "play is not a function";
+}
+
+/** A client that makes one request after the other. */
+export interface Client {
+  /** How many of its requests were answered. */
+  readonly committed: number;
+  /** Whether it waits for nothing, and will make no more requests. */
+  readonly done: boolean;
+  /** What it waits for, in words; undefined if for nothing. */
+  readonly waitsFor: string | undefined;
+  readonly box: string;
+  /** Asks once more, now, unless it awaits an answer. */
+  askNow(): void;
+  /** The faults are over for the boxes of `core`. */
+  heal(core: readonly string[]): void;
+}
+
+/** The play of clients that go on until each has been answered after the faults. */
+export function playOf(clients: readonly Client[]): Play {
+  let over = false;
+  return {
+    committed: () => clients.reduce((sum, { committed }) => sum + committed, 0),
+    done: () => over && clients.every(({ done }) => done),
+    waitsFor: () => clients.map(({ waitsFor }) => waitsFor).find((each) => each !== undefined),
+    call: (box) => clients.filter((client) => client.box === box).forEach((each) => each.askNow()),
+    healed(core) {
+      over = true;
+      for (const client of clients) client.heal(core);
+    },
+  };
+}

@@ -1,0 +1,571 @@
+// A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
+
+import { drain } from "../../../core/host/drain.ts";
+import { type AgentStatus, stopMsMax } from "../../../core/contract/agent.ts";
+import type { CommitPath } from "../../../core/host/commit.ts";
+import type { DeviceEvent } from "../../../core/contract/devices.ts";
+import type {
+  Batch,
+  Envelope,
+  Fault,
+  Input,
+  MailInput,
+  Output,
+} from "../../../core/messages/envelope.ts";
+import { agentsOf, byPresentNames, type Grid } from "../../../core/grid/grid.ts";
+import { needsOwnClock } from "../../../core/grid/grid_clock.ts";
+import { discarding } from "../../../core/host/records/discard.ts";
+import { Host, type HostOptions } from "../../../core/host/host.ts";
+import { type StoreLimits, type StoreRules, storeRules } from "../../../core/host/store/rules.ts";
+import { resultNote } from "../../../core/host/work_rules.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { deriveSeed, randomInteger, seededRandom } from "../../../core/random.ts";
+import { Capacity } from "../disk/capacity.ts";
+import { Clock, firstWallMs, skewUsMax, standstillPpm } from "../clock.ts";
+import { compactBytesDefault, Disk, type DiskOptions } from "../disk/disk.ts";
+import { drive, type Happening } from "./driver.ts";
+import type { Handlers } from "../handlers.ts";
+import { Inbox } from "./inbox.ts";
+import { operatorName } from "../inspections.ts";
+import type { Operator } from "../operator.ts";
+import type { Load } from "../load.ts";
+import { keepBudget } from "./simulated_budget.ts";
+import type { Network } from "../network.ts";
+import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
+import { enteredNote } from "../service_words.ts";
+import type { Images, Setting, Staging } from "../staging.ts";
+import { TimeOfDay } from "./time_of_day.ts";
+import type { Timeline } from "../timeline.ts";
+import type { BoxEvent, WorldEvent } from "../event.ts";
+import { type Code, isNewerData, refusal, requireSameStates } from "../upgrade.ts";
+import type { Monitor } from "../../../core/definitions/monitor.ts";
+
+/** An event that a box has scheduled for itself. */
+export interface BoxWakeUp {
+  /** `ready`: the previous step is over; everything else waits while a box is slow or paused. */
+  readonly kind: "wakeUp" | "ready";
+  readonly box: SimulatedBox;
+  /** The start of the box that scheduled it: later ones ignore it. */
+  readonly life: Life | undefined;
+  /** Returns false if it had no effect. */
+  readonly act: () => boolean | void;
+}
+
+/** The time of the world, in whole microseconds, and its schedule. */
+type SimulatedTime = Pick<Timeline<BoxWakeUp>, "nowUs" | "schedule">;
+
+/** The parts of a simulated box, and the world around it. */
+export interface SimulatedBoxOptions
+  extends Pick<HostOptions, "box" | "grid" | "definitions" | "seed" | "checks"> {
+  /** The grid for every start but the first. */
+  readonly laterGrid: Grid;
+  /** What it runs until it is upgraded; undefined if it has the code above from the beginning. */
+  readonly old: Code | undefined;
+  /** Decides what it runs, if the grid changes in this run. */
+  readonly staging: Staging | undefined;
+  readonly monitor: Monitor | undefined;
+  readonly holdsWork: ((box: string) => boolean) | undefined;
+  readonly operator: Pick<Operator, "take" | "onResult">;
+  readonly handlers: Handlers;
+  readonly loss: number;
+  readonly disk: DiskOptions;
+  readonly diskBytes: ((box: string) => number) | undefined;
+  readonly ignoresRoom: boolean;
+  readonly sendBeforeSync: boolean;
+  readonly timeline: SimulatedTime;
+  readonly network: Network;
+  readonly output: (output: Output) => void;
+  readonly transcript: { record(event: WorldEvent): void };
+  readonly fault: (fault: Fault) => void;
+  readonly crashed: () => void;
+}
+
+/** What a box that stops needs of `SimulatedActivities`. */
+interface StoppingActivities {
+  admitOnly(box: BoxId, agents: readonly AgentId[]): void;
+  runOn(box: BoxId): boolean;
+}
+
+/** What a box has from a start until it goes down. */
+interface Life {
+  readonly host: Host;
+  readonly commit: CommitPath;
+  /** While it stops: the agents that have not ended. */
+  awaited?: Set<AgentId>;
+  /** What it runs, if the grid changes in this run. */
+  setting: Setting | undefined;
+}
+
+/** How many places a note names at which a snapshot differs from its state. */
+const placesMax = 3;
+
+/** How soon a box tries again to enter a stage. */
+const busyUs = 500;
+
+/** Caches of one to four entities, flushes after a few changes, and short logs. */
+function drawStoreLimits(seed: bigint): StoreLimits {
+  const random = seededRandom(deriveSeed(seed, "stores"));
+  const [entities, rows] = [randomInteger(random, 1, 4), 2 ** randomInteger(random, 1, 4)];
+  return {
+    entities,
+    rows,
+    recordsLength: 250 * rows,
+    logEntries: 4 ** randomInteger(random, 1, 4),
+  };
+}
+
+/** How a box goes down. */
+export type CrashReason =
+  | "killed"
+  | "stopped"
+  | "its power fails"
+  | "its disk is full"
+  | "an agent ends it";
+
+/** A box of a simulated world: it has a host while it is up, and always a disk. */
+export class SimulatedBox {
+  readonly id: BoxId;
+  readonly disk: Disk;
+  /** @internal */
+  readonly inbox: Inbox;
+  #capacity: Capacity | undefined;
+  readonly timeOfDay: TimeOfDay = new TimeOfDay({
+    now: () => this.#now,
+    wallNow: () => this.#clock.wallNow(this.#time.nowUs),
+  });
+  load: Load | undefined;
+  /** Renews the budget of this life when needed; undefined if handlers have no cost. */
+  #keepBudget: (() => void) | undefined;
+  readonly #options: SimulatedBoxOptions;
+  readonly #time: SimulatedTime;
+  #life: Life | undefined;
+  /** The host during its first step. */
+  #booting: Host | undefined;
+  #isRegridding = false;
+  #starts = 0;
+  #clock: Clock;
+  #driftPpm = 0;
+  /** The code that it has not been upgraded from yet, and whether its next start does that. */
+  #old: Code | undefined;
+  #hasNewCode = false;
+
+  constructor(options: SimulatedBoxOptions) {
+    this.#options = options;
+    this.#time = options.timeline;
+    this.id = options.box;
+    this.#old = options.old;
+    const random = seededRandom(deriveSeed(options.seed, `${options.box} disk`));
+    this.disk = new Disk(random, options.disk);
+    const skewRandom = seededRandom(deriveSeed(options.seed, `${options.box} skew`));
+    const skewUs = randomInteger(skewRandom, -skewUsMax, skewUsMax);
+    this.#clock = new Clock(random, 0, 0, firstWallMs + skewUs / 1000);
+    const catchUp = (atUs: number) => this.#at(atUs, () => this.inbox.catchUp(), "ready");
+    this.inbox = new Inbox(options.timeline, catchUp, (inputs) => this.#step(inputs));
+  }
+
+  get up(): boolean {
+    return this.#life !== undefined;
+  }
+
+  get paused(): boolean {
+    return this.inbox.isPaused;
+  }
+
+  /** Whether new events have to wait. */
+  get waits(): boolean {
+    return this.inbox.waits;
+  }
+
+  /** The clock that its agents see, for checkers, which know the true time. */
+  get clock(): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches"> {
+    return this.#clock;
+  }
+
+  /** What checkers may see of the box's agents; undefined while the box is down. */
+  get agents():
+    | Pick<Host, "declaredBy" | "inspect" | "stateOf" | "timers" | "observer">
+    | undefined {
+    return this.#life?.host ?? this.#booting;
+  }
+
+  /** What an agent says of itself; undefined while the box is down. */
+  statusOf(agent: AgentId): AgentStatus | undefined {
+    return this.#life?.host.statuses(this.#now).find((each) => each.agent === agent)?.says;
+  }
+
+  /** Whether it has not started with the new code yet. */
+  get isOld(): boolean {
+    return this.#old !== undefined;
+  }
+
+  /** Its next start is with the new code. */
+  upgrade(): void {
+    this.#hasNewCode = true;
+  }
+
+  /** Starts the box with what its disk holds; `loss` applies to this life. */
+  start(loss = this.#options.loss): void {
+    const { box, seed, staging } = this.#options;
+    const atUs = this.#time.nowUs;
+    const { images, records, tornBytes } = this.disk.open();
+    if (this.#old !== undefined && this.#hasNewCode) {
+      const old = this.#old;
+      this.#old = undefined;
+      this.#emitEvent({ kind: "upgrade", hasSnapshot: this.disk.snapshotBytes > 0, records });
+      requireSameStates(box, images, old, this.#options);
+    }
+    const setting = staging?.settingAtStart(box, images, this.#starts === 0);
+    const code = this.#old ?? this.#options;
+    const { definitions } = setting ?? code;
+    const plain = setting?.grid ?? (this.#starts === 0 ? code.grid : code.laterGrid);
+    const grid = this.load?.scale(plain) ?? plain;
+    // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
+    // numbers, which the seeds in tests/sim/canaries.json rely on.
+    const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
+    const { diskBytes, ignoresRoom } = this.#options;
+    const capacity = this.#capacity = diskBytes && new Capacity(this.disk, () => diskBytes(box));
+    const host = new Host({
+      ...this.#options,
+      grid,
+      definitions,
+      loss,
+      seed: lifeSeed,
+      reuseBatch: true,
+      room: capacity && (() => ignoresRoom ? "enough" : capacity.room),
+      storage: {
+        stores: this.disk.stores,
+        limits: drawStoreLimits(lifeSeed),
+        rules: this.#storeRules,
+      },
+      holdsWork: this.#options.holdsWork?.(box),
+      isGuest: (agent) => agent === operatorName || staging?.isGuest(agent) === true,
+      ...this.#hooks(),
+    });
+    this.#clock = new Clock(
+      seededRandom(lifeSeed),
+      atUs,
+      this.#driftPpm,
+      this.#clock.wallNow(atUs),
+    );
+    this.#keepBudget = this.#limit(host);
+    let batch: Batch;
+    try {
+      batch = this.#boot(host, byPresentNames(images, grid, box));
+    } catch (error) {
+      if (this.#hasNewCode) throw refusal(box, error);
+      if (this.#old === undefined || !isNewerData(error)) throw error;
+      // An operator would now do what the error says, before it is this box's turn.
+      this.#emitEvent({ kind: "note", note: { agent: undefined, event: "box.needs_new_code" } });
+      this.upgrade();
+      return this.start(loss);
+    }
+    const commit = this.#drive(host);
+    this.#life = { host, commit, setting };
+    if (setting !== undefined) staging?.runs(box, setting, atUs, true);
+    this.#emitEvent({ kind: "start", records, tornBytes });
+    this.#keepBudget?.();
+    commit.take(batch);
+    this.disk.delay.started(this.inbox.takesBatches);
+    if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
+  }
+
+  #limit(host: Host): (() => void) | undefined {
+    if (!this.inbox.takesBatches && this.load?.spentUs === undefined) return undefined;
+    return keepBudget(host, {
+      now: () => this.#now + (this.inbox.spentUs + (this.load?.spentUs?.() ?? 0)) / 1000,
+      after: (us, act) => this.#at(this.#time.nowUs + us, act),
+      step: () => this.inbox.take([]),
+    });
+  }
+
+  #hooks(): Pick<HostOptions, "wallNow" | "acting"> {
+    const hooks = this.timeOfDay.start((agent) => this.#needsOwnClock(agent));
+    const isIdle = (agent: AgentId) => this.#booting?.inspect(agent)?.status === "idle";
+    const isWhole = () => !this.#isRegridding && !this.#booting?.agents.some(isIdle);
+    return { ...hooks, acting: this.#options.handlers.actingOn(this.id, isWhole, hooks.acting) };
+  }
+
+  #boot(host: Host, images: Images): Batch {
+    this.#booting = host;
+    try {
+      return host.boot(this.#now, images);
+    } finally {
+      this.#booting = undefined;
+    }
+  }
+
+  /** Takes mail from a client, unless it is down. */
+  visit(envelope: Envelope): void {
+    if (this.up) this.#at(this.#time.nowUs, () => this.takeMail({ kind: "mail", envelope }));
+  }
+
+  /** Runs a stage of a change, unless it has come further, and deletes the data that it no longer needs. */
+  enter(settingOf: (images: Images) => Setting, entered: () => void, afterUs = 0): void {
+    const life = this.#life;
+    if (life === undefined) return;
+    this.#at(this.#time.nowUs + afterUs, () => {
+      this.inbox.flush();
+      if (this.#life !== life) return;
+      const { host, commit } = life;
+      // Agents that restart get a copy of their state, which must be what was written, and in no other capture.
+      if (commit.isCompacting || host.agents.some((id) => host.inspect(id)?.tainted)) {
+        return this.enter(settingOf, entered, busyUs);
+      }
+      const images = this.disk.images();
+      const setting = settingOf(images);
+      const { order = 0 } = life.setting ?? {};
+      if (setting.order > 0 && setting.order < order) return;
+      if (setting.order !== order || order === 0) this.#regrid(life, setting, images);
+      if (setting.discarded.some((id) => images.has(id))) this.enter(settingOf, entered, busyUs);
+      else entered();
+    });
+  }
+
+  #regrid(life: Life, setting: Setting, images: Images): void {
+    this.#isRegridding = true;
+    const { ended, batch } = life.host.regrid(this.#now, setting.grid, setting.definitions);
+    this.#isRegridding = false;
+    life.setting = setting;
+    this.#options.staging?.runs(this.id, setting, this.#time.nowUs, false);
+    if (setting.title !== undefined) {
+      const detail = { ...setting.title, ended: [...ended] };
+      this.#emitEvent({ kind: "note", note: { agent: undefined, event: enteredNote, detail } });
+    }
+    this.#carryOut(batch);
+    this.#discard(setting.discarded.filter((id) => images.has(id) || ended.includes(id)));
+  }
+
+  #discard(agents: readonly AgentId[]): void {
+    if (agents.length === 0 || this.#life === undefined) return;
+    const nothing = { sends: [], outputs: [], notes: [], faults: [], endings: [] };
+    this.#life.host.countWrite();
+    this.#life.commit.take({ ...nothing, appends: discarding(agents) });
+  }
+
+  /** Ends the box at once. It loses its memory, and what its disk had not synced, or not even written. */
+  crash(why: CrashReason, kept: "synced" | "written" = "synced"): void {
+    this.#life?.commit.close();
+    this.#life = undefined;
+    const waiting = this.inbox.clear();
+    this.disk.crash(kept);
+    this.#emitEvent({ kind: "crash", why });
+    // A box that ends gracefully lets its links send what they have.
+    if (why !== "stopped" && why !== "an agent ends it") this.#options.crashed();
+    // Waiting events find the box down.
+    for (const event of waiting) event();
+  }
+
+  /**
+   * Lets the running attempts end, and then tells the agents that the box stops. It goes down once those with `onStop`
+   * have ended, or their time is up. An agent in another box sees no difference to a box that was killed then.
+   */
+  stop(activities: StoppingActivities): void {
+    if (this.#life === undefined) return;
+    activities.admitOnly(this.id, []);
+    const waits = drain(this.#life.host, {
+      now: () => this.#time.nowUs / 1000,
+      hasAttempts: () => activities.runOn(this.id),
+    });
+    const goOn = () => {
+      const { done, value: ms } = waits.next();
+      if (done) this.#handOver(activities);
+      else this.#at(this.#time.nowUs + 1000 * ms, goOn);
+    };
+    goOn();
+  }
+
+  #handOver(activities: StoppingActivities): void {
+    const { grid, definitions } = this.#life?.setting ?? this.#old ?? this.#options;
+    const told = agentsOf(grid, this.id).filter(({ type }) => definitions.get(type)?.onStop);
+    const { nowUs } = this.#time;
+    activities.admitOnly(this.id, told.map(({ id }) => id));
+    const end = () => this.crash("stopped", "written");
+    this.#at(nowUs + 1000 * stopMsMax, end);
+    this.#at(nowUs, () => {
+      this.#emitEvent({ kind: "note", note: { agent: undefined, event: "box.stops" } });
+      if (this.#life) this.#life.awaited = new Set(told.map(({ id }) => id));
+      this.inbox.take(told.map(({ id: agent }) => ({ kind: "stop", agent })));
+      if (told.length === 0) end();
+    });
+  }
+
+  /** Pauses the box, while time goes on: events for it wait. */
+  pause(): void {
+    this.inbox.pause();
+    this.#emitEvent({ kind: "pause" });
+  }
+
+  /** Pauses the box together with its monotonic clock. */
+  suspend(): void {
+    this.pause();
+    this.#emitEvent({ kind: "clock", jumpUs: 0, driftPpm: standstillPpm });
+    this.#clock.drift(this.#time.nowUs, standstillPpm);
+  }
+
+  resume(): void {
+    if (this.#clock.standsStill) this.setClock(0);
+    this.#emitEvent({ kind: "resume" });
+    this.inbox.resume();
+  }
+
+  /** From now on each step takes `stepUs`, and each sync `diskSlowness` times as long. */
+  slow(stepUs: number, diskSlowness: number): void {
+    this.disk.slowness = diskSlowness;
+    if (this.inbox.stepUs === stepUs) return;
+    this.inbox.stepUs = stepUs;
+    this.#emitEvent({ kind: "slow", stepUs });
+  }
+
+  /** Lets the journal grow by this many bytes and no further. */
+  limitDisk(moreBytes: number): void {
+    const before = this.disk.bytesMax;
+    const bytesMax = this.disk.limit(moreBytes);
+    if (bytesMax === before) return;
+    this.#emitEvent({ kind: "disk", bytesMax });
+  }
+
+  /** @throws {Error} if the box is up. */
+  loseDisk(): void {
+    if (this.up) throw new Error(`Cannot lose the disk of box "${this.id}": it is up`);
+    this.disk.lose();
+    this.#emitEvent({ kind: "disk", bytesMax: "lost" });
+  }
+
+  /** See `World.replaceBySnapshot`. */
+  replaceBySnapshot(): number {
+    // A state is in one capture at a time.
+    if (this.#life === undefined || this.#life.commit.isCompacting) return 0;
+    const states = durableStatesIn(this.#life.host);
+    for (const [agent, durable] of states) {
+      const changed = replaceBySnapshot(agent, durable);
+      if (changed.length === 0) continue;
+      const note = { agent, event: "snapshot.differs", detail: changed.slice(0, placesMax) };
+      this.#emitEvent({ kind: "note", note });
+    }
+    return states.length;
+  }
+
+  /** Moves the clock forward, and sets its drift, for this life and all later ones. */
+  setClock(jumpUs: number, driftPpm = this.#driftPpm): void {
+    const atUs = this.#time.nowUs;
+    this.#driftPpm = driftPpm;
+    this.#clock.jump(atUs, jumpUs);
+    this.#clock.drift(atUs, driftPpm);
+    this.#emitEvent({ kind: "clock", jumpUs, driftPpm });
+    this.#life?.commit.wakeUp.clockChanged();
+  }
+
+  /** See `World.skip`. */
+  skip(us: number): void {
+    this.#clock.skip(this.#time.nowUs, us);
+    this.#life?.commit.wakeUp.clockChanged();
+  }
+
+  /** Defers `event` until a box that {@linkcode waits} goes on. */
+  defer(event: () => void): void {
+    this.inbox.defer(event);
+  }
+
+  takeMail(mail: MailInput): void {
+    // A load gives each message its own cost.
+    if (this.inbox.takesBatches && this.load === undefined) return this.inbox.take([mail]);
+    this.inbox.flush();
+    if (this.#life) this.#carryOut(this.#life.host.deliver(this.#now, mail), mail.envelope);
+  }
+
+  takeInput(agent: AgentId, event: DeviceEvent): void {
+    if (!this.up) return;
+    this.#emitEvent({ kind: "input", agent, event });
+    this.inbox.take([{ kind: "device", agent, event }]);
+  }
+
+  /** Runs a wake-up that is due. Returns whether it had any effect. */
+  takeWakeUp({ life, act }: BoxWakeUp): boolean {
+    return life === this.#life && act() !== false;
+  }
+
+  #at(atUs: number, act: () => boolean | void, kind: BoxWakeUp["kind"] = "wakeUp"): void {
+    this.#time.schedule(atUs, { kind, box: this, life: this.#life, act });
+  }
+
+  #step(inputs: readonly Input[]): void {
+    if (this.#life) this.#carryOut(this.#life.host.step(this.#now, inputs));
+  }
+
+  #needsOwnClock(agent: AgentId | undefined): boolean {
+    const { grid, definitions } = this.#life?.setting ?? this.#old ?? this.#options;
+    return needsOwnClock(agent, grid, definitions);
+  }
+
+  get #storeRules(): StoreRules {
+    return { ...storeRules, ...this.#options.disk.storeRules };
+  }
+
+  get #now(): number {
+    return this.#clock.now(this.#time.nowUs);
+  }
+
+  #carryOut(batch: Batch, taken?: Envelope): void {
+    this.inbox.hasBacklog = this.inbox.takesBatches && (this.#life?.host.queued ?? 0) > 0;
+    this.inbox.beginStep(batch.appends);
+    if (this.load !== undefined) this.inbox.prolong(this.load.stepUs(this.id, taken, batch));
+    this.#keepBudget?.();
+    this.#life?.commit.take(batch);
+  }
+
+  #drive(host: Host): CommitPath {
+    const { sendBeforeSync, network, staging, operator } = this.#options;
+    const { compactBytes = compactBytesDefault } = this.#options.disk;
+    return drive({
+      host,
+      clock: this.#clock,
+      capacity: this.#capacity,
+      disk: this.disk,
+      time: this.#time,
+      compactBytes,
+      flushes: { rules: this.#storeRules, sliceLength: 1, idleMs: Infinity, retryMs: 1 },
+      ...sendBeforeSync ? { mayLeave: () => true } : {},
+      at: (atUs, act) => this.#at(atUs, act),
+      tell: (event) => this.#emitEvent(event),
+      full: () => this.crash("its disk is full"),
+      wake: () => {
+        this.#emitEvent({ kind: "wake", timer: host.nextTimer });
+        this.inbox.take([]);
+      },
+      note: (note) =>
+        note.event === resultNote
+          ? operator.onResult(this.id, note)
+          : this.#emitEvent({ kind: "note", note }),
+      fault: (fault) => {
+        this.#emitEvent({ kind: "fault", fault });
+        this.#options.fault(fault);
+      },
+      send: (outgoing) =>
+        outgoing.to === operatorName
+          ? operator.take(outgoing.message)
+          : staging?.isGuest(outgoing.to)
+          ? staging.take(this.id, outgoing)
+          : outgoing.box === this.id && staging !== undefined
+          ? this.visit(outgoing)
+          : network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
+      output: (output) => {
+        this.#emitEvent({ kind: "output", output });
+        this.#options.output(output);
+      },
+      ended: (agent) => {
+        this.#emitEvent({ kind: "end", agent });
+        const awaited = this.#life?.awaited;
+        const isLast = awaited?.delete(agent) && awaited.size === 0;
+        if (isLast) this.#at(this.#time.nowUs, () => this.crash("stopped", "written"));
+      },
+    });
+  }
+
+  #emitEvent(event: Happening): void {
+    // Completed in place: a spread of objects with so many shapes is slow.
+    const told: Happening & { atUs?: number; box?: BoxId } = event;
+    told.atUs = this.#time.nowUs;
+    told.box = this.id;
+    this.#options.transcript.record(told as BoxEvent);
+  }
+}

@@ -1,0 +1,324 @@
+// The device "activity" of a simulated world: stand-ins play the attempts that hosts start. They are outside the boxes,
+// so an attempt that has begun may act after it was cancelled, or after its box has died.
+//
+// A stand-in cannot wait for the committed state. So the first attempt of an activity that reads it is interrupted and
+// played again, and all later ones ask their host before they act.
+
+import type {
+  ActivityEvent,
+  ActivityOutput,
+  ActivityReply,
+  ActivityStart,
+} from "../../../core/contract/activity.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { type Emitter, markEmitted } from "../../../core/activities/emitted.ts";
+import type { ActivityFault } from "../../../core/config/fault_kinds.ts";
+import type { Json } from "../../../core/data/data.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
+import { type Grid, ownNameOf } from "../../../core/grid/grid.ts";
+import type { Host } from "../../../core/host/host.ts";
+import type { AgentId, BoxId } from "../../../core/id.ts";
+import { roleOf, wholeType } from "../../../core/grid/parts.ts";
+import { deriveSeed, type Random, seededRandom } from "../../../core/random.ts";
+import { type Delay, drawDelay } from "../chance.ts";
+import {
+  failed,
+  playAttempt,
+  type StandIn,
+  type StandIns,
+  statesOf,
+  unplayed,
+} from "./stand_in.ts";
+import type { HttpWorld } from "./http.ts";
+import { endedIn } from "../event.ts";
+import type { Transcript } from "../transcript.ts";
+
+/** For each fault of activities, the share of attempts that have it; default 0. */
+export type ActivityFaults = { readonly [K in ActivityFault]?: number };
+
+/** The way to the other system, and the way back. */
+const usual: Delay = { minUs: 200, maxUs: 5_000 };
+const late: Delay = { minUs: 10_000, maxUs: 3_000_000, heavyTail: true };
+
+/** The share of late attempts that wait until their host has given them up. */
+const hangingShare = 0.25;
+
+/** What attempts need of their world. */
+export interface ActivityWorld extends HttpWorld {
+  /** See `World.grid`. */
+  readonly grid: Grid;
+  /** See `World.seed`. */
+  readonly seed: bigint;
+  /** See `World.nowUs`. */
+  readonly nowUs: number;
+  /** See `World.transcript`. */
+  readonly transcript: Transcript;
+  /** See `World.hostOf`. @internal */
+  hostOf?(agent: string): Pick<Host, "declaredBy"> | undefined;
+}
+
+/**
+ * What becomes of an attempt, in place of the faults that chance draws.
+ *
+ * @internal
+ */
+export interface Trouble {
+  /** Whether it acts first. */
+  readonly acts: boolean;
+  /** It then fails with this error. */
+  readonly error?: string;
+  /** Whether that error is not retried. */
+  readonly isFinal?: boolean;
+  /** Or it waits for `goOn`, acts if it has not, and answers. Its host may have given it up by then. */
+  hold?(goOn: () => void, isAwaited: () => boolean): void;
+}
+
+/** @internal */
+export interface Attempt {
+  readonly box: BoxId;
+  readonly agent: AgentId;
+  /** How often its box had crashed before, or a change had ended its agent there. */
+  readonly life: number;
+  readonly standIn: StandIn | undefined;
+  readonly start: ActivityStart;
+  readonly emitter: Emitter | undefined;
+  /** The number of its call for the state, and the reply. */
+  call?: number;
+  reply?: ActivityReply;
+  /** Whether it has wanted the state without that. */
+  isInterrupted?: boolean;
+}
+
+/** The agents that a grid file names, with their definitions. */
+export function ownAgentsOf(
+  { agents }: Grid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+): Map<string, AgentDefinition> {
+  return new Map([...agents.values()].flatMap((entry) => {
+    const isOwn = (roleOf(entry.type) ?? "executor") === "executor";
+    const definition = isOwn ? definitions.get(wholeType(entry.type)) : undefined;
+    return definition === undefined ? [] : [[ownNameOf(entry), definition] as const];
+  }));
+}
+
+/** @throws {TypeError} if an agent has an activity that no stand-in plays. */
+export function requireStandIns(
+  agents: ReadonlyMap<string, AgentDefinition>,
+  standIns: StandIns,
+): void {
+  for (const [agent, { activities }] of agents) {
+    const missing = unplayed(standIns[agent], activities);
+    if (missing.length === 0) continue;
+    throw new TypeError(
+      `Cannot simulate agent "${agent}": no stand-in plays ${missing.join(", ")}, ` +
+        "expected one of defineStandIn under its name in standIns",
+    );
+  }
+}
+
+/** Runs the attempts of all agents of a world. */
+export class SimulatedActivities {
+  /** The faults of the attempts that start from now on. */
+  faults: ActivityFaults = {};
+  /** Is asked for each attempt that begins, and told whether chance has a fault for it. @internal */
+  troubleOf: ((attempt: Attempt, hasFault: boolean) => Trouble | undefined) | undefined;
+  /** The state of each stand-in, by its name. */
+  readonly states: ReadonlyMap<string, unknown>;
+  readonly #world: ActivityWorld;
+  readonly #standIns: StandIns;
+  readonly #random: Random;
+  readonly #lives = new Map<string, number>();
+  /** The attempts that go on only once their hosts have given them up. */
+  readonly #hanging = new Map<Attempt, () => void>();
+  /** The attempts that have neither ended nor been given up. */
+  readonly #running = new Set<Attempt>();
+  /** For the boxes that stop: the only agents that may start attempts. */
+  readonly #admitted = new Map<BoxId, readonly AgentId[]>();
+  #underWay = 0;
+  #calls = 0;
+  /** The functions of stand-ins that have read the state. */
+  readonly #readers = new Set<unknown>();
+
+  /** Listens to a world, if there are any stand-ins. */
+  constructor(world: ActivityWorld, standIns: StandIns) {
+    this.#world = world;
+    this.#standIns = standIns;
+    this.states = statesOf(standIns);
+    this.#random = seededRandom(deriveSeed(world.seed, "activities"));
+    if (this.states.size === 0) return;
+    world.observe((event) => {
+      if (event.kind === "crash") {
+        this.#admitted.delete(event.box);
+        this.#end(event.box);
+      } else if (event.kind === "note") {
+        for (const agent of endedIn(event)) this.#end(event.box, agent);
+      } else if (event.kind === "output" && event.output.output.device === "activity") {
+        this.#take(event.box, event.output.agent, event.output.output.output);
+      }
+    });
+  }
+
+  /** Whether an attempt is on its way to a stand-in, or back. One that hangs is not. */
+  get isBusy(): boolean {
+    return this.#underWay > 0;
+  }
+
+  /** Until a box goes down, only these of its agents can start attempts. @internal */
+  admitOnly(box: BoxId, agents: readonly AgentId[]): void {
+    this.#admitted.set(box, agents);
+  }
+
+  /** Whether a box waits for the end of any attempt. @internal */
+  runOn(box: BoxId): boolean {
+    return [...this.#running].some((attempt) => attempt.box === box);
+  }
+
+  #lifeOf({ box, agent }: Pick<Attempt, "box" | "agent">): number {
+    return (this.#lives.get(box) ?? 0) + (this.#lives.get(`${box} ${agent}`) ?? 0);
+  }
+
+  /** Gives up the attempts of a box, or of one agent there. */
+  #end(box: BoxId, agent?: string): void {
+    const key = agent === undefined ? box : `${box} ${agent}`;
+    this.#lives.set(key, (this.#lives.get(key) ?? 0) + 1);
+    this.#release((each) => each.box === box && each.agent === (agent ?? each.agent));
+  }
+
+  #take(box: BoxId, agent: AgentId, output: ActivityOutput): void {
+    if (output.type === "reply") return this.#takeReply(output);
+    if (output.type === "start") {
+      const entry = this.#world.grid.agents.get(agent);
+      const standIn = entry && this.#standIns[ownNameOf(entry)];
+      const emitter = entry && this.#world.hostOf?.(agent)?.declaredBy(agent);
+      const attempt = {
+        box,
+        emitter,
+        agent,
+        life: this.#lifeOf({ box, agent }),
+        standIn,
+        start: output,
+      };
+      if (this.#admitted.get(box)?.includes(agent) ?? true) return this.#begin(attempt);
+      return this.#after(
+        usual,
+        () => this.#answer(attempt, { type: "stopping", id: output.id, run: output.run }),
+      );
+    }
+    this.#release((each) =>
+      each.agent === agent && (output.type === "cancelAll" || each.start.id === output.id)
+    );
+  }
+
+  #release(isGivenUp: (attempt: Attempt) => boolean): void {
+    for (const attempt of this.#running) if (isGivenUp(attempt)) this.#running.delete(attempt);
+    for (const [attempt, goOn] of this.#hanging) {
+      if (!isGivenUp(attempt)) continue;
+      this.#hanging.delete(attempt);
+      this.#after(late, goOn);
+    }
+  }
+
+  #takeReply(reply: ActivityReply): void {
+    const attempt = this.#running.values().find(({ call }) => call === reply.number);
+    if (attempt === undefined || attempt.reply !== undefined) return;
+    attempt.reply = reply;
+    this.#begin(attempt);
+  }
+
+  /** Sends events, or without any asks for the state. Returns the number of the call. */
+  #call(attempt: Attempt, events: readonly AnyMessage[] = []): number {
+    const [{ id, run }, number] = [attempt.start, ++this.#calls];
+    this.#tell(attempt, { type: "call", id, run, number, events, wantsState: events.length === 0 });
+    return number;
+  }
+
+  #begin(attempt: Attempt): void {
+    this.#running.add(attempt);
+    if (!attempt.reply && this.#readers.has(attempt.standIn?.activities[attempt.start.name])) {
+      return this.#after(usual, () => attempt.call = this.#call(attempt));
+    }
+    const has = (kind: ActivityFault) => this.#random() < (this.faults[kind] ?? 0);
+    const [failsBefore, failsAfter] = [has("failBefore"), has("failAfter")];
+    const [runsTwice, isLate] = [has("runTwice"), has("lateAnswer")];
+    const actsLate = isLate && this.#random() < 0.5;
+    const trouble = this.troubleOf?.(attempt, failsBefore || failsAfter || runsTwice);
+    if (trouble !== undefined) return this.#after(usual, () => this.#suffer(attempt, trouble));
+    const fail = (kind: ActivityFault, error: string) => {
+      this.#note(attempt, `fault.${kind}`);
+      return failed(attempt.start, error);
+    };
+    this.#travel(attempt, actsLate, () => {
+      let end = failsBefore ? fail("failBefore", "it failed before it acted") : this.#act(attempt);
+      if (failsAfter && !failsBefore) end = fail("failAfter", "it failed after it acted");
+      this.#travel(attempt, isLate && !actsLate, () => this.#answer(attempt, end));
+      if (!runsTwice || failsBefore) return;
+      this.#after(this.#random() < 0.5 ? usual : late, () => {
+        this.#note(attempt, "fault.runTwice");
+        this.#act(attempt, { isHeard: false });
+      });
+    });
+  }
+
+  #suffer(attempt: Attempt, { acts, error, isFinal, hold }: Trouble): void {
+    const end = acts ? this.#act(attempt) : undefined;
+    const answer = (event: ActivityEvent) => this.#after(usual, () => this.#answer(attempt, event));
+    if (error !== undefined) answer(failed(attempt.start, error, isFinal));
+    hold?.(() => answer(end ?? this.#act(attempt)), () => this.#running.has(attempt));
+  }
+
+  #travel(attempt: Attempt, isLate: boolean, arrive: () => void): void {
+    if (!isLate) return this.#after(usual, arrive);
+    this.#after(usual, () => {
+      this.#note(attempt, "fault.lateAnswer");
+      const hangs = this.#random() < hangingShare && attempt.life === this.#lifeOf(attempt);
+      if (hangs) this.#hanging.set(attempt, arrive);
+      else this.#after(late, arrive);
+    });
+  }
+
+  #after(delay: Delay, act: () => void): void {
+    this.#underWay++;
+    this.#world.at((this.#world.nowUs + drawDelay(this.#random, delay)) / 1000, () => {
+      this.#underWay--;
+      act();
+    });
+  }
+
+  #act(attempt: Attempt, { isHeard = true } = {}): ActivityEvent {
+    const { start, standIn } = attempt;
+    // Only the old code of an upgrade can have an activity that the grid does not know.
+    if (standIn?.activities[start.name] === undefined) return failed(start, "no stand-in plays it");
+    this.#note(attempt, "activity.acts", { input: start.input ?? null });
+    const events: AnyMessage[] = [];
+    const begunAt = this.#world.nowUs;
+    const end = playAttempt(standIn, this.states.get(standIn.name), start, this.#random, {
+      agent: attempt.emitter,
+      emit: (event) => events.push(markEmitted(event, start, { begunAt, index: events.length })),
+      read: () => {
+        this.#readers.add(standIn.activities[start.name]);
+        attempt.isInterrupted ||= isHeard && !attempt.reply;
+        return attempt.reply ?? { error: "the simulator plays this attempt again" };
+      },
+    });
+    if (isHeard && events.length > 0 && !attempt.isInterrupted) this.#call(attempt, events);
+    return end;
+  }
+
+  #answer(attempt: Attempt, event: ActivityEvent): void {
+    const isAwaited = this.#running.delete(attempt);
+    if (!attempt.isInterrupted) this.#tell(attempt, event);
+    else if (isAwaited) this.#begin({ ...attempt, isInterrupted: false });
+  }
+
+  #tell(attempt: Attempt, event: ActivityEvent): void {
+    const { box, agent, life } = attempt;
+    if (life !== this.#lifeOf(attempt) || this.#world.grid.agents.get(agent)?.box !== box) return;
+    this.#world.tell(agent, { device: "activity", event });
+  }
+
+  #note({ box, agent, start }: Attempt, event: string, more?: { readonly input: Json }): void {
+    const { name, id, attempt } = start;
+    const note = { agent, event, detail: { name, id, attempt, ...more } };
+    this.#world.transcript.record({ kind: "note", atUs: this.#world.nowUs, box, note });
+  }
+}

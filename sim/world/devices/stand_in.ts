@@ -1,0 +1,187 @@
+// Stand-ins: what a simulation has in place of the systems that activities call.
+
+import {
+  type ActivityDeclarations,
+  type ActivityEnd,
+  type ActivityReply,
+  type ActivityStart,
+  stateIn,
+} from "../../../core/contract/activity.ts";
+import type { DurableOf, EventOf } from "../../../core/contract/activity_types.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { type Emitter, readEmitted } from "../../../core/activities/emitted.ts";
+import {
+  type Outcome,
+  outcomeOfThrow,
+  outcomeWith,
+} from "../../../core/activities/attempt_outcome.ts";
+import { copyJson } from "../../../core/data/data.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
+import { OvidError } from "../../../core/error.ts";
+import type { Random } from "../../../core/random.ts";
+import type { Infer } from "../../../core/schema/schema.ts";
+import { AmbientError, inHandlers } from "../ambient.ts";
+
+/** What the function of a stand-in gets beside its state and its input. */
+export interface StandInContext {
+  /** The same in all attempts of an activity. */
+  readonly idempotencyKey: string;
+  /** From 1. */
+  readonly attempt: number;
+  /** The key of the entity that has asked for it; undefined without `keyedBy`. */
+  readonly key: string | undefined;
+  /** A number from 0 to below 1, which the seed decides. */
+  readonly random: Random;
+}
+
+/** The same with `emit` and `state`, which have their types from the agent. Both finish at once. */
+export interface StandInContextOf<G = unknown> extends StandInContext {
+  /** The key of the entity that has asked for it, if the agent has `keyedBy`. */
+  readonly key: "~keyed" extends keyof G ? string : string | undefined;
+  /** Sends an event to the subscribers of the entity. */
+  emit(event: EventOf<G>): void;
+  /** A copy of the entity's committed durable state. Call it first: a simulation may repeat the code before it. */
+  state(): DurableOf<G>;
+}
+
+/** Another system, such as a bank, as a state and functions that change it. Give it to {@linkcode defineStandIn}. */
+export interface StandIn<
+  S = unknown,
+  A extends ActivityDeclarations = ActivityDeclarations,
+  C = StandInContext,
+> {
+  /** What it stands for. Stand-ins of one name share their state. */
+  readonly name: string;
+  /** The agent whose activities it plays. This gives inputs and results their types. */
+  readonly agent?: { readonly activities?: A };
+  /** Its state at the start of a run: plain data. */
+  state(): S;
+  /** A function for each activity. It finishes at once, and may throw. */
+  readonly activities: {
+    readonly [K in keyof A]: {
+      // A method, so that without `agent` an input may have a narrower type.
+      act(state: S, input: Infer<A[K]["input"]>, context: C): Infer<A[K]["output"]>;
+    }["act"];
+  };
+}
+
+/** Stand-ins by the names of the agents whose activities they play. */
+export type StandIns = { readonly [agent: string]: StandIn };
+
+/**
+ * Makes a stand-in from its definition, for a module that the "simulation" of a grid names under `activities`.
+ *
+ * @example A bank that charges once for each idempotency key.
+ * ```ts
+ * import { defineStandIn } from "ovid/sim";
+ *
+ * const bank = defineStandIn({ // To be the default export of a file.
+ *   name: "bank",
+ *   state: () => ({ charges: new Map<string, number>() }),
+ *   activities: {
+ *     charge({ charges }, { cents }: { cents: number }, { idempotencyKey }) {
+ *       charges.set(idempotencyKey, cents);
+ *       return { paid: true };
+ *     },
+ *   },
+ * });
+ * ```
+ *
+ * @throws {TypeError} if a part is missing.
+ */
+export function defineStandIn<
+  S,
+  A extends ActivityDeclarations = ActivityDeclarations,
+  G = unknown,
+>(
+  standIn: StandIn<S, A, StandInContextOf<NoInfer<G>>> & { readonly agent?: G },
+): StandIn<S> {
+  const problem = validateStandIn(standIn);
+  if (problem !== undefined) throw new TypeError(`Cannot define a stand-in: ${problem}`);
+  return Object.freeze(standIn) as StandIn<S>;
+}
+
+export function validateStandIn(value: unknown): string | undefined {
+  if (typeof value !== "object" || value === null) return "it is not an object";
+  const { name, state, activities } = fieldsOf(value);
+  if (typeof name !== "string" || name === "") return "name is empty, expected one such as bank";
+  if (typeof state !== "function") return "state is not a function";
+  if (typeof activities !== "object" || activities === null) return "activities is not an object";
+  const [wrong] = Object.entries(activities).find(([, act]) => typeof act !== "function") ?? [];
+  return wrong === undefined ? undefined : `activities.${wrong} is not a function`;
+}
+
+/** The declared activities for which a stand-in has no function. */
+export function unplayed(standIn: StandIn | undefined, declared: object = {}): string[] {
+  return Object.keys(declared).filter((name) => !Object.hasOwn(standIn?.activities ?? {}, name));
+}
+
+/** The first state of each stand-in, by its name. */
+export function statesOf(standIns: StandIns): Map<string, unknown> {
+  return new Map(Object.values(standIns).map((each) => [each.name, each.state()]));
+}
+
+/** The event by which an attempt ends. Transcripts show its fields in this order. */
+export function endOf({ id, run }: ActivityStart, outcome: Outcome): ActivityEnd {
+  return Object.assign({ type: outcome.type, id, run }, outcome);
+}
+
+/** The end of an attempt that has failed, and may be repeated. */
+export function failed({ id, run }: ActivityStart, error: string, isFinal = false): ActivityEnd {
+  return { type: "failed", id, run, error, isFinal };
+}
+
+/** What an attempt has of its agent. */
+export interface AttemptPorts {
+  readonly agent: Emitter | undefined;
+  /** Takes an event that was checked; default: there are no subscribers. */
+  emit?(event: AnyMessage): void;
+  read(): Pick<ActivityReply, "state" | "error">;
+}
+
+/**
+ * Lets a stand-in act on its state for an attempt, and returns how the attempt ends.
+ *
+ * @throws {Error} if it does what no seed decides.
+ */
+export function playAttempt(
+  standIn: StandIn,
+  state: unknown,
+  start: ActivityStart,
+  random: Random,
+  ports: AttemptPorts,
+): ActivityEnd {
+  const { id, name, input, attempt, key } = start;
+  const context: StandInContextOf = {
+    idempotencyKey: id,
+    attempt,
+    key,
+    random,
+    emit(given) {
+      const { event } = readEmitted(ports.agent, key, given);
+      ports.emit?.(event);
+    },
+    state: () => stateIn(ports.read()),
+  };
+  try {
+    const value = inHandlers(() => standIn.activities[name]?.(state, copyInput(input), context));
+    if (!(value instanceof Promise)) return endOf(start, outcomeWith(value, ports.agent, name));
+    value.catch(() => {});
+  } catch (error) {
+    if (error instanceof AmbientError) throw error;
+    return endOf(start, outcomeOfThrow(error, ports.agent, start));
+  }
+  throw new OvidError(
+    "sim.safety",
+    `${name} of stand-in ${standIn.name} returned a promise, expected it to finish at once`,
+  );
+}
+
+/** An attempt may be played twice. What a schema has converted to more than JSON, such as a Date, is passed as it is. */
+export function copyInput(input: unknown): unknown {
+  try {
+    return copyJson(input);
+  } catch {
+    return input;
+  }
+}

@@ -1,0 +1,47 @@
+// The size of a simulated disk. A box judges its room by the rules of real boxes, and crashes if it writes more than fits.
+
+import { type Room, roomOf } from "../../../core/host/disk/room.ts";
+import { isStoreError, rowsIn, type Store } from "../../../core/store.ts";
+import type { Disk } from "./disk.ts";
+
+/** The room on the disk of a box, during one of its lives. */
+export class Capacity {
+  readonly #disk: Pick<Disk, "bytesSinceSnapshot" | "snapshotBytes">;
+  readonly #sizeOf: () => number;
+  #storeBytes = 0;
+  #room: Room = "enough";
+
+  constructor(disk: Pick<Disk, "bytesSinceSnapshot" | "snapshotBytes">, sizeOf: () => number) {
+    this.#disk = disk;
+    this.#sizeOf = sizeOf;
+  }
+
+  /** Counts the rows of the box's stores again. */
+  measure(stored: Iterable<{ readonly store: Store }>): void {
+    this.#storeBytes = 0;
+    for (const { store } of stored) {
+      try {
+        for (const [, key, value] of rowsIn(store)) {
+          this.#storeBytes += key.length + (value?.length ?? 0);
+        }
+      } catch (error) {
+        // The box must find the damage by its own reads.
+        if (!isStoreError(error)) throw error;
+      }
+    }
+  }
+
+  get freeBytes(): number {
+    return this.#sizeOf() - this.#journalBytes - this.#storeBytes;
+  }
+
+  get room(): Room {
+    const [freeBytes, owedBytes] = [this.freeBytes, this.#journalBytes];
+    const dataBytes = owedBytes + this.#storeBytes;
+    return this.#room = roomOf({ freeBytes, owedBytes, dataBytes }, this.#room);
+  }
+
+  get #journalBytes(): number {
+    return this.#disk.bytesSinceSnapshot + this.#disk.snapshotBytes;
+  }
+}
