@@ -2,7 +2,7 @@
 
 import type { ClientLinkOptions } from "../client/link.ts";
 import { agentId } from "../core/id.ts";
-import type { Hello } from "../transport/early_listener.ts";
+import type { Hello } from "../transport/mesh/early_listener.ts";
 import { startTimer, stopTimer } from "../transport/timer.ts";
 
 export interface GreetOptions

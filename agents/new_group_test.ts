@@ -6,7 +6,7 @@ import { agentId } from "../core/id.ts";
 import { type PlainAgent, plainGrid } from "../sim/world/plain_grid.ts";
 import { asNew, strangersIn } from "./new_group.ts";
 import { makePaxosMember, makeVrReplica } from "./built_in_replicas.ts";
-import { paxosReplica } from "./goovid/paxos_chatroom/replica.ts";
+import { paxosReplica } from "./course/goovid/paxos_chatroom/replica.ts";
 
 /** A plugin that is no replica, but has attrs of the same names. */
 const other = defineAgent({

@@ -6,7 +6,7 @@ import type { HostOptions } from "../core/host/host.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import { formatSpan } from "../core/text/span.ts";
 import type { Clock } from "../transport/clock.ts";
-import type { Mesh } from "../transport/mesh.ts";
+import type { Mesh } from "../transport/mesh/mesh.ts";
 import type { BoxLog, BoxOptions } from "./box_options.ts";
 
 /** A box tells its time when a link comes up, when its clock has jumped by this much, and this often. */

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
-import { vrClient } from "../agents/group/client.ts";
+import { vrClient } from "../agents/group/client/client.ts";
 import { asNew } from "../agents/new_group.ts";
 import { withParts } from "../agents/replicated/definitions.ts";
 import { Box } from "../box/box.ts";

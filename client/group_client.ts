@@ -5,7 +5,7 @@ import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import type { AgentId } from "../core/id.ts";
 import type { CallOutcome } from "../agents/group/protocol.ts";
-import { externalVrClient } from "../agents/group/client.ts";
+import { externalVrClient } from "../agents/group/client/client.ts";
 import { type Clock, systemClock } from "../transport/clock.ts";
 import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";

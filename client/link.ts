@@ -11,7 +11,7 @@ import { lineBytesMax } from "../core/data/lengths.ts";
 import type { Random } from "../core/random.ts";
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
 import { dialFromFreePort, keepDialling } from "../transport/dial.ts";
-import { Link } from "../transport/link.ts";
+import { Link } from "../transport/mesh/link.ts";
 import { pause } from "../transport/pause.ts";
 import type { Connection, Transport } from "../transport/transport.ts";
 import { formatFrame, FrameReader, wireVersion } from "../transport/wire.ts";

@@ -8,8 +8,8 @@ const EXTRAS: Readonly<Record<string, readonly string[]>> = {
   "Maelstrom": ["master/maelstrom/", "cli/sim/maelstrom"],
   "the benchmarks": ["agents/load/", "master/bench/", "cli/bench.ts"],
   "the course": [
-    "agents/goovid/",
-    "agents/labs/",
+    "agents/course/goovid/",
+    "agents/course/labs/",
     "master/",
     "sim/world/chatroom.ts",
     "cli/grade/",

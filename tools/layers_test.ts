@@ -20,7 +20,7 @@ function graphOf(...lines: readonly string[]): Graph {
 const ALLOWED = [
   "core/host/host.ts -> core/id.ts",
   "core/config/parse.ts -> core/id.ts",
-  "agents/goovid/kvs/tty.ts -> core/contract/agent.ts",
+  "agents/course/goovid/kvs/tty.ts -> core/contract/agent.ts",
   "agents/gobby/a.ts -> agents/paxos/b.ts",
   "transport/tcp.ts -> core/messages/envelope.ts",
   "box/box.ts -> transport/tcp.ts",
@@ -48,8 +48,8 @@ const FORBIDDEN = [
   "core/host/host.ts -> core/config/parse.ts",
   "core/host/host.ts -> cli/shell/std_log.ts",
   "core/config/parse.ts -> agents/registry.ts",
-  "agents/goovid/kvs/tty.ts -> core/config/parse.ts",
-  "agents/goovid/kvs/tty.ts -> transport/tcp.ts",
+  "agents/course/goovid/kvs/tty.ts -> core/config/parse.ts",
+  "agents/course/goovid/kvs/tty.ts -> transport/tcp.ts",
   "transport/tcp.ts -> agents/registry.ts",
   "transport/tcp.ts -> cli/shell/std_log.ts",
   "box/box.ts -> sim/world/world.ts",
@@ -146,7 +146,7 @@ Deno.test("readGraph() reads imports of types, re-exports and imports at run tim
 Deno.test("findExtrasInCore() catches a canary for each extra, also behind an entry point", () => {
   const canaries = {
     "client/agent_client.ts -> client/gobby_channel.ts": "Gobby",
-    "box/box.ts -> agents/goovid/chat.ts": "the course",
+    "box/box.ts -> agents/course/goovid/chat.ts": "the course",
     "cli/box/box.ts -> master/maelstrom/run.ts": "Maelstrom",
     "box/box.ts -> agents/load/sink.ts": "the benchmarks",
     "cli/project/check.ts -> sim/scenarios/registry.ts": "the built-in scenarios",
@@ -172,11 +172,11 @@ Deno.test("findExtrasInCore() lets extras, entry points and tests import anythin
 });
 
 Deno.test("findExtrasInCore() allows only a listed loader to load an extra, and only lazily", () => {
-  const listed = graphOf("box/start/built_ins.ts -> agents/goovid/chat.ts");
+  const listed = graphOf("box/start/built_ins.ts -> agents/course/goovid/chat.ts");
   assertEquals(findExtrasInCore(listed, graphOf()), []);
   assertEquals(findExtrasInCore(listed, listed).length, 1);
   assertEquals(
-    findExtrasInCore(graphOf("box/box.ts -> agents/goovid/chat.ts"), graphOf()).length,
+    findExtrasInCore(graphOf("box/box.ts -> agents/course/goovid/chat.ts"), graphOf()).length,
     1,
   );
 });

@@ -75,7 +75,9 @@ export function refuse(value: { Date: number; fetch?: number }, clock: Clock) {
 
 Deno.test("ovid/pure: each thing that a step must not touch is found in core/ and agents/", () => {
   for (const [source, found] of [...IMPURE, ...UNSTEPLIKE]) {
-    for (const path of ["core/host/host.ts", "core/config/parse.ts", "agents/goovid/kvs/tty.ts"]) {
+    for (
+      const path of ["core/host/host.ts", "core/config/parse.ts", "agents/course/goovid/kvs/tty.ts"]
+    ) {
       const findings = lint(path, source).filter((finding) => finding.startsWith("ovid/pure"));
       assertEquals(
         [...new Set(findings)].includes(`ovid/pure ${found}`),

@@ -4,7 +4,7 @@
 
 import { readBox } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";
-import { EarlyListener } from "../../transport/early_listener.ts";
+import { EarlyListener } from "../../transport/mesh/early_listener.ts";
 import { validateBox } from "../../transport/identity.ts";
 import { startTimer, stopTimer } from "../../transport/timer.ts";
 import type { Listener } from "../../transport/transport.ts";

@@ -14,7 +14,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { agentsOf } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { dials } from "../../transport/peer.ts";
+import { dials } from "../../transport/mesh/peer.ts";
 import type { BoxLog, Deployment } from "../../box/box_options.ts";
 import { askBox, type Asker } from "./ask_box.ts";
 import type { LoadedGrid } from "../load.ts";

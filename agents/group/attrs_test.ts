@@ -3,7 +3,7 @@ import { lengths } from "../../core/data/lengths.ts";
 import { rig } from "../../sim/rig/rig.ts";
 import { builtInMachines } from "../machines.ts";
 import { replicaAttrs } from "./attrs.ts";
-import { vrClient } from "./client.ts";
+import { vrClient } from "./client/client.ts";
 
 Deno.test("replicaAttrs() takes each number within its limits, and no other", () => {
   const schema = replicaAttrs(builtInMachines);

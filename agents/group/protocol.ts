@@ -192,7 +192,7 @@ export const memberReport = z.object({
   impaired: z.boolean().optional(),
   /** Its disk is slow or stalled. */
   slowDisk: z.boolean().optional(),
-  /** How short of room its disk is: see full_disk.ts. */
+  /** How short of room its disk is: see leader/full_disk.ts. */
   shortage: count.optional(),
   /** How many records its store has. The leader keeps the later ones, so that a short absence needs no copy. */
   records: count.optional(),

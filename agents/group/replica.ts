@@ -5,8 +5,8 @@
 //           -> the protocol proposes a batch, and a quorum accepts it
 //           -> execute.ts: executed once, its client answered, a checkpoint from time to time
 //
-// leader.ts replaces a silent leader, lease.ts lets one read alone, and transfer.ts brings replicas that are behind up to
-// date. versions.ts changes the rules of a running group, and audit.ts notices replicas whose states differ.
+// leader/leader.ts replaces a silent leader, lease.ts lets one read alone, and transfer.ts brings replicas that are behind up to
+// date. leader/versions.ts changes the rules of a running group, and audit.ts notices replicas whose states differ.
 // The files store_*.ts are for the replicas of an agent with `keyedBy`, which keep its entities in stores.
 
 import type { CompactionPass } from "../../core/contract/compaction.ts";
@@ -17,17 +17,17 @@ import { type Lengths, lengths as lengthsDefault } from "../../core/data/lengths
 import { internalsOf } from "../../core/host/handlers/context.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
-import { advanceAudit, auditStatus } from "./audit.ts";
+import { advanceAudit, auditStatus } from "./leader/audit.ts";
 import { onCompact } from "./compaction.ts";
-import { settleRoom, shortageOf } from "./full_disk.ts";
+import { settleRoom, shortageOf } from "./leader/full_disk.ts";
 import { isSlow, noteEntries } from "./delay.ts";
 import { onDrained } from "./drain.ts";
 import { copyCheckpoint } from "./execute.ts";
-import { endIfReplaced, onStepDown, onStop } from "./leader_transfer.ts";
-import { followElectionTimeout, patienceOf } from "./leader.ts";
-import { handOverNewGroup } from "./leader_order.ts";
+import { endIfReplaced, onStepDown, onStop } from "./leader/leader_transfer.ts";
+import { followElectionTimeout, patienceOf } from "./leader/leader.ts";
+import { handOverNewGroup } from "./leader/leader_order.ts";
 import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
-import { memberStatus } from "./member_status.ts";
+import { memberStatus } from "./leader/member_status.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLeaseRead, onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
@@ -47,8 +47,8 @@ import {
   requireReadable,
   settleVersion,
   versionStatus,
-} from "./versions.ts";
-import { hasSlowDisk, isBackingOff, leaveSlowDisk } from "./slow_disk.ts";
+} from "./leader/versions.ts";
+import { hasSlowDisk, isBackingOff, leaveSlowDisk } from "./leader/slow_disk.ts";
 import { onGetRows, onRows } from "./store_copy.ts";
 import { keepUpStore, onStoreTimer, onUnsettled, storeStatus } from "./store_upkeep.ts";
 

@@ -45,7 +45,7 @@ export function share(
   first: Json,
   more: readonly Json[],
 ): { readonly content: Entry["shared"]; readonly length: number } | undefined {
-  // An executor gathers its records itself, and versions.ts looks for their versions only in `apply`.
+  // An executor gathers its records itself, and leader/versions.ts looks for their versions only in `apply`.
   if (step.machine.journal !== undefined) return undefined;
   const operations = takeOperations(step, first, more, step.ctx.attrs.batch.operations);
   if (operations.length === 1) return undefined;

@@ -38,7 +38,7 @@ export interface MemberCode {
   readonly heardAt: number;
 }
 
-/** What a replica knows of the members' code: see versions.ts. */
+/** What a replica knows of the members' code: see leader/versions.ts. */
 export interface Versions {
   /** Only at a leader: what each member has said last, and when. */
   readonly codes: Map<AgentId, MemberCode>;
@@ -164,10 +164,10 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   /** Only at a leader with a slow disk: the members that say that theirs is not, since when, and when they last did. */
   quickerMembers?: Map<AgentId, { readonly since: number; readonly heardAt: number }> | undefined;
 
-  /** The length and the end of the back-off after its last hand-over for a slow disk. See slow_disk.ts. */
+  /** The length and the end of the back-off after its last hand-over for a slow disk. See leader/slow_disk.ts. */
   diskBackOff?: { readonly ms: number; readonly until: number };
 
-  /** Only at a leader, while it or the member is short of room: what each has reported last. See full_disk.ts. */
+  /** Only at a leader, while it or the member is short of room: what each has reported last. See leader/full_disk.ts. */
   memberRooms?: Map<
     AgentId,
     {

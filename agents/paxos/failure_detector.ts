@@ -1,8 +1,8 @@
 // The failure detector (section 3). A leader sends pings, and a member that hears none for long enough tries to lead,
-// once a quorum misses the leader: agents/group/leader.ts.
+// once a quorum misses the leader: agents/group/leader/leader.ts.
 
-import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
-import { takeRoomStamp } from "../group/full_disk.ts";
+import { reportStamp, takeAudit, takeReport } from "../group/leader/audit.ts";
+import { takeRoomStamp } from "../group/leader/full_disk.ts";
 import { coldStamp, noteCold } from "../group/delay.ts";
 import {
   endsPatienceWithin,
@@ -10,7 +10,7 @@ import {
   patientStamp,
   sendHeartbeats,
   takeIdleBeat,
-} from "../group/heartbeat.ts";
+} from "../group/leader/heartbeat.ts";
 import { isIdle } from "../group/idle.ts";
 import {
   beginPatience,
@@ -19,8 +19,8 @@ import {
   preVoteOf,
   takePreVote,
   yieldOnce,
-} from "../group/leader.ts";
-import { comesFirst } from "../group/leader_order.ts";
+} from "../group/leader/leader.ts";
+import { comesFirst } from "../group/leader/leader_order.ts";
 import { takeGrant } from "../group/lease.ts";
 import { isMember } from "../group/step.ts";
 import { releaseSupply } from "../group/supply.ts";

@@ -5,11 +5,11 @@
 import { passTo } from "../../core/host/handlers/context.ts";
 import { bulkDelayMs, roughLength } from "../../core/data/lengths.ts";
 import type { AgentId } from "../../core/id.ts";
-import { beginPatience } from "../group/leader.ts";
+import { beginPatience } from "../group/leader/leader.ts";
 import { leaseStamp, promisedMs, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, othersOf } from "../group/step.ts";
-import { mayDefer, newThrift, noteQuorum } from "../group/thrift.ts";
+import { mayDefer, newThrift, noteQuorum } from "../group/leader/thrift.ts";
 import { accept, answerP1a, endGrant } from "./acceptor.ts";
 import {
   announce,

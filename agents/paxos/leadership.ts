@@ -3,7 +3,7 @@
 import type { Context, DirectMessage } from "../../core/contract/agent.ts";
 import type { AgentId } from "../../core/id.ts";
 import { noteBeat } from "../group/delay.ts";
-import { beginPatience } from "../group/leader.ts";
+import { beginPatience } from "../group/leader/leader.ts";
 import { dropRequests } from "../group/requests.ts";
 import { applicationOf, isOneOf, othersOf, type Step as GroupStep } from "../group/step.ts";
 import { doublingsMax } from "../group/transfer.ts";

@@ -17,7 +17,7 @@ import {
   partsToAsk,
   takePart,
 } from "../group/transfer.ts";
-import { withholdsCheckpoint } from "../group/versions.ts";
+import { withholdsCheckpoint } from "../group/leader/versions.ts";
 import type { Ballot } from "./ballot.ts";
 import { configurationOf, isLeading, type Step } from "./leadership.ts";
 import type { Paxos, Value } from "./protocol.ts";

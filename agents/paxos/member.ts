@@ -7,7 +7,7 @@ import { finish } from "../../core/data/capture.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { coldStamp } from "../group/delay.ts";
-import { beginPatience, drawPatience } from "../group/leader.ts";
+import { beginPatience, drawPatience } from "../group/leader/leader.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
 import {
   followsGrid,

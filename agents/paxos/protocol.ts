@@ -77,7 +77,7 @@ export const paxosProtocol = {
     ...lease,
     ...idleBeat,
     audit: auditCall.optional(),
-    /** Set while the group refuses new data: see ../group/full_disk.ts. */
+    /** Set while the group refuses new data: see agents/group/leader/full_disk.ts. */
     noRoom: z.boolean().optional(),
   }),
   pong: z.object({ ...stamp, ...decided, ...lease, ...patient, report: memberReport.optional() }),

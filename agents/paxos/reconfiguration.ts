@@ -4,7 +4,7 @@
 
 import { copyJson } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
-import { beginPatience } from "../group/leader.ts";
+import { beginPatience } from "../group/leader/leader.ts";
 import { successionOf } from "../group/learner.ts";
 import { urgeMembers } from "../group/replica.ts";
 import { applicationOf, isMember, isOneOf, quorumOf } from "../group/step.ts";

@@ -15,7 +15,7 @@ import {
   waitingMax,
 } from "../group/protocol.ts";
 import { type GroupApplication, type GroupVolatile, newGroupVolatile } from "../group/step.ts";
-import type { Thrift } from "../group/thrift.ts";
+import type { Thrift } from "../group/leader/thrift.ts";
 import {
   type Ballot,
   ballotSchema,

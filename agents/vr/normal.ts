@@ -1,8 +1,8 @@
 // Normal operation: section 4.1, with the batches of section 6.2.
 
 import { assert } from "../../core/error.ts";
-import { reportStamp, takeAudit, takeReport } from "../group/audit.ts";
-import { takeRoomStamp } from "../group/full_disk.ts";
+import { reportStamp, takeAudit, takeReport } from "../group/leader/audit.ts";
+import { takeRoomStamp } from "../group/leader/full_disk.ts";
 import { noteBeat } from "../group/delay.ts";
 import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
 import {
@@ -11,14 +11,14 @@ import {
   patientStamp,
   sendHeartbeats,
   takeIdleBeat,
-} from "../group/heartbeat.ts";
+} from "../group/leader/heartbeat.ts";
 import { isIdle } from "../group/idle.ts";
-import { onPatienceEnd } from "../group/leader.ts";
+import { onPatienceEnd } from "../group/leader/leader.ts";
 import { promise, takeGrant } from "../group/lease.ts";
 import { takeBatch } from "../group/requests.ts";
 import { applicationOf, isMember, logLimit, othersOf, quorumOf } from "../group/step.ts";
 import { countEntry, entriesToKeep, lengthOfEntry, releaseSupply } from "../group/supply.ts";
-import { mayDefer, noteQuorum } from "../group/thrift.ts";
+import { mayDefer, noteQuorum } from "../group/leader/thrift.ts";
 import type { Vr } from "./protocol.ts";
 import { execute } from "./records.ts";
 import { entryAt, opNumber } from "./state.ts";

@@ -70,7 +70,7 @@ export const vrProtocol = {
     ...lease,
     ...idleBeat,
     audit: auditCall.optional(),
-    /** Set while the group refuses new data: see ../group/full_disk.ts. */
+    /** Set while the group refuses new data: see agents/group/leader/full_disk.ts. */
     noRoom: z.boolean().optional(),
   }),
 

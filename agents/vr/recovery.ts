@@ -4,7 +4,7 @@
 import type { StartReason } from "../../core/contract/agent.ts";
 import { executeFrom } from "../group/execute.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
-import { beginPatience } from "../group/leader.ts";
+import { beginPatience } from "../group/leader/leader.ts";
 import { incarnationOf } from "../group/replica.ts";
 import { isMember, isOneOf, quorumOf } from "../group/step.ts";
 import type { Vr } from "./protocol.ts";

@@ -6,7 +6,7 @@ import { requestTypes } from "../group/protocol.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import { coldStamp } from "../group/delay.ts";
-import { drawPatience } from "../group/leader.ts";
+import { drawPatience } from "../group/leader/leader.ts";
 import {
   followsGrid,
   makeHandlers,

@@ -3,7 +3,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { rig } from "../../sim/rig/rig.ts";
 import { defineMachine } from "../machine/machine.ts";
-import { makeVrClient, vrClientRules } from "../group/client.ts";
+import { makeVrClient, vrClientRules } from "../group/client/client.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { replicasMax, waitingMax } from "../group/protocol.ts";
 import { makeVrReplica, vrReplica } from "../built_in_replicas.ts";

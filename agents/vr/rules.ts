@@ -6,7 +6,7 @@ import type { AgentId } from "../../core/id.ts";
 import type { Sessions } from "../machine/sessions.ts";
 import { groupRules } from "../group/rules.ts";
 import type { Entry, Vr } from "./protocol.ts";
-import { primaryOf } from "../group/view.ts";
+import { primaryOf } from "../group/client/view.ts";
 import type { Durable, VrRecord } from "./state.ts";
 
 /** The rules that a replica is made with. */

@@ -17,7 +17,7 @@ import {
 } from "../group/protocol.ts";
 import { type Entry, entrySchema, type Vr } from "./protocol.ts";
 import { type GroupApplication, type GroupVolatile, newGroupVolatile } from "../group/step.ts";
-import { newThrift, type Thrift } from "../group/thrift.ts";
+import { newThrift, type Thrift } from "../group/leader/thrift.ts";
 
 /** The replicated state: the same log gives the same state on every replica. */
 export interface Application extends GroupApplication {

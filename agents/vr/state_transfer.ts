@@ -3,7 +3,7 @@
 
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
-import { beginPatience } from "../group/leader.ts";
+import { beginPatience } from "../group/leader/leader.ts";
 import { agentAfterRest, isLearner, putsOffAsking, successionOf } from "../group/learner.ts";
 import type { GroupMessage } from "../group/protocol.ts";
 import { isMember, othersOf } from "../group/step.ts";
@@ -20,7 +20,7 @@ import {
   partsToAsk,
   takePart,
 } from "../group/transfer.ts";
-import { withholdsCheckpoint } from "../group/versions.ts";
+import { withholdsCheckpoint } from "../group/leader/versions.ts";
 import type { Vr } from "./protocol.ts";
 import { opNumber, type ReplicaState, type Transfer } from "./state.ts";
 import { leaveView, primaryOf, stampOf, type Step } from "./status.ts";

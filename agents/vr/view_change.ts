@@ -11,13 +11,13 @@ import {
   preVoteOf,
   takePreVote,
   yieldOnce,
-} from "../group/leader.ts";
-import { comesFirst } from "../group/leader_order.ts";
+} from "../group/leader/leader.ts";
+import { comesFirst } from "../group/leader/leader_order.ts";
 import { promisedMs } from "../group/lease.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
 import { cutLengths } from "../group/supply.ts";
 import { fetchedCopy } from "../group/transfer.ts";
-import { codeReport } from "../group/versions.ts";
+import { codeReport } from "../group/leader/versions.ts";
 import { commitTo } from "./normal.ts";
 import type { Entry, Vr } from "./protocol.ts";
 import { beginEpoch, beginRetreat } from "./reconfiguration.ts";

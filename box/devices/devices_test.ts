@@ -4,7 +4,7 @@ import type { FileOutput } from "../../core/contract/devices.ts";
 import { agentId } from "../../core/id.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { boxA } from "../../tests/rigs/hosts.ts";
-import { Backlog } from "../../transport/backlog.ts";
+import { Backlog } from "../../transport/mesh/backlog.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { Devices, TextWriter, type TextWriterOptions } from "./devices.ts";
 

@@ -7,7 +7,7 @@ import { messageOf } from "../../core/error.ts";
 import type { PortRules } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
-import type { Backlog } from "../../transport/backlog.ts";
+import type { Backlog } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
 import { NoteThrottle } from "../../transport/throttle.ts";

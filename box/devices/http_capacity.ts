@@ -9,7 +9,7 @@ import {
   type PortRules,
   withReserve,
 } from "../../core/contract/http_rules.ts";
-import { ReadPacer } from "../../transport/read_pacer.ts";
+import { ReadPacer } from "../../transport/mesh/read_pacer.ts";
 
 /** The most open files that are kept for the rest of the box. */
 const filesKept = 512;

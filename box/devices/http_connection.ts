@@ -12,11 +12,11 @@ import {
   type PortRules,
   refusalOf,
 } from "../../core/contract/http_rules.ts";
-import type { Backlog } from "../../transport/backlog.ts";
+import type { Backlog } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { Deadline } from "../../transport/deadline.ts";
 import { validateRight } from "../../transport/identity.ts";
-import type { Pace } from "../../transport/read_pacer.ts";
+import type { Pace } from "../../transport/mesh/read_pacer.ts";
 import type { Connection } from "../../transport/transport.ts";
 import type { HttpCapacity, Quota } from "./http_capacity.ts";
 import { formatChunk, formatHead, lastChunk } from "./http_format.ts";

@@ -2,7 +2,7 @@
 
 import { Buffer } from "node:buffer";
 import type { HttpLimits } from "../../core/contract/devices.ts";
-import type { Backlog, Share } from "../../transport/backlog.ts";
+import type { Backlog, Share } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { Deadline } from "../../transport/deadline.ts";
 import type { Connection } from "../../transport/transport.ts";

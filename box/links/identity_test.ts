@@ -11,7 +11,7 @@ import { TestClock } from "../../tests/rigs/clock.ts";
 import { Authority, days } from "../../tests/rigs/certificates.ts";
 import { Grounds } from "../../tests/rigs/boxes.ts";
 import { boxA, boxB } from "../../tests/rigs/hosts.ts";
-import { meshLimitsDefault } from "../../transport/mesh_options.ts";
+import { meshLimitsDefault } from "../../transport/mesh/mesh_options.ts";
 import { tls, type TlsKeys } from "../../transport/tls.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { eventually } from "../../tests/eventually.ts";

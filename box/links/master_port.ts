@@ -3,7 +3,7 @@
 
 import type { Answer } from "../../core/messages/membership.ts";
 import { messageOf } from "../../core/error.ts";
-import type { Backlog, Share } from "../../transport/backlog.ts";
+import type { Backlog, Share } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { validateRight } from "../../transport/identity.ts";
 import { LineDecoder } from "../../transport/lines.ts";

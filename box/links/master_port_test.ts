@@ -1,7 +1,7 @@
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { FailingTransport } from "../../tests/rigs/failing_transport.ts";
-import { Backlog } from "../../transport/backlog.ts";
+import { Backlog } from "../../transport/mesh/backlog.ts";
 import { tcp } from "../../transport/tcp.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { MasterPort, mastersMax } from "./master_port.ts";

@@ -1,8 +1,8 @@
 // Chooses the transports and addresses of a box's mesh from the options of the box.
 
-import type { Backlog } from "../../transport/backlog.ts";
+import type { Backlog } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
-import type { MeshOptions } from "../../transport/mesh_options.ts";
+import type { MeshOptions } from "../../transport/mesh/mesh_options.ts";
 import { withSecret } from "../../transport/secret.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { BoxOptions } from "../box_options.ts";

@@ -4,7 +4,7 @@ import type { BoxId } from "../../core/id.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { type Answer, Membership } from "../../core/messages/membership.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
-import { Mesh } from "../../transport/mesh.ts";
+import { Mesh } from "../../transport/mesh/mesh.ts";
 import { type Dialect, wireVersion } from "../../transport/wire.ts";
 import type { BoxLog, BoxOptions } from "../box_options.ts";
 import type { Clients } from "./clients.ts";

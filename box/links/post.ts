@@ -10,7 +10,7 @@ import { type Grid, isOn } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../../transport/clock.ts";
-import type { Mesh } from "../../transport/mesh.ts";
+import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { ClientTable } from "./client_table.ts";
 import type { Lineage } from "./lineage.ts";

@@ -10,7 +10,7 @@ import type { AgentId } from "../../core/id.ts";
 import { asInCode } from "../../core/text/option_name.ts";
 import { agentOfGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { Infer } from "../../core/schema/schema.ts";
-import type { Mesh } from "../../transport/mesh.ts";
+import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { DiskRoom } from "../disk_room.ts";
 import type { Driver } from "../driver.ts";

@@ -1,6 +1,6 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { relative } from "@std/path";
-import { dummy } from "../../agents/goovid/dummy.ts";
+import { dummy } from "../../agents/course/goovid/dummy.ts";
 import { listPlugins, loadTypes } from "./loader.ts";
 import { Folder, pluginText } from "../../tests/rigs/boxes.ts";
 

@@ -3,7 +3,7 @@
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import type { Host } from "../../core/host/host.ts";
-import type { Mesh } from "../../transport/mesh.ts";
+import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { Driver } from "../driver.ts";
 import type { SpanMaker } from "../../core/messages/trace_context.ts";
 

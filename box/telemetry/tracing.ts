@@ -14,7 +14,7 @@ import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
 import { outline } from "../../core/data/outline.ts";
 import { formatAddress } from "../../transport/address.ts";
-import type { ClientCaller } from "../../transport/mesh_options.ts";
+import type { ClientCaller } from "../../transport/mesh/mesh_options.ts";
 
 /** Which mail a tracer wants. A message must match every filter that is given. */
 export interface TraceFilter {

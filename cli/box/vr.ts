@@ -10,7 +10,7 @@ import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.t
 import { messageOf } from "../../core/error.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { type KvOperation, type KvResult, readKvResult } from "../../agents/machine/kv.ts";
-import { parseOperation } from "../../agents/group/tty.ts";
+import { parseOperation } from "../../agents/group/client/tty.ts";
 import { exists } from "../../box/if_there.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { tcp } from "../../transport/tcp.ts";

@@ -1,6 +1,6 @@
 // `ovid consistency`: checks from dumped files whether replicas have decided the same.
 
-import { findDifference, hole } from "../../agents/goovid/paxos_chatroom/consistency.ts";
+import { findDifference, hole } from "../../agents/course/goovid/paxos_chatroom/consistency.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { readText } from "../shell/files.ts";
 import { print } from "../shell/output.ts";

@@ -1,10 +1,10 @@
 // Ovid's own servers of labs, which `ovid lab` runs as processes, and `ovid grade --simulated` in a simulated world.
 
-import { bayouClient, bayouServer } from "../../agents/labs/bayou.ts";
-import { chainReplica } from "../../agents/labs/chain.ts";
-import { copsClient, copsServer } from "../../agents/labs/cops.ts";
-import { paxosChat } from "../../agents/labs/paxos_chat.ts";
-import { threePhaseCommit } from "../../agents/labs/three_phase_commit.ts";
+import { bayouClient, bayouServer } from "../../agents/course/labs/bayou.ts";
+import { chainReplica } from "../../agents/course/labs/chain.ts";
+import { copsClient, copsServer } from "../../agents/course/labs/cops.ts";
+import { paxosChat } from "../../agents/course/labs/paxos_chat.ts";
+import { threePhaseCommit } from "../../agents/course/labs/three_phase_commit.ts";
 import { quote } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";

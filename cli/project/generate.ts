@@ -5,7 +5,7 @@ import {
   failuresMax,
   generatedClientsMax,
   generateGrid,
-} from "../../agents/goovid/paxos_chatroom/grid.ts";
+} from "../../agents/course/goovid/paxos_chatroom/grid.ts";
 import { type Command, exitCodes, unknownWord, UsageError, wholeNumber } from "../shell/command.ts";
 import { printOrWrite } from "../shell/files.ts";
 

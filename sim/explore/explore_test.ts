@@ -6,7 +6,7 @@ import {
   assertThrows,
 } from "@std/assert";
 import { z } from "zod";
-import { kvsReplica } from "../../agents/goovid/kvs/replica.ts";
+import { kvsReplica } from "../../agents/course/goovid/kvs/replica.ts";
 import { makeVrReplica } from "../../agents/built_in_replicas.ts";
 import type { VrRules } from "../../agents/vr/rules.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";

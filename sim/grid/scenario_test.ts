@@ -3,8 +3,8 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { makePaxosMember, makeVrReplica, vrReplica } from "../../agents/built_in_replicas.ts";
-import { vrClient } from "../../agents/group/client.ts";
-import { vrTty } from "../../agents/group/tty.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
+import { vrTty } from "../../agents/group/client/tty.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";

@@ -1,6 +1,6 @@
 // The code of a simulated box before and after an upgrade, and what must hold when the one takes over from the other.
 
-import { NewerDataError } from "../../agents/group/versions.ts";
+import { NewerDataError } from "../../agents/group/leader/versions.ts";
 import { finish } from "../../core/data/capture.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";

@@ -5,7 +5,7 @@ import type { Envelope } from "../../core/messages/envelope.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
-import { Mesh } from "../../transport/mesh.ts";
+import { Mesh } from "../../transport/mesh/mesh.ts";
 import { tcp } from "../../transport/tcp.ts";
 import type { Transport } from "../../transport/transport.ts";
 

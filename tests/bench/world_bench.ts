@@ -1,7 +1,7 @@
 // How fast a simulated world carries out requests to a replicated store. Each iteration of
 // `deno bench -A tests/bench/world_bench.ts` is 1,000 requests. How fast it carries messages: simulator.ts.
 
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { vrReplica } from "../../agents/built_in_replicas.ts";
 import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import { vrAsker } from "../../sim/scenarios/group/asker.ts";

@@ -1,6 +1,6 @@
 // The key-value store, broken on purpose: one canary for each kind of mistake that the simulator claims to catch.
 
-import { kvsReplica } from "../../agents/goovid/kvs/replica.ts";
+import { kvsReplica } from "../../agents/course/goovid/kvs/replica.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Verdict } from "../../sim/search/run.ts";
 import { kvsScenario, kvsScenarioOf } from "../../sim/scenarios/kvs/scenario.ts";

@@ -1,7 +1,7 @@
 // The paxos_chatroom with one bug at a time, some of them GoOvid's. Each must be caught.
 
-import { makePaxosReplica } from "../../agents/goovid/paxos_chatroom/replica.ts";
-import { chatroomRules } from "../../agents/goovid/paxos_chatroom/rules.ts";
+import { makePaxosReplica } from "../../agents/course/goovid/paxos_chatroom/replica.ts";
+import { chatroomRules } from "../../agents/course/goovid/paxos_chatroom/rules.ts";
 import type { PaxosRules } from "../../agents/paxos/rules.ts";
 import {
   paxosChatroomScenario,

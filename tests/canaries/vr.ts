@@ -2,7 +2,7 @@
 // paper warns of, and those that are easy to make. Each must be caught.
 
 import { replicaAttrs } from "../../agents/group/attrs.ts";
-import { makeVrClient, vrClient, vrClientRules } from "../../agents/group/client.ts";
+import { makeVrClient, vrClient, vrClientRules } from "../../agents/group/client/client.ts";
 import { builtInMachines } from "../../agents/machines.ts";
 import { makeVrReplica, vrReplica } from "../../agents/built_in_replicas.ts";
 import { type VrRules, vrRules } from "../../agents/vr/rules.ts";

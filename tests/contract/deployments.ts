@@ -1,7 +1,7 @@
 // The probe in each way that it can be deployed, in the simulator and on real boxes in this process.
 
 import { assert } from "@std/assert";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { Box } from "../../box/box.ts";

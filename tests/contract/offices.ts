@@ -2,7 +2,7 @@
 // are sent with tags that the rows choose, so that they can repeat one at any time.
 
 import { assert } from "@std/assert";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { Box } from "../../box/box.ts";

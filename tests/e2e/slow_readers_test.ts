@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { gobbyServer } from "../../agents/gobby/server/server.ts";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { makeVrReplica } from "../../agents/built_in_replicas.ts";
 import { Grounds } from "../rigs/boxes.ts";
 import { GobbyClient } from "../../client/gobby.ts";

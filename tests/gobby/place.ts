@@ -1,7 +1,7 @@
 // Shared code of the tests of GobbyClient: a server in this process, and a network that can be cut.
 
 import { gobbyServer } from "../../agents/gobby/server/server.ts";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { makeVrReplica } from "../../agents/built_in_replicas.ts";
 import { Grounds, type Watched } from "../rigs/boxes.ts";
 import type { BoxId } from "../../core/id.ts";

@@ -4,8 +4,8 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { type AgentDefinition, defineAgent } from "ovid";
 import { z } from "zod";
-import { dummy } from "../../agents/goovid/dummy.ts";
-import { vrClient } from "../../agents/group/client.ts";
+import { dummy } from "../../agents/course/goovid/dummy.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { consensusNames } from "../../core/config/form.ts";

@@ -2,7 +2,7 @@
 // group has taken the replica in again, the server must be as good a master as any other.
 
 import { assert } from "@std/assert";
-import { vrClientRules } from "../../agents/group/client.ts";
+import { vrClientRules } from "../../agents/group/client/client.ts";
 import { serviceLimits } from "../../agents/gobby/service.ts";
 import type { Json } from "../../core/data/data.ts";
 import { gobbyAgents, gobbyGrid, type GobbyParts } from "../../sim/scenarios/gobby/grid.ts";

@@ -1,8 +1,8 @@
 // The exact cases of Multi-Paxos, and proof that they catch the mistakes that they are for.
 
 import { assertEquals } from "@std/assert";
-import { makePaxosReplica } from "../../agents/goovid/paxos_chatroom/replica.ts";
-import { chatroomRules } from "../../agents/goovid/paxos_chatroom/rules.ts";
+import { makePaxosReplica } from "../../agents/course/goovid/paxos_chatroom/replica.ts";
+import { chatroomRules } from "../../agents/course/goovid/paxos_chatroom/rules.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { paxosCaseOf, paxosCases } from "../../sim/scenarios/paxos_chatroom/cases.ts";
 import { caseScenarios } from "../../sim/scenarios/registry.ts";

@@ -5,7 +5,7 @@ import { assert, assertEquals } from "@std/assert";
 import { fc } from "../rigs/fast_check.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { gobbyClient } from "../../agents/gobby/client/client.ts";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { Json } from "../../core/data/data.ts";

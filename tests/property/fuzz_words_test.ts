@@ -7,10 +7,10 @@ import {
   parseCommand,
   parseReply,
   replyText,
-} from "../../agents/goovid/kvs/command.ts";
-import { findDifference } from "../../agents/goovid/paxos_chatroom/consistency.ts";
-import * as paxos from "../../agents/goovid/paxos_chatroom/texts.ts";
-import { parseOperation } from "../../agents/group/tty.ts";
+} from "../../agents/course/goovid/kvs/command.ts";
+import { findDifference } from "../../agents/course/goovid/paxos_chatroom/consistency.ts";
+import * as paxos from "../../agents/course/goovid/paxos_chatroom/texts.ts";
+import { parseOperation } from "../../agents/group/client/tty.ts";
 import { type Call, parseCall, UsageError } from "../../cli/shell/command.ts";
 import { findSubcommand, splitWords } from "../../cli/gobby/subcommands.ts";
 import { command as simCommand } from "../../cli/sim/sim.ts";

@@ -2,7 +2,7 @@
 // raise the machine's version, keep its old rules, and add a log of the new ones (data_machine_logs.ts).
 
 import { assertEquals } from "@std/assert";
-import { commandLog } from "../../agents/goovid/paxos_chatroom/command_log.ts";
+import { commandLog } from "../../agents/course/goovid/paxos_chatroom/command_log.ts";
 import { builtInMachines } from "../../agents/machines.ts";
 import { archiveNames, readArchive } from "./data_archive.ts";
 import { execute } from "./data_machine_logs.ts";

@@ -9,6 +9,7 @@ const testPattern = /^(tests\/contract\/\w+|core\/workflow\/(define|rules)|examp
 
 /** Today's paths of the modules that their names alone do not find. */
 const moved: Readonly<Record<string, string>> = {
+  "agents/group/client.ts": "agents/group/client/client.ts",
   "core/agent.ts": "core/contract/agent.ts",
   "core/define.ts": "core/definitions/define.ts",
   "core/schema.ts": "core/schema/schema.ts",

@@ -1,7 +1,7 @@
 // An agent or a machine on three simulated boxes, each of which can start again with other code.
 
 import { assert } from "@std/assert";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import type { AgentStatus, AnyMessage } from "../../core/contract/agent.ts";

@@ -1,6 +1,6 @@
 // Counts the work of the boxes of a sharded counter in the simulator, without faults.
 
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { formatRequest, makeAsker } from "../../sim/workload/asker.ts";

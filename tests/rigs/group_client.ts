@@ -1,6 +1,6 @@
 // A vr_client by itself, for tests that play its replicas and its askers.
 
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { rig } from "../../sim/rig/rig.ts";

@@ -6,7 +6,7 @@ import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import type { GroupJudge } from "../../sim/workload/replicated.ts";
 import { PaxosWatch } from "../../sim/scenarios/paxos/judge.ts";
 import { World } from "../../sim/world/world.ts";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import type { CallOutcome } from "../../agents/group/protocol.ts";
 import { administrator, asker } from "./group_agents.ts";
 import { makePaxosMember } from "../../agents/built_in_replicas.ts";

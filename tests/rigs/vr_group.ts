@@ -4,7 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { encodeData, type Json } from "../../core/data/data.ts";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import type { CallOutcome } from "../../agents/group/protocol.ts";
 import { makeVrReplica, vrReplica } from "../../agents/built_in_replicas.ts";
 import { administrator, asker } from "./group_agents.ts";

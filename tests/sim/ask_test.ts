@@ -5,7 +5,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";

@@ -4,7 +4,7 @@ import { assert } from "@std/assert";
 import { defineAgent } from "ovid";
 import { defineInvariant } from "ovid/sim";
 import { z } from "zod";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";

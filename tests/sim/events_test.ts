@@ -2,7 +2,7 @@
 // is then broken in turn, and the same simulation must notice.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { proxyRules } from "../../agents/replicated/proxy.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";

@@ -5,7 +5,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { defineAgent } from "ovid";
 import { defineInvariant, defineStandIn } from "ovid/sim";
 import { z } from "zod";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { proxyRules } from "../../agents/replicated/proxy.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";

@@ -1,7 +1,7 @@
 // Each store makes its own index. It must be right wherever the entities have come from, and whichever code the others run.
 
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { defineAgent } from "ovid";
 import { z } from "zod";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";

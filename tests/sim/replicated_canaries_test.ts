@@ -4,7 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { defineAgent } from "ovid";
 import { z } from "zod";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import { type ProxyRules, proxyRules } from "../../agents/replicated/proxy.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";

@@ -1,7 +1,7 @@
 // Simulates small services whose agents are given as definitions, on one box or on three.
 
 import { assert } from "@std/assert";
-import { vrClient } from "../../agents/group/client.ts";
+import { vrClient } from "../../agents/group/client/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";

@@ -10,7 +10,7 @@ import type { CompactionPass } from "../../../core/contract/compaction.ts";
 import { assert } from "../../../core/error.ts";
 import { awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
-import { roomThrough } from "../../group/full_disk.ts";
+import { roomThrough } from "../../group/leader/full_disk.ts";
 import { refusesData } from "../../../core/host/disk/room.ts";
 import { mayPut, refusedPut } from "../full_disk.ts";
 import { jsonLength, type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";

@@ -1,5 +1,5 @@
 // A master reads from the replica on its box, so its answers wait for that disk. If the disk is slow, the master gives up
-// its lease once that replica no longer leads. The group has then found a better disk (../../group/slow_disk.ts).
+// its lease once that replica no longer leads. The group has then found a better disk (agents/group/leader/slow_disk.ts).
 
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { ServerMessage } from "../protocol.ts";

@@ -9,7 +9,7 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import { groupOf, roleOf, shardIn, wholeType } from "../../../core/grid/parts.ts";
 import { shardOf } from "../../../core/grid/shard.ts";
 import { askingShardOf } from "../../../core/contract/tags.ts";
-import { roomThrough } from "../../group/full_disk.ts";
+import { roomThrough } from "../../group/leader/full_disk.ts";
 import { type ExecutorStep, replicaOf } from "./executor_state.ts";
 
 const here = "here" as BoxId;

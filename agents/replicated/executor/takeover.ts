@@ -7,7 +7,7 @@
 //
 // takeover_whole.ts continues unless the entities are in stores. Every takeover ends in takeover_store.ts.
 
-import { untilTick } from "../../group/heartbeat.ts";
+import { untilTick } from "../../group/leader/heartbeat.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
 import type { Data, Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";

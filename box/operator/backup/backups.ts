@@ -8,7 +8,7 @@ import type { AgentId } from "../../../core/id.ts";
 import { isStoreError } from "../../../core/store.ts";
 import type { Clock } from "../../../transport/clock.ts";
 import { validateOperator } from "../../../transport/identity.ts";
-import type { ClientCaller } from "../../../transport/mesh_options.ts";
+import type { ClientCaller } from "../../../transport/mesh/mesh_options.ts";
 import type { BoxOptions } from "../../box_options.ts";
 import type { Driver } from "../../driver.ts";
 import { realFiles } from "../../journal/files.ts";

@@ -4,7 +4,7 @@ import { fieldsOf } from "../../../core/data/record.ts";
 import { messageOf } from "../../../core/error.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { validateOperator } from "../../../transport/identity.ts";
-import type { ClientCaller } from "../../../transport/mesh_options.ts";
+import type { ClientCaller } from "../../../transport/mesh/mesh_options.ts";
 import { type CompactedBox, type Job, rewriteFiles, runPasses } from "./phases.ts";
 import { type CompactionAnswer, type CompactionRequest, makeRequestSchema } from "./protocol.ts";
 

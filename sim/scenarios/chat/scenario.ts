@@ -1,7 +1,7 @@
 // People in a chat. Each of them reads the lines of another person in order, and each line at most once. Once no more
 // messages are lost, they read all lines.
 
-import { chat } from "../../../agents/goovid/chat.ts";
+import { chat } from "../../../agents/course/goovid/chat.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { plainGrid } from "../../world/plain_grid.ts";
 import { defineScenario, type Sizes } from "../../search/scenario.ts";

@@ -8,7 +8,11 @@ import { type GobbyRules, gobbyRules } from "../../../agents/gobby/rules.ts";
 import type { AnyMachine } from "../../../agents/machine/machine.ts";
 import { makePaxosMember, makeVrReplica } from "../../../agents/built_in_replicas.ts";
 import { type PaxosRules, paxosRules } from "../../../agents/paxos/rules.ts";
-import { makeVrClient, type VrClientRules, vrClientRules } from "../../../agents/group/client.ts";
+import {
+  makeVrClient,
+  type VrClientRules,
+  vrClientRules,
+} from "../../../agents/group/client/client.ts";
 import { type VrRules, vrRules } from "../../../agents/vr/rules.ts";
 import type { Json } from "../../../core/data/data.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";

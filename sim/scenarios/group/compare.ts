@@ -1,7 +1,7 @@
 // Compares protocols: the same grid except for one word, the same clients and the same faults.
 
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import { vrClient } from "../../../agents/group/client.ts";
+import { vrClient } from "../../../agents/group/client/client.ts";
 import { counterModel, kvModel } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import { defineScenario, type Scenario } from "../../search/scenario.ts";

@@ -1,6 +1,6 @@
 // A small group for `ovid explore`: three replicas of a counter, and one operation of one client.
 
-import { vrClient } from "../../../agents/group/client.ts";
+import { vrClient } from "../../../agents/group/client/client.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";

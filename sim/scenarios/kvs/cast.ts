@@ -1,9 +1,9 @@
 // The key-value store in golden transcripts: one durable replica, `store`, and clients c1, c2 and so on, each on a box
 // of its own name. At the terminal of client c1 sits c1_user.
 
-import { kvsClient } from "../../../agents/goovid/kvs/client.ts";
-import { kvsReplica } from "../../../agents/goovid/kvs/replica.ts";
-import { kvsTty } from "../../../agents/goovid/kvs/tty.ts";
+import { kvsClient } from "../../../agents/course/goovid/kvs/client.ts";
+import { kvsReplica } from "../../../agents/course/goovid/kvs/replica.ts";
+import { kvsTty } from "../../../agents/course/goovid/kvs/tty.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";

@@ -1,8 +1,8 @@
 // The key-value store, explored: a small grid, and its judge.
 
-import { kvsClient } from "../../../agents/goovid/kvs/client.ts";
-import { kvsReplica } from "../../../agents/goovid/kvs/replica.ts";
-import { kvsTty } from "../../../agents/goovid/kvs/tty.ts";
+import { kvsClient } from "../../../agents/course/goovid/kvs/client.ts";
+import { kvsReplica } from "../../../agents/course/goovid/kvs/replica.ts";
+import { kvsTty } from "../../../agents/course/goovid/kvs/tty.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import { kvsGrid } from "./scenario.ts";

@@ -2,9 +2,9 @@
 // answer, and no put is executed twice.
 
 import { faultMarks, namesOf } from "../suite.ts";
-import { kvsClient } from "../../../agents/goovid/kvs/client.ts";
-import { kvsReplica } from "../../../agents/goovid/kvs/replica.ts";
-import { kvsTty } from "../../../agents/goovid/kvs/tty.ts";
+import { kvsClient } from "../../../agents/course/goovid/kvs/client.ts";
+import { kvsReplica } from "../../../agents/course/goovid/kvs/replica.ts";
+import { kvsTty } from "../../../agents/course/goovid/kvs/tty.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";

@@ -2,7 +2,7 @@
 // requirements are those of a group under Viewstamped Replication.
 
 import { makePaxosMember, paxosMember } from "../../../agents/built_in_replicas.ts";
-import { vrClient } from "../../../agents/group/client.ts";
+import { vrClient } from "../../../agents/group/client/client.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { drawSome } from "../../world/chance.ts";

@@ -2,9 +2,9 @@
 // on every node. After the named faults, every replica writes a dump, which must have the exact number of commands,
 // each once and all in the same order.
 
-import { paxosClient } from "../../../agents/goovid/paxos_chatroom/client.ts";
-import { paxosController } from "../../../agents/goovid/paxos_chatroom/controller.ts";
-import { paxosReplica } from "../../../agents/goovid/paxos_chatroom/replica.ts";
+import { paxosClient } from "../../../agents/course/goovid/paxos_chatroom/client.ts";
+import { paxosController } from "../../../agents/course/goovid/paxos_chatroom/controller.ts";
+import { paxosReplica } from "../../../agents/course/goovid/paxos_chatroom/replica.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { runSteps, type Steps } from "../steps.ts";

@@ -2,10 +2,10 @@
 // beginning of one order, which has each client's commands once each, in the client's own order.
 
 import { faultMarks } from "../suite.ts";
-import { paxosClient } from "../../../agents/goovid/paxos_chatroom/client.ts";
-import { paxosController } from "../../../agents/goovid/paxos_chatroom/controller.ts";
-import { controllerId, generateGrid } from "../../../agents/goovid/paxos_chatroom/grid.ts";
-import { paxosReplica } from "../../../agents/goovid/paxos_chatroom/replica.ts";
+import { paxosClient } from "../../../agents/course/goovid/paxos_chatroom/client.ts";
+import { paxosController } from "../../../agents/course/goovid/paxos_chatroom/controller.ts";
+import { controllerId, generateGrid } from "../../../agents/course/goovid/paxos_chatroom/grid.ts";
+import { paxosReplica } from "../../../agents/course/goovid/paxos_chatroom/replica.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
@@ -23,7 +23,10 @@ import {
 import type { World } from "../../world/world.ts";
 import { groupTimes } from "../group/scenario.ts";
 import { PaxosWatch } from "../paxos/judge.ts";
-import { type Dump, findDifference } from "../../../agents/goovid/paxos_chatroom/consistency.ts";
+import {
+  type Dump,
+  findDifference,
+} from "../../../agents/course/goovid/paxos_chatroom/consistency.ts";
 
 const sizes = {
   failures: [1, 2],

@@ -3,7 +3,7 @@
 
 import { lengths } from "../../../core/data/lengths.ts";
 import { z } from "zod";
-import { vrClient } from "../../../agents/group/client.ts";
+import { vrClient } from "../../../agents/group/client/client.ts";
 import {
   callOutcomeSchema,
   type Command,

@@ -1,7 +1,7 @@
 // A machine replicated by Viewstamped Replication, its clients, and an administrator who changes the group while they
 // work. A quorum of the group keeps its disks; everything else may go wrong.
 
-import { vrClient } from "../../../agents/group/client.ts";
+import { vrClient } from "../../../agents/group/client/client.ts";
 import { makeVrReplica, vrReplica } from "../../../agents/built_in_replicas.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { defineScenario, type Scenario } from "../../search/scenario.ts";

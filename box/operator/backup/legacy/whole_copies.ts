@@ -9,7 +9,7 @@ import type { StoreReader } from "../../../../core/store.ts";
 import type { Infer } from "../../../../core/schema/schema.ts";
 import { type Clock, systemClock } from "../../../../transport/clock.ts";
 import { validateRight } from "../../../../transport/identity.ts";
-import type { ClientCaller } from "../../../../transport/mesh_options.ts";
+import type { ClientCaller } from "../../../../transport/mesh/mesh_options.ts";
 import { fileName as recordName } from "../../../journal/grid_record.ts";
 import type { OpenedJournal } from "../../../journal/journal.ts";
 import { fileName as manifestName } from "../../../journal/manifest.ts";

@@ -1,0 +1,241 @@
+// Replicas that have executed the same log must have the same state. Code that has changed under the same version, or
+// that is not deterministic, breaks this without any error. So replicas compare digests:
+//
+//   1. A heartbeat of the leader names a position. Each member makes a checkpoint exactly there.
+//   2. It computes the digest of that checkpoint a little at a time, and makes no other checkpoint meanwhile.
+//   3. It acknowledges with the digest. Later heartbeats carry the digests of all members.
+//   4. A member notes each digest that differs from its own. If a quorum agrees on another one, the member ends.
+//
+// A replica with entities needs no checkpoint for that: see core/host/rows/digests.ts. It ends only if it differs again
+// after it has fetched a copy.
+//
+// All of this travels in optional fields, which replicas of earlier releases ignore.
+
+import { beginDigest, continueDigest } from "../../../core/data/digest.ts";
+import { internalsOf } from "../../../core/host/handlers/context.ts";
+import type { AgentId } from "../../../core/id.ts";
+import { checkpointIfDue } from "../execute.ts";
+import type { AuditCall, Report } from "../protocol.ts";
+import { type Audit, isMember, othersOf, quorumOf, type Step, storedPosition } from "../step.ts";
+import { shortageOf, takeRoomReport } from "./full_disk.ts";
+import { hasSlowDisk, takeDiskReport } from "./slow_disk.ts";
+import { codeReport, takeCodeReport } from "./versions.ts";
+import { beginCopy } from "../store_copy.ts";
+import { upkeepOf } from "../store_state.ts";
+
+/** The shortest time between two audits, and how much longer it is for each unit of a digest's cost. */
+const intervalMsMin = 1000;
+const intervalMsPerCost = 1 / 200;
+
+/** How often a leader repeats the audit when there is no news; one that rests, a quarter as often. */
+const repeatMs = 250;
+
+/** The work on a digest at each heartbeat: a millisecond or two. */
+const sliceCost = 256 * 1024;
+
+/** How much more a character of a row counts towards a slice, since its entity is also encoded and indexed. */
+const rowCostFactor = 8;
+
+/** The work for each character that is executed meanwhile. It bounds the log that grows while checkpoints wait. */
+const costPerLength = 16;
+
+/** What the leader adds to a heartbeat. */
+export function auditStamp(step: Step): { readonly audit?: AuditCall } {
+  const { state, state: { audit }, ctx, consensus } = step;
+  if (isDue(step)) {
+    const position = consensus.position(step);
+    audit.round = { position, sums: new Map(), repeatAt: 0 };
+    beginOwn(step, position);
+  }
+  advanceAudit(step, sliceCost);
+  const { round, own } = audit;
+  if (round === undefined) return {};
+  if (own?.position === round.position) takeSum(step, ctx.self, own);
+  if (ctx.now < round.repeatAt) return {};
+  round.repeatAt = ctx.now + (state.rests ? 4 : 1) * repeatMs;
+  const sums = Array.from(round.sums, ([agent, sum]) => ({ agent, sum }));
+  compareSums(step, { position: round.position, sums });
+  return { audit: { position: round.position, sums } };
+}
+
+function isDue(step: Step): boolean {
+  const { state: { audit, supply, durable }, ctx, consensus } = step;
+  const { round, own } = audit;
+  // A leader that has started again may have other code than before.
+  audit.dueAt ??= ctx.now + (durable.starts > 1 ? 0 : intervalMsMin);
+  if (ctx.now < audit.dueAt || consensus.position(step) === (round?.position ?? 0)) return false;
+  if ((own !== undefined && own.sum === undefined) || !consensus.isCurrent(step)) return false;
+  // A replica that fetches a checkpoint can go on with it at another one only while that has made no newer one.
+  const isFetched = supply.offer !== undefined &&
+    [...supply.readers.values()].some(({ askedAt }) => ctx.now < askedAt + intervalMsMin);
+  return !isFetched && othersOf(step).length > 0;
+}
+
+/** A member takes a heartbeat of its leader. */
+export function takeAudit(step: Step, call: AuditCall | undefined): void {
+  const { state: { audit }, ctx, consensus } = step;
+  const log = step.store?.data.log;
+  if (log !== undefined) { for (const agent of othersOf(step)) log.unpin(`member ${agent}`); }
+  audit.round = undefined;
+  if (call !== undefined) {
+    audit.wasAsked ||= !consensus.isBehind(step);
+    beginOwn(step, call.position);
+  }
+  advanceAudit(step, sliceCost);
+  const { own } = audit;
+  if (call === undefined || own?.position !== call.position) return;
+  own.isKnown = call.sums.some(({ agent, sum }) => agent === ctx.self && sum === own.sum);
+  compareSums(step, call);
+}
+
+/** What a member adds to an acknowledgement. */
+export function reportStamp(step: Step): { readonly report?: Report } {
+  const { audit: { own, wasAsked }, durable } = step.state;
+  let report = codeReport(step);
+  if (hasSlowDisk(step)) report = { ...report, slowDisk: true };
+  if (shortageOf(step) > 0) report = { ...report, shortage: shortageOf(step) };
+  if (step.store?.position) report = { ...report, records: step.store.position };
+  const isRestarted = !wasAsked && durable.starts > 1 && !step.consensus.isBehind(step);
+  if (isRestarted) report = { ...report, restarted: true };
+  else if (typeof own?.sum === "number" && !own.isKnown) {
+    own.isKnown = true;
+    report = { ...report, digest: { position: own.position, sum: own.sum } };
+  }
+  return report === undefined ? {} : { report };
+}
+
+/** The leader takes a member's acknowledgement. */
+export function takeReport(step: Step, report: Report | undefined): void {
+  const { state: { audit }, ctx } = step;
+  takeCodeReport(step, report);
+  takeDiskReport(step, report);
+  takeRoomReport(step, report);
+  if (report?.records !== undefined) {
+    step.store?.data.log?.pin(`member ${ctx.from}`, report.records);
+  }
+  if (report?.digest !== undefined) takeSum(step, ctx.from, report.digest);
+  if (report?.restarted !== true) return;
+  // It has executed its log again, perhaps with other code.
+  audit.dueAt = ctx.now;
+  if (audit.round === undefined) return;
+  audit.round.sums.delete(ctx.from);
+  audit.round.repeatAt = 0;
+}
+
+function takeSum(
+  { state: { audit: { round } } }: Step,
+  agent: AgentId,
+  { position, sum }: { readonly position: number; readonly sum: number | null | undefined },
+): void {
+  if (round?.position !== position || typeof sum !== "number") return;
+  if (round.sums.get(agent) !== sum) round.repeatAt = 0;
+  round.sums.set(agent, sum);
+}
+
+function beginOwn({ state: { audit } }: Step, position: number): void {
+  if (audit.own?.position === position) return;
+  audit.own = { position, digest: undefined, paidLength: 0, sum: undefined, isKnown: false };
+}
+
+/** Works on this replica's digest: `cost` units, and more for what it has executed. Runs after each handler. */
+export function advanceAudit(step: Step, cost = 0): void {
+  const { state: { audit, supply }, ctx, machine, consensus } = step;
+  const { own } = audit;
+  if (own === undefined || own.sum !== undefined) return;
+  if (hasStoredEntities(step)) return auditStore(step, own, cost);
+  if (own.digest === undefined) {
+    checkpointIfDue(step);
+    const { position, application: { state, version = 1 } } = consensus.checkpointOf(step);
+    if (position < own.position) return;
+    const shared = machine.journal === undefined ? state : machine.journal.shared(state);
+    const isComparable = shared !== undefined && machine.isComparable?.(state, version) !== false;
+    if (position > own.position || !isComparable) {
+      audit.dueAt = ctx.now + intervalMsMin;
+      own.sum = null;
+      return;
+    }
+    own.digest = beginDigest(shared);
+    own.paidLength = supply.uncoveredLength;
+  }
+  const owed = Math.max(0, supply.uncoveredLength - own.paidLength) * costPerLength;
+  const paid = Math.min(owed, 4 * sliceCost);
+  own.paidLength += paid / costPerLength;
+  if (!continueDigest(own.digest, cost + paid)) return;
+  audit.dueAt = ctx.now + Math.max(intervalMsMin, own.digest.cost * intervalMsPerCost);
+  own.sum = own.digest.sum;
+  own.digest = undefined;
+}
+
+/** A store with only a ledger is not audited: none of the agent's code applies its records, and its rows have checksums. */
+const hasStoredEntities = (step: Step): boolean =>
+  step.store?.isKeyed !== false && storedPosition(step) !== undefined;
+
+function auditStore(step: Step, own: NonNullable<Audit["own"]>, cost: number): void {
+  const { state: { audit }, store, ctx, consensus } = step;
+  const position = consensus.position(step);
+  if (position < own.position) return;
+  if (
+    own.rows === undefined && position === own.position &&
+    store?.position === storedPosition(step) && store
+  ) {
+    // It also drops the entities of a checkpoint from before they moved to the store.
+    checkpointIfDue(step);
+    own.rows = { work: store.beginAudit(), cost: 0 };
+  }
+  const { rows } = own;
+  if (rows === undefined) own.sum = null;
+  for (
+    const end = (rows?.cost ?? 0) + cost / rowCostFactor;
+    rows !== undefined && own.sum === undefined;
+  ) {
+    if (rows.cost >= end) return;
+    const { done, value } = rows.work.next();
+    if (done) own.sum = value;
+    else rows.cost += value;
+  }
+  audit.dueAt = ctx.now + Math.max(intervalMsMin, (rows?.cost ?? 0) * intervalMsPerCost);
+}
+
+/** Lets a replica with a store fetch a copy from these members, once in its life. The simulator must report it instead. */
+function repairs(step: Step, sources: readonly AgentId[]): boolean {
+  if (!hasStoredEntities(step) || internalsOf(step.ctx).checks) return false;
+  const upkeep = upkeepOf(step);
+  if (upkeep.copying === undefined && upkeep.hasDiffered) return false;
+  upkeep.hasDiffered = true;
+  if (upkeep.copying === undefined) beginCopy(step, "differs", sources);
+  return true;
+}
+
+function compareSums(step: Step, { position, sums }: AuditCall): void {
+  const { state: { audit: { own, differing } }, ctx } = step;
+  if (own?.position !== position || typeof own.sum !== "number") return;
+  const others = sums.filter(({ agent }) => agent !== ctx.self && isMember(step, agent));
+  for (const { agent, sum } of others) {
+    if (sum === own.sum) differing.delete(agent);
+    else if (!differing.has(agent)) {
+      differing.add(agent);
+      ctx.note("replicas.differ", { from: agent, position });
+    }
+  }
+  for (const [sum, alike] of Map.groupBy(others, ({ sum }) => sum)) {
+    if (sum === own.sum || alike.length < quorumOf(step)) continue;
+    if (repairs(step, alike.map(({ agent }) => agent))) return;
+    ctx.fail(
+      `its state at position ${position} differs from that of ${
+        alike.map(({ agent }) => agent).join(" and ")
+      }, which are a majority. Either the code has changed under the same version, or apply() is not ` +
+        'deterministic. See "Replicas that differ" in docs/upgrades.md',
+    );
+  }
+  // Replicas that all differ go on from the leader's entities with the next version, as those without a store do.
+  const leader = step.consensus.leader(step);
+  const isAlone = others.length === othersOf(step).length &&
+    others.every(({ sum }) => sum !== own.sum);
+  if (isAlone && step.state.upkeep?.hasUpgraded && leader !== ctx.self) repairs(step, [leader]);
+}
+
+/** What `ovid status` shows of audits: the members whose state differed from this one's when they last compared. */
+export function auditStatus(step: Step): { readonly differsFrom?: readonly AgentId[] } {
+  const differsFrom = [...step.state.audit.differing].filter((agent) => isMember(step, agent));
+  return differsFrom.length === 0 ? {} : { differsFrom };
+}

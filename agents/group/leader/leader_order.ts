@@ -1,0 +1,55 @@
+// How a replica follows its group's leader order (core/grid/leader_order.ts), which the executor on its box tells it. The
+// order only decides who tries first. Any member can still be elected, so safety does not depend on anything here.
+
+import type { AgentId } from "../../../core/id.ts";
+import { drainExecutor } from "../drain.ts";
+import { applicationOf, isMember, type Step } from "../step.ts";
+
+/** Boxes that are started together come up within this time. A later one claims its agents itself. */
+const startupMs = 2000;
+
+/** Whether this replica should be the one to replace the current leader; undefined if the group has no order. */
+export function isNextLeader(step: Step): boolean | undefined {
+  const { state: { leaderOrder }, ctx, consensus } = step;
+  if (leaderOrder === undefined) return undefined;
+  const leader = consensus.leader(step);
+  return leaderOrder.find((agent) => agent !== leader) === ctx.self;
+}
+
+/** Whether another replica comes before this one; undefined unless the order has both. */
+export function comesFirst({ state, ctx }: Step, other: AgentId): boolean | undefined {
+  const order = state.leaderOrder ?? [];
+  if (!order.includes(other) || !order.includes(ctx.self)) return undefined;
+  return order.indexOf(other) < order.indexOf(ctx.self);
+}
+
+/** The other members, in the order in which this replica would hand over to them. Without a leader order they take turns. */
+export function successorsOf(step: Step): AgentId[] {
+  const { state: { leaderOrder = [] }, ctx, consensus } = step;
+  const agents = consensus.members(step).map(({ agent }) => agent);
+  const own = agents.indexOf(ctx.self);
+  const inTurn = [...agents.slice(own + 1), ...agents.slice(0, own)];
+  return [...new Set([...leaderOrder.filter((agent) => inTurn.includes(agent)), ...inTurn])];
+}
+
+/**
+ * Runs after each handler. A new group's first leader is its first founder, which hands over to the preferred leader
+ * as soon as it hears that replica, mostly before the agent has run. It tries that once, and only during the startup.
+ */
+export function handOverNewGroup(step: Step): void {
+  const { state, ctx, machine, consensus } = step;
+  const preferred = state.leaderOrder?.[0];
+  if (preferred === undefined || preferred === ctx.self || !consensus.leads(step)) return;
+  if (state.awaitsPreferredUntil !== undefined) return;
+  const hasRun = machine.journal?.agreed(applicationOf(step).state) !== undefined;
+  if (!hasRun) state.startupEndsAt = ctx.now + startupMs;
+  if (ctx.now >= (state.startupEndsAt ?? 0)) return;
+  if (state.versions.codes.get(preferred)?.isUnfit !== false || !isMember(step, preferred)) return;
+  if (hasRun && !drainExecutor(step, preferred)) return;
+  state.awaitsPreferredUntil = ctx.now + ctx.attrs.viewChangeMs;
+  consensus.handOver(step, preferred);
+}
+
+/** Whether this replica has just handed a new group over, so that the agent should not begin beside it. */
+export const awaitsPreferred = ({ state, ctx }: Step): boolean =>
+  ctx.now < (state.awaitsPreferredUntil ?? -Infinity);

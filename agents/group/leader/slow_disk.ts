@@ -1,0 +1,59 @@
+// A leader whose disk is slow or stalled hands over to a member whose disk is not. If all disks are slow it stays, since an
+// election would only add syncs. A leader whose journal hangs cannot say so: it falls silent, and is replaced for that.
+
+import { internalsOf } from "../../../core/host/handlers/context.ts";
+import { drainExecutor } from "../drain.ts";
+import { shortageOf } from "./full_disk.ts";
+import { couldTakeOver } from "./take_over.ts";
+import type { Report } from "../protocol.ts";
+import { isMember, type Step } from "../step.ts";
+
+/** How long a member's disk must be better than the leader's. Boxes notice a common slowdown at different moments. */
+const betterMs = 2000;
+
+/**
+ * The back-off after a hand-over, which doubles with each. A disk may be slow only under a leader's load, and the group
+ * would then hold an election every few seconds. It begins at `least` again once `most` has passed without a back-off.
+ */
+const backOffMs = { least: 15_000, most: 240_000 };
+
+/** During its back-off, a replica does not ask for the lead, and hands over again only if its disk stalls. */
+export const isBackingOff = ({ state, ctx }: Step): boolean =>
+  state.diskBackOff !== undefined && ctx.now < state.diskBackOff.until;
+
+export const hasSlowDisk = ({ ctx }: Step): boolean => internalsOf(ctx).disk.isSlow;
+
+/** The leader notes whether the sender could lead in its place. */
+export function takeDiskReport(step: Step, report: Report | undefined): void {
+  if (!hasSlowDisk(step)) return;
+  const { state, ctx: { from, now } } = step;
+  const lacksRoom = (report?.shortage ?? 0) > shortageOf(step);
+  const members = state.quickerMembers ??= new Map();
+  if (lacksRoom || !couldTakeOver(step, report)) members.delete(from);
+  else members.set(from, { since: members.get(from)?.since ?? now, heardAt: now });
+}
+
+/** Runs after each handler. */
+export function leaveSlowDisk(step: Step): void {
+  const { state, ctx, consensus } = step;
+  const members = state.quickerMembers;
+  if (members === undefined) return;
+  if (!hasSlowDisk(step) || !consensus.leads(step)) return void (state.quickerMembers = undefined);
+  const isStalled = internalsOf(ctx).disk.troubles.some(({ isGrave }) => isGrave);
+  if (isBackingOff(step) && !isStalled) return;
+  for (const [agent, { since, heardAt }] of members) {
+    if (heardAt < since + betterMs || !isMember(step, agent)) continue;
+    if (!drainExecutor(step, agent, { isUrgent: isStalled })) return;
+    state.quickerMembers = undefined;
+    beginBackOff(step);
+    ctx.note("replica.leaves_slow_disk", { to: agent });
+    return consensus.handOver(step, agent);
+  }
+}
+
+function beginBackOff({ state, ctx: { now } }: Step): void {
+  const last = state.diskBackOff;
+  const isRepeated = last !== undefined && now < last.until + backOffMs.most;
+  const ms = isRepeated ? Math.min(2 * last.ms, backOffMs.most) : backOffMs.least;
+  state.diskBackOff = { ms, until: now + ms };
+}

@@ -1,0 +1,347 @@
+// A log is executed by the rules that wrote it. So a group has one version at each position of its log, and raises it by
+// an entry of that log. Each member tells its leader which version its code has.
+//
+// A machine keeps its old rules: `apply` is told the group's version. Any member may lead, and the leader logs `upgrade`
+// once all members have the new code.
+//
+// An agent's new code no longer has its old handlers, so its journal keeps its own version (agents/replicated/log/journal.ts).
+// Here a leader whose code is not the group's hands over to a member whose code is. The last such member must stop to
+// get the new code; then the new code goes on without it, or there would be no service until it returns.
+
+import type { AgentStatus } from "../../../core/contract/agent.ts";
+import type { DeepReadonly } from "../../../core/data/data.ts";
+import type { AgentId } from "../../../core/id.ts";
+import { convertedEvent } from "../../../core/host/records/upgrade_end.ts";
+import { wayBack } from "../../../core/schema/updates/upgrade_errors.ts";
+import type { AnyMachine } from "../../machine/machine.ts";
+import { drainExecutor } from "../drain.ts";
+import { checkpointIfDue } from "../execute.ts";
+import { awaitsPreferred } from "./leader_order.ts";
+import type { Entry, GroupMessage, Report } from "../protocol.ts";
+import { enqueue } from "../requests.ts";
+import {
+  applicationOf,
+  type GroupApplication,
+  isMember,
+  type MemberCode,
+  othersOf,
+  quorumOf,
+  type Step,
+  storedPosition,
+} from "../step.ts";
+import { newestFormat } from "../../../core/contract/stored_format.ts";
+
+/** The name under which a leader logs an upgrade. */
+const upgradeClient = "ovid/upgrade";
+
+/** How often in a row a leader's store may refuse a transaction, as on a full disk. */
+const refusalsMax = 4;
+
+/** For how long a member's word counts that it could follow a new format. Its box may go back to an earlier release. */
+const formatValidMs = 1000;
+
+/** The version of this replica's code. */
+const codeVersion = ({ version = 1 }: AnyMachine): number => version;
+
+/** The group's version after what was executed. A journal that no executor has used takes that of the first. */
+function groupVersion(step: Step): number {
+  const { machine } = step;
+  const { state, version = 1 } = applicationOf(step);
+  return machine.journal === undefined
+    ? version
+    : machine.journal.agreed(state) ?? codeVersion(machine);
+}
+
+/** The newest version of anything in a replicated state. */
+function heldVersion(
+  machine: AnyMachine,
+  { state, version = 1 }: DeepReadonly<GroupApplication>,
+): number {
+  return machine.journal?.held(state) ?? version;
+}
+
+/** Whether this replica holds data that its code is too old for. It still votes, and keeps the log. */
+function isOutdated(step: Step): boolean {
+  return heldVersion(step.machine, applicationOf(step)) > codeVersion(step.machine);
+}
+
+/**
+ * Whether to leave it to the leader to supply a member that asks for the log after a position. This replica has upgraded
+ * its copy ahead of the group, and with its checkpoint a member with the group's code could no longer run the agent.
+ */
+export function withholdsCheckpoint(step: Step, after: number): boolean {
+  const { state, ctx, machine, consensus } = step;
+  return after < state.durable.base && isMember(step, ctx.from) && consensus.follows(step) &&
+    heldVersion(machine, applicationOf(step)) > groupVersion(step);
+}
+
+/** Whether the agent cannot run beside this replica, whatever the other members do. */
+function isUnable(step: Step): boolean {
+  return step.state.versions.hasNoExecutor || isOutdated(step) ||
+    (storedPosition(step) !== undefined && !step.store?.canServe);
+}
+
+/** Whether the agent should run beside another replica, if one can. Here only some of its entities would fail. */
+function isImpaired({ store, state: { upkeep } }: Step): boolean {
+  if (store === undefined) return false;
+  const { damage, refusals } = store.data;
+  return damage !== undefined || refusals >= refusalsMax || upkeep?.copying?.why === "differs";
+}
+
+/** The stored format of the group. Only a journal logs one. */
+function groupFormat(step: Step): number {
+  return step.machine.journal?.format(applicationOf(step).state) ?? newestFormat;
+}
+
+/** The part of format 4 that the group lacks, by its word on the wire. Stores include the records of that format. */
+function missingOfFormat4(step: Step): "stores" | "newFormat" | undefined {
+  if (step.store?.isKeyed) return storedPosition(step) === undefined ? "stores" : undefined;
+  return groupFormat(step) < 4 ? "newFormat" : undefined;
+}
+
+/** Whether this replica has a store for a ledger that its group still keeps in memory. */
+const awaitsLedger = (step: Step): boolean =>
+  step.store?.isKeyed === false && storedPosition(step) === undefined;
+
+/** What this replica could follow, and its group does not have yet. */
+function formatOffer(step: Step): Report | undefined {
+  const part = awaitsLedger(step) ? "stores" : missingOfFormat4(step);
+  const offer = part && { [part]: true };
+  return groupFormat(step) < newestFormat ? { ...offer, format: newestFormat } : offer;
+}
+
+/** The disk of a replica has data that newer code has written. */
+export class NewerDataError extends TypeError {}
+
+/**
+ * Refuses the disk of a replica if newer code has written anything on it.
+ *
+ * @throws {NewerDataError} that names both versions.
+ */
+export function requireReadable(
+  machine: AnyMachine,
+  checkpoint: DeepReadonly<GroupApplication>,
+  log: Iterable<DeepReadonly<Entry>>,
+): void {
+  let version = heldVersion(machine, checkpoint);
+  for (const { command } of log) {
+    if (command?.kind === "upgrade") version = Math.max(version, command.version);
+    else if (command?.kind === "apply") {
+      version = Math.max(version, machine.journal?.writer(command.operation) ?? 1);
+    }
+  }
+  if (version <= codeVersion(machine)) return;
+  throw new NewerDataError(
+    `its data have version ${version}, and its code only version ${codeVersion(machine)}. ` +
+      `Install version ${version} again` +
+      (machine.journal === undefined
+        ? ", or restore a backup from before the upgrade"
+        : `. ${wayBack(version)}`),
+  );
+}
+
+/** What a member says of its code in each acknowledgement; undefined if it has version 1, and can lead. */
+export function codeReport(step: Step): Report | undefined {
+  const version = codeVersion(step.machine);
+  const isUnfit = step.machine.journal !== undefined &&
+    (step.state.toRedirect !== undefined || isUnable(step));
+  const offer = formatOffer(step);
+  if (isUnfit) return { version, unfit: true, ...offer };
+  if (isImpaired(step)) return { version, impaired: true };
+  return version > 1 ? { version, ...offer } : offer;
+}
+
+/** The leader notes what a member says of its code. While all have version 1 and the latest format, it notes nothing. */
+export function takeCodeReport(step: Step, report: Report | undefined): void {
+  const { state, ctx, machine } = step;
+  const { codes } = state.versions;
+  const { version = 1, unfit: isUnfit = false, stores, format, impaired } = report ?? {};
+  const isFirst = version === 1 && codeVersion(machine) === 1 && !isUnable(step);
+  if (isFirst && step.store === undefined && !codes.has(ctx.from) && !formatOffer(step)) return;
+  codes.set(ctx.from, {
+    version,
+    isUnfit,
+    heardAt: ctx.now,
+    ...stores && { stores },
+    ...format && { format },
+    ...impaired && { impaired },
+  });
+}
+
+/** Whether this replica's code is the group's, or can act as if it was. */
+export function isFitToLead(step: Step): boolean {
+  if (step.machine.journal === undefined) return true;
+  return groupVersion(step) === codeVersion(step.machine) && !isUnable(step) && !isImpaired(step);
+}
+
+/** Runs after each handler: a leader raises the group's version, or hands over to a member that has it. */
+export function settleVersion(step: Step): void {
+  const { state: { versions }, ctx, machine, consensus } = step;
+  if (machine.journal !== undefined) noteIfOutdated(step);
+  if (machine.journal !== undefined && codeVersion(machine) > 1) noteIfConverted(step);
+  if (!consensus.leads(step)) {
+    if (versions.codes.size > 0) versions.codes.clear();
+    versions.ledAt = undefined;
+    if (versions.awaitsFormatSince !== undefined) versions.awaitsFormatSince = undefined;
+  } else if (machine.journal === undefined) proposeUpgrade(step);
+  else if (!isFitToLead(step) && consensus.isCurrent(step)) {
+    versions.ledAt ??= ctx.now;
+    giveWay(step);
+  }
+}
+
+function noteIfOutdated(step: Step): void {
+  const { state: { versions }, ctx, machine } = step;
+  if (versions.isNoted || !isOutdated(step)) return;
+  versions.isNoted = true;
+  const data = heldVersion(machine, applicationOf(step));
+  ctx.note("replica.outdated", { version: codeVersion(machine), data });
+}
+
+/** Without entities in a store, an upgrade ends when a snapshot has a checkpoint of the new version. */
+function noteIfConverted(step: Step): void {
+  const { state: { versions }, ctx, machine, consensus, store } = step;
+  if (store?.isKeyed || versions.conversion === "ended") return;
+  const checkpoint = () => consensus.checkpointOf(step).application.state;
+  if (groupVersion(step) < codeVersion(machine)) return void (versions.conversion = "begun");
+  const { wasUpgraded, agreed } = machine.journal ?? {};
+  const isReplayed = wasUpgraded?.(checkpoint()) || wasUpgraded?.(applicationOf(step).state);
+  if (versions.conversion === undefined && !isReplayed) return;
+  versions.conversion = "executed";
+  checkpointIfDue(step);
+  if ((agreed?.(checkpoint()) ?? 0) < codeVersion(machine)) return;
+  versions.conversion = "ended";
+  ctx.note(convertedEvent, "state");
+}
+
+/** The latest version that all members have; 1 until each was heard. */
+function commonVersion(step: Step): number {
+  const { codes } = step.state.versions;
+  const others = othersOf(step).map((agent) => codes.get(agent)?.version ?? 1);
+  return Math.min(codeVersion(step.machine), ...others);
+}
+
+function proposeUpgrade(step: Step): void {
+  const { state, machine, consensus } = step;
+  if (codeVersion(machine) <= groupVersion(step) || state.pending.has(upgradeClient)) return;
+  const version = commonVersion(step);
+  const command = { kind: "upgrade", version } as const;
+  if (version <= groupVersion(step) || !consensus.mayPropose(step, command)) return;
+  const entry = { client: upgradeClient, session: 0, request: version, command };
+  enqueue(step, entry, JSON.stringify(command).length);
+}
+
+/** A member that can run the agent, and should do so in place of this one. */
+function successorOf(step: Step): AgentId | undefined {
+  const { state: { versions }, ctx, machine } = step;
+  return othersOf(step).find((agent) => {
+    const code = versions.codes.get(agent);
+    if (code === undefined || code.isUnfit || ctx.now - code.heardAt >= ctx.attrs.viewChangeMs) {
+      return false;
+    }
+    const isBetter = isUnable(step) || code.version < codeVersion(machine) ||
+      (isImpaired(step) && !code.impaired && code.version === codeVersion(machine));
+    return isBetter && code.version >= groupVersion(step);
+  });
+}
+
+/** Hands over to such a member, if one is there. */
+function giveWay(step: Step): void {
+  const { state: { versions }, ctx, consensus } = step;
+  const successor = successorOf(step);
+  if (successor === undefined || ctx.now < versions.handsOverAt) return;
+  if (!isUnable(step) && !drainExecutor(step, successor, { isUrgent: isImpaired(step) })) return;
+  versions.handsOverAt = ctx.now + ctx.attrs.resendMs;
+  ctx.note("replica.gives_way", { to: successor });
+  consensus.handOver(step, successor);
+}
+
+/**
+ * What to tell the executor beside this replica. The format is raised once all members could follow, which those of an
+ * earlier release cannot. A new group does not wait for members that are down.
+ */
+export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
+  if (awaitsPreferred(step)) return { leads: false };
+  const leading = leadingByStores(step);
+  if (!leading.leads || (groupFormat(step) >= newestFormat && !awaitsLedger(step))) return leading;
+  const heard = recentCodes(step);
+  const isNew = step.machine.journal?.agreed(applicationOf(step).state) === undefined &&
+    groupFormat(step) !== 4;
+  if (!isNew && heard.length < othersOf(step).length) return leading;
+  const format = Math.min(newestFormat, ...heard.map((code) => code.format ?? 0));
+  // Release 0.1.0 has no store for a ledger, and neither has a box whose journal is a program's own.
+  const stores = awaitsLedger(step) && Math.max(format, groupFormat(step)) >= 5 &&
+    heard.every((code) => code.stores);
+  return { ...leading, ...format > groupFormat(step) && { format }, ...stores && { stores } };
+}
+
+/** What the other members have said of their code, as far as it still counts. */
+function recentCodes(step: Step): MemberCode[] {
+  return othersOf(step).flatMap((agent) => step.state.versions.codes.get(agent) ?? [])
+    .filter(({ heardAt }) =>
+      step.ctx.now < heardAt + Math.max(formatValidMs, 40 * step.ctx.attrs.heartbeatMs)
+    );
+}
+
+/** Adds the move to stores. A group that lacks format 4 has no leader until a majority has said which formats it reads. */
+function leadingByStores(step: Step): Omit<GroupMessage<"leading">, "type"> {
+  const { state: { versions }, ctx } = step;
+  const leading = leadingByVersion(step);
+  if (!leading.leads || missingOfFormat4(step) === undefined) return leading;
+  const heard = recentCodes(step);
+  if (heard.length < othersOf(step).length) {
+    const isEarly = ctx.now < (versions.awaitsFormatSince ??= ctx.now) + ctx.attrs.viewChangeMs;
+    if (isEarly || heard.length + 1 < quorumOf(step)) return { leads: false };
+  }
+  const stores = step.store?.isKeyed && heard.every((code) => code.stores);
+  return stores ? { ...leading, stores } : leading;
+}
+
+/**
+ * The executor may run newer code than the group's once all members have that. It
+ * `waits` for a reason to do so if some members lack the code, but none of those can run the agent.
+ */
+function leadingByVersion(step: Step): Omit<GroupMessage<"leading">, "type"> {
+  const { state: { versions }, ctx, machine, consensus } = step;
+  const leads = consensus.leads(step) && consensus.isCurrent(step);
+  if (!leads || isFitToLead(step)) return { leads };
+  if (isUnable(step)) return { leads: false };
+  if (groupVersion(step) === codeVersion(machine)) {
+    const hasAsked = ctx.now >= (versions.ledAt ?? ctx.now) + ctx.attrs.viewChangeMs ||
+      othersOf(step).length === 0;
+    // A leader that is cut off cannot know whether the others are sound, and its term would begin once they are back.
+    const heard = othersOf(step).filter((agent) =>
+      ctx.now < (versions.codes.get(agent)?.heardAt ?? -Infinity) + ctx.attrs.viewChangeMs
+    );
+    const mayBeAlone = step.store?.data.damage !== undefined && heard.length + 1 < quorumOf(step);
+    return { leads: hasAsked && !mayBeAlone && successorOf(step) === undefined };
+  }
+  if (commonVersion(step) === codeVersion(machine)) return { leads };
+  const since = ctx.now - 2 * ctx.attrs.viewChangeMs;
+  let heard = 1;
+  for (const agent of othersOf(step)) {
+    const code = versions.codes.get(agent);
+    const isSilent = (code?.heardAt ?? versions.ledAt ?? ctx.now) <= since;
+    if (isSilent) continue;
+    const isOlder = code === undefined ||
+      (code.version < codeVersion(machine) && code.version >= groupVersion(step) && !code.isUnfit);
+    if (isOlder) return { leads: false };
+    heard++;
+  }
+  return heard >= quorumOf(step) ? { leads, waits: true } : { leads: false };
+}
+
+/** What `ovid status` shows of versions: nothing while all is version 1. Only a leader knows whom an upgrade waits for. */
+export function versionStatus(step: Step): AgentStatus {
+  const { state: { versions: { codes } }, ctx, machine, consensus } = step;
+  const [own, group] = [codeVersion(machine), groupVersion(step)];
+  const others = consensus.leads(step) ? othersOf(step) : [];
+  const to = Math.max(own, group, ...others.map((agent) => codes.get(agent)?.version ?? 1));
+  if (to === 1) return {};
+  const versions = group === own ? { version: own } : { version: own, groupVersion: group };
+  if (!consensus.leads(step)) return versions;
+  const lacks = (agent: AgentId) =>
+    (agent === ctx.self ? own : codes.get(agent)?.version ?? group) < to;
+  const waitsFor = [ctx.self, ...others].filter(lacks);
+  return waitsFor.length === 0 ? versions : { ...versions, upgrade: { to, waitsFor } };
+}

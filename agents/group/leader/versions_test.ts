@@ -1,0 +1,118 @@
+// A machine gets new rules, one box after another.
+
+import { assert, assertEquals, assertThrows } from "@std/assert";
+import { z } from "zod";
+import { boxes, ChangingCode } from "../../../tests/rigs/changing_code.ts";
+import { type AnyMachine, defineMachine } from "../../machine/machine.ts";
+import { makePaxosMember, makeVrReplica } from "../../built_in_replicas.ts";
+import { validateRequest } from "../requests.ts";
+import { lengths } from "../../../core/data/lengths.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
+
+const base = {
+  name: "sum",
+  doc: "Adds up.",
+  operation: z.object({ amount: z.int(), pad: z.int().optional() }),
+  result: z.int(),
+  initial: () => ({ sum: 0, pads: [] as string[] }),
+  isRead: ({ amount }: { amount: number }) => amount === 0,
+};
+
+const euros = defineMachine({
+  ...base,
+  apply(state, { amount, pad = 0 }) {
+    for (let count = 0; count < pad; count++) state.pads.push("x".repeat(1000));
+    return state.sum += amount;
+  },
+});
+
+/** Each version counts in a unit that is a tenth of the one before. */
+const finer = (version: number) =>
+  defineMachine({
+    ...base,
+    version,
+    upgrade: (state) => void (state.sum *= 10),
+    apply: (state, { amount }, version = 1) => state.sum += amount * 10 ** (version - 1),
+  });
+
+Deno.test("defineMachine() refuses a version that is no whole number from 1", () => {
+  for (const version of [0, 1.5, NaN]) assertThrows(() => finer(version), TypeError, "from 1");
+});
+
+Deno.test("a client cannot raise the version of a group", () => {
+  assert(validateRequest({ machine: finer(2), lengths }, { kind: "upgrade", version: 2 }, 30));
+});
+
+for (const make of [makeVrReplica, makePaxosMember]) {
+  const codeOf = (machine: AnyMachine) => make({ machines: new Map([["sum", machine]]) });
+  const { type } = make();
+  const replicas = ["r1", "r2", "r3"];
+
+  const open = (machine: AnyMachine, more = {}) => {
+    const attrs = { replicas, machine: "sum", ...more };
+    const agents = {
+      ...Object.fromEntries(
+        replicas.map((id, at) => [id, { type: "code", box: boxes[at], attrs }]),
+      ),
+      client: { type: "vr_client", box: "127.0.0.1:4", attrs: { replicas } },
+    };
+    const grid = new ChangingCode(agents, codeOf(machine), {
+      asks: ["invoke"],
+      answers: ["result"],
+    });
+    const add = (amount: number, more = {}) => {
+      const command = { kind: "apply", operation: { amount, ...more } };
+      return Object(grid.ask("client", { type: "invoke", id: 1, command }, 3000)["outcome"]).result;
+    };
+    return { grid, add };
+  };
+
+  Deno.test(`${type}: new code runs by the old rules until all members have it`, () => {
+    const { grid, add } = open(euros);
+    assertEquals(add(1), 1);
+    grid.start(boxes[0], codeOf(finer(3)));
+    grid.start(boxes[1], codeOf(finer(3)));
+    grid.stop(boxes[2]);
+    grid.world.runFor(20_000);
+    assertEquals([add(1), add(0)], [2, 2]);
+    assertEquals(grid.leader()?.["upgrade"], { to: 3, waitsFor: ["r3"] });
+    grid.start(boxes[2], codeOf(finer(2)));
+    assertEquals([add(0), add(1)], [20, 30]);
+    assertThrows(() => grid.start(boxes[2], codeOf(euros)), Error, "only version 1");
+    grid.start(boxes[2], codeOf(finer(3)));
+    assertEquals([add(0), add(1)], [300, 400]);
+    // Each box executes its whole log again, each entry by the rules of its position.
+    for (const box of boxes) grid.world.crash(box);
+    for (const box of boxes) grid.start(box, codeOf(finer(3)));
+    assertEquals(add(1), 500);
+    assertEquals([grid.world.failures, grid.noted("replicas.differ")], [[], []]);
+  });
+
+  Deno.test(`${type}: new code that forgets the old rules is found out`, () => {
+    const { grid, add } = open(euros);
+    add(1);
+    const hasty = defineMachine({ ...base, version: 2, apply: (state) => state.sum += 10 });
+    grid.start(boxes[2], codeOf(hasty));
+    assertEquals(grid.world.failures.map(({ fault }) => fault.agent), ["r3"]);
+  });
+
+  slow.test(`${type}: a large state is compared under load, and checkpoints then catch up in steps`, () => {
+    const { grid, add } = open(euros, { checkpointOperations: 10 });
+    const own = () => Object(grid.world.stateOf("r2")).audit.own;
+    add(1, { pad: 30_000 });
+    grid.world.runUntil(() => own()?.digest !== undefined, { withinMs: 3000 });
+    grid.notes.length = 0;
+    const begunAt = grid.world.now;
+    let count = 0;
+    for (; own().sum === undefined; count++) add(1, { note: "x".repeat(1000) });
+    assert(count > 500 && grid.world.now - begunAt > 500, `${count} operations meanwhile`);
+    for (let more = 0; more < 50; more++) add(1);
+    const positions = grid.notes.filter(({ agent, event }) =>
+      agent === "r2" && /\.checkpoint$/.test(event)
+    )
+      .map(({ detail }) => Object(detail).op ?? Object(detail).slot);
+    const steps = positions.map((position, at) => position - (positions[at - 1] ?? own().position));
+    assert(Math.max(...steps) < 400 && positions.at(-1) > count, `${steps}`);
+    assertEquals([grid.world.failures, grid.noted("replicas.differ")], [[], []]);
+  });
+}

@@ -1,0 +1,112 @@
+// A port that is open before its box has started. The box hears the hellos of those who dial it, and may so learn which
+// grid it belongs to. Their connections wait, and the mesh accepts them later, with nothing missing.
+
+import type { Json } from "../../core/data/data.ts";
+import type { Identity } from "../identity.ts";
+import type { Connection, Listener } from "../transport.ts";
+import { parseFrame } from "../wire.ts";
+
+/** How many connections wait here. Further ones wait in the system. */
+const waitingMax = 64;
+
+export type Hello = { readonly [key: string]: Json | undefined };
+
+/** A connection whose first bytes have been looked at. */
+class Peeked implements Connection {
+  readonly remote: string;
+  readonly local?: string;
+  readonly #connection: Connection;
+  #first: Promise<Uint8Array | undefined> | undefined;
+
+  constructor(connection: Connection, first: Promise<Uint8Array | undefined>) {
+    this.remote = connection.remote;
+    if (connection.local !== undefined) this.local = connection.local;
+    this.#connection = connection;
+    this.#first = first;
+  }
+
+  get trusted(): boolean | undefined {
+    return this.#connection.trusted;
+  }
+
+  get identity(): Identity | undefined {
+    return this.#connection.identity;
+  }
+
+  get aliveAt(): number | undefined {
+    return this.#connection.aliveAt;
+  }
+
+  read(): Promise<Uint8Array | undefined> {
+    const first = this.#first;
+    this.#first = undefined;
+    return first ?? this.#connection.read();
+  }
+
+  write(bytes: Uint8Array): Promise<void> {
+    return this.#connection.write(bytes);
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+}
+
+export class EarlyListener implements Listener {
+  readonly address: string;
+  readonly #listener: Listener;
+  readonly #waiting = new Set<Connection>();
+  /** Until the last connection that it accepts by itself has come. */
+  #accepting: Promise<void> | undefined;
+  #isEarly = true;
+
+  /** @param hear Gets each hello that begins a connection. Returns whether that connection should wait, or be closed. */
+  constructor(listener: Listener, hear: (hello: Hello, from: Connection) => boolean) {
+    this.address = listener.address;
+    this.#listener = listener;
+    this.#accepting = this.#acceptEarly(hear);
+  }
+
+  async accept(): Promise<Connection | undefined> {
+    this.#isEarly = false;
+    if (this.#waiting.size === 0 && this.#accepting !== undefined) {
+      await this.#accepting;
+      this.#accepting = undefined;
+    }
+    const [first] = this.#waiting;
+    if (first === undefined) return await this.#listener.accept();
+    this.#waiting.delete(first);
+    return first;
+  }
+
+  close(): void {
+    this.#isEarly = false;
+    this.#listener.close();
+    for (const connection of this.#waiting) connection.close();
+    this.#waiting.clear();
+  }
+
+  async #acceptEarly(hear: (hello: Hello, from: Connection) => boolean): Promise<void> {
+    while (this.#isEarly && this.#waiting.size < waitingMax) {
+      // The mesh meets the same error, and reports it.
+      const connection = await this.#listener.accept().catch(() => undefined);
+      if (connection === undefined) return;
+      if (!this.#isEarly) return void this.#waiting.add(connection);
+      const first = connection.read();
+      const peeked = new Peeked(connection, first);
+      this.#waiting.add(peeked);
+      first.then((bytes) => {
+        const hello = this.#isEarly ? helloIn(bytes) : undefined;
+        if (hello === undefined || hear(hello, connection)) return;
+        this.#waiting.delete(peeked);
+        connection.close();
+      }, () => {}); // Its next reader hears of the error.
+    }
+  }
+}
+
+function helloIn(bytes: Uint8Array | undefined): Hello | undefined {
+  const [line = ""] = new TextDecoder().decode(bytes).split("\n", 1);
+  const frame = parseFrame(line, "grid");
+  return frame.kind === "hello" ? frame.hello : undefined;
+}

@@ -1,0 +1,567 @@
+// All links of one box. The mesh listens, dials, identifies peers, and carries mail and broadcasts. The box decides
+// from its events which peers count as alive.
+
+import type { Json } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
+import { assert } from "../../core/error.ts";
+import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { Backlog } from "./backlog.ts";
+import { type Clock, systemClock } from "../clock.ts";
+import { dialFromFreePort, DialTurns, keepDialling } from "../dial.ts";
+import { validateBox } from "../identity.ts";
+import { arrivals, listenWhenFree } from "../listen.ts";
+import {
+  type LinkStatus,
+  type MeshLimits,
+  meshLimitsDefault,
+  type MeshOptions,
+} from "./mesh_options.ts";
+import { pause } from "../pause.ts";
+import { type Claim, type Content, Session, type SessionOwner } from "./session.ts";
+import { newPeer, type Peer, statusOf } from "./peer.ts";
+import { ReadPacer } from "./read_pacer.ts";
+import type { Connection, Listener, Transport } from "../transport.ts";
+import { NoteThrottle } from "../throttle.ts";
+import { formatClientMail, formatFrame, type Frame, validateForeignMail } from "../wire.ts";
+
+const noteEveryMs = 1000;
+const leftRedialMsMax = 1000;
+/** A beat shows that a peer lives, but only a ping shows that each link to it does. */
+const beatsPerPing = 20;
+/** Mail this recent replaces a ping. The link is then silent hardly longer than that of an idle box. */
+const mailCountsMs = 300;
+
+/**
+ * The links of a box to all others of its grid.
+ *
+ * @example
+ * ```ts ignore
+ * const mesh = new Mesh({ self, boxes, dialect: "grid", addressOf: (box) => box, transport: tcp, random, hello, events });
+ * await mesh.start();
+ * mesh.send(peer, { from, to, message: { type: "text", port: 1, text: "hi" } }); // "sent"
+ * await mesh.close();
+ * ```
+ *
+ * @internal
+ */
+export class Mesh {
+  readonly #options: MeshOptions;
+  readonly #limits: MeshLimits;
+  readonly #clock: Clock;
+  readonly #peers = new Map<string, Peer>();
+  readonly #sessions = new Set<Session>();
+  // Sessions whose peer has not identified itself, oldest first.
+  readonly #strangers = new Set<Session>();
+  readonly #clients = new Map<string, Session>();
+  // Sessions that came by the entrance, which is for clients alone.
+  readonly #entered = new WeakSet<Session>();
+  readonly #tasks = new Set<Promise<void>>();
+  readonly #end = new AbortController();
+  readonly #clientReads = new ReadPacer();
+  readonly #turns: DialTurns;
+  readonly #notes: NoteThrottle;
+  readonly #pingLine: string;
+  readonly #helloLine: string | undefined;
+  readonly #owner: SessionOwner;
+  readonly #listeners: Listener[] = [];
+  #isDialling = false;
+  #beats = 0;
+  #pingedAt = -Infinity;
+
+  constructor(options: MeshOptions) {
+    const { self, boxes, dialect, events, clock = systemClock } = options;
+    this.#options = options;
+    this.#clock = clock;
+    this.#limits = { ...meshLimitsDefault, backlog: new Backlog(), ...options.limits };
+    this.#turns = new DialTurns(this.#limits.dialsMax);
+    this.#notes = new NoteThrottle(
+      noteEveryMs,
+      (event, detail) => events.note(event, detail),
+      clock,
+    );
+    this.#pingLine = formatFrame({ kind: "ping", box: self }, dialect);
+    this.#helloLine = dialect === "grid" ? this.#hello() : undefined;
+    for (const box of boxes) {
+      if (box !== self) this.#peers.set(box, newPeer(self, box, dialect));
+    }
+    this.#owner = {
+      admit: (session, box, by) => this.#admit(session, box, by),
+      knows: (box) => box === self || this.#peers.has(box),
+      admitClient: (session, client) => this.#admitClient(session, client),
+      echo: ({ link }, echoed) => void link.send(this.#hello({ echoed, ...this.#time() }), true),
+      time: (session, wallNow) => {
+        const peer = this.#peerOf(session);
+        if (peer?.session === session && !this.#end.signal.aborted) {
+          events.time?.(peer.box, wallNow);
+        }
+      },
+      greeted: ({ link, hello }) => {
+        if (options.hello["flowControl"] !== true || fieldsOf(hello).flowControl !== true) return;
+        link.controlFlow((read) => this.#hello({ read }));
+      },
+      pingedByClient: ({ link }) => link.beat(this.#pingLine),
+      up: (session) => this.#up(session),
+      heard: (session) => this.#heard(session),
+      content: (session, content) => this.#content(session, content),
+      closed: (session, reason) => this.#closed(session, reason),
+      dropped: (session, lines) => this.#dropped(session, lines),
+      note: (session, event, detail) => this.#note(event, session.box, detail),
+    };
+  }
+
+  /** The address it listens on; empty before the start. */
+  get address(): string {
+    return this.#listeners[0]?.address ?? "";
+  }
+
+  /**
+   * Listens, and begins to dial.
+   *
+   * @throws {Error} if the address is taken or does not belong to this machine.
+   */
+  async start(): Promise<void> {
+    const { addressOf, self, transport, listener, entrance } = this.#options;
+    this.#serve(listener ?? await this.#listen(transport, addressOf(self)), false);
+    if (entrance) this.#serve(await this.#listen(entrance.transport, entrance.address), true);
+    this.#isDialling = true;
+    for (const peer of this.#peers.values()) {
+      if (peer.dialled) this.#run(this.#dial(peer));
+    }
+  }
+
+  /** Links to these boxes from now on, and to no others. Calls `down` for the links that it closes. */
+  follow(boxes: readonly BoxId[]): void {
+    const { self, dialect } = this.#options;
+    if (this.#end.signal.aborted) return;
+    const before = new Map(this.#peers);
+    for (const { box, end, session, contender } of before.values()) {
+      if (boxes.includes(box)) continue;
+      end.abort();
+      for (const each of [contender, session]) each?.link.close("it has left the grid");
+    }
+    this.#peers.clear();
+    for (const box of boxes.filter((each) => each !== self)) {
+      const peer = before.get(box) ?? newPeer(self, box, dialect);
+      this.#peers.set(box, peer);
+      if (this.#isDialling && peer.dialled && !before.has(box)) this.#run(this.#dial(peer));
+    }
+  }
+
+  #listen(transport: Transport, address: string): Promise<Listener> {
+    return listenWhenFree(transport, address, this.#end.signal, () => {
+      this.#note("listen.waits", undefined, {
+        address,
+        reason: "an old connection holds the port",
+      });
+    }, this.#clock);
+  }
+
+  #serve(listener: Listener, isEntrance: boolean): void {
+    if (this.#end.signal.aborted) return listener.close();
+    this.#listeners.push(listener);
+    this.#run(this.#accept(listener, isEntrance));
+  }
+
+  /**
+   * Sends mail. "sent" means that it is queued, not that it will arrive. "down" means that there is no link. "refused"
+   * means that the peer cannot read it or its queue is full; this is noted and counted. Urgent mail overtakes
+   * other mail on a congested link.
+   */
+  send(box: BoxId, envelope: Envelope, isUrgent = false): "sent" | "down" | "refused" {
+    const peer = this.#peer(box);
+    if (peer.session?.up !== true) return "down";
+    const { trace } = envelope;
+    const isTraced = trace !== undefined && fieldsOf(peer.session.hello).spans === true;
+    // In one piece, so that no other mail gets the trace if this one is refused.
+    const before = isTraced
+      ? `${formatFrame({ kind: "trace", trace }, this.#options.dialect)}\n`
+      : "";
+    const problem = this.#sendTo(peer, peer.session, { kind: "mail", envelope }, before, isUrgent);
+    if (problem === undefined) {
+      peer.counts.mailOut++;
+      return "sent";
+    }
+    const { from, to } = envelope;
+    this.#note("mail.refused", box, { from, to, reason: problem });
+    return "refused";
+  }
+
+  /** Sends mail to a client outside the grid; "down" if it is not linked. */
+  sendToClient(client: AgentId, envelope: Envelope): "sent" | "down" | "refused" {
+    const session = this.#clients.get(client);
+    if (session === undefined) return "down";
+    const problem = session.link.send(formatClientMail(envelope, this.#options.dialect));
+    if (problem === undefined) return "sent";
+    this.#note("mail.refused", undefined, { to: client, reason: problem });
+    return "refused";
+  }
+
+  /** How much is queued for a client outside the grid, in UTF-16 units. */
+  queuedForClient(client: AgentId): number {
+    return this.#clients.get(client)?.link.queuedCharacters ?? 0;
+  }
+
+  /** How much is queued for another box, in UTF-16 units. */
+  queuedFor(box: BoxId): number {
+    return this.#peers.get(box)?.session?.link.queuedCharacters ?? 0;
+  }
+
+  /** Sends `text` to those of `boxes` that are up, except this box itself. */
+  broadcastTo(boxes: Iterable<BoxId>, text: string): void {
+    const frame: Frame = { kind: "broadcast", box: this.#options.self, text };
+    for (const box of boxes) {
+      const peer = this.#peers.get(box);
+      if (peer?.session?.up !== true) continue;
+      const problem = this.#sendTo(peer, peer.session, frame);
+      if (problem === undefined) peer.counts.broadcastsOut++;
+      else this.#note("broadcast.refused", box, { reason: problem });
+    }
+  }
+
+  /** Sends a heartbeat to those of `boxes` that have a link, ahead of their queues, unless mail has just left. */
+  ping(boxes: Iterable<BoxId>): void {
+    const { beat } = this.#options;
+    beat?.();
+    if (beat !== undefined && ++this.#beats % beatsPerPing !== 0) return;
+    const now = this.#clock.now();
+    const isRecent = now - this.#pingedAt < mailCountsMs;
+    this.#pingedAt = now;
+    for (const box of boxes) {
+      const peer = this.#peers.get(box);
+      if (peer?.session === undefined) continue;
+      const hasMail = peer.counts.mailOut > peer.mailOutAtPing;
+      peer.mailOutAtPing = peer.counts.mailOut;
+      // An Ovid box takes any line for a sign of life.
+      if (hasMail && isRecent && peer.session.kind === "ovid") continue;
+      for (const { link, pingable } of [peer.session, ...peer.spares]) {
+        link.beat(pingable ? this.#pingLine : this.#helloLine ?? this.#pingLine);
+      }
+    }
+  }
+
+  /** Tells each linked box the time of day. */
+  tellTime(): void {
+    for (const { session } of this.#peers.values()) {
+      if (session?.up && session.kind === "ovid") {
+        session.link.send(this.#hello(this.#time()), true);
+      }
+    }
+  }
+
+  /** How long each linked peer has been silent, in milliseconds. */
+  *silences(): Iterable<[peer: BoxId, silentMs: number]> {
+    for (const { box, session } of this.#peers.values()) {
+      if (session?.up) yield [box, session.link.silentMs];
+    }
+  }
+
+  /** Measures the round trip to each linked box, and waits at most `ms` for it. */
+  async measure(ms: number): Promise<void> {
+    const waiting = [...this.#peers.values()].flatMap(({ session }) =>
+      session?.up && session.kind === "ovid" ? [session] : []
+    );
+    for (const session of waiting) {
+      session.roundTripMs = undefined;
+      session.link.send(this.#hello({ echo: this.#clock.now() }), true);
+    }
+    const until = this.#clock.now() + ms;
+    while (
+      this.#clock.now() < until &&
+      waiting.some(({ up, roundTripMs }) => up && roundTripMs === undefined)
+    ) await pause(1, this.#end.signal, this.#clock);
+  }
+
+  /** Closes the link to `box`, if there is one. Calls `down` before this returns. */
+  drop(box: BoxId, reason: string): void {
+    this.#peer(box).session?.link.close(reason);
+  }
+
+  /** Closes the link of a client, if there is one. */
+  dropClient(client: AgentId, reason: string): void {
+    this.#clients.get(client)?.link.close(reason);
+  }
+
+  /** Whether `box` takes typed mail: every other box of the grid does, unless it has turned out to be foreign. */
+  takesTyped(box: BoxId): boolean {
+    const peer = this.#peers.get(box);
+    return peer !== undefined && peer.session?.kind !== "foreign" && this.#helloLine !== undefined;
+  }
+
+  /** The status of each link, in the order of the boxes. */
+  links(): LinkStatus[] {
+    return Array.from(this.#peers.values(), statusOf);
+  }
+
+  /** Closes everything, without further events. Queued lines still go out to peers that read them at once. */
+  async close(): Promise<void> {
+    this.#end.abort();
+    this.#clientReads.close();
+    for (const { end } of this.#peers.values()) end.abort();
+    for (const listener of this.#listeners) listener.close();
+    const { closeMs } = this.#limits;
+    await Promise.all(
+      Array.from(this.#sessions, ({ link }) => link.closeGently("the box stops", closeMs)),
+    );
+    await Promise.all(this.#tasks);
+  }
+
+  #hello(more: { readonly [key: string]: Json } = {}): string {
+    const { hello, self, dialect } = this.#options;
+    return formatFrame({ kind: "hello", hello: { ...hello, box: self, ...more } }, dialect);
+  }
+
+  /** A mesh tells its time only if it wants to know that of the others. */
+  #time(): { readonly time?: number } {
+    return this.#options.events.time ? { time: Math.floor(this.#clock.wallNow()) } : {};
+  }
+
+  #peer(box: BoxId): Peer {
+    const peer = this.#peers.get(box);
+    if (peer === undefined) {
+      throw new RangeError(`Cannot reach box "${box}", expected another box of the grid`);
+    }
+    return peer;
+  }
+
+  #note(event: string, peer: BoxId | undefined, detail: { readonly [key: string]: Json }): void {
+    this.#notes.note(`${event} ${peer}`, event, peer === undefined ? detail : { peer, ...detail });
+  }
+
+  #run(task: Promise<void>): void {
+    const done = task.finally(() => this.#tasks.delete(done));
+    this.#tasks.add(done);
+  }
+
+  async #accept(listener: Listener, isEntrance: boolean): Promise<void> {
+    const failed = (error: unknown) =>
+      this.#note("accept.failed", undefined, { reason: String(error) });
+    for await (const connection of arrivals(listener, this.#end.signal, failed, this.#clock)) {
+      this.#run(this.#open(connection, undefined, isEntrance));
+      if (this.#strangers.size > this.#limits.strangersMax + this.#peers.size) {
+        const [oldest] = this.#strangers;
+        oldest?.link.close("it did not say who it is, and many others wait");
+      }
+    }
+  }
+
+  #dial(peer: Peer): Promise<void> {
+    const { transport, addressOf, self, random, hasLeft } = this.#options;
+    const { dialMs, redialMsMax, identifyMs } = this.#limits;
+    return keepDialling({
+      dial: async (signal) => {
+        const connection = await dialFromFreePort(transport, addressOf(peer.box), signal, {
+          isTaken: (address) =>
+            addressOf(self) === address ||
+            this.#peers.values().some(({ box }) => addressOf(box) === address),
+          // The peer closes it after `identifyMs` of silence.
+          release: (connection) =>
+            this.#run(
+              pause(2 * identifyMs, this.#end.signal, this.#clock).then(() => connection.close()),
+            ),
+        });
+        const problem = validateBox(connection, peer.box);
+        if (problem === undefined) return connection;
+        connection.close();
+        throw new Error(problem);
+      },
+      use: (connection) => this.#open(connection, peer),
+      failed: (reason) => this.#note("dial.failed", peer.box, { reason }),
+      random,
+      clock: this.#clock,
+      dialMs,
+      get redialMsMax() {
+        return hasLeft?.(peer.box) ? leftRedialMsMax : redialMsMax;
+      },
+      turns: this.#turns,
+    }, peer.end.signal);
+  }
+
+  // Uses a connection until it ends.
+  async #open(connection: Connection, peer: Peer | undefined, isEntrance = false): Promise<void> {
+    if (this.#end.signal.aborted) return connection.close();
+    const { dialect } = this.#options;
+    const session = new Session(
+      connection,
+      peer?.box,
+      dialect,
+      this.#limits,
+      this.#owner,
+      this.#clock,
+    );
+    this.#sessions.add(session);
+    if (isEntrance) this.#entered.add(session);
+    if (peer === undefined) {
+      this.#strangers.add(session);
+    } else {
+      assert(peer.session === undefined, "a peer is dialled only when it has no link");
+      peer.session = session;
+      this.#greet(session);
+    }
+    await session.link.run();
+  }
+
+  #greet({ link, pingable }: Session): void {
+    if (pingable) link.send(this.#pingLine);
+    if (this.#helloLine === undefined) return;
+    link.send(this.#hello({ ...this.#options.greeting?.(), ...this.#time() }));
+  }
+
+  // Greets an unidentified peer only once it is admitted, so that a rejected box never believes that it is linked.
+  #admit(session: Session, box: string, by: Claim): string | number | undefined {
+    assert(this.#strangers.has(session), "only an unidentified peer is admitted as a box");
+    const peer = this.#peers.get(box);
+    const claim = `peer claims to be ${JSON.stringify(box)}`;
+    if (box === this.#options.self) return `${claim}, this box's own address`;
+    if (peer === undefined) return `${claim}, which is not in the grid`;
+    if (peer.dialled) return `${claim}, which we dial`;
+    if (this.#entered.has(session)) return `${claim}, at the entrance for clients`;
+    const incumbent = peer.session;
+    const { incumbentMs, heartbeatMsMax } = this.#limits;
+    const silentMs = incumbent?.link.silentMs ?? 0;
+    if (incumbent === undefined) {
+      peer.session = session;
+    } else if (silentMs >= (by === "ping" ? incumbentMs : heartbeatMsMax)) {
+      incumbent.link.close("the peer made a new link");
+      assert(peer.session === undefined, "a closed link no longer counts");
+      peer.session = session;
+    } else if (by === "hello") {
+      // An Ovid box has one link to each peer. If the older link stays active, another box claims to be the peer.
+      peer.contender = session;
+      return Math.ceil(heartbeatMsMax - silentMs);
+    } else if (
+      by === "ping" && incumbent.kind === "foreign" && this.#options.dialect === "grid" &&
+      peer.spares.size < this.#limits.sparesMax
+    ) {
+      // A GoOvid box dials again when it has lost track of its link, as it does when we were restarted within a second.
+      // It still reads the first link but writes to the last, and forgets both if either is closed. So the first stays
+      // the one that counts, and mail on the others is accepted too.
+      peer.spares.add(session);
+    } else {
+      return `${claim}, whose link is alive`;
+    }
+    delete peer.contender;
+    this.#strangers.delete(session);
+    session.box = peer.box;
+    this.#greet(session);
+    return undefined;
+  }
+
+  #admitClient(session: Session, name: string): string | undefined {
+    const { dialect, events } = this.#options;
+    const client = agentId(name);
+    if (dialect === "numeric") return "the numeric chatroom has no clients";
+    const { hello, credentials: { identity, trusted }, link: { remote } } = session;
+    const older = this.#clients.get(client);
+    if (older !== undefined && older.credentials.identity?.name !== identity?.name) {
+      return `its name ${JSON.stringify(client)} is taken`;
+    }
+    // A client has one link to each box, so the older one is dead, even if this end has not noticed.
+    older?.link.close("the client made a new link");
+    if (this.#clients.size >= this.#limits.clientsMax) return "too many clients are linked";
+    const problem = events.clientCame(client, { hello, remote, identity, trusted });
+    if (problem !== undefined) return problem;
+    assert(!this.#clients.has(client), "a client has one link");
+    this.#clients.set(client, session);
+    this.#strangers.delete(session);
+    session.client = client;
+    session.link.pace = this.#clientReads.join();
+    session.link.send(this.#hello(this.#options.welcome?.(hello)));
+    return undefined;
+  }
+
+  #up(session: Session): void {
+    if (this.#end.signal.aborted) return;
+    const peer = this.#peerOf(session);
+    if (peer?.session !== session) {
+      if (session.kind === "ovid") session.link.close("it says hello, and its link is alive");
+      return;
+    }
+    peer.counts.ups++;
+    this.#options.events.up(peer.box);
+  }
+
+  // Traffic on spare links is no sign of life: if the link that counts is dead, all must be closed.
+  #heard(session: Session): void {
+    if (this.#end.signal.aborted) return;
+    const peer = this.#peerOf(session);
+    if (peer?.session !== session) return;
+    peer.contender?.link.close(
+      `peer claims to be ${JSON.stringify(peer.box)}, whose link is alive`,
+    );
+    delete peer.contender;
+    this.#options.events.heard(peer.box);
+  }
+
+  #content(session: Session, content: Content): void {
+    if (this.#end.signal.aborted) return;
+    if (session.client !== undefined && content.kind === "mail") {
+      return this.#options.events.clientMail(session.client, content.envelope);
+    }
+    const peer = this.#peerOf(session);
+    if (peer?.session?.up !== true) return;
+    const { box, counts } = peer;
+    if (content.kind === "mail") {
+      counts.mailIn++;
+      this.#options.events.mail(box, content.envelope);
+    } else {
+      counts.broadcastsIn++;
+      this.#options.events.broadcast(box, content.text);
+    }
+  }
+
+  #dropped(session: Session, lines: number): void {
+    const peer = this.#peerOf(session);
+    if (peer !== undefined) peer.counts.refused += lines;
+    const to: Record<string, string> = session.client === undefined ? {} : { to: session.client };
+    this.#note("mail.dropped", session.box, {
+      ...to,
+      lines,
+      reason: "other readers need the room",
+    });
+  }
+
+  #closed(session: Session, reason: string): void {
+    this.#sessions.delete(session);
+    this.#strangers.delete(session);
+    if (session.client !== undefined) {
+      assert(session.box === undefined, "a link belongs to a client or to a box");
+      assert(
+        this.#clients.get(session.client) === session,
+        "an open link of a client is its only one",
+      );
+      this.#clients.delete(session.client);
+      return void (this.#end.signal.aborted || this.#options.events.clientLeft(session.client));
+    }
+    const peer = this.#peerOf(session);
+    peer?.spares.delete(session);
+    const counted = peer?.session === session;
+    if (peer && counted) {
+      peer.session = undefined;
+      for (const spare of peer.spares) spare.link.close("the link that counted is closed");
+    }
+    if (this.#end.signal.aborted) return;
+    if (peer && counted && session.kind !== undefined) this.#options.events.down(peer.box, reason);
+    else this.#note("link.closed", session.box, { remote: session.link.remote, reason });
+  }
+
+  #peerOf({ box }: Session): Peer | undefined {
+    return box === undefined ? undefined : this.#peers.get(box);
+  }
+
+  // Returns why the frame was refused; undefined if it was sent.
+  #sendTo(
+    peer: Peer,
+    session: Session,
+    frame: Frame,
+    before = "",
+    isUrgent = false,
+  ): string | undefined {
+    const { dialect } = this.#options;
+    const problem =
+      (session.kind === "foreign" ? validateForeignMail(frame, dialect) : undefined) ??
+        session.link.send(before + formatFrame(frame, dialect), isUrgent);
+    if (problem !== undefined) peer.counts.refused++;
+    return problem;
+  }
+}

@@ -1,0 +1,141 @@
+// The options and events of a mesh: the types around mesh.ts.
+
+import type { Json } from "../../core/data/data.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import { heartbeatMs } from "../../core/messages/membership.ts";
+import type { Random } from "../../core/random.ts";
+import { lineBytesMax } from "../../core/data/lengths.ts";
+import type { Clock } from "../clock.ts";
+import type { Proof } from "../identity.ts";
+import type { PeerKind, SessionLimits } from "./session.ts";
+import type { Listener, Transport } from "../transport.ts";
+import type { Dialect } from "../wire.ts";
+
+export interface MeshLimits extends SessionLimits {
+  /** How many unidentified connections may be open, in addition to one for each box. */
+  readonly strangersMax: number;
+  /** How long a link must have been silent before a peer without a hello may replace it. */
+  readonly incumbentMs: number;
+  /** The longest that an Ovid box is silent. After a longer silence, it may replace its link at once. */
+  readonly heartbeatMsMax: number;
+  /** How many clients outside the grid may be linked. */
+  readonly clientsMax: number;
+  /** How many spare links a GoOvid box may have open. */
+  readonly sparesMax: number;
+  /** How many boxes may be dialled at once. */
+  readonly dialsMax: number;
+  /** How long one attempt to dial may take. */
+  readonly dialMs: number;
+  /** The longest pause between two attempts. */
+  readonly redialMsMax: number;
+  /** How long a closing mesh waits for queued lines to be written. */
+  readonly closeMs: number;
+}
+
+/** The default limits. */
+export const meshLimitsDefault: MeshLimits = {
+  lineBytesMax,
+  queueCharactersMax: 16 << 20,
+  identifyMs: 1000,
+  helloMs: 250,
+  clientSilenceMs: 2000,
+  foreignPingMs: 1100,
+  strangerBytesMax: 1 << 16,
+  strangersMax: 64,
+  incumbentMs: 1000,
+  heartbeatMsMax: heartbeatMs.idle + 100,
+  clientsMax: 1024,
+  sparesMax: 2,
+  dialsMax: 8,
+  dialMs: 1000,
+  redialMsMax: 100,
+  closeMs: 200,
+};
+
+/** A client that asks to join. */
+export interface ClientCaller extends Proof {
+  /** What its hello said. */
+  readonly hello: Json | undefined;
+  /** The address it connected from. */
+  readonly remote: string;
+}
+
+/** The events of a mesh. For each peer `up` and `down` alternate, and all other events come between the two. */
+export interface MeshEvents {
+  /** The link is up, and the peer has spoken. */
+  up(peer: BoxId): void;
+  /** Something arrived from the peer, if only part of a line; called once for all lines that arrived together. */
+  heard(peer: BoxId): void;
+  down(peer: BoxId, reason: string): void;
+  /** The peer says what time of day its clock shows. Boxes of earlier releases never do. */
+  time?(peer: BoxId, wallNow: number): void;
+  /** The box must check that the sender lives on the peer: it knows the grid. */
+  mail(peer: BoxId, envelope: Envelope): void;
+  broadcast(peer: BoxId, text: string): void;
+  /**
+   * A client outside the grid asks to join as `client`. Returns why it may not, or undefined if it may. From then on its
+   * mail arrives by `clientMail`, and `sendToClient` reaches it, until `clientLeft`.
+   */
+  clientCame(client: AgentId, caller: ClientCaller): string | undefined;
+  clientMail(client: AgentId, envelope: Envelope): void;
+  clientLeft(client: AgentId): void;
+  /** A log line; at most one a second for each peer and event, with the number of those dropped. */
+  note(event: string, detail: Json): void;
+}
+
+export interface MeshOptions {
+  readonly self: BoxId;
+  /** All boxes of the grid, with or without `self`. */
+  readonly boxes: readonly BoxId[];
+  readonly dialect: Dialect;
+  /** Called before every dial, and for `self` at the start. */
+  addressOf(box: BoxId): string;
+  readonly transport: Transport;
+  /** Listens at the address of `self` already. Default: the mesh opens that port. */
+  readonly listener?: Listener | undefined;
+  /** The `beat` of the transport, if it has one. */
+  readonly beat?: (() => void) | undefined;
+  /** Where clients connect, and boxes cannot, if programs outside the grid cannot use `transport`. */
+  readonly entrance?: { readonly transport: Transport; readonly address: string };
+  readonly random: Random;
+  /** Default: real time. A transport with `beat` must have the same clock. */
+  readonly clock?: Clock | undefined;
+  /** The contents of our hello; `box` is added to it. */
+  readonly hello: { readonly [key: string]: Json };
+  /** What only the first hello on a link to another box says besides. */
+  readonly greeting?: () => { readonly [key: string]: Json };
+  /** What the hello to a client says besides, given the client's own. */
+  readonly welcome?: (hello: Json | undefined) => { readonly [key: string]: Json };
+  /** Whether a peer is no longer expected. It is dialled less often then. */
+  readonly hasLeft?: (peer: BoxId) => boolean;
+  readonly events: MeshEvents;
+  readonly limits?: Partial<MeshLimits>;
+}
+
+/** Traffic between a box and one peer since the start. */
+export interface LinkCounts {
+  readonly ups: number;
+  readonly mailIn: number;
+  readonly mailOut: number;
+  readonly broadcastsIn: number;
+  readonly broadcastsOut: number;
+  /** Mail and broadcasts that the peer cannot read, or that did not fit in its queue. */
+  readonly refused: number;
+}
+
+export interface LinkStatus extends LinkCounts {
+  readonly peer: BoxId;
+  readonly up: boolean;
+  /** Undefined while the link is not up. */
+  readonly kind: PeerKind | undefined;
+  /** The contents of the peer's hello. */
+  readonly hello: Json | undefined;
+  readonly remote: string | undefined;
+  /** As `Mesh.measure` has found it. */
+  readonly roundTripMs: number | undefined;
+  readonly queuedCharacters: number;
+  /** Since the link came up. */
+  readonly bytesIn: number;
+  readonly bytesOut: number;
+}

@@ -1,0 +1,57 @@
+// What a mesh knows of another box: which side dials, the link that counts, and the traffic.
+
+import { type BoxId, compareBytes } from "../../core/id.ts";
+import type { LinkCounts, LinkStatus } from "./mesh_options.ts";
+import type { Session } from "./session.ts";
+import type { Dialect } from "../wire.ts";
+
+/** Another box of the grid. */
+export interface Peer {
+  readonly box: BoxId;
+  /** Whether we dial it; else it dials us. */
+  readonly dialled: boolean;
+  /** The one link that counts, from the moment that its owner is known. */
+  session: Session | undefined;
+  /** A newer link that claims to be this peer, while the current link may still be alive. */
+  contender?: Session;
+  /** Further links of a GoOvid box, see `#admit`. */
+  readonly spares: Set<Session>;
+  readonly counts: { -readonly [K in keyof LinkCounts]: LinkCounts[K] };
+  /** `counts.mailOut` when a ping was last due. */
+  mailOutAtPing: number;
+  /** Aborted when it is no longer a peer, or the mesh closes. */
+  readonly end: AbortController;
+}
+
+/** Whether the link between two boxes is dialled by `self`. */
+export function dials(self: BoxId, box: BoxId, dialect: Dialect = "grid"): boolean {
+  return (dialect === "numeric" ? Number(box) - Number(self) : compareBytes(box, self)) < 0;
+}
+
+/** A peer that is not linked yet. */
+export function newPeer(self: BoxId, box: BoxId, dialect: Dialect): Peer {
+  return {
+    box,
+    dialled: dials(self, box, dialect),
+    session: undefined,
+    spares: new Set(),
+    mailOutAtPing: 0,
+    end: new AbortController(),
+    counts: { ups: 0, mailIn: 0, mailOut: 0, broadcastsIn: 0, broadcastsOut: 0, refused: 0 },
+  };
+}
+
+export function statusOf({ box, session, counts }: Peer): LinkStatus {
+  return {
+    peer: box,
+    up: session?.up ?? false,
+    kind: session?.kind,
+    hello: session?.hello,
+    remote: session?.link.remote,
+    roundTripMs: session?.roundTripMs,
+    queuedCharacters: session?.link.queuedCharacters ?? 0,
+    bytesIn: session?.link.bytesIn ?? 0,
+    bytesOut: session?.link.bytesOut ?? 0,
+    ...counts,
+  };
+}

@@ -1,0 +1,61 @@
+// Limits how much a box parses of what clients send before it serves its timers and its other sockets again. A read from
+// a full socket resolves at once, so large requests would otherwise keep the thread until the last one is parsed.
+
+import { type Clock, type ClockTimer, systemClock } from "../clock.ts";
+
+/** How many bytes all readers together may parse in one round, which lasts about 2 ms. */
+export const roundBytes = 256 << 10;
+
+/** Shorter reads never wait, unless they end a long message. */
+const shortBytes = 1024;
+
+/** Takes the length of a read. Returns a promise if its bytes must not be parsed yet. */
+export type Pace = (bytes: number) => Promise<void> | undefined;
+
+export class ReadPacer {
+  readonly #clock: Clock;
+  /** Oldest first; at most one for each reader. */
+  readonly #waiting: { readonly cost: number; readonly resume: () => void }[] = [];
+  #leftBytes = roundBytes;
+  #timer: ClockTimer | undefined;
+
+  /** @param clock Default: real time, since only a real timer shows that sockets have been served. */
+  constructor(clock: Clock = systemClock) {
+    this.#clock = clock;
+  }
+
+  /** Adds a reader. It needs no removal. */
+  join(): Pace {
+    let lastBytes = 0;
+    return (bytes) => {
+      // The last piece of a message may be short, and yet causes most of the work.
+      const cost = Math.max(bytes, lastBytes);
+      lastBytes = bytes;
+      if (cost < shortBytes) return undefined;
+      if (this.#leftBytes > 0) return void this.#spend(cost);
+      return new Promise((resume) => this.#waiting.push({ cost, resume }));
+    };
+  }
+
+  /** Lets all readers go on, now and later. */
+  close(): void {
+    this.#timer?.stop();
+    this.#beginRound(Infinity);
+  }
+
+  // The timer runs while the second half is used, so readers at a moderate rate never wait for it.
+  #spend(cost: number): void {
+    this.#leftBytes -= cost;
+    if (this.#leftBytes > roundBytes / 2) return;
+    this.#timer ??= this.#clock.startTimer(0, () => this.#beginRound(roundBytes));
+  }
+
+  #beginRound(bytes: number): void {
+    this.#timer = undefined;
+    this.#leftBytes = bytes;
+    for (let next; this.#leftBytes > 0 && (next = this.#waiting.shift());) {
+      this.#spend(next.cost);
+      next.resume();
+    }
+  }
+}

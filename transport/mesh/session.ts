@@ -1,0 +1,362 @@
+// A link and the peer at its far end: who the peer is, whether it speaks Ovid or only GoOvid, and what it says. The
+// session judges each line. The mesh decides which boxes exist, and which link belongs to which.
+
+import type { Json } from "../../core/data/data.ts";
+import { assert } from "../../core/error.ts";
+import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
+import { isInspection } from "../../core/messages/inspection.ts";
+import type { Clock, ClockTimer } from "../clock.ts";
+import { type Proof, validateBox, validateRight } from "../identity.ts";
+import { Link, type LinkLimits } from "./link.ts";
+import type { Connection } from "../transport.ts";
+import {
+  type Dialect,
+  formatFrame,
+  type Frame,
+  FrameReader,
+  type NoFrame,
+  validateWireVersion,
+} from "../wire.ts";
+
+/** What a peer understands: everything, or only what GoOvid does. */
+export type PeerKind = "ovid" | "foreign";
+
+/** A frame that a box may send once it is up. A client may send mail only. */
+export type Content = Extract<Frame, { kind: "mail" | "broadcast" }>;
+
+export interface SessionLimits extends LinkLimits {
+  /** How long a connection may take to send its first line, and to identify itself. */
+  readonly identifyMs: number;
+  /** How long after that a peer may take to say hello, before it counts as foreign. */
+  readonly helloMs: number;
+  /** The longest that a client may be silent once it has sent a ping; the shortest is three quarters of it. */
+  readonly clientSilenceMs: number;
+  /**
+   * How long we send `hello` instead of `ping` as the heartbeat to a dialled peer that may be foreign. A GoOvid box
+   * that has lost a link marks its peer as down once more, up to a second later. If it learnt before then who dialled
+   * it, as after a quick restart of ours, it would never see us again.
+   */
+  readonly foreignPingMs: number;
+  /** How many bytes a peer may send before it identifies itself. */
+  readonly strangerBytesMax: number;
+}
+
+/** How long a peer may take to read why it is refused. */
+const refuseMs = 200;
+
+/** How many checks in a row must find a peer silent. */
+const silentLooks = 3;
+
+/** How a peer identifies itself, for the first time or again after a wait. */
+export type Claim = "hello" | "hello again" | "ping";
+
+/** The owner's callbacks. None follow `closed`; `up` comes once, before `heard` and `content`. */
+export interface SessionOwner {
+  /**
+   * The peer claims to be `box`, by a hello or only by a ping. Either sets `session.box` and greets, or returns why
+   * not, or after how many milliseconds to ask again.
+   */
+  admit(session: Session, box: string, by: Claim): string | number | undefined;
+  /** Whether the grid has this box. */
+  knows(box: string): boolean;
+  /** A program outside the grid claims to be `client`. Either sets `session.client`, or returns why not. */
+  admitClient(session: Session, client: string): string | undefined;
+  /** A box has said its first hello. */
+  greeted(session: Session): void;
+  /** The peer measures the round trip: answer with this time. */
+  echo(session: Session, sentAt: number): void;
+  /** The peer says what time of day its clock shows. */
+  time(session: Session, wallNow: number): void;
+  /** A client outside the grid has sent a ping and expects an answer. */
+  pingedByClient(session: Session): void;
+  up(session: Session): void;
+  heard(session: Session): void;
+  content(session: Session, content: Content): void;
+  closed(session: Session, reason: string): void;
+  /** This many of the newest lines in the queue were dropped. */
+  dropped(session: Session, lines: number): void;
+  note(session: Session, event: string, detail: { readonly [key: string]: Json }): void;
+}
+
+/** One link from its first byte to its last. */
+export class Session {
+  /** The box at the far end; undefined until an accepted connection has identified itself. */
+  box: BoxId | undefined;
+  /** The client at the far end, if it is not a box. */
+  client: AgentId | undefined;
+  readonly link: Link;
+  readonly #connection: Connection;
+  readonly #dialect: Dialect;
+  readonly #frames: FrameReader;
+  readonly #limits: SessionLimits;
+  readonly #owner: SessionOwner;
+  readonly #clock: Clock;
+  readonly #pingFrom: number;
+  #kind: PeerKind | undefined;
+  #hello: Json | undefined;
+  /** How long the last hello with an echo took to come back, in milliseconds. */
+  roundTripMs: number | undefined;
+  // Frames that GoOvid may send before it identifies itself.
+  #early: Content[] = [];
+  /** The span that the next mail follows from. */
+  #trace: string | undefined;
+  #spoke = false;
+  #isRefused = false;
+  /** Lines that were a single ping. When they come again, they need no parsing. */
+  #heartbeat: readonly string[] | undefined;
+  #timer: ClockTimer | undefined;
+
+  constructor(
+    connection: Connection,
+    box: BoxId | undefined,
+    dialect: Dialect,
+    limits: SessionLimits,
+    owner: SessionOwner,
+    clock: Clock,
+  ) {
+    this.box = box;
+    this.#connection = connection;
+    this.#dialect = dialect;
+    this.#frames = new FrameReader(dialect);
+    this.#limits = limits;
+    this.#owner = owner;
+    this.#clock = clock;
+    const held = box !== undefined && dialect === "grid";
+    this.#pingFrom = held ? clock.now() + limits.foreignPingMs : 0;
+    this.link = new Link(connection, limits, {
+      lines: (lines) => this.#lines(lines),
+      closed: (reason) => this.#end(reason),
+      dropped: (lines) => this.#owner.dropped(this, lines),
+    }, clock);
+    this.#inLooks(
+      limits.identifyMs,
+      () => this.link.close(`it did not say who it is within ${limits.identifyMs} ms`),
+    );
+  }
+
+  /** Undefined until it is known; then the session is up. */
+  get kind(): PeerKind | undefined {
+    return this.#kind;
+  }
+
+  /** What the peer has proved. */
+  get credentials(): Proof {
+    return this.#connection;
+  }
+
+  /** The contents of the peer's hello. */
+  get hello(): Json | undefined {
+    return this.#hello;
+  }
+
+  get up(): boolean {
+    return this.#kind !== undefined && !this.link.closed;
+  }
+
+  /** Whether a heartbeat may be a `ping`; otherwise it must be a `hello`. */
+  get pingable(): boolean {
+    return this.#kind === "ovid" || this.#clock.now() >= this.#pingFrom;
+  }
+
+  #end(reason: string): void {
+    this.#timer?.stop();
+    this.#early = [];
+    this.#owner.closed(this, reason);
+  }
+
+  #within(ms: number, otherwise: () => void): void {
+    this.#timer?.stop();
+    this.#timer = this.#clock.startTimer(ms, otherwise);
+  }
+
+  /** Like `#within`, in several waits: a process that was held up reads what has arrived between two of them. */
+  #inLooks(ms: number, otherwise: () => void, looks = silentLooks): void {
+    this.#within(
+      ms / silentLooks,
+      () => looks > 1 ? this.#inLooks(ms, otherwise, looks - 1) : otherwise(),
+    );
+  }
+
+  #lines(lines: readonly string[]): void {
+    // Part of a line is a sign of life, too: on a slow link, a long line takes longer than a peer may be silent.
+    if (this.up) this.#owner.heard(this);
+    if (lines === this.#heartbeat) return;
+    for (const line of lines) {
+      if (this.link.closed || this.#isRefused) return;
+      this.#takeFrame(this.#frames.read(line));
+    }
+    if (this.box !== undefined && this.up && lines.length === 1 && lines[0]?.startsWith("ping ")) {
+      this.#heartbeat = lines;
+    }
+    const known = this.box !== undefined || this.client !== undefined;
+    if (!known && this.link.bytesIn > this.#limits.strangerBytesMax) {
+      this.link.close(`it did not say who it is within ${this.#limits.strangerBytesMax} bytes`);
+    }
+  }
+
+  #takeFrame(frame: Frame | NoFrame): void {
+    switch (frame.kind) {
+      case "trace":
+        this.#trace = frame.trace;
+        return;
+      case "mail": {
+        const trace = this.#trace;
+        this.#trace = undefined;
+        if (trace === undefined) return this.#content(frame);
+        return this.#content({ ...frame, envelope: { ...frame.envelope, trace } });
+      }
+      case "broadcast":
+        return this.#content(frame);
+      case "ping":
+        return this.#ping(frame.box);
+      case "hello":
+        return this.#greeted(frame.hello);
+      case "unknown":
+        // A newer Ovid may send frames that we do not know. From GoOvid they are ignored, as GoOvid itself does.
+        if (this.#kind === "ovid") {
+          this.#owner.note(this, "frame.unknown", { verb: frame.verb.slice(0, 40) });
+        }
+        return;
+      default:
+        this.link.close(frame.reason);
+    }
+  }
+
+  #ping(box: string): void {
+    if (this.client !== undefined) return this.#pingedByClient();
+    if (!this.#isFrom(box, "ping", () => {})) return;
+    if (this.#kind !== undefined || this.#spoke) return;
+    this.#spoke = true;
+    // GoOvid may send content before its ping, Ovid never does. The numeric dialect has no hello.
+    if (this.#dialect === "numeric" || this.#early.length > 0) return this.#decide("foreign");
+    this.#inLooks(this.#limits.helloMs, () => this.#decide("foreign"));
+  }
+
+  #pingedByClient(): void {
+    if (!this.#spoke) this.#watchSilence(this.link.bytesIn, 1);
+    this.#spoke = true;
+    this.#owner.pingedByClient(this);
+  }
+
+  // Counts checks, not time: a process that was held up reads what has arrived between two checks.
+  #watchSilence(bytesIn: number, look: number): void {
+    const { clientSilenceMs } = this.#limits;
+    this.#within(clientSilenceMs / (silentLooks + 1), () => {
+      const isSilent = this.link.bytesIn === bytesIn;
+      if (isSilent && look === silentLooks) {
+        return this.link.close("it has been silent for too long");
+      }
+      this.#watchSilence(this.link.bytesIn, isSilent ? look + 1 : 1);
+    });
+  }
+
+  #greeted(hello: { readonly [key: string]: Json | undefined }, claim: Claim = "hello"): void {
+    const { box, client, ovid, refused } = hello;
+    if (typeof refused === "string") {
+      return this.link.close(`the peer refused the link, and said: ${refused}`);
+    }
+    const problem = validateWireVersion(ovid);
+    if (problem !== undefined) return this.link.close(problem);
+    if (typeof box === "string" && isToken(box)) {
+      if (this.client !== undefined) return this.#refuse("it said who it is already");
+      if (!this.#isFrom(box, claim, () => this.#greeted(hello, "hello again"))) return;
+    } else if (typeof client === "string" && isToken(client)) {
+      return this.#greetedByClient(client, hello);
+    } else if (this.box === undefined) {
+      return this.link.close("its hello names neither a box nor a client");
+    }
+    if (this.#hello === undefined) {
+      this.#hello = hello;
+      this.#owner.greeted(this);
+    }
+    this.#decide("ovid");
+    const { time } = hello;
+    if (this.up && Number.isSafeInteger(time)) this.#owner.time(this, Number(time));
+    if (typeof hello["read"] === "number") this.link.acknowledged(hello["read"]);
+    if (typeof hello["echo"] === "number") this.#owner.echo(this, hello["echo"]);
+    if (typeof hello["echoed"] === "number") this.roundTripMs = this.#clock.now() - hello["echoed"];
+  }
+
+  // A client says hello once, before anything else, and always speaks Ovid.
+  #greetedByClient(client: string, hello: Json): void {
+    this.#hello ??= hello;
+    const taken = this.box !== undefined || this.client !== undefined || this.#early.length > 0;
+    const problem = taken ? "it said who it is already" : this.#owner.admitClient(this, client);
+    if (problem !== undefined) return this.#refuse(problem);
+    this.#kind = "ovid";
+    this.#timer?.stop();
+  }
+
+  #content(content: Content): void {
+    if (this.client !== undefined) return this.#clientContent(content);
+    if (this.box === undefined) {
+      this.#early.push(content);
+      return;
+    }
+    if (this.#kind === undefined) this.#decide("foreign");
+    this.#deliver(content);
+  }
+
+  #deliver(content: Content): void {
+    assert(
+      this.box !== undefined && this.#kind !== undefined,
+      "content waits until its sender is known",
+    );
+    if (this.link.closed) return;
+    if (content.kind === "broadcast" && content.box !== this.box) {
+      return this.link.close(`it broadcasts in the name of ${JSON.stringify(content.box)}`);
+    }
+    this.#owner.content(this, content);
+  }
+
+  // A client may send only mail in its own name.
+  #clientContent(content: Content): void {
+    if (content.kind !== "mail" || content.envelope.from !== this.client) {
+      return this.link.close("a client may send nothing but mail in its own name");
+    }
+    const problem = validateRight(this.#connection, "write");
+    // The box checks the rights for an inspection, and answers with a failure.
+    if (problem !== undefined && !isInspection(content.envelope.message.type)) {
+      this.#owner.note(this, "client.refused", { client: content.envelope.from, reason: problem });
+      return this.#refuse(problem);
+    }
+    this.#owner.content(this, content);
+  }
+
+  // Tells a peer why its link is closed.
+  #refuse(reason: string): void {
+    this.#isRefused = true;
+    this.link.send(formatFrame({ kind: "hello", hello: { refused: reason } }, "grid"));
+    this.link.closeGently(reason, refuseMs);
+  }
+
+  // Whether the peer is, or now becomes, `box`. If not, the link is closed, or `retry` is called later.
+  #isFrom(box: string, claim: Claim, retry: () => void): boolean {
+    const impostor = validateBox(this.#connection, box);
+    const problem = impostor ??
+      (this.box === undefined
+        ? this.#owner.admit(this, box, claim)
+        : box === this.box
+        ? undefined
+        : `peer claims to be ${JSON.stringify(box)}`);
+    if (typeof problem === "number") this.#within(problem, retry);
+    else if (problem === undefined) return true;
+    // Only a box of another grid file learns what is wrong.
+    else if (claim === "ping" || impostor !== undefined || this.#owner.knows(box)) {
+      this.link.close(problem);
+    } else this.#refuse(problem);
+    return false;
+  }
+
+  // Ovid says hello with its first lines, so a peer that begins with anything else is foreign. If a hello comes late
+  // all the same, it counts from then on.
+  #decide(kind: PeerKind): void {
+    if (this.#kind === kind || (this.#kind === "ovid" && kind === "foreign")) return;
+    const first = this.#kind === undefined;
+    this.#kind = kind;
+    this.#timer?.stop();
+    if (!first) return this.#owner.note(this, "hello.late", {});
+    this.#owner.up(this);
+    for (const content of this.#early.splice(0)) this.#deliver(content);
+  }
+}
