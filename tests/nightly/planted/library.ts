@@ -14,7 +14,7 @@ export const libraryBugs = {
   "a lost book is released again when it returns": /loans are counted/,
   "a pickup leaves its alarm": /loans are counted/,
   "all loans of a book share one run": /still overdue/,
-  "a book is lost just after its return": /lost by nobody/,
+  "a book is lost just after its return": /lost without a borrower/,
 };
 
 type Bug = keyof typeof libraryBugs | undefined;
@@ -162,7 +162,7 @@ const bookWith = (bug: Bug) =>
         const isMissing = durable.status === "overdue" ||
           bug === "a book is lost just after its return";
         if (loan !== durable.loan || !isMissing) return ctx.answer(no);
-        assert(durable.member, "a book is lost by nobody");
+        assert(durable.member, "a book is lost without a borrower");
         ctx.update({ status: "lost" });
         ctx.ask("members", { type: "release", member: durable.member }, durably);
         ctx.answer(yes);
