@@ -269,6 +269,9 @@ function refuseFlags(call: Call, flags: readonly string[], where: string): void 
   if (flag !== undefined) throw new UsageError(`Cannot use --${flag} ${where}`);
 }
 
+/** The kinds of findings are internal. */
+const formatJson = (result: Result): string => JSON.stringify({ ...result, finding: undefined });
+
 /** Waits for `act`, in which agents print nothing by `console.log`: it repeats a run, or it is one of many. */
 async function quietly<T>(act: () => T | Promise<T>): Promise<T> {
   using _silence = muteAgents();
@@ -293,7 +296,7 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   let result: Result | undefined;
   await aloud(() => runBatch({ ...batch, jobs: 1 }, (each) => result = each));
   if (result === undefined) return exitCodes.failure;
-  if (call.has("json")) print(JSON.stringify(result));
+  if (call.has("json")) print(formatJson(result));
   else if (result.verdict !== "fine") {
     const failed = result;
     say(
@@ -326,7 +329,7 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
   await quietly(() =>
     runBatch(batch, (result) => {
       summary.add(result);
-      if (json) print(JSON.stringify(result));
+      if (json) print(formatJson(result));
       progress.show(() =>
         `${summary.runs}${batch.runsMax === Infinity ? "" : ` of ${batch.runsMax}`} seeds, ` +
         `${formatCount(summary.events / progress.seconds)} events a second, ` +

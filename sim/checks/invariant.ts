@@ -9,7 +9,6 @@ import { messageOf } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
-import type { Mismatch } from "../checker/expected.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { ignoredMark, looksLikeFailure } from "./ignored_results.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
@@ -17,10 +16,11 @@ import { ReadOnly } from "./read_only.ts";
 import { statesToShow } from "./shown_states.ts";
 import { StateChanges } from "./state_changes.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
-import { describeThrown } from "../world/thrown.ts";
+import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { outsideHandlers } from "../world/ambient.ts";
+import type { Finding } from "../world/failure.ts";
 
 /** An agent as an invariant sees it. */
 export interface AgentView<S> {
@@ -194,10 +194,10 @@ export class InvariantWatch {
    */
   count: (mark: string) => void = () => {};
   /** The invariant that was broken, or not true yet, at the last look. */
-  broken: Mismatch | undefined;
+  broken: Finding | undefined;
   readonly #world: Watched;
   readonly #grid: Grid;
-  readonly #violated: (what: string, mismatch?: Mismatch) => never;
+  readonly #violated: (finding: Finding) => never;
   readonly #kept: readonly Kept[];
   /** Undefined without invariants. */
   readonly #changes: StateChanges | undefined;
@@ -227,7 +227,7 @@ export class InvariantWatch {
   constructor(
     world: Watched,
     invariants: readonly NamedInvariant[],
-    violated: (what: string, mismatch?: Mismatch) => never,
+    violated: (finding: Finding) => never,
     grid: Grid = world.grid,
     memories: readonly unknown[] = invariants.map(({ invariant }) => invariant.memory?.()),
   ) {
@@ -256,7 +256,8 @@ export class InvariantWatch {
       try {
         outsideHandlers(() => look(box, agent));
       } catch (error) {
-        this.#failure = { error, states: this.broken ? this.states(this.broken.seen) : {} };
+        const mismatch = this.broken?.mismatch;
+        this.#failure = { error, states: mismatch ? this.states(mismatch.seen) : {} };
       }
     };
     handlers?.observe({
@@ -303,7 +304,9 @@ export class InvariantWatch {
         : this.#check(kept, "eventually", view ??= this.#look("eventually"));
       if (found === true) continue;
       const missing = typeof found === "string" ? found : undefined;
-      this.broken = { expected: invariant.doc, seen: missing ?? "it never came true" };
+      const text = `Invariant ${name} stays false with all work done: ${missing ?? invariant.doc}`;
+      const mismatch = { expected: invariant.doc, seen: missing ?? "it never came true" };
+      this.broken = { kind: "invariant", subject: name, text, mismatch };
       return `${name}: ${missing ?? invariant.doc}`;
     }
     return undefined;
@@ -390,6 +393,7 @@ export class InvariantWatch {
 
   #run({ name, invariant }: NamedInvariant, look: () => unknown): unknown {
     let broken: string;
+    let place: string | undefined;
     try {
       const answer = look();
       if (!(answer instanceof Promise)) return answer;
@@ -398,12 +402,15 @@ export class InvariantWatch {
     } catch (error) {
       // An error of another kind is probably a bug in the invariant itself; one of the language's surely is.
       const isBug = [TypeError, RangeError, ReferenceError].some((kind) => error instanceof kind);
+      if (isBug) place = placeOfThrow(error);
       broken = error instanceof Error && error.name !== "Error"
         ? `${error.name}: ${isBug ? describeThrown(error) : error.message}`
         : messageOf(error);
     }
-    this.broken = { expected: invariant.doc, seen: broken };
-    return this.#violated(`Invariant ${name} is broken: ${broken}`, this.broken);
+    const text = `Invariant ${name} is broken: ${broken}`;
+    const mismatch = { expected: invariant.doc, seen: broken };
+    this.broken = { kind: "invariant", subject: name, text, place, mismatch };
+    return this.#violated(this.broken);
   }
 
   /** The present view, which becomes a part of the past. */

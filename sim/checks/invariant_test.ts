@@ -37,7 +37,7 @@ function makeWorld(): World {
 
 /** A watch over a world with one invariant; what it complains of is thrown. */
 function watch(world: World, invariant: Invariant): InvariantWatch {
-  return new InvariantWatch(world, [{ name: "./it.ts", invariant }], (what) => {
+  return new InvariantWatch(world, [{ name: "./it.ts", invariant }], ({ text: what }) => {
     throw new Error(what);
   });
 }

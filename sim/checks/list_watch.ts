@@ -8,7 +8,6 @@ import { type Inspections, type Results, resultType } from "../../core/messages/
 import type { Operators } from "../../core/messages/list_query.ts";
 import { advanceCount, beginCount } from "../../core/messages/list_steps.ts";
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import { hostBroke } from "../search/run.ts";
 import type { Stage } from "../search/scenario.ts";
 import {
   type Reading,
@@ -21,6 +20,7 @@ import {
 import type { Listed } from "./plain_list.ts";
 import { StateChanges } from "./state_changes.ts";
 import type { Runner } from "./work_checks.ts";
+import { brokenPromise } from "../world/failure.ts";
 
 /** The longest pause between two lists. */
 const pauseMsMax = 800;
@@ -161,7 +161,7 @@ export class ListWatch {
     for (const field of this.#unique) {
       const problem = samples.map((sample) => validateUnique(sample, field)).find(Boolean);
       if (problem === undefined) continue;
-      this.#stage.violated(`${hostBroke}: the unique field ${field} of ${this.agent} ${problem}`);
+      throw brokenPromise(`the unique field ${field} of ${this.agent} ${problem}`);
     }
     return samples;
   }
@@ -191,8 +191,6 @@ export class ListWatch {
     const options = Object.entries(this.#reading?.query ?? {}).map(([option, value]) =>
       `${option} ${JSON.stringify(value)}`
     );
-    this.#stage.violated(
-      `${hostBroke}: the ${kind} of ${this.agent} ${options.join(" ")} ${problem}`,
-    );
+    throw brokenPromise(`the ${kind} of ${this.agent} ${options.join(" ")} ${problem}`);
   }
 }

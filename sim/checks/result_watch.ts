@@ -7,11 +7,11 @@ import { ownNameOf } from "../../core/grid/grid.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf, shardIn } from "../../core/grid/parts.ts";
-import { hostBroke } from "../search/run.ts";
 import type { Stage } from "../search/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { shortId } from "../world/service_words.ts";
 import { pendingIn, type Runner } from "./work_checks.ts";
+import { brokenPromise } from "../world/failure.ts";
 
 /** A step that has taken a result, in this state and term of its agent. */
 interface Delivery {
@@ -114,6 +114,6 @@ export class ResultWatch {
   }
 
   #fail(id: string, name: string, what: string): never {
-    return this.#stage.violated(`${hostBroke}: activity ${name} ${shortId(id)} ${what}`);
+    throw brokenPromise(`activity ${name} ${shortId(id)} ${what}`);
   }
 }

@@ -3,7 +3,6 @@
 
 import { activityDefaults } from "../../core/contract/activity.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { OvidError } from "../../core/error.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import {
   type Activity,
@@ -17,9 +16,9 @@ import type { Timer } from "../../core/host/timers.ts";
 import { waitAfterThrowMs } from "../../core/host/work/work.ts";
 import { describeGroup } from "../../core/grid/parts.ts";
 import { formatSpan } from "../../core/text/span.ts";
-import { hostBroke } from "../search/run.ts";
 import { describeWork } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
+import { brokenPromise, type RunFailure } from "../world/failure.ts";
 
 /** An agent or a shard, where it runs now. */
 export interface Runner {
@@ -63,9 +62,9 @@ function attemptsOf(runner: Runner): Timer[] {
   return runner.timers().filter(({ name }) => name === attemptTimer);
 }
 
-function broken({ name }: Runner, work: Activity, what: string): OvidError {
+function broken({ name }: Runner, work: Activity, what: string): RunFailure {
   const where = `in ${describeGroup(name)}, ${describeWork(work)}`;
-  return new OvidError("sim.safety", `${hostBroke}: ${where} ${what}`);
+  return brokenPromise(`${where} ${what}`);
 }
 
 /** @throws {OvidError} if an attempt runs although `onResult` has had a result. */

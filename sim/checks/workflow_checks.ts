@@ -8,6 +8,7 @@ import type { Stage } from "../search/scenario.ts";
 import { inHandlers, muted } from "../world/ambient.ts";
 import { linesOfRun, openRunsOf } from "../world/workflow_runs.ts";
 import type { Runner } from "./work_checks.ts";
+import { failRun } from "../world/failure.ts";
 
 /** A run with more steps than this counts as a loop. */
 const loopSteps = 50;
@@ -19,11 +20,9 @@ const pathAdvice = {
 };
 
 export class StuckWatch {
-  readonly #stage: Stage<string>;
   #advice = pathAdvice.plain;
 
-  constructor(stage: Stage<string>) {
-    const { world } = this.#stage = stage;
+  constructor({ world }: Stage<string>) {
     world.observe((event) => {
       if (event.kind === "upgrade") this.#advice = pathAdvice.upgraded;
       if (event.kind !== "note" || event.note.event !== stuckNote) return;
@@ -49,7 +48,8 @@ export class StuckWatch {
   #fail(run: string, error: string, line: unknown): never {
     const place = line ? ` (${line})` : "";
     const advice = error.includes("takes another path") ? `\n${this.#advice}` : "";
-    return this.#stage.violated(`A workflow gets stuck, in ${run}: ${error}${place}${advice}`);
+    const text = `A workflow gets stuck, in ${run}: ${error}${place}${advice}`;
+    return failRun({ kind: "workflow", text });
   }
 }
 

@@ -178,7 +178,13 @@ function gridJudge(
     for (const { agent, text } of printedIn(step)) printed[agent] = [...printed[agent] ?? [], text];
     const memories = copyData(seen.memories);
     const watched = watchedIn(boxes, { grid: own, printed, outside, definitions });
-    new InvariantWatch(watched, kept, violated, own, memories).checkAlways();
+    new InvariantWatch(
+      watched,
+      kept,
+      ({ text, mismatch }) => violated(text, mismatch),
+      own,
+      memories,
+    ).checkAlways();
     return { calls, memories, printed, outside };
   };
 }

@@ -39,6 +39,7 @@ import type { ScriptedClient } from "../workload/scripted_client.ts";
 import { type SkippingPlay, unendedAdvice } from "../workload/scripted_play.ts";
 import { terminalWorkload } from "../workload/terminal.ts";
 import type { Workload } from "../workload/workload.ts";
+import { failRun } from "../world/failure.ts";
 
 /** A grid with the "simulation" of its file, and the modules that it names. */
 export interface GridSimulation {
@@ -128,7 +129,7 @@ function scenarioOf(parts: GridSimulation): Scenario {
       const play = workload.play(stage);
       const patient = beforeOverdue(parts.invariants, stage.world, () => pending.allRunners());
       const invariants = withReads(patient, stage);
-      const watch = new InvariantWatch(stage.world, invariants, stage.violated, grid);
+      const watch = new InvariantWatch(stage.world, invariants, failRun, grid);
       watch.count = stage.count;
       if (parts.shown !== undefined) watch.shown = parts.shown;
       const replicated = new Replicated(stage.world, grid, stage.violated);

@@ -37,19 +37,19 @@ export function serviceStoryOf(
   const { again, entries: all, runEnds, clash, wasRead } = repeated;
 
   // If the second run differs, the story is still about the entities that the report names.
-  const [{ failure = "", seen }, { call }] = [result, again];
-  const calls = [...clash, ...call ? [call] : []];
+  const { failure = "", finding, seen } = result;
+  const calls = [...clash, ...again.call ? [again.call] : []];
   const endUs = calls.length === 0
     ? Infinity
     : Math.max(...calls.map(({ returnUs = Infinity }) => returnUs));
   const entries = all.filter(({ atUs }) => atUs <= endUs);
-  const isOfInvariant = /^Invariant |^Timed out .* an invariant /.test(failure);
+  const isOfInvariant = finding?.kind === "invariant";
   const steps = isOfInvariant ? [] : stepsOf(entries, calls, failure);
   // What follows a step that has failed a check is no cause of that.
   const last = result.verdict === "determinism" ? steps.at(-1) : undefined;
   if (last !== undefined) entries.length = entries.indexOf(last) + 1;
   const focus = focusOf(entries, {
-    text: steps.length > 0 ? "" : (seen ?? failure).replace(/ \(seed .*/, ""),
+    text: steps.length > 0 ? "" : seen ?? finding?.text ?? failure,
     steps,
     wasRead: (entity) => isOfInvariant && again.seen === seen && wasRead(entity),
   });

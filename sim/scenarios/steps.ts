@@ -1,8 +1,8 @@
 // The steps of exact cases, and of what must happen after the faults: generators of things that each have to come
 // about in time.
 
-import { OvidError } from "../../core/error.ts";
 import type { World } from "../world/world.ts";
+import { RunFailure, timedOut } from "../world/failure.ts";
 
 /** Something that has to come about within so many virtual milliseconds. */
 export interface Awaited {
@@ -38,9 +38,6 @@ export function runSteps(world: World, everyMs: number, steps: Steps): () => boo
 }
 
 /** The error for something that has not come about in time. */
-export function late({ what, withinMs }: Awaited): OvidError {
-  return new OvidError(
-    "sim.liveness",
-    `Timed out after ${withinMs} virtual ms waiting for ${what}`,
-  );
+export function late({ what, withinMs }: Awaited): RunFailure {
+  return new RunFailure("liveness", timedOut(withinMs, what));
 }

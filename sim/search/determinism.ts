@@ -44,13 +44,9 @@ export function checkDeterminism(
   if (difference === undefined && step < events.length) {
     difference = { step: step + 1, first: events[step], second: undefined };
   }
-  if (difference !== undefined) return { ...result, ...describeDifference(difference) };
+  if (difference !== undefined) return withDifference(result, difference);
   if (result.hash === again.hash && result.failure === again.failure) return result;
-  return {
-    ...result,
-    verdict: "determinism",
-    failure: `Two runs with equal events end differently\n${cause}`,
-  };
+  return asUnrepeatable(result, `Two runs with equal events end differently\n${cause}`);
 }
 
 /**
@@ -64,7 +60,11 @@ export function confirmFailure(failed: Result, again: Result): Result {
   if (again.verdict === "determinism") return { ...again, failure: `${again.failure}\n${before}` };
   const outcome = again.verdict === "fine" ? "is fine" : "fails differently";
   const what = `State outside the agents: in a new process, this seed ${outcome}`;
-  return { ...failed, verdict: "determinism", failure: [what, cause, before].join("\n") };
+  return asUnrepeatable(failed, [what, cause, before].join("\n"));
+}
+
+function asUnrepeatable(result: Result, failure: string): Result {
+  return { ...result, verdict: "determinism", failure, finding: undefined };
 }
 
 const cause =
@@ -77,13 +77,12 @@ function hashOf(event: WorldEvent, words: HashWords): string {
   return hash.digest();
 }
 
-function describeDifference({ step, first, second }: Difference): Partial<Result> {
+function withDifference(result: Result, { step, first, second }: Difference): Result {
   const line = (event: WorldEvent | undefined) =>
     event === undefined ? "(the end)" : formatEvent(event);
   const who = executorOf(first) ?? executorOf(second) ?? "the world";
   return {
-    verdict: "determinism",
-    failure: `Two runs differ at step ${step}, by ${who}\n${cause}`,
+    ...asUnrepeatable(result, `Two runs differ at step ${step}, by ${who}\n${cause}`),
     storyTitle: "Where the runs differ",
     story: [`first:  ${line(first)}`, `second: ${line(second)}`],
   };

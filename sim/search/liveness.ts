@@ -6,7 +6,6 @@ import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Call } from "../checker/history.ts";
 import { formatMs } from "../world/event.ts";
 import type { World } from "../world/world.ts";
-import type { Play } from "./scenario.ts";
 
 /**
  * The oldest call since which a client has had no answer; undefined if the last call of each has one. A client that
@@ -33,14 +32,6 @@ export function unansweredIn(calls: readonly Call[]): { call: Call; seen: string
 }
 
 const isAnswered = ({ returnUs }: Call) => returnUs !== undefined;
-
-/** If a run has waited only for an invariant, more time would not have helped: its failure is no timeout. */
-export function withoutFalseTimeout(failure: string, play: Play | undefined): string {
-  const waited =
-    /^Timed out after \d+ virtual ms waiting for an invariant after the last fault: (.*?): /;
-  if (!waited.test(failure) || play?.broken?.() === undefined) return failure;
-  return failure.replace(waited, "Invariant $1 stays false with all work done: ");
-}
 
 /** A line for each of these replicas that has not been taken in since. Each begins with its line break. */
 export function describeStandingBy(world: World, replicas: Iterable<string>): string {

@@ -28,21 +28,22 @@ import {
   verdictLines,
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
-import { describeStandingBy, unansweredIn, withoutFalseTimeout } from "./liveness.ts";
+import { describeStandingBy, unansweredIn } from "./liveness.ts";
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
-import { describeThrown } from "../world/thrown.ts";
+import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import type { Observer } from "../world/transcript.ts";
 import { lacksUpgrade } from "../../core/schema/updates/upgrade_errors.ts";
 import { sameVersionAdvice } from "../world/upgrade.ts";
 import { type RunUntilOptions, World } from "../world/world.ts";
 import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
 import { StepChecks } from "../checks/purity/step_checks.ts";
+import { failRun, type Finding, RunFailure, timedOut } from "../world/failure.ts";
 
 /**
  * How a run ended. `safety`: something happened that must not. `liveness`: something did not happen that must.
  * `determinism`: a second run differed, or no seed decides the run. `unknown`: its history is too hard to judge.
  */
-export type Verdict = "fine" | "safety" | "liveness" | "determinism" | "unknown";
+export type Verdict = "fine" | RunFailure["verdict"];
 
 /** Limits for judging the history of one run: it takes much less than a second. */
 const checkLimits: CheckLimits = {
@@ -68,6 +69,8 @@ export interface Result {
   readonly counters: { readonly [mark: string]: number };
   /** What was wrong, in a line or a few; undefined if the run was fine. */
   readonly failure?: string;
+  /** The same as data; undefined also if the failure is that two runs differ. */
+  readonly finding?: Finding | undefined;
   /**
    * For a wrong answer, an invariant, and whatever never finished: what should have happened, in words that complete
    * "expected", such as `total to be at least 6`.
@@ -123,14 +126,14 @@ export interface RunOptions {
 }
 
 /** Ends a run that has more events than it may. Made once, since a search ends thousands of runs by it. */
-const tooLong = new OvidError("sim.unknown", "The run has more events than it may");
+const tooLong = new RunFailure("unknown", { kind: "tooLong", text: "The run has too many events" });
 
 export const livenessMsDefault = 60_000;
 
 /** How long no journal may grow at the end of a run. */
 const quietMs = 1000;
 
-const verdicts: ReadonlyMap<string, Verdict> = new Map([
+const verdicts: ReadonlyMap<string, RunFailure["verdict"]> = new Map([
   ["sim.determinism", "determinism"],
   ["sim.liveness", "liveness"],
   ["sim.unknown", "unknown"],
@@ -148,16 +151,13 @@ export function runScenario(scenario: Scenario, seed: bigint, options: RunOption
   const tried = runPlan(scenario, plan, trial);
   const isWatched = Object.values(options).some((each) => typeof each === "function");
   if (tried.failure === undefined && !isWatched) return tried;
-  if (tried.failure === tooLong.message) return tried;
-  const counts = tried.failure?.startsWith(hostBroke) ?? true;
+  if (tried.finding?.kind === "tooLong") return tried;
+  const counts = tried.finding === undefined || tried.finding.kind === "host";
   const result = runPlan(scenario, counts ? plan : { ...plan, schedule }, options);
   if (tried.failure === undefined || result.failure !== undefined) return result;
   // No clock explains a failure that does not repeat. A variable of a module may show only once.
   return runPlan(scenario, plan, trial).failure === tried.failure ? result : tried;
 }
-
-/** How a failure begins that is no mistake of an agent. */
-export const hostBroke = "Ovid has broken a promise";
 
 function runPlan(scenario: Scenario, plan: Plan, options: RunOptions): Result {
   const run = new Run(scenario, plan, options);
@@ -265,11 +265,11 @@ class Run {
   result(): Result {
     let verdict: Verdict = "fine";
     let failure: string | undefined;
+    let finding: Finding | undefined;
     try {
       this.#perform();
     } catch (error) {
-      verdict = verdictOf(error);
-      failure = withoutFalseTimeout(whatOf(error), this.#play);
+      ({ verdict, finding, summary: failure } = asFailure(error));
       if (lacksUpgrade(error)) failure += `\n${upgradeAdvice}`;
       if (verdict === "liveness") failure += describeStandingBy(this.world, this.#standingBy);
       if (verdict === "safety" && this.calls.length === 0) {
@@ -280,7 +280,7 @@ class Run {
     if (this.calls.length === 0) this.calls = this.history.calls();
     this.#countDisks();
     const story = () => {
-      if (failure === tooLong.message) return [];
+      if (finding?.kind === "tooLong") return [];
       const events = world.transcript.latest(eventsOfLine * this.storyLines);
       const last = lastLines(events, this.storyLines);
       const earlier = this.#upgrades.map(storyLine).filter((line) => !last.includes(line));
@@ -294,14 +294,14 @@ class Run {
       virtualMs: world.now,
       hash: world.transcript.hash,
       counters: Object.fromEntries([...this.#counters].sort(([a], [b]) => a < b ? -1 : 1)),
-      ...failure === undefined ? {} : { failure, ...this.#details(verdict), story: story() },
+      ...failure !== undefined && { failure, finding, ...this.#details(verdict), story: story() },
     };
   }
 
   #details(verdict: Verdict): Partial<Result> {
     if (this.#isBrief || (verdict !== "safety" && verdict !== "liveness")) return {};
     if (this.clash.length > 0) return { ...this.#mismatch() };
-    const mismatch = verdict === "liveness" ? this.#mismatch() : this.#play?.broken?.();
+    const mismatch = verdict === "liveness" ? this.#mismatch() : this.#play?.broken?.()?.mismatch;
     const states = mismatch && this.#play?.states?.(mismatch.seen ?? "");
     return { ...mismatch, ...states && { states } };
   }
@@ -328,7 +328,7 @@ class Run {
       random: () => random(),
       history: this.history,
       count: this.#count,
-      violated,
+      violated: (text) => failRun({ kind: "other", text }),
       unjudged: (what) => void (unjudged ??= what),
       observeSteps: (observer) => void this.#steps.observers.push(observer),
     });
@@ -391,9 +391,7 @@ class Run {
     const withinMs = Math.max(livenessMsDefault, this.#scenario.livenessMs ?? 0);
     this.world.runUntil(() => (play.done(), change.isOver()), {
       withinMs,
-      get what() {
-        return `the change to finish: ${change.waitsFor()}`;
-      },
+      explain: () => timedOut(withinMs, "the change to finish", change.waitsFor()),
     });
   }
 
@@ -433,13 +431,13 @@ class Run {
     if (verdict.kind === "linearizable") return;
     if (verdict.kind === "not linearizable") this.clash = verdict.clash;
     this.others = shownOthers(verdict);
-    const code = verdict.kind === "unknown" ? "sim.unknown" : "sim.safety";
+    const outcome = verdict.kind === "unknown" ? "unknown" : "safety";
     const lines = verdictLines(verdict);
     const wrong = this.#isBrief ? undefined : findWrongAnswer(this.calls, model, this.clash);
     this.#mismatch = () =>
       wrong && { expected: wrong.expected, seen: wrong.seen, call: wrong.call };
     if (wrong !== undefined) lines.splice(1, 0, describeWrongAnswer(wrong));
-    throw new OvidError(code, lines.join("\n"));
+    throw new RunFailure(outcome, { kind: "history", text: lines.join("\n") });
   }
 
   #awaitAnswers(play: Play): void {
@@ -447,7 +445,7 @@ class Run {
     const over = (what: string) => {
       const open = play.waitsFor?.();
       const why = [open, play.pending?.()].filter((each) => each !== undefined).join("; ");
-      return `${what} after the last fault${why === "" ? "" : `: ${why}`}`;
+      return timedOut(withinMs, `${what} after the last fault`, why);
     };
     const inTime = `within ${withinMs / 1000} s of the last fault`;
     this.#mismatch = () => {
@@ -457,28 +455,27 @@ class Run {
         ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
       };
     };
-    this.#await(play, () => play.done(), {
-      withinMs,
-      get what() {
-        return over("all answers");
-      },
-    });
-    if (play.committed() === 0) throw new OvidError("sim.liveness", "Nothing was ever answered");
+    this.#await(play, () => play.done(), { withinMs, explain: () => over("all answers") });
+    if (play.committed() === 0) {
+      throw new RunFailure("liveness", { kind: "history", text: "Nothing was ever answered" });
+    }
     this.#mismatch = () => {
       const seen = play.pending?.();
-      if (seen === undefined) return play.broken?.();
+      if (seen === undefined) return play.broken?.()?.mismatch;
       return { expected: `all pending work to end ${inTime}`, seen };
     };
     this.#await(play, () => play.rounds?.isDue || (play.converged?.() ?? true), {
       withinMs,
-      get what() {
-        const pending = play.pending?.();
-        if (pending !== undefined) return `pending work after the last fault: ${pending}`;
+      explain() {
+        const work = play.pending?.();
+        if (work !== undefined) {
+          return timedOut(withinMs, "pending work after the last fault", work);
+        }
         // The work that a request was waiting for has ended without an answer.
         if (!play.done()) return over("all answers");
-        return over(
-          play.waitsFor?.() === undefined ? "all boxes to agree" : "an invariant",
-        );
+        if (play.waitsFor?.() === undefined) return over("all boxes to agree");
+        // More time would not have helped an invariant, so its failure is no timeout.
+        return play.broken?.() ?? over("an invariant");
       },
     });
     this.#mismatch = () => undefined;
@@ -490,7 +487,7 @@ class Run {
    */
   #awaitQuiet(core: readonly string[]): void {
     const { world } = this;
-    const { livenessMs = livenessMsDefault } = this.#scenario;
+    const withinMs = (this.#scenario.livenessMs ?? livenessMsDefault) + quietMs;
     let writtenAt = world.now;
     let writer = "";
     world.observe((event) => {
@@ -499,9 +496,10 @@ class Run {
       writer = event.append.agent;
     });
     world.runUntil(() => world.now >= writtenAt + quietMs, {
-      withinMs: livenessMs + quietMs,
-      get what() {
-        return `the journals to stop growing: ${writer} keeps writing, though it gets no requests`;
+      withinMs,
+      explain() {
+        const why = `${writer} keeps writing, though it gets no requests`;
+        return timedOut(withinMs, "the journals to stop growing", why);
       },
     });
   }
@@ -536,7 +534,7 @@ class Run {
   #countNote({ event, agent, detail }: Note): void {
     const isFault = activityFaults.some((kind) => event === `fault.${kind}`);
     this.#count(isFault ? event : `note.${event}`);
-    if (event === "replicas.differ") violated(differ(agent, detail, this.#plan));
+    if (event === "replicas.differ") failRun(differ(agent, detail, this.#plan));
     if (agent !== undefined && standingByNotes.includes(event)) this.#standingBy.add(agent);
   }
 
@@ -552,34 +550,28 @@ class Run {
   }
 }
 
-function violated(what: string): never {
-  throw new OvidError("sim.safety", what);
-}
-
 const upgradeAdvice =
   "The new code raises `version`, so it needs upgrade(durable, fromVersion), which converts the old state";
 
 /** The failure for the note `replicas.differ`. */
-function differ(agent: string | undefined, detail: unknown, { upgrades }: Plan): string {
+function differ(agent: string | undefined, detail: unknown, { upgrades }: Plan): Finding {
   const cause = upgrades.length === 0
     ? "`apply` must depend on nothing but the state and the record"
     : sameVersionAdvice;
   const { from, position } = fieldsOf(detail);
   const found =
     `${agent} and ${from} have different states after the same ${position} entries of their log`;
-  return `Replicas differ: ${found}\n${cause}`;
+  return { kind: "replicas", text: `Replicas differ: ${found}\n${cause}` };
 }
 
-function verdictOf(error: unknown): Verdict {
-  if (error instanceof AmbientError) return "determinism";
-  return error instanceof OvidError ? verdicts.get(error.code) ?? "safety" : "safety";
-}
-
-// The error of a world ends with its story, which a result has in its own field.
-function whatOf(error: unknown): string {
-  if (!(error instanceof Error)) return messageOf(error);
-  if (error instanceof AmbientError) return describeThrown(error);
-  if (!(error instanceof OvidError)) return `${error.name}: ${describeThrown(error)}`;
-  const text = error.message;
-  return text.split("; the last ", 1)[0] ?? text;
+function asFailure(error: unknown): RunFailure {
+  if (error instanceof RunFailure) return error;
+  if (error instanceof OvidError || !(error instanceof Error)) {
+    const verdict = verdicts.get(String(fieldsOf(error).code)) ?? "safety";
+    return new RunFailure(verdict, { kind: "other", text: messageOf(error) });
+  }
+  const isAmbient = error instanceof AmbientError;
+  const text = isAmbient ? describeThrown(error) : `${error.name}: ${describeThrown(error)}`;
+  const place = placeOfThrow(error);
+  return new RunFailure(isAmbient ? "determinism" : "safety", { kind: "other", text, place });
 }

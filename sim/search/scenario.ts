@@ -7,7 +7,6 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { isToken } from "../../core/id.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { Random } from "../../core/random.ts";
-import type { Mismatch } from "../checker/expected.ts";
 import type { History } from "../checker/history.ts";
 import type { Model } from "../checker/model.ts";
 import type { Aim } from "../faults/aimed.ts";
@@ -22,6 +21,7 @@ import type { DiskOptions } from "../world/disk/disk.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { OldCode } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
+import type { Finding } from "../world/failure.ts";
 
 /** The numbers that set the size of a run, by name. */
 export type Sizes<S extends string> = { readonly [K in S]: number };
@@ -139,7 +139,7 @@ export interface Play {
    *
    * @internal
    */
-  broken?(): Mismatch | undefined;
+  broken?(): Finding | undefined;
   /**
    * The states to show with a failure, which has seen this.
    *

@@ -292,18 +292,9 @@ class Shrinker {
 }
 
 /**
- * Which bug a failure shows, as far as its words tell. A smaller run that breaks another invariant, or throws at another
+ * Which bug a failure shows. A smaller run that breaks another invariant, or throws at another
  * place, would hide a rare bug behind a frequent one.
  */
-function bugOf({ verdict, failure = "" }: Result): string {
-  return `${verdict} ${bugPattern.exec(failure)?.[0] ?? placeOfFailure(failure) ?? ""}`;
+function bugOf({ verdict, finding }: Result): string {
+  return `${verdict} ${finding?.kind} ${finding?.subject ?? finding?.place}`;
 }
-
-/** Where an agent or an invariant has thrown, if that is the failure. */
-export function placeOfFailure(failure: string): string | undefined {
-  return / at (\/.*:\d+:\d+)(?: \(seed |$)/.exec(failure)?.[1];
-}
-
-/** What a failure names before its details: an invariant, the answers, or what a run has waited for. */
-const bugPattern =
-  /^(?:Invariant .*? (?:is broken|stays false)|The history is not linearizable|.* waiting for an invariant .*?: [^:]*|Timed out [^:]*|The new code (?:refuses|makes)|Replicas differ|A workflow gets stuck|Time stands still|Nothing was ever answered)/;

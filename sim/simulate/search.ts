@@ -16,7 +16,7 @@ import type { Changes } from "../search/plan.ts";
 import { repeatCommand } from "../report/repeat_command.ts";
 import { formatFailure, formatMissed, tellFailure } from "../report/report.ts";
 import { type Result, runScenario } from "../search/run.ts";
-import { placeOfFailure, shrink, shrunkStoryLines } from "../search/shrink.ts";
+import { shrink, shrunkStoryLines } from "../search/shrink.ts";
 import { isFailure, Summary } from "../report/summary.ts";
 import { guardHandlers } from "../world/ambient.ts";
 import { SimulationError } from "./error.ts";
@@ -222,6 +222,7 @@ async function explain(
   const command = call ?? repeatCommand(path, result.seed, changes);
   return withPlace(
     new SimulationError(message, { seed: result.seed, verdict, failure, story, command }),
+    result.finding?.place && modules.inOwnFiles(result.finding.place),
   );
 }
 
@@ -231,8 +232,7 @@ function inOwnFiles(result: Result, modules: UserModules): Result {
 }
 
 /** Begins the stack at the place where the user's code threw, if it did: test runners show that line. */
-function withPlace(error: SimulationError): SimulationError {
-  const place = placeOfFailure(error.failure);
+function withPlace(error: SimulationError, place: string | undefined): SimulationError {
   const head = `${error.message}\n`;
   if (place === undefined || error.stack === undefined) return error;
   error.stack = error.stack.replace(head, () => `${head}    at ${place}\n`);

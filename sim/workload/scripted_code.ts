@@ -18,7 +18,7 @@ import { OperationError } from "../../core/messages/operation_error.ts";
 import { withoutTags } from "../../core/contract/tags.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { AmbientError, inHandlers, StepError, takeRefusal } from "../world/ambient.ts";
-import { describeThrown, type StackOf } from "../world/thrown.ts";
+import { placeOfThrow, type StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import type { ScriptedClient, ScriptedContext, ScriptedStep } from "./scripted_client.ts";
 import type { ScriptedTargets } from "./scripted_targets.ts";
@@ -127,7 +127,7 @@ export class ScriptedCode {
   #placeOf(error: unknown): string | undefined {
     const stack = String(this.#options.stackOf?.("", error) ?? fieldsOf(error).stack);
     const outer = stack.split("\n").filter((frame) => !frame.includes("/grid/scripted_code.ts:"));
-    return describeThrown("", outer.join("\n")).slice(" at ".length) || undefined;
+    return placeOfThrow(undefined, outer.join("\n"));
   }
 
   #refuse(why: string): never {

@@ -1,7 +1,7 @@
 // Carries out the instructions of one scripted client in a world, and turns what its code throws into the failure of the run.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { messageOf, OvidError } from "../../core/error.ts";
+import { messageOf } from "../../core/error.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { AmbientError, StepError } from "../world/ambient.ts";
@@ -13,6 +13,7 @@ import { type Instruction, ScriptedCode } from "./scripted_code.ts";
 import type { ScriptedTargets } from "./scripted_targets.ts";
 import type { Sleepers } from "./sleepers.ts";
 import type { Client } from "./workload.ts";
+import { RunFailure } from "../world/failure.ts";
 
 /** The mark of a client that has run to its end. */
 export const endedMark = (name: string): string => `scripted.${name}.ended`;
@@ -162,7 +163,6 @@ export class ScriptedPlayer implements Client {
     world.at(world.now, () => this.#resume(reply));
   }
 
-  /** The place comes last, where shrinking and test runners look for it. */
   #fail(error: unknown, place: string | undefined): void {
     const isAmbient = error instanceof AmbientError;
     const isOfFault = error instanceof OperationError && faultCodes.includes(error.code);
@@ -182,7 +182,8 @@ export class ScriptedPlayer implements Client {
         : [],
       ...where ? [`${place ? "It failed" : "Its last step was"} at ${where}`] : [],
     ];
-    throw new OvidError(isAmbient ? "sim.determinism" : "sim.safety", lines.join("\n"));
+    const verdict = isAmbient ? "determinism" : "safety";
+    throw new RunFailure(verdict, { kind: "other", text: lines.join("\n"), place: where });
   }
 }
 

@@ -12,6 +12,7 @@ import type { StandIns } from "./devices/stand_in.ts";
 import type { StackOf } from "./thrown.ts";
 import type { OldCode } from "./upgrade.ts";
 import type { Monitor } from "../../core/definitions/monitor.ts";
+import type { Finding } from "./failure.ts";
 
 /** The options of a simulated world. */
 export interface WorldOptions {
@@ -85,6 +86,12 @@ export interface RunUntilOptions {
   readonly withinMs?: number;
   /** What it waits for, for the error: `the answer`. */
   readonly what?: string;
+  /**
+   * Called when the time is up, in the place of `what`.
+   *
+   * @internal
+   */
+  readonly explain?: () => Finding;
 }
 
 /** @throws {RangeError} if an option is out of range. */

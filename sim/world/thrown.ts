@@ -19,13 +19,14 @@ const packages = /\/(?:node_modules|npm)\//;
 
 /** The message of an error, and where it was thrown if its stack says so: `boom at /own/counter.ts:3:7`. */
 export function describeThrown(error: unknown, stack = fieldsOf(error).stack): string {
-  const place = placeIn(String(stack));
+  const place = placeOfThrow(error, stack);
   return place === undefined ? messageOf(error) : `${messageOf(error)} at ${place}`;
 }
 
 /** Where a handler threw, as `/own/counter.ts:3:7`; undefined if the stack does not say. */
-function placeIn(stack: string): string | undefined {
-  for (const [, url = "", position = ""] of stack.matchAll(/\b(file:\/\/\/.+?)(:\d+:\d+)/g)) {
+export function placeOfThrow(error: unknown, stack = fieldsOf(error).stack): string | undefined {
+  const frames = String(stack).matchAll(/\b(file:\/\/\/.+?)(:\d+:\d+)/g);
+  for (const [, url = "", position = ""] of frames) {
     // Compared as paths, since stacks do not percent-encode their URLs.
     const path = pathOf(url);
     // Frames from the checks down are callers of the handler.

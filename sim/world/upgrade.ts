@@ -5,7 +5,7 @@ import { finish } from "../../core/data/capture.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { messageOf, OvidError } from "../../core/error.ts";
+import { messageOf } from "../../core/error.ts";
 import { agentsOf, type Grid } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -14,6 +14,7 @@ import { findNaN, misread } from "../../core/host/records/stored_state.ts";
 import { differenceOf } from "./difference.ts";
 import type { StackOf } from "./thrown.ts";
 import { recordedWhole } from "../../core/schema/updates/updates.ts";
+import { RunFailure } from "./failure.ts";
 
 /** What a box runs. */
 export interface Code {
@@ -49,9 +50,9 @@ export function isNewerData(error: unknown): boolean {
 }
 
 /** The failure of a box whose new code cannot read what the old one has left. */
-export function refusal(box: BoxId, error: unknown): OvidError {
+export function refusal(box: BoxId, error: unknown): RunFailure {
   const text = `The new code refuses the data of box ${box}: ${messageOf(error)}`;
-  return new OvidError("sim.safety", text, { cause: error });
+  return new RunFailure("safety", { kind: "upgrade", subject: "start", text }, { cause: error });
 }
 
 /**
@@ -89,10 +90,9 @@ export function requireSameStates(
       throw refusal(box, error);
     }
     if (found === undefined) continue;
-    throw new OvidError(
-      "sim.safety",
+    const text =
       `The new code makes another state of the same data of agent ${id}: ${found.place} was ` +
-        `${found.first}, and is ${found.second}\n${sameVersionAdvice}`,
-    );
+      `${found.first}, and is ${found.second}\n${sameVersionAdvice}`;
+    throw new RunFailure("safety", { kind: "upgrade", subject: "state", text });
   }
 }

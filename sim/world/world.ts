@@ -4,7 +4,6 @@
 import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DeviceEvent } from "../../core/contract/devices.ts";
-import { OvidError } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -29,7 +28,14 @@ import type { StackOf } from "./thrown.ts";
 import { Timeline, toUs } from "./timeline.ts";
 import { type Observer, Transcript } from "./transcript.ts";
 import { formatMs, type Mail } from "./event.ts";
-import { describeFault, type Failure, isForClient } from "./failure.ts";
+import {
+  describeFault,
+  type Failure,
+  type Finding,
+  isForClient,
+  RunFailure,
+  timedOut,
+} from "./failure.ts";
 import type { OldCode } from "./upgrade.ts";
 
 /** After more events than this at the same time, the world is taken to be stuck. */
@@ -500,10 +506,7 @@ export class World {
       if (reached()) return;
       // Read only now, so that a getter can say what is missing.
       const { what = "what was asked" } = options;
-      throw this.#error(
-        "sim.liveness",
-        `Timed out after ${withinMs} virtual ms waiting for ${what}`,
-      );
+      throw this.#error("liveness", options.explain?.() ?? timedOut(withinMs, what));
     }
   }
 
@@ -513,7 +516,8 @@ export class World {
     this.#requireNoFailure();
     for (let due; (due = this.#timeline.next(endUs));) {
       if (this.#timeline.eventsAtOnce > eventsAtOnceMax) {
-        throw this.#error("sim.liveness", `Time stands still: ${eventsAtOnceMax} events at once`);
+        const text = `Time stands still: ${eventsAtOnceMax} events at once`;
+        throw this.#error("liveness", { kind: "standstill", text });
       }
       const meant = this.#happen(due);
       this.#requireNoFailure();
@@ -581,17 +585,13 @@ export class World {
     const code = { grid: (old ?? this).grid, stackOf: old?.stackOf ?? this.#stackOf };
     const which = this.#old === undefined ? "" : ` with the ${old ? "old" : "new"} code`;
     const { error } = failure.fault;
-    const kind = error instanceof AmbientError ? "sim.determinism" : "sim.safety";
-    throw this.#error(kind, describeFault(failure.fault, code, which), error);
+    const verdict = error instanceof AmbientError ? "determinism" : "safety";
+    throw this.#error(verdict, describeFault(failure.fault, code, which), error);
   }
 
-  #error(
-    code: `sim.${"safety" | "liveness" | "determinism"}`,
-    what: string,
-    cause?: unknown,
-  ): OvidError {
-    const place = `seed ${this.seed}, at ${formatMs(this.#timeline.nowUs)} ms`;
-    return new OvidError(code, `${what} (${place}); ${this.transcript.story(40)}`, { cause });
+  #error(verdict: RunFailure["verdict"], finding: Finding, cause?: unknown): RunFailure {
+    const moment = `seed ${this.seed}, at ${formatMs(this.#timeline.nowUs)} ms`;
+    return new RunFailure(verdict, finding, { moment, story: this.transcript.story(40), cause });
   }
 }
 

@@ -21,8 +21,14 @@ import {
 import type { Workload } from "../../workload/workload.ts";
 import { agreementIn } from "../upgrade/play.ts";
 import { livenessMsDefault } from "../../search/run.ts";
-import { defineScenario, type Exposure, type Play, type Scenario } from "../../search/scenario.ts";
-import type { Sizes, Stage } from "../../search/scenario.ts";
+import {
+  defineScenario,
+  type Exposure,
+  type Play,
+  type Scenario,
+  type Sizes,
+  type Stage,
+} from "../../search/scenario.ts";
 import { ownAgentsOf } from "../../world/devices/activities.ts";
 import { plainGrid } from "../../world/plain_grid.ts";
 import type { World } from "../../world/world.ts";
@@ -30,6 +36,7 @@ import { type Itinerary, Plans, RunCourse } from "./course.ts";
 import { aimsOf } from "./moments.ts";
 import { changeSizes, Changing } from "./play.ts";
 import { WrongFiles } from "./wrong_files.ts";
+import { failRun } from "../../world/failure.ts";
 
 /** The grids of a run, and the "simulation" that holds for all of them. */
 export interface ChangeSimulation extends Itinerary, Omit<GridSimulation, "grid" | "shown"> {
@@ -125,7 +132,7 @@ function playOf(
   const change = new Changing(stage, plans, lost);
   const play = workload.play(stage);
   const own = new OwnGrid(world, plans);
-  const watch = new InvariantWatch(world, parts.invariants, violated, own);
+  const watch = new InvariantWatch(world, parts.invariants, failRun, own);
   watch.count = stage.count;
   watch.sinceOf = (entry) => own.sinceOf(entry);
   const judges = new Map<Grid, Replicated>();
