@@ -10,7 +10,6 @@ import { applyLoaded } from "../../sim/simulate/apply.ts";
 import { clientFlags, readOpenReach, readReach } from "../grid/addresses.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
-import { watchedRehearsed } from "../grid/watched_simulation.ts";
 import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";
 import { Progress } from "../shell/progress.ts";
@@ -90,14 +89,8 @@ Without certificates, run this on the machine of the boxes. With them, the clien
         confirm: () => call.has("yes") || ask(),
         onProgress,
       };
-      let watch: HandlerWatch | undefined;
-      const applied = await applyLoaded(
-        from,
-        to,
-        options,
-        (rehearsed, loaded) =>
-          watchedRehearsed(rehearsed, loaded, watch ??= new HandlerWatch({ takesSignals: true })),
-      );
+      const startWatch = () => new HandlerWatch({ takesSignals: true });
+      const applied = await applyLoaded(from, to, options, startWatch);
       if (isJson) print(JSON.stringify(applied));
       else if (applied.outcome !== "planned") print(describeOutcome(applied, newPath));
       return exitCodes.fine;

@@ -7,24 +7,17 @@ import { checkDeterminism, confirmFailure } from "../../sim/search/determinism.t
 import { Coverage, type Guide, type Moment, type Trial } from "../../sim/search/guide.ts";
 import type { Changes } from "../../sim/search/plan.ts";
 import { formatChanges } from "../../sim/report/repeat_command.ts";
-import { type Origin, originArguments } from "../../sim/report/repeat_command.ts";
 import { type Result, runScenario } from "../../sim/search/run.ts";
-import type { Scenario } from "../../sim/search/scenario.ts";
 import { isFailure } from "../../sim/report/summary.ts";
 import type { Hits, LineCoverage } from "../../sim/simulate/lines/line_coverage.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";
-import { selfCommand } from "../shell/self.ts";
-import { type Interruption, isStopCode } from "../shell/signals.ts";
+import type { Interruption } from "../shell/signals.ts";
 import { readSeed } from "../shell/command.ts";
-import { readLines, standardInput } from "../shell/terminal.ts";
+import type { Named } from "../../sim/report/report.ts";
+import { serveJobs, WorkerProcess } from "./worker.ts";
 
 /** Which seeds to run, and how. */
-export interface Batch {
-  readonly scenario: Scenario;
-  /** As the user wrote it, to pass on to the processes. */
-  readonly name: string;
-  /** The old grid of a rehearsal, likewise. */
-  readonly from?: Origin | undefined;
+export interface Batch extends Named {
   readonly first: bigint;
   readonly runsMax: number;
   /** No seed starts after this time, in milliseconds of real time. */
@@ -34,8 +27,6 @@ export interface Batch {
   readonly jobs: number;
   readonly changes: Changes;
   readonly twice: boolean;
-  /** See `Named.showsParts`. */
-  readonly showsParts?: boolean;
   /** Chooses runs besides the new seeds; default: there are only those. */
   readonly guide?: Guide | undefined;
   /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
@@ -128,66 +119,40 @@ async function confirm(batch: Batch, failed: Result): Promise<Result> {
 }
 
 async function runWorker(
-  { name, from, changes, twice, guide, lines, interruption: { signal } }: Batch,
+  batch: Batch,
   next: () => Trial | undefined,
   recordResult: (result: Covered) => Promise<void> | void,
 ): Promise<void> {
+  const { changes, twice, guide, lines, interruption } = batch;
   const flags = [
-    ...originArguments(from),
     ...formatChanges(changes),
     ...twice ? ["--check-determinism"] : [],
     ...guide ? ["--guided"] : [],
     ...lines ? ["--count-lines"] : [],
   ];
-  const { command, args } = selfCommand(["sim", name, "--worker", ...flags]);
-  const child = new Deno.Command(command, { args, stdin: "piped", stdout: "piped", signal })
-    .spawn();
-  const seeds = child.stdin.getWriter();
-  const encoder = new TextEncoder();
-  const waiting: string[] = [];
-  let closed: Promise<void> | undefined;
+  await using worker = new WorkerProcess<string, Covered>(batch, flags, interruption.signal);
   const give = () => {
-    if (closed !== undefined) return;
     const trial = next();
-    if (trial === undefined) {
-      closed = seeds.close();
-      return;
-    }
-    const seed = `${trial.seed} ${formatScript(trial.changes.script ?? [])}`.trimEnd();
-    waiting.push(seed);
-    // Writing to an ended child fails; its end is noticed below.
-    seeds.write(encoder.encode(`${seed}\n`)).catch(() => {});
+    if (trial) void worker.send(`${trial.seed} ${formatScript(trial.changes.script ?? [])}`.trim());
   };
   for (let i = 0; i < inFlight; i++) give();
-  for await (const line of readLines(child.stdout)) {
-    // Agents may print something, too.
-    if (!line.startsWith('{"scenario":')) continue;
-    waiting.shift();
-    await recordResult(JSON.parse(line));
+  while (worker.waiting.length > 0) {
+    const [seed] = worker.waiting;
+    const result = await worker.receive(`Cannot run seed ${seed}: a process of the batch`);
+    if (result === undefined) return;
+    await recordResult(result);
     give();
-  }
-  await closed?.catch(() => {});
-  const { code } = await child.status;
-  // A signal from the terminal reaches every process, in any order.
-  if (signal.aborted || isStopCode(code)) return;
-  const [seed] = waiting;
-  if (code !== 0 || seed !== undefined) {
-    const what = seed === undefined ? "all seeds" : `seed ${seed}`;
-    throw new Error(`Cannot run ${what}: a process of the batch ended with code ${code}`);
   }
 }
 
-/** Runs a process of a batch: reads seeds, one for each line and perhaps with a script, and writes a result for each. */
-export async function work(batch: Batch): Promise<void> {
-  const encoder = new TextEncoder();
-  const output = Deno.stdout.writable.getWriter();
-  for await (const line of readLines(standardInput())) {
+/** Runs a process of a batch. A job is a seed, perhaps with a script. */
+export function work(batch: Batch): Promise<void> {
+  return serveJobs((job: string): Covered => {
     try {
-      const [seed = "", script] = line.split(" ");
-      const result = runOne(batch, trialOf(batch, { seed, script }));
-      await output.write(encoder.encode(`${JSON.stringify(result)}\n`));
+      const [seed = "", script] = job.split(" ");
+      return runOne(batch, trialOf(batch, { seed, script }));
     } catch (error) {
-      throw new Error(`Cannot run seed ${line}: ${messageOf(error)}`, { cause: error });
+      throw new Error(`Cannot run seed ${job}: ${messageOf(error)}`, { cause: error });
     }
-  }
+  });
 }

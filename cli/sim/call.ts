@@ -20,7 +20,8 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
-import { leaveAllToSeed, loadGridScenario } from "./grid_scenario.ts";
+import { leaveAllToSeed, loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
+import { gridScenario } from "../../sim/grid/scenario.ts";
 
 export const changeFlags: Flags = {
   "--set NAME=N,...": "Set sizes of the scenario",
@@ -41,7 +42,9 @@ export const changeFlags: Flags = {
 export async function findScenario(name: string, call: Call): Promise<Scenario> {
   const builtIn = builtInScenarios.get(name) ?? caseScenarios.get(name);
   if (builtIn !== undefined) return builtIn;
-  if (name.endsWith(".json")) return await loadGridScenario(name, call);
+  if (name.endsWith(".json")) {
+    return gridScenario(await loadWatched(await readSimulatedGrid(name, call)));
+  }
   if (!isModule(name)) {
     const grid = `${name}.json`;
     const isGrid = await Deno.stat(grid).then(({ isFile }) => isFile, () => false);

@@ -20,10 +20,10 @@ import {
 } from "../shell/command.ts";
 import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import { writeOutput } from "../shell/files.ts";
-import { readGridSimulation } from "./grid_scenario.ts";
 import { Interruption } from "../shell/signals.ts";
 import { Progress } from "../shell/progress.ts";
 import { muteAgents, print } from "../shell/output.ts";
+import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
 
 const violationCode = 10;
 
@@ -144,7 +144,7 @@ async function findSubject(name: string, call: Call): Promise<Subject> {
   const clients = call.integer("clients", 1, simulationLimits.clientsMax);
   const requests = call.integer("requests", 1, simulationLimits.requestsMax);
   if (name.endsWith(".json")) {
-    const parts = await readGridSimulation(name, call);
+    const parts = await loadWatched(await readSimulatedGrid(name, call));
     return givenByUser(() =>
       gridSubject(parts, { clients: clients ?? 2, requests: requests ?? 2 })
     );

@@ -12,8 +12,9 @@ import { resolve, toFileUrl } from "@std/path";
 import { findBelow } from "../../box/start/loader.ts";
 import { encodeData } from "../../core/data/data.ts";
 import type { Show } from "../../web/viewer/play.ts";
-import { readScenarioFile } from "./grid_scenario.ts";
 import { print } from "../shell/output.ts";
+import { loadSimulation } from "../../sim/simulate/load.ts";
+import { readSimulatedGrid, requireRightTasks } from "./grid_scenario.ts";
 
 export const command: Command = {
   name: "play",
@@ -106,10 +107,12 @@ async function showOf(name: string, call: Call, source: Source): Promise<string>
   if (!name.endsWith(".json")) {
     return `${source.import("scenarioShow", shows)}(${quoted}, ${fromFile(name)})`;
   }
-  const { file: { loaded }, grid, parts } = await readScenarioFile(name, call);
-  const { simulation, workload, model, invariants } = parts;
+  const file = await readSimulatedGrid(name, call);
+  const parts = await loadSimulation(file);
+  await requireRightTasks(file);
+  const { grid, simulation, workload, model, invariants } = parts;
   const own = (path: unknown) => fromFile(findBelow(String(path), resolve(name)));
-  const types = [...loaded.types].flatMap(([type, { file }]) =>
+  const types = [...file.loaded.types].flatMap(([type, { file }]) =>
     file === undefined ? [] : `${JSON.stringify(type)}: ${fromFile(file)}`
   );
   const kept = invariants.map(({ name }) => `${JSON.stringify(name)}: ${own(name)}`);

@@ -1,68 +1,94 @@
-// `ovid sim NEW_GRID --from OLD_GRID`: reads both grid files, and makes the rehearsal of the upgrade.
+// `ovid sim NEW_GRID` with `--from` or `--apply-to`: reads both grid files, and makes the rehearsal of an upgrade or a change.
 
 import { placedLike } from "../../core/config/change/placed.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
-import { rehearsalOf } from "../../sim/rehearsal/upgrade/scenario.ts";
-import type { Upgraded } from "../../sim/report/repeat_command.ts";
+import { type Rehearsal, rehearsalOf } from "../../sim/rehearsal/upgrade/scenario.ts";
+import type { Applied, Origin, Upgraded } from "../../sim/report/repeat_command.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
-import { watchedCode, watchedSimulation } from "../grid/watched_simulation.ts";
 import { BadGridError, type Call, UsageError } from "../shell/command.ts";
-import { readScenarioFile, readSimulatedGrid } from "./grid_scenario.ts";
+import { loadWatched, readSimulatedGrid, requireRightTasks } from "./grid_scenario.ts";
 import { printError } from "../shell/output.ts";
+import { codeOf, loadRehearsed, type SimulatedFile } from "../../sim/simulate/load.ts";
+import { oneOf } from "../../core/config/wording.ts";
+import { rehearsalOfChange } from "../../sim/rehearsal/change/rehearsal.ts";
 
 /**
- * The scenario in which the grid of `from` is upgraded to that of `path`.
+ * The scenario in which the grid of `path` takes the place of a running one.
  *
- * @throws {UsageError} if one of them is no grid file.
- * @throws {BadGridError} if one of them has mistakes, or they differ in more than their code.
+ * @throws {UsageError} if one of them is no grid file, or a lost box is not one that leaves.
+ * @throws {BadGridError} if one of them has mistakes, or the one cannot follow the other.
  */
-export async function loadRehearsal(
-  path: string,
-  { from, acceptedLosses }: Upgraded,
-  call: Call,
-): Promise<Scenario> {
+export async function loadRehearsal(path: string, origin: Origin, call: Call): Promise<Scenario> {
+  const { from, flag, article, noun } = "from" in origin
+    ? { from: origin.from, flag: "--from", article: "an", noun: "upgrade" }
+    : { from: origin.to, flag: "--apply-to", article: "a", noun: "change" };
   const other = [path, from].find((each) => !each.endsWith(".json"));
   if (other !== undefined) {
     throw new UsageError(
-      `Cannot rehearse an upgrade with ${JSON.stringify(other)}, expected two grid files: ` +
-        "ovid sim NEW.json --from OLD.json",
+      `Cannot rehearse ${article} ${noun} with ${
+        JSON.stringify(other)
+      }, expected two grid files: ` +
+        `ovid sim NEW.json ${flag} OLD.json`,
     );
   }
-  const read = await readScenarioFile(path, call);
-  const file = await readSimulatedGrid(from, call);
-  if (file.grid === undefined) throw refused("upgrade from", from, file.problems);
-  const watch = new HandlerWatch();
-  const next = watchedSimulation(read, watch);
-  // Its modules are not needed: only a workload that the file itself describes tells what old clients ask.
-  const { simulation } = checkSimulation(file.draft, file.source, file.lookUp);
-  const code = watchedCode(file.loaded, watch, "old agent type");
-  const definitions = new Map(code.definitions);
-  for (const type of sameTypes(file, read.file)) {
-    const same = next.definitions.get(type);
-    if (same !== undefined) definitions.set(type, same);
-  }
-  let rehearsal;
+  const next = await readSimulatedGrid(path, call);
+  const old = await readSimulatedGrid(from, call);
   try {
-    rehearsal = rehearsalOf(next, {
-      ...code,
-      definitions,
-      // A file that `ovid grid` has printed names a placement, and the user's own file does not.
-      grid: placedLike(read.file.draft, { grid: file.grid, draft: file.draft }).grid,
-      simulation,
-      acceptedLosses,
-    });
+    const { scenario, notices } = "from" in origin
+      ? await loadUpgrade(old, next, origin)
+      : await loadChange(old, next, origin);
+    if (!call.has("worker")) { for (const notice of notices) printError(`ovid: ${notice}`); }
+    return scenario;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    const what = `the upgrade from ${JSON.stringify(from)} to ${JSON.stringify(path)}`;
+    const what = `the ${noun} from ${JSON.stringify(from)} to ${JSON.stringify(path)}`;
     throw new BadGridError(`Cannot rehearse ${what}:\n${error.message}`);
   }
-  const notices = [...rehearsal.notices, ...sameCodeNotice(file, read.file)];
-  if (!call.has("worker")) { for (const notice of notices) printError(`ovid: ${notice}`); }
-  return rehearsal.scenario;
+}
+
+async function loadChange(
+  before: SimulatedFile,
+  after: SimulatedFile,
+  applied: Applied,
+): Promise<Rehearsal> {
+  const [old, next] = await loadRehearsed(before, after, { watch: new HandlerWatch() });
+  await requireRightTasks(after);
+  const leaving: string[] = old.grid.boxes.filter((box) => !next.grid.boxes.includes(box));
+  const stranger = applied.lost.find((box) => !leaving.includes(box));
+  if (stranger !== undefined) {
+    const wanted = leaving.length > 0 ? oneOf(leaving) : "a box that the change removes";
+    throw new UsageError(`Cannot use ${JSON.stringify(stranger)} for --lost, expected ${wanted}`);
+  }
+  const { scenario, whyIdle } = rehearsalOfChange(old, next, applied);
+  const isAsAsked = whyIdle === undefined || applied.isIdle;
+  return { scenario, notices: isAsAsked ? [] : [`the change has no clients, since ${whyIdle}`] };
+}
+
+async function loadUpgrade(
+  before: SimulatedFile,
+  after: SimulatedFile,
+  { acceptedLosses }: Upgraded,
+): Promise<Rehearsal> {
+  const watch = new HandlerWatch();
+  const next = await loadWatched(after, watch);
+  if (before.grid === undefined) throw refused("upgrade from", before.path, before.problems);
+  const old = codeOf(before, watch, "old agent type");
+  const same = sameTypes(before, after);
+  const shared = [...next.definitions].filter(([type]) => same.includes(type));
+  const { scenario, notices } = rehearsalOf(next, {
+    ...old,
+    definitions: new Map([...old.definitions, ...shared]),
+    // A file that `ovid grid` has printed names a placement, and the user's own file does not.
+    grid: placedLike(after.draft, { grid: old.grid, draft: before.draft }).grid,
+    // Its modules are not needed: only a workload that the file itself describes tells what old clients ask.
+    simulation: checkSimulation(before.draft, before.source, before.lookUp).simulation,
+    acceptedLosses,
+  });
+  return { scenario, notices: [...notices, ...sameCodeNotice(before, after)] };
 }
 
 /** The types that are the very same in both grids: built-in ones, and plugins from one file. */

@@ -174,9 +174,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     const untested = await loadUntested(name, from, call);
     const scenario = from === undefined
       ? untested?.scenario ?? await findScenario(name, call)
-      : "from" in from
-      ? await (await import("./rehearsal.ts")).loadRehearsal(name, from, call)
-      : await (await import("./change.ts")).loadChange(name, from, call);
+      : await (await import("./rehearsal.ts")).loadRehearsal(name, from, call);
     const batch = {
       ...readBatch(call, { scenario, name, from, first }),
       lines: untested?.coverage,

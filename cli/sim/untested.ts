@@ -6,7 +6,7 @@ import { type Demand, untestedKinds } from "../../sim/simulate/options.ts";
 import type { Untested } from "../../sim/simulate/untested.ts";
 import { type Call, unknownWord, UsageError } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
-import { readGridSimulation, readSimulatedGrid } from "./grid_scenario.ts";
+import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
 
 /**
  * Loads a grid whose lines are counted; undefined for a single run, a rehearsal, or another kind of scenario.
@@ -40,7 +40,7 @@ export async function loadUntested(
   const { Untested } = await import("../../sim/simulate/untested.ts");
   const coverage = new LineCoverage();
   const file = await coverage.load((rewriter) => readSimulatedGrid(name, call, rewriter));
-  const untested = new Untested(name, await readGridSimulation(name, call, file), coverage);
+  const untested = new Untested(name, await loadWatched(file), coverage);
   const problem = untested.problemWith(demand);
   if (problem !== undefined) throw refuse(`: ${problem}`);
   return untested;

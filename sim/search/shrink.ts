@@ -37,7 +37,7 @@ export interface ShrinkOptions {
 
 /** A run of another seed. It is worth a look if it shows the same bug within `eventsMax` events. */
 export interface Candidate {
-  readonly seed: bigint;
+  readonly seed: string;
   readonly changes: Pick<Changes, "sizes" | "without">;
   readonly bug: string;
   readonly eventsMax: number;
@@ -75,7 +75,7 @@ export function screenOne(
   scenario: Scenario,
   { seed, changes, bug, eventsMax }: Candidate,
 ): boolean {
-  const result = runScenario(scenario, seed, { changes, brief: true, eventsMax });
+  const result = runScenario(scenario, BigInt(seed), { changes, brief: true, eventsMax });
   return result.events <= eventsMax && bugOf(result) === bug;
 }
 
@@ -156,11 +156,11 @@ class Shrinker {
         const { without = [] } = this.#random() < 0.5 ? best.changes : {};
         const changes = { without, sizes: this.#drawSizes(seed, sizes) };
         drawAts.push(this.#drawAt);
-        return { seed, changes, bug, eventsMax };
+        return { seed: String(seed), changes, bug, eventsMax };
       });
       const isWorth = await screen?.screen(candidates);
       for (const [at, { seed, changes }] of candidates.entries()) {
-        const failing = await this.#runFailing(seed, changes, eventsMax, isWorth?.[at]);
+        const failing = await this.#runFailing(BigInt(seed), changes, eventsMax, isWorth?.[at]);
         if (failing === undefined) continue;
         this.now = failing;
         await this.#leaveOut();

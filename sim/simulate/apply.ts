@@ -3,7 +3,7 @@
 
 import type { AppliedGrid, ApplyGridOptions } from "../../admin/apply/options.ts";
 import { type LoadedGrid, loadGrid } from "../../admin/load.ts";
-import type { RehearseOptions } from "./rehearse.ts";
+import type { CodeWatch } from "./load.ts";
 
 /**
  * Changes a running grid, as `ovid apply GRID --yes` does: it compares the file with the grid that runs, rehearses it in the simulator,
@@ -47,10 +47,8 @@ export async function applyGrid(
     typeof grid === "string" ? await loadGrid(grid) : grid;
   const hasTwo = typeof second === "string" || "grid" in second;
   const options = hasTwo ? third : second;
-  const [given, file] = hasTwo
-    ? [await load(first), await load(second)]
-    : [undefined, await load(first)];
-  return await applyLoaded(given, file, options);
+  const given = hasTwo ? await load(first) : undefined;
+  return await applyLoaded(given, await load(hasTwo ? second : first), options);
 }
 
 /**
@@ -62,7 +60,7 @@ export async function applyLoaded(
   given: LoadedGrid | undefined,
   file: LoadedGrid,
   options: ApplyGridOptions,
-  watch?: RehearseOptions["watch"],
+  startWatch?: () => CodeWatch,
 ): Promise<AppliedGrid> {
   const { changeGrid, findEnds } = await import("../../admin/apply/apply.ts");
   const { origin, to } = await findEnds(given, file, options);
@@ -70,14 +68,13 @@ export async function applyLoaded(
   return await changeGrid(origin, to, async (limits) => {
     const { rehearseChange } = await import("./rehearse.ts");
     const definitions = [from, to].flatMap(({ written }) => written?.options.definitions ?? []);
-    const found = await rehearseChange(from.path, to.path, {
+    return await rehearseChange(from.path, to.path, {
       ...limits,
       load: { ...to.written?.options, definitions },
       texts: [from.written?.text, to.written?.text],
       isUnfiled: given === undefined,
-      watch,
+      watch: startWatch?.(),
       signal: options.signal,
     });
-    return { ...found, story: found.kind === "failed" ? found.story : undefined };
   }, options);
 }

@@ -1,35 +1,21 @@
 // The rehearsal of `applyGrid`: runs seeds of a change for some time, and explains the first failure that is its fault.
 
 import { dirname, join } from "@std/path";
-import {
-  inspectGrid,
-  type LoadGridOptions,
-  type ReadGridOptions,
-  refused,
-} from "../../admin/grid_file.ts";
-import { sourcesOf } from "../../admin/load.ts";
-import { definitionsOf, type Loaded } from "../../box/start/loader.ts";
+import type { LoadGridOptions } from "../../admin/grid_file.ts";
 import { shellWord } from "../../core/config/wording.ts";
-import {
-  type ChangeRehearsal,
-  rehearsalOfChange,
-  type Rehearsed,
-} from "../rehearsal/change/rehearsal.ts";
-import type { Changes } from "../search/plan.ts";
-import { type Applied, repeatCommand } from "../report/repeat_command.ts";
+import { type ChangeRehearsal, rehearsalOfChange } from "../rehearsal/change/rehearsal.ts";
 import { formatFailure, type Named } from "../report/report.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
-import { shrink, shrunkStoryLines } from "../search/shrink.ts";
 import { isFailure } from "../report/summary.ts";
-import { guardHandlers } from "../world/ambient.ts";
-import { requireSimulation } from "./simulation_file.ts";
 import { Stretches } from "./stretches.ts";
-import { openUserModules, type UserModules } from "./user_modules.ts";
+import { openUserModules } from "./user_modules.ts";
+import { type CodeWatch, loadRehearsed, readSimulatedFile } from "./load.ts";
+import type { Rehearsed } from "../../admin/apply/apply.ts";
 
 export interface RehearseOptions {
-  /** No seed begins after this time; default 10,000. To look into a failure may take as long again. */
-  readonly timeMsMax?: number | undefined;
+  /** No seed begins after this time. To look into a failure may take as long again. */
+  readonly timeMsMax: number;
   /** Nor after this many runs; default 200. */
   readonly runsMax?: number | undefined;
   /** Boxes that do not answer. Those that the new grid still has are taken to come back. */
@@ -41,31 +27,10 @@ export interface RehearseOptions {
   readonly isUnfiled?: boolean | undefined;
   /** Ends the rehearsal after the current run, by throwing its reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Puts the code of a grid under a watchdog. Only a program that owns its process has one. */
-  readonly watch?: ((rehearsed: Rehearsed, loaded: Loaded) => Rehearsed) | undefined;
+  readonly watch?: CodeWatch | undefined;
   /** Called after each run. */
-  readonly onProgress?: ((progress: { runs: number; elapsedMs: number }) => void) | undefined;
+  readonly onProgress?: ((progress: { runs: number }) => void) | undefined;
 }
-
-/** How a rehearsal has ended. `none`: neither grid has a "simulation". */
-export type RehearsalOutcome =
-  & {
-    readonly runs: number;
-    /** What the user should know, a sentence each. */
-    readonly notices: readonly string[];
-  }
-  & ({ readonly kind: "none" | "passed" } | {
-    readonly kind: "failed";
-    readonly seed: string;
-    /** What was wrong, in a line or a few. */
-    readonly failure: string;
-    /** Repeats the run. */
-    readonly command: string;
-    /** The whole report: the faults, the failure, what led to it, and the command. */
-    readonly story: string;
-  });
-
-const timeMsDefault = 10_000;
 
 const runsDefault = 200;
 
@@ -81,32 +46,28 @@ const controlRunsMin = 20;
 export async function rehearseChange(
   from: string,
   to: string,
-  options: RehearseOptions = {},
-): Promise<RehearsalOutcome> {
-  const { timeMsMax = timeMsDefault, load = {}, texts = [] } = options;
+  options: RehearseOptions,
+): Promise<Rehearsed> {
+  const { load = {}, texts = [], watch, signal } = options;
   using modules = openUserModules();
-  const [old, next] = [
-    await read(from, { ...load, text: texts[0] }, modules, options.watch),
-    await read(to, { ...load, text: texts[1] }, modules, options.watch),
-  ];
+  const { importModule } = modules;
+  const { definitions, pluginFolders, nameOption } = load;
+  const read = (path: string, text: string | undefined) =>
+    readSimulatedFile(path, { definitions, pluginFolders, nameOption, importModule, text });
+  const files = [await read(from, texts[0]), await read(to, texts[1])] as const;
+  const [old, next] = await loadRehearsed(...files, { importModule, watch });
   const lost = old.grid.boxes.filter((box) =>
     options.lost?.includes(box) && !next.grid.boxes.includes(box)
   );
   const rehearse = (isIdle: boolean) => rehearsalOfChange(old, next, { lost, isIdle });
   const rehearsal = rehearse(false);
-  if (rehearsal === undefined) {
-    return {
-      kind: "none",
-      runs: 0,
-      notices: [`Nothing was rehearsed: ${to} has no "simulation".`],
-    };
-  }
-  using search = new Search(timeMsMax, options);
+  using search = new Search(options);
   const oldFile = options.isUnfiled ? join(dirname(from), "running.json") : from;
-  const named = ({ scenario, isIdle }: ChangeRehearsal): Named => {
-    const applied: Applied = { to: oldFile, lost, isIdle };
-    return { scenario, name: to, from: applied };
-  };
+  const named = ({ scenario, isIdle }: ChangeRehearsal): Named => ({
+    scenario,
+    name: to,
+    from: { to: oldFile, lost, isIdle },
+  });
   let { whyIdle } = rehearsal;
   let failed = whyIdle === undefined ? await search.inTurns([named(rehearsal)]) : undefined;
   const own = failed &&
@@ -121,14 +82,15 @@ export async function rehearseChange(
     const after = rehearsal.after();
     const plain = after === undefined ? [] : [{ scenario: after, name: to }];
     // A fault of both grids shows with the seed that has shown it in the old one.
-    const all = [...plain, named(rehearse(true) ?? rehearsal)];
+    const all = [...plain, named(rehearse(true))];
     failed = await search.inTurns(all, own?.seed, isBeforeChange);
     const how = `without clients${after === undefined ? "" : `, and ${to} by itself`}`;
     notices.push(modules.inOwnFiles(`The change was rehearsed ${how}, since ${whyIdle}.`));
   }
   const { runs } = search;
-  if (failed === undefined) return { kind: "passed", runs, notices };
+  if (failed === undefined) return { runs, notices };
   const { result, changes, isShrunk } = await search.shorten(failed);
+  signal?.throwIfAborted();
   if (modules.needsNpx) notices.push("In your project, put npx before ovid.");
   const story = formatFailure(failed.named, result, changes, { isShrunk });
   const first = options.isUnfiled && failed.named.from !== undefined
@@ -136,44 +98,7 @@ export async function rehearseChange(
       shellWord(oldFile)
     }`
     : "";
-  return {
-    kind: "failed",
-    runs,
-    notices,
-    seed: result.seed,
-    failure: modules.inOwnFiles(result.failure ?? ""),
-    command: repeatCommand(to, result.seed, changes, failed.named.from),
-    story: modules.inOwnFiles(story) + first,
-  };
-}
-
-async function read(
-  path: string,
-  { definitions, pluginFolders, nameOption, text }: ReadGridOptions,
-  { importModule }: UserModules,
-  watch: RehearseOptions["watch"] = (rehearsed) => rehearsed,
-): Promise<Rehearsed> {
-  const release = guardHandlers();
-  try {
-    // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
-    const options = { definitions, pluginFolders, nameOption, importModule, text, insecure: true };
-    const file = await inspectGrid(path, { ...options, sandbox: "ignored" });
-    const { grid, draft, loaded, problems } = file;
-    if (grid === undefined) throw refused("simulate", path, problems);
-    const sources = sourcesOf(loaded.types);
-    const { parts } = draft.simulation === undefined
-      ? { parts: undefined }
-      : await requireSimulation(path, file, { importModule });
-    return watch({
-      grid,
-      draft,
-      parts,
-      definitions: definitionsOf(loaded),
-      stackOf: (type, error) => sources.get(type)?.stackOf(error),
-    }, loaded);
-  } finally {
-    release();
-  }
+  return { runs, notices, story: modules.inOwnFiles(story) + first };
 }
 
 interface Failed {
@@ -189,12 +114,10 @@ function isBeforeChange({ named: { from }, result: { verdict, counters } }: Fail
 /** The runs of one rehearsal. */
 class Search implements Disposable {
   runs = 0;
-  readonly #timeMsMax: number;
   readonly #options: RehearseOptions;
   readonly #stretches = new Stretches({ isMuted: true });
 
-  constructor(timeMsMax: number, options: RehearseOptions) {
-    this.#timeMsMax = timeMsMax;
+  constructor(options: RehearseOptions) {
     this.#options = options;
   }
 
@@ -212,14 +135,14 @@ class Search implements Disposable {
         if (isFailure(result) && !isExcused({ named, result })) return { named, result };
       }
       seed++;
-    } while (this.runs < runsMax && this.#stretches.elapsedMs < this.#timeMsMax);
+    } while (this.runs < runsMax && this.#stretches.elapsedMs < this.#options.timeMsMax);
     return undefined;
   }
 
   /** A failure of the scenario, if one is about as easy to find as the one that has just been found. */
   async failureOf(scenario: Scenario | undefined): Promise<Result | undefined> {
     const last = controlRunsMin + this.runs;
-    const endMs = this.#stretches.elapsedMs + this.#timeMsMax / 4;
+    const endMs = this.#stretches.elapsedMs + this.#options.timeMsMax / 4;
     for (let seed = 1n; scenario !== undefined && seed <= last; seed++) {
       const result = await this.#run(scenario, seed);
       if (isFailure(result)) return result;
@@ -228,37 +151,22 @@ class Search implements Disposable {
     return undefined;
   }
 
-  /** Keeps the seed, so that it is the one that has failed. */
   async shorten({ named: { scenario }, result }: Failed) {
-    if (result.verdict === "determinism") {
-      return { result, changes: {} as Changes, isShrunk: false };
-    }
-    const seed = BigInt(result.seed);
-    const endMs = this.#stretches.elapsedMs + this.#timeMsMax / 2;
-    const enough = new AbortController();
-    const tried = async () => {
-      await this.#next();
-      if (this.#stretches.elapsedMs > endMs) enough.abort();
-    };
-    const { signal } = enough;
-    const { changes } = await shrink(scenario, seed, {}, { seedsMax: 0, tried, signal });
-    const shortest = runScenario(scenario, seed, { changes, storyLines: shrunkStoryLines });
-    return { result: shortest, changes, isShrunk: !signal.aborted };
+    if (result.verdict === "determinism") return { result, changes: {}, isShrunk: false };
+    const { timeMsMax, signal } = this.#options;
+    const trial = { seed: BigInt(result.seed), changes: {} };
+    return await this.#stretches.shrink(scenario, trial, { msMax: timeMsMax / 2, signal });
   }
 
   async #run(scenario: Scenario, seed: bigint): Promise<Result> {
-    await this.#next();
+    await this.#stretches.next();
+    this.#options.signal?.throwIfAborted();
     const result = runScenario(scenario, seed, { brief: true });
     // The caller may want to print.
     this.#stretches[Symbol.dispose]();
     this.runs++;
-    this.#options.onProgress?.({ runs: this.runs, elapsedMs: this.#stretches.elapsedMs });
+    this.#options.onProgress?.({ runs: this.runs });
     return result;
-  }
-
-  async #next(): Promise<void> {
-    await this.#stretches.next();
-    this.#options.signal?.throwIfAborted();
   }
 
   [Symbol.dispose](): void {

@@ -77,15 +77,7 @@ async function rehearse(from, to, { runs = 8, ...options } = {}) {
 const simulation = adding("n");
 const one = { agents: { n: on(a) }, simulation };
 const two = { agents: { n: on(a), m: on(b) }, simulation };
-const passed = { kind: "passed", runs: 8, notices: [] };
-
-Deno.test("without a simulation, a rehearsal says that nothing was rehearsed", async () => {
-  assertEquals(await rehearse({ agents: one.agents }, { agents: two.agents }), {
-    kind: "none",
-    runs: 0,
-    notices: ['Nothing was rehearsed: new.json has no "simulation".'],
-  });
-});
+const passed = { runs: 8, notices: [] };
 
 Deno.test("an empty simulation rehearses a change that adds or removes an agent", async () => {
   const [small, large] = [one, two].map(({ agents }) => ({ agents, simulation: {} }));
@@ -110,15 +102,15 @@ Deno.test("a rehearsal has one run however short its time, and ends by its signa
 
 Deno.test("a failed rehearsal has the seed, the stages, a story and a command", async () => {
   const next = { agents: { n: on(a, { bonus: 1 }) }, simulation };
-  const { kind, seed, failure, command, story, notices } = await rehearse(one, next);
-  assertEquals([kind, seed, notices], ["failed", "1", []]);
-  assertMatch(failure, /^The history is not linearizable/);
-  assertMatch(command, /^ovid sim new.json 1 --apply-to old.json --set=/);
+  const { story, notices } = await rehearse(one, next);
+  assertEquals(notices, []);
+  assertMatch(story, /^ {2}The history is not linearizable/m);
+  assertMatch(story, /^ {2}ovid sim new.json 1 --apply-to old.json --set=/m);
   assertMatch(
     story,
     /How the change went:\n.* the change is applied\n.* enters stage 1: .*\n.* stage 2: run the new/,
   );
-  assert(story.includes(command) && !story.includes("ovid.steward"), story);
+  assert(!story.includes("ovid.steward"), story);
 });
 
 Deno.test("clients ask an agent that is added only once it is there", async () => {
@@ -127,10 +119,10 @@ Deno.test("clients ask an agent that is added only once it is there", async () =
 });
 
 Deno.test("the old grid's clients do not ask an agent that is removed", async () => {
-  const { kind, notices } = await rehearse({ ...two, simulation: adding("m") }, {
+  const { story, notices } = await rehearse({ ...two, simulation: adding("m") }, {
     agents: one.agents,
   });
-  assertEquals(kind, "passed");
+  assertEquals(story, undefined);
   assertMatch(notices[0], /without clients, since only the old grid has .* may need m\.$/);
 });
 
@@ -141,19 +133,19 @@ Deno.test("an agent that may not be killed may forget when its attrs change", as
     simulation: adding("n", { spares }),
   });
   const sound = await rehearse(grid({}), grid({ label: "new" }));
-  assertEquals(sound.kind, "passed");
+  assertEquals(sound.story, undefined);
   assertMatch(
     sound.notices[0],
     /without clients, and new.json by itself, since the change restarts n/,
   );
-  assertMatch((await rehearse(grid({}), grid({ bonus: 1 }))).command, /^ovid sim new.json 1 --set/);
+  assertMatch((await rehearse(grid({}), grid({ bonus: 1 }))).story, / ovid sim new.json 1 --set/);
 });
 
 Deno.test("a fault of the old grid stops only a change that leaves it in", async () => {
   const broken = { agents: { n: on(a, { bonus: 1 }) }, simulation };
   const mended = await rehearse(broken, one);
-  assertEquals(mended.kind, "passed");
+  assertEquals(mended.story, undefined);
   assertMatch(mended.notices[0], /since old.json fails this simulation by itself \(The history/);
   const kept = await rehearse(broken, { agents: { ...broken.agents, m: on(b) }, simulation });
-  assertEquals(kept.kind, "failed");
+  assertMatch(kept.story, /The history is not linearizable/);
 });

@@ -1,9 +1,6 @@
 // The work of `simulate`: loads a grid, runs its seeds, and turns the first failure into an error.
 
 import { fromFileUrl, relative } from "@std/path";
-import { inspectGrid } from "../../admin/grid_file.ts";
-import { sourcesOf } from "../../admin/load.ts";
-import { definitionsOf } from "../../box/start/loader.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import { plural, show } from "../../core/config/wording.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
@@ -16,18 +13,16 @@ import type { Changes } from "../search/plan.ts";
 import { repeatCommand } from "../report/repeat_command.ts";
 import { formatFailure, formatMissed, tellFailure } from "../report/report.ts";
 import { type Result, runScenario } from "../search/run.ts";
-import { shrink, shrunkStoryLines } from "../search/shrink.ts";
 import { isFailure, Summary } from "../report/summary.ts";
-import { guardHandlers } from "../world/ambient.ts";
 import { SimulationError } from "./error.ts";
 import { type GridObject, type GridSource, sourceOfObject } from "./grid_object.ts";
 import { LineCoverage } from "./lines/line_coverage.ts";
 import { readOptions, type Settings, type SimulateOptions } from "./options.ts";
-import { requireSimulation } from "./simulation_file.ts";
 import { Stretches } from "./stretches.ts";
 import { ignoredResults } from "../checks/ignored_results.ts";
 import { Untested } from "./untested.ts";
 import { openUserModules, type UserModules } from "./user_modules.ts";
+import { loadSimulation, readSimulatedFile } from "./load.ts";
 
 /** What {@linkcode simulate} has run, all without a failure. */
 export interface SimulationSummary {
@@ -129,28 +124,18 @@ async function load(
   { importModule }: UserModules,
   coverage?: LineCoverage,
 ): Promise<GridSimulation> {
-  const release = guardHandlers();
-  try {
-    // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
-    const options = { ...content, insecure: true, sandbox: "ignored", importModule } as const;
-    const read = (rewriter?: Rewriter) => inspectGrid(path, { ...options, rewriter });
-    const givenTypes = content.definitions?.map(({ type }) => type);
-    const file = await (coverage?.load(read, givenTypes) ?? read());
-    const { grid, parts } = await requireSimulation(path, file, { importModule, given });
-    const sources = sourcesOf(file.loaded.types);
-    return {
-      ...parts,
-      invariants: parts.invariants.map((each) =>
-        given?.has(each.name) ? { ...each, name: each.name.replace(/\.ts$/, "") } : each
-      ),
-      grid,
-      definitions: definitionsOf(file.loaded),
-      stackOf: (type, error) =>
-        sources.get(type)?.stackOf(error) ?? (given && stackWithUrls(error)),
-    };
-  } finally {
-    release();
-  }
+  const read = (rewriter?: Rewriter) =>
+    readSimulatedFile(path, { ...content, importModule, rewriter });
+  const givenTypes = content.definitions?.map(({ type }) => type);
+  const file = await (coverage?.load(read, givenTypes) ?? read());
+  const parts = await loadSimulation(file, { importModule, given });
+  return {
+    ...parts,
+    invariants: parts.invariants.map((each) =>
+      given?.has(each.name) ? { ...each, name: each.name.replace(/\.ts$/, "") } : each
+    ),
+    stackOf: (type, error) => parts.stackOf?.(type, error) ?? (given && stackWithUrls(error)),
+  };
 }
 
 /** In vitest, the frames of imported modules have plain paths. */
@@ -192,22 +177,11 @@ async function explain(
     ? ["In your project, put npx before ovid."]
     : [];
   if (settings.shrink && (result.verdict === "safety" || result.verdict === "liveness")) {
-    const enough = new AbortController();
-    const tried = async () => {
-      await stretches.next();
-      if (stretches.elapsedMs > shrinkMsMax || signal?.aborted) enough.abort();
-    };
-    // With no other seeds, so that the seed of the error is the one that has failed.
-    ({ changes } = await shrink(scenario, seed, changes, {
-      seedsMax: 0,
-      tried,
-      signal: enough.signal,
-    }));
-    isShrunk = !enough.signal.aborted;
+    const limits = { msMax: shrinkMsMax, signal };
+    ({ result, changes, isShrunk } = await stretches.shrink(scenario, { seed, changes }, limits));
     if (!isShrunk) {
       notes.push("Shrinking was cut short, so this failure may need fewer faults than it has.");
     }
-    result = runScenario(scenario, seed, { changes, storyLines: shrunkStoryLines });
   }
   const named = { scenario, name: path };
   const { verdict, failure = "" } = inOwnFiles(result, modules);

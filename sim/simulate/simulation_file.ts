@@ -1,7 +1,7 @@
 // Validates the "simulation" of a grid file, and loads the modules that it names.
 
-import { basename, resolve } from "@std/path";
-import { type GridFile, refused } from "../../admin/grid_file.ts";
+import { resolve } from "@std/path";
+import type { GridFile } from "../../admin/grid_file.ts";
 import { findBelow, repeatsPluginError } from "../../box/start/loader.ts";
 import { importDefault, type LoadOptions } from "../../box/plugins/load.ts";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
@@ -209,18 +209,4 @@ class Modules {
     });
     return undefined;
   }
-}
-
-/**
- * A grid file that is to be simulated, with the modules that it names.
- *
- * @throws {OvidError} `grid.invalid` with all problems, one for each line.
- */
-export async function requireSimulation(path: string, file: GridFile, options: ModuleOptions = {}) {
-  const { parts, problems } = await readSimulation(path, file, true, options);
-  const all = [...file.problems, ...problems].sort(compareProblems);
-  const { grid } = file;
-  if (grid === undefined || parts === undefined) throw refused("simulate", path, all);
-  const name = basename(path).replace(/\.json$/, "").replace(/\s+/g, "_") || "grid";
-  return { file, grid, parts: { ...parts, name } };
 }

@@ -1,6 +1,12 @@
 // Cuts a long search into short stretches. A stretch has the process to itself, as `ovid sim` has: its time zone is UTC,
 // and `console.log` prints nothing. Between stretches a test runner and other tests find all as they left it.
 
+import type { Trial } from "../search/guide.ts";
+import type { Changes } from "../search/plan.ts";
+import { type Result, runScenario } from "../search/run.ts";
+import type { Scenario } from "../search/scenario.ts";
+import { shrink, shrunkStoryLines } from "../search/shrink.ts";
+
 /** How long a stretch is. A test may have stopped the clock, so its runs are counted, too. */
 const stretchMs = 50;
 const stretchRunsMax = 100;
@@ -39,6 +45,24 @@ export class Stretches implements Disposable {
     };
     this.#endAt = realNow() + stretchMs;
     this.#runs = 0;
+  }
+
+  /** Shrinks a failure for at most `msMax`. It tries no other seeds, so that the seed told is the one that has failed. */
+  async shrink(
+    scenario: Scenario,
+    trial: Trial,
+    { msMax, signal }: { readonly msMax: number; readonly signal: AbortSignal | undefined },
+  ): Promise<{ result: Result; changes: Changes; isShrunk: boolean }> {
+    const endMs = this.elapsedMs + msMax;
+    const enough = new AbortController();
+    const tried = async () => {
+      await this.next();
+      if (this.elapsedMs > endMs || signal?.aborted) enough.abort();
+    };
+    const options = { seedsMax: 0, tried, signal: enough.signal };
+    const { seed, changes } = await shrink(scenario, trial.seed, trial.changes, options);
+    const result = runScenario(scenario, seed, { changes, storyLines: shrunkStoryLines });
+    return { result, changes, isShrunk: !enough.signal.aborted };
   }
 
   /** Ends the current stretch. */

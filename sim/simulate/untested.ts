@@ -13,6 +13,7 @@ import { ownAgentsOf } from "../world/devices/activities.ts";
 import type { LineCoverage } from "./lines/line_coverage.ts";
 import { formatUnrun } from "./lines/line_ranges.ts";
 import type { Demand } from "./options.ts";
+import { withWrappedChecks } from "./load.ts";
 
 type IsReached = (mark: string) => boolean;
 
@@ -32,7 +33,8 @@ export class Untested {
     this.coverage = coverage;
     this.#parts = parts;
     this.#folder = dirname(resolve(path));
-    const plain = gridScenario(withOthersApart(parts, coverage));
+    // An invariant or a stand-in may call a function of an agent's module, which does not test the agent.
+    const plain = gridScenario(withWrappedChecks(parts, (functions) => coverage.apart(functions)));
     this.scenario = defineScenario({
       ...plain,
       advice: (isReached) => [
@@ -134,21 +136,6 @@ function parseAccepted(text: string): { name: string; first: number; last: numbe
     first: Number(first ?? 1),
     last: Number(last ?? Infinity),
   };
-}
-
-/** An invariant or a stand-in may call a function of an agent's module, which does not test the agent. */
-function withOthersApart(parts: GridSimulation, coverage: LineCoverage): GridSimulation {
-  const invariants = parts.invariants.map((each) => ({
-    ...each,
-    invariant: coverage.apart(each.invariant),
-  }));
-  const standIns = parts.standIns && Object.fromEntries(
-    Object.entries(parts.standIns).map(([agent, each]) => [
-      agent,
-      { ...each, activities: coverage.apart(each.activities) },
-    ]),
-  );
-  return { ...parts, invariants, ...standIns && { standIns } };
 }
 
 function adviceOnActivities({ grid, definitions }: GridSimulation): string[] {

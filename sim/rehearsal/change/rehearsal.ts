@@ -14,11 +14,12 @@ import { ownAgentsOf } from "../../world/devices/activities.ts";
 import { differenceOf } from "../../world/difference.ts";
 import type { StandIn, StandIns } from "../../world/devices/stand_in.ts";
 import { changeScenario } from "./scenario.ts";
+import { assert } from "../../../core/error.ts";
 
 /** A grid file with its code. */
 export interface Rehearsed extends WrittenGrid, Pick<GridSimulation, "definitions" | "stackOf"> {
   /** Undefined if it has no "simulation". */
-  readonly parts: Omit<GridSimulation, "grid" | "definitions"> | undefined;
+  readonly parts?: Omit<GridSimulation, "grid" | "definitions"> | undefined;
 }
 
 export interface ChangeOptions {
@@ -42,7 +43,7 @@ export interface ChangeRehearsal {
 const noClients: Workload = { sizes: {}, play: () => ({ committed: () => 1, done: () => true }) };
 
 /**
- * The rehearsal under the "simulation" of the new grid, or else that of the old one; undefined if neither has any.
+ * The rehearsal under the "simulation" of the new grid, or else that of the old one.
  *
  * @throws {RangeError} with a line for each reason, if the change would be refused.
  */
@@ -50,9 +51,9 @@ export function rehearsalOfChange(
   old: Rehearsed,
   next: Rehearsed,
   options: ChangeOptions = {},
-): ChangeRehearsal | undefined {
+): ChangeRehearsal {
   const given = next.parts ?? old.parts;
-  if (given === undefined) return undefined;
+  assert(given !== undefined, "one of the grids has a simulation");
   const standIns = standInsOf(old, next);
   const parts = { ...given, ...standIns && { standIns } };
   const stackOf: GridSimulation["stackOf"] = (type, error) =>
