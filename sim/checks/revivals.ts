@@ -20,7 +20,7 @@ export class RevivalWatch {
   /** By agent and key, the entities that have ever been deleted. */
   readonly #deleted = new Set<string>();
   /** What the story has not been told yet. It cannot be told in the middle of a step. */
-  readonly #untold: (readonly [agent: string, words: string])[] = [];
+  readonly #untold: { agent: string; handler: string; key: string }[] = [];
 
   constructor(stage: Stage<string>) {
     this.#stage = stage;
@@ -30,8 +30,11 @@ export class RevivalWatch {
   /** Call it after every event. */
   look(): void {
     if (this.#untold.length === 0) return;
-    for (const [agent, words] of this.#untold.splice(0)) {
-      remark(this.#stage.world, { agent }, words);
+    for (const { agent, handler, key } of this.#untold.splice(0)) {
+      remark(this.#stage.world, { agent }, `${handler} of ${key} ${revivalWords}`, {
+        handler,
+        key,
+      });
     }
   }
 
@@ -48,7 +51,7 @@ export class RevivalWatch {
       if (uses.some(({ method }) => method === "delete")) this.#deleted.add(entity);
       if (!isGone || scope.isChanged !== true) return;
       this.#stage.count(markOf(self, name));
-      this.#untold.push([self, `${name} of ${key} ${revivalWords}`]);
+      this.#untold.push({ agent: self, handler: name, key });
     };
   }
 }

@@ -5,7 +5,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
 import { parseTimerKey } from "../../core/host/work/entities.ts";
 import { ledgerOf } from "../../core/host/records/ledger.ts";
-import { remarkNote } from "../world/service_words.ts";
+import { type AgentRemark, remarkNote } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 import { isRetention } from "../world/workflow_runs.ts";
 import { pendingIn, type Runner } from "./work_checks.ts";
@@ -45,13 +45,15 @@ export function remark(
   world: World,
   { agent, box: home }: { readonly agent: string; readonly box?: string },
   words: string,
+  revival?: AgentRemark["revival"],
 ): void {
   const { transcript, nowUs: atUs, grid } = world;
   const box = home === undefined
     ? grid.agents.values().find((entry) => ownNameOf(entry) === agent)?.box
     : grid.boxes.find((each) => each === home);
   const note = { agent: undefined, event: remarkNote, detail: `${agent}: ${words}` };
-  if (box !== undefined) transcript.record({ kind: "note", atUs, box, note });
+  if (box === undefined) return;
+  transcript.record({ kind: "note", atUs, box, note, remark: { agent, words, revival } });
 }
 
 export function waitsOf(runner: Runner, world: World): Wait[] {

@@ -8,6 +8,7 @@ import { messageOf } from "../../core/error.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { withoutTags } from "../../core/contract/tags.ts";
 import {
+  type AgentRemark,
   describeAttempt,
   describeRecord,
   describeServiceNote,
@@ -74,7 +75,12 @@ export type BoxEvent =
     /** A device sent an agent an event. */
     | { readonly kind: "input"; readonly agent: AgentId; readonly event: DeviceEvent }
     | { readonly kind: "output"; readonly output: Output }
-    | { readonly kind: "note"; readonly note: Note }
+    | {
+      readonly kind: "note";
+      readonly note: Note;
+      /** @internal */
+      readonly remark?: AgentRemark;
+    }
     | { readonly kind: "fault"; readonly fault: Fault }
     /** An agent ended gracefully, and all its effects are carried out. */
     | { readonly kind: "end"; readonly agent: AgentId }

@@ -25,6 +25,14 @@ export const skipNote = "time.skipped";
 /** A note that only a story has. Its detail is the sentence. */
 export const remarkNote = "story.remark";
 
+/** The parts of a remark about an agent. They do not count for the hash of a run. */
+export interface AgentRemark {
+  readonly agent: string;
+  readonly words: string;
+  /** The handler that has stored a deleted entity again, if that is the remark. */
+  readonly revival?: { readonly handler: string; readonly key: string } | undefined;
+}
+
 /** How a remark ends that says `AGENT: HANDLER of KEY` has brought an entity back. */
 export const revivalWords = "stores the deleted entity again";
 

@@ -208,7 +208,7 @@ Deno.test("an invariant does not see an executor that was replaced without knowi
     boxes.filter((_, index) =>
       Object(world.inspect(`counter/${index + 1}`)?.state).phase?.status === "acting"
     );
-  const violated = (what: string): never => {
+  const violated = ({ text: what }: { text: string }): never => {
     throw new Error(what);
   };
   const watch = new InvariantWatch(world, [{ name: "looks", invariant: looks }], violated, grid);

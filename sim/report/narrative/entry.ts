@@ -45,6 +45,8 @@ export interface Entry {
   isUnusual?: boolean;
   /** The first line of the error, if its handler has thrown. */
   thrown?: string;
+  /** The error with which the run of a workflow has got stuck in it. */
+  stuck?: string;
   /** Set for a step that has started or cancelled the run of a workflow. */
   controlsRun?: boolean;
   hasRecords?: boolean;

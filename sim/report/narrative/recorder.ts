@@ -27,7 +27,7 @@ import { type Entity, type Entry, formatMessage, nameOf, nameOfType } from "./en
 import { type Life, Lives, versionOf } from "./lives.ts";
 import { Log } from "./log.ts";
 import { Messages, type Sent } from "./messages.ts";
-import { addNote } from "./notes.ts";
+import { addNote, addRemark } from "./notes.ts";
 import { describeChange, describeUpdate, type Snapshot, snapshotOf } from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
 import type { ContextCall, HandlerCall, Tracer } from "./traced.ts";
@@ -332,6 +332,7 @@ export class Recorder {
     if (event.kind === "fault") this.#onFault(event.fault);
     else if (event.kind === "upgrade") this.log.add("remark", describeEvent(event));
     else if (event.kind === "note" && event.note.fault) this.#onFault(event.note.fault);
+    else if (event.kind === "note" && event.remark) addRemark(this.log, event.remark);
     else if (event.kind === "note") addNote(this.log, event.box, event.note);
   }
 

@@ -271,10 +271,8 @@ function format(
 }
 
 /** The head of an entry, its effects, and its error, unless that is why its run is stuck. */
-export function partsOf({ head, effects, thrown }: Entry): [head: string, ...effects: string[]] {
-  const isTold = (error: string): boolean =>
-    effects.some((effect) => effect.startsWith("STUCK") && effect.includes(error));
-  return [head, ...effects, ...thrown && !isTold(thrown) ? [`THROWS ${thrown}`] : []];
+export function partsOf({ head, effects, thrown, stuck }: Entry): [head: string, ...string[]] {
+  return [head, ...effects, ...thrown && !stuck?.includes(thrown) ? [`THROWS ${thrown}`] : []];
 }
 
 function textOf(

@@ -47,6 +47,7 @@ export function tellWorkflowCall(
     entry.isUnusual = true;
   } else if (record[0] === "stuck") {
     effects.push(describeStuck(record[2], record[3]));
+    entry.stuck = record[2];
     entry.isUnusual = true;
   } else if (record[0] === "ended") {
     const [, , end] = record;
