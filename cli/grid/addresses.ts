@@ -48,14 +48,20 @@ export function readAddresses(
 
 /** The address of a box that the grid file does not have, but a later version. */
 export function shiftedAddress(call: Call, box: BoxId): string {
-  return shiftPort(box, call.integer("port-offset", 0, 65_535) ?? 0);
+  const offset = call.integer("port-offset", 0, 65_535) ?? 0;
+  const colon = box.lastIndexOf(":");
+  const port = Number(box.slice(colon + 1)) + offset;
+  if (port > 65535) {
+    throw new UsageError(`Cannot shift box ${box} by ${offset}, expected a port up to 65535`);
+  }
+  return `${box.slice(0, colon)}:${port}`;
 }
 
 /** The same as options of the library. */
 export function readReach(call: Call, grid: Grid): ReachOptions {
   return {
     addresses: Object.fromEntries(readAddresses(call, grid)),
-    addressOfNew: (box) => shiftPort(box, call.integer("port-offset", 0, 65_535) ?? 0),
+    addressOfNew: (box) => shiftedAddress(call, box),
     useSecret: usesSecret(call),
   };
 }
@@ -70,15 +76,6 @@ export function withBoxesOfAt(call: Call, grid: Grid): Grid {
   const parts = call.value("at")?.split(",") ?? [];
   const named = parts.flatMap((part) => readBox(part.split("=", 1).join()).box ?? []);
   return { ...grid, boxes: [...new Set([...grid.boxes, ...named])] };
-}
-
-function shiftPort(box: BoxId, offset: number): string {
-  const colon = box.lastIndexOf(":");
-  const port = Number(box.slice(colon + 1)) + offset;
-  if (port > 65535) {
-    throw new UsageError(`Cannot shift box ${box} by ${offset}, expected a port up to 65535`);
-  }
-  return `${box.slice(0, colon)}:${port}`;
 }
 
 function refuse(part: string, wanted: string): UsageError {

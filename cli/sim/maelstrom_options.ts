@@ -21,8 +21,9 @@ import {
 } from "../shell/command.ts";
 import { readText } from "../shell/files.ts";
 import { isProgram } from "../shell/guarded_command.ts";
-import { readTxnOptions, txnFlags } from "./maelstrom_txn.ts";
 import { printError } from "../shell/output.ts";
+import { models } from "../../master/maelstrom/isolation/models.ts";
+import { txnDefaults, type TxnOptions } from "../../master/maelstrom/txn_options.ts";
 
 const nodesMax = 100;
 const faults = ["partition", "kill", "pause"] as const;
@@ -62,7 +63,13 @@ export const flags: Flags = {
   "--topology NAME": `Neighbours suggested to broadcast nodes: ${
     topologies.join(", ")
   }; default grid`,
-  ...txnFlags,
+  "--consistency-models NAMES":
+    `Models that transactions must obey, such as serializable, snapshot-isolation or read-committed, separated by commas; default ${txnDefaults.models}`,
+  "--key-count N":
+    `Number of keys that transactions or kafka use at a time; default ${txnDefaults.keyCount}`,
+  "--max-txn-length N": `Most steps in a transaction; default ${txnDefaults.lengthMax}`,
+  "--max-writes-per-key N":
+    `Writes to a key before clients move on to a new one; default ${txnDefaults.writesPerKeyMax}`,
   "--log-dir DIR": `Folder for the log file of each node; default ${logDirDefault}`,
   "--log-stderr": "Show the logs of the nodes",
   "--log-net-send": "Show each message when it is sent",
@@ -195,6 +202,19 @@ function readFaults(call: Call, nodeCount: number) {
     chosen.has(name) ? meanMs : undefined
   );
   return { partitionMs, killMs, pauseMs };
+}
+
+function readTxnOptions(call: Call): TxnOptions {
+  const names = listIn(call.value("consistency-models")).map((name) =>
+    choice("consistency-models", name, [...models.keys()])
+  );
+  return {
+    models: names.length > 0 ? names : txnDefaults.models,
+    keyCount: call.integer("key-count", 1, 1_000_000) ?? txnDefaults.keyCount,
+    lengthMax: call.integer("max-txn-length", 1, 1000) ?? txnDefaults.lengthMax,
+    writesPerKeyMax: call.integer("max-writes-per-key", 1, 1_000_000_000) ??
+      txnDefaults.writesPerKeyMax,
+  };
 }
 
 /** A file, or else a program on the path. */

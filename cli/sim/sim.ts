@@ -9,14 +9,12 @@ import { type Call as HistoryCall, historyLines } from "../../sim/checker/histor
 import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import { diagramEventsMaxDefault } from "../../sim/report/diagram/layout.ts";
 import { ownEventsOf } from "../../sim/report/own_story.ts";
-import { Guide } from "../../sim/search/guide.ts";
+import { Guide, type Trial } from "../../sim/search/guide.ts";
 import { mermaidText } from "../../sim/report/diagram/mermaid.ts";
 import { formatEvent, formatMs, type WorldEvent } from "../../sim/world/event.ts";
-import type { Changes } from "../../sim/search/plan.ts";
 import { type Origin, repeatCommand } from "../../sim/report/repeat_command.ts";
 import { findInevitable } from "../../sim/search/inevitable.ts";
 import { type Result, runScenario, type Verdict } from "../../sim/search/run.ts";
-import type { Scenario } from "../../sim/search/scenario.ts";
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
 import { shrink, type Shrunk, shrunkStoryLines } from "../../sim/search/shrink.ts";
 import { isFailure, sometimesRunsMin, Summary } from "../../sim/report/summary.ts";
@@ -175,10 +173,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     const scenario = from === undefined
       ? untested?.scenario ?? await findScenario(name, call)
       : await (await import("./rehearsal.ts")).loadRehearsal(name, from, call);
-    const batch = {
-      ...readBatch(call, { scenario, name, from, first }),
-      lines: untested?.coverage,
-    };
+    const batch = readBatch(call, { scenario, name, from, first, lines: untested?.coverage });
     if (call.has("worker")) {
       await (call.has("shrink") ? screenForPool : work)(batch);
       return exitCodes.fine;
@@ -208,18 +203,16 @@ function readOrigin(call: Call): Origin | undefined {
 /** What to run, with the flags that say how often and how. */
 function readBatch(
   call: Call,
-  { scenario, name, from, first }: Pick<Batch, "scenario" | "name" | "from" | "first">,
+  subject: Pick<Batch, "scenario" | "name" | "from" | "first" | "lines">,
 ): Batch {
+  const { scenario, first } = subject;
   const runs = call.integer("runs", 1, 1_000_000_000);
   const seconds = call.integer("seconds", 1, 1_000_000);
   const jobs = call.integer("jobs", 1, 256) ?? navigator.hardwareConcurrency;
   const interruption = new Interruption();
   const changes = readChanges(call);
   return {
-    scenario,
-    name,
-    from,
-    first,
+    ...subject,
     runsMax: runs ?? (seconds === undefined ? 1 : Infinity),
     msMax: seconds === undefined ? Infinity : 1000 * seconds,
     untilFailure: call.has("until-failure"),
@@ -277,7 +270,8 @@ async function quietly<T>(act: () => T | Promise<T>): Promise<T> {
 }
 
 async function runSeed(batch: Batch, call: Call): Promise<number> {
-  const { scenario, first: seed, changes } = batch;
+  const { first: seed, changes } = batch;
+  const trial = { seed, changes };
   const mermaid = call.has("mermaid");
   const against = call.value("against");
   if (against !== undefined && call.value("report") === undefined) {
@@ -288,11 +282,11 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   const aloud = mermaid || call.has("json") ? quietly : (act: () => Promise<void>) => act();
   if (!mermaid && !call.has("json") && call.operands[1] === undefined) say(`seed ${seed}`);
   const trace = call.value("trace");
-  if (trace !== undefined) await quietly(() => writeTrace(trace, scenario, seed, changes));
+  if (trace !== undefined) await quietly(() => writeTrace(trace, batch));
   const history = call.value("history");
-  if (history !== undefined) await quietly(() => writeHistory(history, scenario, seed, changes));
+  if (history !== undefined) await write(history, await quietly(() => historyText(batch)));
   let result: Result | undefined;
-  await aloud(() => runBatch({ ...batch, jobs: 1 }, (each) => result = each));
+  await aloud(() => runBatch(batch, (each) => result = each));
   if (result === undefined) return exitCodes.failure;
   if (call.has("json")) print(formatJson(result));
   else if (result.verdict !== "fine") {
@@ -304,12 +298,10 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
     );
   } else if (!mermaid) say(formatRun(result, countOptions(batch, call)));
   const shrunk = call.has("shrink") ? await tellShrunk(batch, result, say) : undefined;
-  await draw(call, batch, shrunk?.seed ?? seed, shrunk?.changes ?? changes);
+  await draw(call, batch, shrunk ?? trial);
   const report = call.value("report");
   if (report !== undefined) {
-    const options = { finds: true, against };
-    const { seed: shown, changes: made } = shrunk ?? { seed, changes };
-    await quietly(() => writeReport(report, batch, shown, made, options));
+    await quietly(() => writeReport(report, batch, shrunk ?? trial, { finds: true, against }));
     if (!mermaid && !call.has("json")) say(`wrote ${report}`);
   }
   return verdictCodes[result.verdict];
@@ -365,15 +357,15 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
   }
   const shrunk = shrinks ? await tellShrunk(batch, failure, print) : undefined;
   const drawn = shrunk ?? trialOf(batch, failure);
-  await draw(call, batch, drawn.seed, drawn.changes);
+  await draw(call, batch, drawn);
   const folder = call.value("report");
   const reported = folder === undefined ? [] : failures.slice(0, listedFailuresMax);
   for (const [index, each] of reported.entries()) {
-    const { seed, changes } = index === 0 ? drawn : trialOf(batch, each);
+    const trial = index === 0 ? drawn : trialOf(batch, each);
     // Several runs of a guided search may have the same seed.
     const file = each.script === undefined ? `${each.seed}.html` : `${each.seed}_${index}.html`;
     await Deno.mkdir(`${folder}`, { recursive: true });
-    await quietly(() => writeReport(join(`${folder}`, file), batch, seed, changes));
+    await quietly(() => writeReport(join(`${folder}`, file), batch, trial));
   }
   if (folder !== undefined && !json) print(`wrote reports to ${folder}`);
   return verdictCodes[failure.verdict];
@@ -402,13 +394,12 @@ async function tellShrunk(
     progress.show(() => `shrinking, ${runs} runs; Ctrl-C shows the shortest so far`);
     await interruption.look();
   };
-  const listening = interruption.listen();
   const { signal } = interruption;
   const shrunk = await quietly(async () => {
+    using _listening = interruption.listen();
     await using screen = new ShrinkPool(batch);
     return await shrink(scenario, seed, changes, { tried, found, screen, signal });
   });
-  listening[Symbol.dispose]();
   progress.end();
   const result = runScenario(scenario, shrunk.seed, {
     changes: shrunk.changes,
@@ -426,7 +417,7 @@ async function tellShrunk(
 const drawsParts = ({ name, showsParts = false }: Batch) =>
   showsParts || builtInScenarios.has(name);
 
-async function draw(call: Call, batch: Batch, seed: bigint, changes: Changes): Promise<void> {
+async function draw(call: Call, batch: Batch, { seed, changes }: Trial): Promise<void> {
   const path = call.value("diagram");
   if (path === undefined && !call.has("mermaid")) return;
   const { scenario } = batch;
@@ -474,8 +465,7 @@ async function readOther(path: string): Promise<Reported> {
 async function writeReport(
   path: string,
   batch: Batch,
-  seed: bigint,
-  changes: Changes,
+  { seed, changes }: Trial,
   { finds = false, against }: {
     /** Whether to find out when a failure became inevitable, which takes a few dozen runs. */
     readonly finds?: boolean;
@@ -511,24 +501,14 @@ async function writeReport(
   await writeOutput(path, await reportPage({ trace, command }, options));
 }
 
-async function writeHistory(
-  path: string,
-  scenario: Scenario,
-  seed: bigint,
-  changes: Changes,
-): Promise<void> {
+function historyText({ scenario, first: seed, changes }: Batch): string {
   let text = "";
   const history = (calls: readonly HistoryCall[]) => text = [...historyLines(calls)].join("");
   runScenario(scenario, seed, { changes, history });
-  await write(path, text);
+  return text;
 }
 
-async function writeTrace(
-  path: string,
-  scenario: Scenario,
-  seed: bigint,
-  changes: Changes,
-): Promise<void> {
+async function writeTrace(path: string, { scenario, first: seed, changes }: Batch): Promise<void> {
   if (path.endsWith(".jsonl")) {
     const { traceLines, traceRun } = await import("../../web/viewer/trace.ts");
     return await write(path, traceLines(traceRun(scenario, seed, changes)).join(""));

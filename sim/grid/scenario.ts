@@ -180,13 +180,14 @@ function hasLeases({ grid, definitions }: GridSimulation): boolean {
   });
 }
 
-export function workloadOf(parts: GridSimulation): Workload {
-  const { simulation: { workload }, grid, definitions, workload: own } = parts;
+/** @param versions All grids of a change. Clients ask an agent only while it is there. */
+export function workloadOf(parts: GridSimulation, versions = [parts]): Workload {
+  const { simulation: { workload }, grid, workload: own } = parts;
   if (own !== undefined) return own;
   if (typeof workload === "string") throw new TypeError(`Cannot simulate: no ${workload} is given`);
   if (workload.type === "terminal") return terminalWorkload(workload, grid);
-  if (workload.type === "generated") return generatedWorkload(workload, [parts]);
-  return mailWorkload(workload, declaredIn(workload, [{ grid, definitions }]));
+  if (workload.type === "generated") return generatedWorkload(workload, versions);
+  return mailWorkload(workload, declaredIn(workload, versions));
 }
 
 /** The model that judges the answers; undefined if none does. */

@@ -43,24 +43,16 @@ export function causesOf(
 
 /** The last crashes and starts of the boxes that took part: they show when a box forgot something. */
 function crashesAmong(found: ReadonlySet<number>, events: readonly WorldEvent[]): number[] {
-  const [first = 0, last = 0] = [Math.min(...found), Math.max(...found)];
-  const boxes = new Set([...found].flatMap((index) => {
-    const event = events[index];
-    return event === undefined
-      ? []
-      : event.kind === "mail"
-      ? event.to
-      : "box" in event
-      ? event.box
-      : [];
-  }));
-  const crashes: number[] = [];
-  for (let index = last - 1; index > first && crashes.length < crashesMax; index--) {
-    const event = events[index];
-    const isCrash = event?.kind === "crash" || event?.kind === "start";
-    if (isCrash && boxes.has(event.box)) crashes.push(index);
-  }
-  return crashes;
+  const first = Math.min(...found);
+  const last = Math.max(...found);
+  const boxes = new Set(
+    events.filter((_, index) => found.has(index))
+      .map((event) => "box" in event ? event.box : event.to),
+  );
+  return events.flatMap((event, index) => {
+    const isCrash = event.kind === "crash" || event.kind === "start";
+    return isCrash && boxes.has(event.box) && index > first && index < last ? [index] : [];
+  }).slice(-crashesMax);
 }
 
 /** What was typed. A client may repeat a message to another agent, so the receiver does not count. */

@@ -10,7 +10,6 @@ import { formatStep } from "../faults/step_words.ts";
 import { abbreviatorOf, type Cut, nameCut, shortenerOf } from "./narrative/abbreviations.ts";
 import type { Entity } from "./narrative/entry.ts";
 import { withoutInternals } from "./narrative/workflow_ends.ts";
-import { countTable } from "./count_table.ts";
 import { ownEventsOf } from "./own_story.ts";
 import { type ServiceStory, serviceStoryOf } from "./service_story.ts";
 import { tellBriefly, tellChange } from "./short_story.ts";
@@ -39,7 +38,7 @@ const serviceReport = { lines: 30, otherLines: 5, storyLinesMin: 12, statesMax: 
 const screen = { lines: 23, columns: 100 };
 
 /** The options that the scenario derived from the seed. */
-export function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): string {
+function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): string {
   const { sizes, weather, schedule, upgrades, safetyMs } = makePlan(scenario, seed, changes);
   const { network: { latency, loss, duplicate, reorder }, disk, driftPpm } = weather;
   const rest = latency?.heavyTail ? ", heavy-tailed" : "";
@@ -210,10 +209,51 @@ export interface CountOptions {
   readonly askForAll?: string | undefined;
 }
 
-/** @param otherLines How many lines the summary has beside the rows of its table. */
-function countsShown({ askForAll }: CountOptions, otherLines: number) {
+/** A mark, and its figures. */
+type CountRow = readonly [mark: string, ...figures: number[]];
+
+/** Two columns of this width fit into 100. */
+const columnWidth = 49;
+const figureWidth = 9;
+
+/** The counts of messages and handlers, and the notes of Ovid's own protocols. */
+const ofProtocols =
+  /^(mail|handler|note\.(vr|paxos|group|lease|gobby|replica|replicas|client|box))\./;
+
+/**
+ * All counts as a table, or those that matter most and fit on a screen. It has a heading if `headings` has any.
+ *
+ * @param rows In the order of their marks.
+ * @param otherLines How many lines the summary has beside the rows.
+ */
+function countTable(
+  rows: readonly CountRow[],
+  headings: readonly string[],
+  { scenario: { sometimes = [] }, askForAll }: CountOptions,
+  otherLines: number,
+): string[] {
   const rowsMax = screen.lines - otherLines;
-  return askForAll === undefined ? "all" : { rowsMax, askForAll: `: ${askForAll}` };
+  const cell = ([mark, ...figures]: readonly (string | number)[]) => {
+    const right = figures.map((figure) => ` ${figure}`.padStart(figureWidth)).join("");
+    return `  ${mark}`.padEnd(columnWidth - right.length) + right;
+  };
+  const heading = headings.length === 0 ? [] : [cell(headings)];
+  if (askForAll === undefined) return [...heading, ...rows.map(cell)];
+  const wanted = new Set(sometimes.map((each) => typeof each === "string" ? each : each.mark));
+  const rankOf = ([mark]: CountRow) =>
+    mark.startsWith("fault.") ? 2 : wanted.has(mark) ? 0 : ofProtocols.test(mark) ? 3 : 1;
+  const ranked = rows.filter((row) => rankOf(row) < 3).sort((a, b) => rankOf(a) - rankOf(b));
+  const fit = ranked.length <= rowsMax
+    ? ranked
+    : ranked.filter((row) => cell(row).length <= columnWidth).slice(0, 2 * rowsMax);
+  const cells = rows.filter((row) => fit.includes(row)).map(cell);
+  const height = cells.length <= rowsMax ? cells.length : Math.ceil(cells.length / 2);
+  const more = rows.length - cells.length;
+  return [
+    ...heading.map((line) => height < cells.length ? `${line} ${line}` : line),
+    ...cells.slice(0, height).map((left, row) => `${left} ${cells[height + row] ?? ""}`.trimEnd()),
+    ...more === 0 ? [] : [`  and ${plural(more, "more count")}: ${askForAll}`],
+  ];
 }
 
 /** The result of a single run without a failure. */
@@ -223,12 +263,7 @@ export function formatRun(result: Result, options: CountOptions): string {
     `fine: ${
       plural(result.events, "event")
     } in ${result.virtualMs} virtual ms, hash ${result.hash}`,
-    ...countTable(
-      Object.entries(result.counters),
-      [],
-      options.scenario,
-      countsShown(options, 2 + advice.length),
-    ),
+    ...countTable(Object.entries(result.counters), [], options, 2 + advice.length),
     ...advice,
   ].join("\n");
 }
@@ -291,8 +326,8 @@ export function formatSummary(
     ...adviceLines(summary.advice),
   ];
   const rows = Array.from(tallies, ([mark, { count, runs }]) => [mark, count, runs] as const);
-  const shown = countsShown(options, lines.length + remarks.length + 2);
-  const table = countTable(rows, ["reached", "times", "in runs"], options.scenario, shown);
+  const otherLines = lines.length + remarks.length + 2;
+  const table = countTable(rows, ["reached", "times", "in runs"], options, otherLines);
   return [...lines, ...table, ...remarks].join("\n");
 }
 

@@ -10,8 +10,7 @@ import { partsOf, tell } from "./narrative/tell.ts";
 import { isService, type Tracer, tracing } from "./narrative/traced.ts";
 import type { RunEnd } from "./narrative/workflow_ends.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
-import { definitionsOf } from "../world/definitions.ts";
-import { type Changes, makePlan } from "../search/plan.ts";
+import { type Changes, makePlan, programOf } from "../search/plan.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 
@@ -90,12 +89,7 @@ const differs = "in a second run that went differently (does a module keep state
 /** Runs a seed again, and records its steps. */
 function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   if (scenario.course !== undefined) return undefined;
-  const { sizes } = makePlan(scenario, seed, changes);
-  const grid = scenario.grid(sizes);
-  const definitions = definitionsOf({
-    grid,
-    definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
-  });
+  const { grid, definitions } = programOf(scenario, makePlan(scenario, seed, changes).sizes);
   const agents = ownAgentsOf(grid, definitions);
   if (!agents.values().some(isService)) return undefined;
   let recorder: Recorder | undefined;

@@ -194,12 +194,15 @@ function hasWrongClocks({ wrongClocks, old, course }: Scenario): boolean {
 
 /** Whether any agent does something when its box stops. If not, stopping a box is the same as killing it. */
 function handsOver(scenario: Scenario, sizes: Sizes<string>): boolean {
-  const grid = scenario.grid(sizes);
-  const definitions = definitionsOf({
-    grid,
-    definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
-  });
+  const { grid, definitions } = programOf(scenario, sizes);
   return [...grid.agents.values()].some(({ type }) => definitions.get(type)?.onStop !== undefined);
+}
+
+/** The grid of a run, and the definitions by the names that it has for them. */
+export function programOf(scenario: Scenario, sizes: Sizes<string>) {
+  const grid = scenario.grid(sizes);
+  const definitions = scenario.definitionsFor?.(sizes) ?? scenario.definitions;
+  return { grid, definitions: definitionsOf({ grid, definitions }) };
 }
 
 export function drawSizes({ sizes }: Scenario, seed: bigint): Record<string, number> {

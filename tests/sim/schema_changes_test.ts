@@ -10,7 +10,7 @@ import { messageOf } from "../../core/error.ts";
 import { isRefused } from "../../core/schema/field_check/tally.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import type { Fields } from "../../core/schema/state/value_type.ts";
-import { checkFields } from "../../sim/rehearsal/upgrade/fields.ts";
+import { checkFields } from "../../sim/rehearsal/upgrade/play.ts";
 import { boxes, ChangingCode } from "../rigs/changing_code.ts";
 import { type Conversion, drawEdit, type Edit } from "../rigs/schemas/edits.ts";
 import {

@@ -5,8 +5,6 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import { keepsData } from "../../../core/contract/keeps_data.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
 import { InvariantWatch } from "../../checks/invariant.ts";
-import { generatedWorkload } from "../../workload/generated.ts";
-import { declaredIn, mailWorkload } from "../../workload/mail.ts";
 import { operated } from "../../grid/operated.ts";
 import { PendingWatch } from "../../workload/pending.ts";
 import { Replicated, sparableDisks } from "../../workload/replicated.ts";
@@ -53,7 +51,7 @@ export function changeScenario(parts: ChangeSimulation): Scenario {
   const programs = plans.grids.map((grid) => ({ grid, definitions: plans.definitionsFor(grid) }));
   const versions = [plans.first, ...plans.all.map(({ to }) => to)]
     .map((grid) => ({ ...parts, grid, definitions: plans.definitionsFor(grid) }));
-  const workload = workloadFor(parts, versions);
+  const workload = workloadOf(versions[0] as GridSimulation, versions);
   const plain = versions.map((version) => gridScenario({ ...version, workload }));
   const types = new Map(workload.definitions?.map((each) => [each.type, each]));
   const courses = new Map<string, RunCourse>();
@@ -80,18 +78,6 @@ export function changeScenario(parts: ChangeSimulation): Scenario {
     exposure: () => exposure,
     play: (stage) => playOf(stage, parts, plans, workload, exposure),
   });
-}
-
-/** Clients ask an agent only while it is there. */
-function workloadFor(parts: ChangeSimulation, versions: readonly GridSimulation[]): Workload {
-  const { workload: settings } = parts.simulation;
-  if (
-    parts.workload !== undefined || typeof settings === "string" || settings.type === "terminal"
-  ) {
-    return workloadOf(versions[0] as GridSimulation);
-  }
-  if (settings.type === "generated") return generatedWorkload(settings, versions);
-  return mailWorkload(settings, declaredIn(settings, versions));
 }
 
 /** A box may fail only in the ways that every version allows which has it. */

@@ -3,8 +3,8 @@
 // equally far, and only for agents with `boxes`.
 
 import { describeFields } from "../../../core/config/field_report.ts";
-import { isRefused } from "../../../core/schema/field_check/tally.ts";
-import type { AgentEntry } from "../../../core/grid/grid.ts";
+import { type FieldReport, isRefused } from "../../../core/schema/field_check/tally.ts";
+import { type AgentEntry, agentsOf, byPresentNames } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { wholeType } from "../../../core/grid/parts.ts";
 import { randomInteger } from "../../../core/random.ts";
@@ -13,9 +13,11 @@ import { acceptLossFlag } from "../../report/repeat_command.ts";
 import type { Play, Stage } from "../../search/scenario.ts";
 import { consensusOf, refusal, sameVersionAdvice } from "../../world/upgrade.ts";
 import type { World } from "../../world/world.ts";
-import { checkFields } from "./fields.ts";
 import { groupsIn, hasVersion } from "./groups.ts";
 import type { Program } from "./mismatch.ts";
+import { FieldCheck, readOnlyLimits } from "../../../agents/field_check.ts";
+import { MapStore } from "../../../core/host/rows/map_store.ts";
+import type { Stores } from "../../../core/store.ts";
 
 /** How long replicas may differ once all have the new code: one of them has yet to hand its state to the others. */
 const settleMs = 3000;
@@ -74,6 +76,35 @@ export function rehearsed(
     },
     converged: () => (play.converged?.() ?? true) && hasAgreed(),
   };
+}
+
+/**
+ * What the code of `next` would do to the data on these boxes. It changes nothing.
+ *
+ * @throws {Error} if that code cannot read them.
+ */
+export function checkFields(
+  world: World,
+  boxes: readonly BoxId[],
+  next: Program,
+  acceptedLosses: readonly string[] = [],
+): FieldReport[] {
+  const check = new FieldCheck(next.grid, next.definitions);
+  for (const box of boxes) {
+    const disk = world.dataOn(box);
+    const images = byPresentNames(disk.images(), next.grid);
+    const stores: Stores = {
+      create: (agent) => new MapStore(agent),
+      open: (name) => disk.stores.open(name),
+      view: (name) => disk.stores.view(name),
+    };
+    const storage = { stores, limits: readOnlyLimits };
+    for (const entry of agentsOf(next.grid, box)) {
+      const image = images.get(entry.id);
+      if (image !== undefined) check.add(entry, { image, storage });
+    }
+  }
+  return check.reports(acceptedLosses);
 }
 
 /** What `ovid check --data` would refuse in the data of a box; empty if nothing. */

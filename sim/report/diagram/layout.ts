@@ -163,8 +163,7 @@ export function layOut({ shown, boxes }: Excerpt): Layout {
   const sentRowOf = new Map<Mail, number>();
   const sentRows = new Map<string, number>();
   for (const [index, event] of shown.entries()) {
-    for (const key of origins.before.get(index) ?? []) {
-      const { box, atUs } = key;
+    for (const { box, atUs } of origins.before.get(index) ?? []) {
       sentRows.set(keyOf(box, atUs), placer.place(atUs, column(box)));
     }
     if (event.kind === "mail") {
@@ -193,8 +192,8 @@ function keyOf(box: string, atUs: number): string {
 }
 
 interface Origins {
-  /** By box and time: the event from which the messages sent then leave. */
-  readonly anchors: ReadonlyMap<string, WorldEvent>;
+  /** By box and time: the event from which the messages sent then leave, if there is one. */
+  readonly anchors: ReadonlyMap<string, WorldEvent | undefined>;
   /** By the index of an event: the boxes that sent something before it, without an event of their own. */
   readonly before: ReadonlyMap<number, readonly { readonly box: string; readonly atUs: number }[]>;
 }
@@ -203,33 +202,25 @@ interface Origins {
 // did at that time; a crash at the same time came after it.
 function originsOf(shown: readonly WorldEvent[]): Origins {
   const latest = new Map<string, WorldEvent>();
-  const anchors = new Map<string, WorldEvent>();
-  const before = new Map<number, { box: string; atUs: number }[]>();
-  const known = new Set<string>();
+  const anchors = new Map<string, WorldEvent | undefined>();
+  const senders: { box: string; atUs: number }[] = [];
   const beginUs = shown[0]?.atUs ?? 0;
   for (const event of shown) {
-    if (event.kind === "mail" && event.sentAtUs >= beginUs) {
-      const key = keyOf(event.from, event.sentAtUs);
-      const anchor = latest.get(key);
-      if (!known.has(key)) {
-        known.add(key);
-        if (anchor !== undefined) anchors.set(key, anchor);
-        else {
-          const index = shown.findIndex(({ atUs }) => atUs >= event.sentAtUs);
-          before.set(index, [...before.get(index) ?? [], {
-            box: event.from,
-            atUs: event.sentAtUs,
-          }]);
-        }
-      }
+    if ("box" in event && event.kind !== "crash") latest.set(keyOf(event.box, event.atUs), event);
+    if (event.kind !== "mail") continue;
+    const key = keyOf(event.from, event.sentAtUs);
+    if (event.sentAtUs >= beginUs && !anchors.has(key)) {
+      anchors.set(key, latest.get(key));
+      if (!latest.has(key)) senders.push({ box: event.from, atUs: event.sentAtUs });
     }
-    if (event.kind === "mail" ? event.fate === "delivered" : "box" in event) {
-      if (event.kind === "crash") continue;
-      latest.set(keyOf("box" in event ? event.box : event.to, event.atUs), event);
-    }
+    if (event.fate === "delivered") latest.set(keyOf(event.to, event.atUs), event);
   }
   // The boxes before the same event were found in the order in which their messages arrived.
-  for (const senders of before.values()) senders.sort((a, b) => a.atUs - b.atUs);
+  senders.sort((a, b) => a.atUs - b.atUs);
+  const before = Map.groupBy(
+    senders,
+    (sender) => shown.findIndex(({ atUs }) => atUs >= sender.atUs),
+  );
   return { anchors, before };
 }
 

@@ -193,14 +193,9 @@ export function mailText(
 export function linksText(events: readonly LinkEvent[]): string {
   const [first] = events;
   if (first === undefined) return "";
-  const toOf = new Map<string, string[]>();
-  for (const { from, to } of events) toOf.set(from, [...toOf.get(from) ?? [], to]);
-  const fromOf = new Map<string, string[]>();
-  for (const [from, to] of toOf) {
-    const key = to.join(", ");
-    fromOf.set(key, [...fromOf.get(key) ?? [], from]);
-  }
-  const sides = [...fromOf].map(([to, from]) => [from.join(", "), to] as const);
+  const bySender = Map.groupBy(events, ({ from }) => from);
+  const byTargets = Map.groupBy(bySender, ([, links]) => links.map(({ to }) => to).join(", "));
+  const sides = [...byTargets].map(([to, senders]) => [senders.map(([box]) => box).join(", "), to]);
   const [one, other] = sides;
   const mutual = sides.length === 2 && one?.[0] === other?.[1] && one?.[1] === other?.[0];
   const ways = mutual ? `${one?.[0]} ↔ ${one?.[1]}` : sides.map((way) => way.join(" → "));
@@ -258,6 +253,6 @@ export function failureLines(failure = ""): string[] {
   const more = lines.length - failureLinesMax;
   return [
     ...lines.slice(0, failureLinesMax).map((line) => shorten(line, 140)),
-    ...more > 0 ? [`and ${more} more line${more === 1 ? "" : "s"}`] : [],
+    ...more > 0 ? [`and ${count(more, "more line")}`] : [],
   ];
 }
