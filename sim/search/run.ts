@@ -473,9 +473,11 @@ class Run {
         }
         // The work that a request was waiting for has ended without an answer.
         if (!play.done()) return over("all answers");
-        if (play.waitsFor?.() === undefined) return over("all boxes to agree");
+        // A play of the user's own may name what it waits for, before a colon.
+        const subject = play.waitsFor?.()?.split(":", 1)[0];
+        if (subject === undefined) return over("all boxes to agree");
         // More time would not have helped an invariant, so its failure is no timeout.
-        return play.broken?.() ?? over("an invariant");
+        return play.broken?.() ?? { ...over("an invariant"), subject };
       },
     });
     this.#mismatch = () => undefined;

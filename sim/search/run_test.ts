@@ -13,6 +13,7 @@ import { keeper, speaker } from "../../tests/sim/keeper_grid.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { makePlan } from "./plan.ts";
 import { runScenario } from "./run.ts";
+import { failRun } from "../world/failure.ts";
 import { defineScenario, type Play, type Scenario, type Stage } from "./scenario.ts";
 import { type Candidate, screenOne, shrink, type ShrinkOptions } from "./shrink.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
@@ -245,13 +246,16 @@ slow.test("shrink(): leaves what a failure needs, and nothing else", async () =>
 
 Deno.test("shrink(): keeps to the bug that was found, and to the place where it was thrown", async () => {
   const ways: ((isRare: boolean, stage: Stage<Sizes>) => never | Play)[] = [
-    (isRare, { violated }) => violated(`Invariant ${isRare ? "rare" : "common"} is broken: no`),
+    (isRare) => {
+      const subject = isRare ? "rare" : "common";
+      return failRun({ kind: "invariant", subject, text: subject });
+    },
+    (isRare) => {
+      if (isRare) throw new Error("rare");
+      throw new Error("common");
+    },
     (isRare, { violated }) =>
-      violated(
-        `Agent "a" faulted: no at /own/${isRare ? "rare" : "common"}.ts:1:2 (seed 1, at 2 ms)`,
-      ),
-    (isRare, { violated }) =>
-      violated(isRare ? "The history is not linearizable: rare" : "a and b have different states"),
+      isRare ? failRun({ kind: "history", text: "rare" }) : violated("common"),
     (isRare) =>
       isRare
         ? { ...fine, done: () => false, waitsFor: () => "rare" }
