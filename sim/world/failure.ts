@@ -6,7 +6,6 @@ import type { BoxId } from "../../core/id.ts";
 import { StepError } from "./ambient.ts";
 import { describeThrown, placeOfThrow, type StackOf } from "./thrown.ts";
 import { OvidError } from "../../core/error.ts";
-import type { Mismatch } from "../checker/expected.ts";
 
 /** Why a run has failed. Two runs show the same bug if they agree in `kind` and `subject`, or without one in `place`. */
 export interface Finding {
@@ -29,7 +28,7 @@ export interface Finding {
   /** Where the user's code has thrown, as `/own/counter.ts:3:7`. */
   readonly place?: string | undefined;
   /** For an invariant: what it expects, and what it has seen. */
-  readonly mismatch?: Mismatch;
+  readonly mismatch?: { readonly expected: string; readonly seen: string };
 }
 
 /** Ends a run. */
