@@ -4,7 +4,6 @@
 
 import { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
-import type { CopyStep } from "../../core/data/copy.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { quickParse } from "../../core/schema/quick_check.ts";
 import { agentSchema } from "../group/protocol.ts";
@@ -126,26 +125,23 @@ export const journalOperation = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("confirm") }),
   /** Reads the durable state, without what is in stores. */
   z.object({ kind: z.literal("read") }),
-  /** Reads one slice of the steps that copy the durable state, unless the term is another one. */
+  /** Asks what the executor of a term has to copy. `slice` is unused, but earlier releases refuse an entry without it. */
   z.object({ kind: z.literal("copy"), term: count, slice: count }),
 ]);
 
 /**
- * The result of any operation: the term, and the durable state or a slice of it, if that was asked for and there is
+ * The result of any operation: the term, and the durable state, if that was asked for and there is
  * one. `adopted` says that it began with data from before. `agreed` is the group's version, in the answer to `copy`;
  * left out for 1. `closed` says that the journal takes nothing any more, and `awaits` that its data are still to come.
  */
 export const journalResult = z.object({
   term: count,
   snapshot: z.object({ version: count, durable: z.array(z.string()) }).optional(),
-  slice: z.object({
-    version: count,
-    steps: z.array(json as z.ZodType<CopyStep>),
-    isLast: z.boolean(),
-  }).optional(),
+  /** In the answer to `copy`: the version of the durable state, if the journal has one in that term. */
+  version: count.optional(),
   adopted: z.boolean().optional(),
   agreed: count.optional(),
-  /** Set in place of `slice` if the entities are in stores: what these have. */
+  /** Set in place of `version` if the entities are in stores: what these have. */
   stored: z.enum(["blank", "arriving", "filled"]).optional(),
   /** In the answer to a read: the journal has had its entry `newFormat`. */
   newFormat: z.boolean().optional(),

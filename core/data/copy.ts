@@ -1,103 +1,81 @@
-// Copies large plain data in small steps, so that a box can answer in between. The steps are JSON, so one agent can send
-// them to another. The copy shares its strings with the original, which makes it much cheaper than a copy by text.
+// Copies a large state with pauses, so that a box can answer in between. The copy shares its strings with the original.
+//
+// It also copies what is not plain data, which no snapshot can hold. Once a group has committed the record that makes
+// such a value, a copy that refused it would keep the agent from ever running.
 
-import { type Data, fromJsonValue, type Json, setProperty, toJsonValue } from "./data.ts";
-import { borrow, type ForeignStep, hasFields, isForeign, lend } from "./foreign.ts";
-import { link, type Reading, type Sharing, sharingFor } from "./sharing.ts";
-import { countDown, partsAtOnceMax } from "./slices.ts";
+import { unlessThrown } from "../error.ts";
+import { dateAt, isPlainObject, setProperty } from "./data.ts";
+import { isObject } from "./record.ts";
+import { isKeptShared, keepShared } from "./sharing.ts";
 
-const empty = { map: () => new Map(), set: () => new Set(), array: () => [], object: () => ({}) };
-
-/** Begins a collection of that kind, adds a small item to the innermost collection, or ends that collection. */
-export type CopyStep = keyof typeof empty | readonly [item: Json] | ForeignStep | null;
-
-/** A copy in progress: a list around the data, then the unfinished collections from the outermost to the innermost. */
-export type Copy = [Data[], ...object[]] & Reading;
+/** How many items are copied between two pauses. */
+const itemsAtOnce = 512;
 
 /** Ends the copy of a cycle, in data whose shared objects are not kept. */
 const depthMax = 10_000;
 
 /** A collection whose items are being copied. */
-interface Open {
+interface OpenCollection {
   readonly items: Iterator<unknown>;
-  /** Whether each item is a key and its value. Such a pair is copied like an array, but is no object of the data. */
-  readonly hasPairs: boolean;
-  readonly sharing: Sharing | undefined;
-}
-
-/** The steps that make a copy. The data must not change while they are taken. */
-export function* copySteps(data: unknown): Generator<CopyStep, void> {
-  // With recursion, each step would pass through one generator for each collection around it.
-  const open: Open[] = [];
-  yield begin(open, data, undefined);
-  for (let top = open.at(-1); top !== undefined; top = open.at(-1)) {
-    const { done, value } = top.items.next();
-    if (done) {
-      open.pop();
-      yield null;
-    } else if (top.hasPairs) yield beginPair(open, value as unknown[], top.sharing);
-    else yield begin(open, value, top.sharing);
-  }
-}
-
-/** The step that copies a small value, or that begins a large one, which is then open. */
-function begin(open: Open[], data: unknown, outer: Sharing | undefined): CopyStep {
-  const sharing = sharingFor(data, outer);
-  if (sharing?.has(data as object) || countDown(data, partsAtOnceMax) > 0) {
-    return [toJsonValue(data, 0, sharing) as Json];
-  }
-  if (sharing === undefined && open.length > depthMax) {
-    throw new RangeError(`Cannot copy data nested deeper than ${depthMax}`);
-  }
-  if (typeof data === "object") sharing?.meet(data as object);
-  const kind = kindOf(data);
-  if (!isForeign(data) || hasFields(data)) {
-    const items = itemsIn(data as object)[Symbol.iterator]();
-    open.push({ items, hasPairs: kind === "map" || kind === "object", sharing });
-  }
-  return isForeign(data) ? lend(data as WeakKey) : kind;
-}
-
-function beginPair(open: Open[], pair: unknown[], sharing: Sharing | undefined): CopyStep {
-  if (countDown(pair, partsAtOnceMax) > 0) {
-    return [[toJsonValue(pair[0], 1, sharing), toJsonValue(pair[1], 1, sharing)] as Json];
-  }
-  open.push({ items: pair.values(), hasPairs: false, sharing });
-  return "array";
-}
-
-function kindOf(collection: unknown): keyof typeof empty {
-  if (collection instanceof Map) return "map";
-  if (collection instanceof Set) return "set";
-  return Array.isArray(collection) ? "array" : "object";
-}
-
-/** Carries out a step. After the last one, {@linkcode endCopy} gives the data. */
-export function takeStep(copy: Copy, step: CopyStep): void {
-  if (typeof step === "string") return void copy.push(empty[step]());
-  if (step !== null && "foreign" in step) {
-    const value = borrow(step);
-    return hasFields(value) ? void copy.push(value) : addItem(copy.at(-1) as object, value);
-  }
-  const item = step === null ? copy.pop() : fromJsonValue(step[0], 0, copy);
-  addItem(copy.at(-1) as object, item);
-}
-
-/** The data of a copy that has taken all of its steps. Pauses if it has shared objects. */
-export function* endCopy(copy: Copy): Generator<void, Data> {
-  if (copy.hasReferences) yield* link(copy[0]);
-  return copy[0][0];
+  readonly copy: object;
+  /** The copy of each object so far, within a state that keeps its shared objects. */
+  readonly copies: Map<object, object> | undefined;
 }
 
 /** Like `copyData`, with pauses. The data must not change meanwhile. */
 export function* copyInSlices<T>(data: T): Generator<void, T> {
-  const copy: Copy = [[]];
-  let steps = 0;
-  for (const step of copySteps(data)) {
-    takeStep(copy, step);
-    if (++steps % partsAtOnceMax === 0) yield;
+  // With recursion, each pause would pass through one generator for each collection around it.
+  const open: OpenCollection[] = [];
+  const whole = beginCopy(open, data, undefined);
+  for (let top = open.at(-1), count = 1; top !== undefined; top = open.at(-1), count++) {
+    if (count % itemsAtOnce === 0) yield;
+    const { items, copy, copies } = top;
+    const { done, value } = items.next();
+    if (done) open.pop();
+    else if (Array.isArray(copy) || copy instanceof Set) {
+      addItem(copy, beginCopy(open, value, copies));
+    } else addItem(copy, (value as unknown[]).map((part) => beginCopy(open, part, copies)));
   }
-  return (yield* endCopy(copy)) as T;
+  return whole as T;
+}
+
+/** The copy of a value. A new collection is still empty, and is added to `open`. */
+function beginCopy(
+  open: OpenCollection[],
+  value: unknown,
+  outer: OpenCollection["copies"],
+): unknown {
+  // A snapshot writes -0 as 0, and a copy must equal what is read back.
+  if (!isObject(value)) return value === 0 ? 0 : value;
+  const known = outer?.get(value);
+  if (known !== undefined) return known;
+  const isState = isKeptShared(value);
+  const copies = outer ?? (isState ? new Map() : undefined);
+  if (copies === undefined && open.length > depthMax) {
+    throw new RangeError(`Cannot copy data nested deeper than ${depthMax}`);
+  }
+  const empty = emptyLike(value);
+  const copy = empty ?? copyAtOnce(value);
+  copies?.set(value, copy);
+  if (empty !== undefined) open.push({ items: itemsIn(value)[Symbol.iterator](), copy, copies });
+  return isState ? keepShared(copy) : copy;
+}
+
+/** An empty object of the same kind; undefined for one that has neither items nor fields, such as a Date or a RegExp. */
+function emptyLike(value: object): object | undefined {
+  if (Array.isArray(value)) return [];
+  if (isPlainObject(value)) return {};
+  if (value instanceof Map) return new Map();
+  if (value instanceof Set) return new Set();
+  const hasFields = Object.prototype.toString.call(value) === "[object Object]";
+  return hasFields ? Object.create(Object.getPrototypeOf(value)) : undefined;
+}
+
+/** A clone, or the same object if it cannot be cloned, such as a WeakMap or a URL. */
+function copyAtOnce(value: object): object {
+  if (value instanceof Uint8Array) return new Uint8Array(value);
+  if (value instanceof Date) return dateAt(value.getTime());
+  return unlessThrown(() => structuredClone(value)) ?? value;
 }
 
 /** The items of an array, a Set, a Map or an object. Those of the last two are pairs of key and value. */

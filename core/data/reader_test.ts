@@ -113,7 +113,7 @@ Deno.test("copyInSlices() makes a copy that shares nothing, and pauses within a 
     const value = { $a: new Map([[[small], new Set([[small, padding]])]]), small };
     assertTwins([value, finish(copyInSlices(value))], encodeData(value));
   }));
-  const large = { entries: new Map(Array.from({ length: 10_000 }, (_, key) => [key, "value"])) };
+  const large = { entries: new Map(Array.from({ length: 30_000 }, (_, key) => [key, "value"])) };
   const bushy = Array.from({ length: 90 }, () => Array.from({ length: 90 }, () => [1, 2, 3]));
   for (const value of [large, bushy]) assertLess(50, [...copyInSlices(value)].length);
 });

@@ -9,8 +9,8 @@ import {
   assertThrows,
 } from "@std/assert";
 import { Capture, finish } from "./capture.ts";
-import { copyData, copyJson, decodeData, encodeData } from "./data.ts";
-import { type Copy, copyInSlices, copySteps, endCopy, takeStep } from "./copy.ts";
+import { copyData, decodeData, encodeData } from "./data.ts";
+import { copyInSlices } from "./copy.ts";
 import { copiesOf, newDataReader, readOn, readPieces } from "./reader.ts";
 import { keepShared } from "./sharing.ts";
 import { isComplete, nextSlice, sliceData } from "./slices.ts";
@@ -78,12 +78,6 @@ function slicesOf(data: unknown, length: number): string[] {
   return texts;
 }
 
-function copiedByMessages(data: unknown): unknown {
-  const copy: Copy = [[]];
-  for (const step of copySteps(data)) takeStep(copy, copyJson(step));
-  return finish(endCopy(copy));
-}
-
 slow.test("each copy of a state is like that of structuredClone(), and so is a copy of the copy", () => {
   const random = seededRandom(1n);
   for (let run = 0; run < 200; run++) {
@@ -102,7 +96,6 @@ slow.test("each copy of a state is like that of structuredClone(), and so is a c
     const copies = [
       decodeData(text),
       copyData(whole),
-      copiedByMessages(whole),
       finish(copyInSlices(whole)),
       finish(readPieces([...new Capture(whole)])),
       ...copiesOf(reader),
@@ -187,7 +180,7 @@ Deno.test("a copy within the process keeps functions and class instances, which 
   }
   const purse = new Purse();
   const state = keepShared({ purse, all: new Set([purse]), round: Math.round, pattern: /a/g });
-  const copy = copiedByMessages(state) as typeof state;
+  const copy = finish(copyInSlices(state)) as typeof state;
   assertInstanceOf(copy.purse, Purse);
   assert(copy.purse !== purse && copy.purse.coins !== purse.coins && copy.all.has(copy.purse));
   assertEquals([[...copy.purse], copy.pattern], [[new Date(1)], /a/g]);

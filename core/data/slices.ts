@@ -1,12 +1,11 @@
 // Encodes plain data one slice at a time. `encodeData` takes a second for a hundred megabytes, and its box cannot answer
 // meanwhile. The time for a slice depends only on its length.
 
-import { encodePart } from "./data.ts";
-import { isForeign } from "./foreign.ts";
-import { type Sharing, sharingFor } from "./sharing.ts";
+import { encodePart, isPlainObject } from "./data.ts";
+import { Reference, type Sharing, sharingFor } from "./sharing.ts";
 
-/** Values with fewer parts than this are written or copied in one go, which is faster. */
-export const partsAtOnceMax = 100;
+/** Values with fewer parts than this are written in one go, which is faster. */
+const partsAtOnceMax = 100;
 
 /** A collection whose first `next` items are written. */
 interface Open {
@@ -118,7 +117,7 @@ function begin(
 /**
  * `left` minus the number of parts in a value, at any depth. Stops counting at 0.
  *
- * What no message can carry counts as endless, so that a copy takes it apart.
+ * What is not plain data counts as endless, since its iterator could run any code.
  */
 export function countDown(value: unknown, left: number): number {
   if (isForeign(value)) return 0;
@@ -126,7 +125,7 @@ export function countDown(value: unknown, left: number): number {
   if (!(Symbol.iterator in value)) {
     // Object.values() takes long for a large object.
     const names = Object.keys(value);
-    if (names.length >= left || Object.hasOwn(value, "__proto__")) return 0;
+    if (names.length >= left) return 0;
     for (const name of names) {
       if (left <= 1) return 0;
       left = countDown((value as Record<string, unknown>)[name], left - 1);
@@ -140,4 +139,12 @@ export function countDown(value: unknown, left: number): number {
     left = countDown(part, left);
   }
   return left;
+}
+
+/** Whether a value itself is not plain data, whatever it holds. */
+function isForeign(value: unknown): boolean {
+  if (typeof value !== "object") return typeof value === "function" || typeof value === "symbol";
+  return !(value === null || isPlainObject(value) || Array.isArray(value) || value instanceof Map ||
+    value instanceof Set || value instanceof Uint8Array || value instanceof Date ||
+    value instanceof Reference);
 }

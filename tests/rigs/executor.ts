@@ -75,11 +75,27 @@ export function executor(
   const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
   const own = grid?.agents.get(agentId("till/1"));
   if (grid === undefined || own === undefined) throw new Error("expected an executor");
-  return rig(executorOf(inner, grid, new Map()), {
+  const journal = {};
+  const agent = rig(besideJournal(executorOf(inner, grid, new Map()), journal), {
     id: own.id,
     attrs: { ...own.attrs, ...attrs },
     peers: [...grid.agents.keys(), "till", "till/old", "guest"],
   });
+  journals.set(agent, journal);
+  return agent;
+}
+
+const journals = new WeakMap<Rig, object>();
+
+/** Lets an executor find a replica with this journal on its box. */
+export function besideJournal(definition: AgentDefinition, journal: unknown): AgentDefinition {
+  const neighbour = () => ({ status: "running", state: { application: { state: journal } } });
+  const on: AgentDefinition["on"] = {
+    ...definition.on,
+    looked: (state, message, ctx) =>
+      definition.on["looked"]?.(state, message, Object.assign(ctx, { neighbour })),
+  };
+  return { ...definition, on };
 }
 
 /** What the executor has sent since the last call: `r1 look {...}` for a message to its replica. */
@@ -107,8 +123,11 @@ export const lead = (agent: Rig) => agent.deliver("till/r1of3", { type: "leading
 export const looked = (agent: Rig, id: number, result: Json) =>
   agent.deliver("till/r1of3", { type: "looked", id, result: { format: 5, ...Object(result) } });
 
-/** The only slice of a state. */
-export const sliceOf = (total: number) => ({ version: 1, steps: [[{ total }]], isLast: true });
+/** Gives the journal of the executor's replica a term and a state. Returns its answer to `copy`. */
+export function setJournal(agent: Rig, term: number, durable: Json, version = 1) {
+  Object.assign(journals.get(agent) ?? {}, { term, version, durable });
+  return { term, version };
+}
 
 /** Makes an idle executor run the agent in a term. The latest request has the number that is returned. */
 export function act(agent: Rig, term = 4, total?: number): number {
@@ -116,7 +135,7 @@ export function act(agent: Rig, term = 4, total?: number): number {
   lead(agent);
   const id = Number(agent.take().sent[0]?.message["id"]);
   answer(agent, id, term);
-  looked(agent, id + 1, { term, ...total !== undefined && { slice: sliceOf(total) } });
+  looked(agent, id + 1, total === undefined ? { term } : setJournal(agent, term, { total }));
   agent.take();
   return id + 1;
 }

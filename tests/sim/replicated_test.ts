@@ -95,7 +95,12 @@ const wide = defineAgent({
   type: "counter",
   protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
   record: z.object({ amount: z.int() }),
-  durable: () => ({ parts: new Map(Array.from({ length: 700 }, (_, key) => [key, 1])), value: 0 }),
+  durable: () => ({
+    // With this many items before them, a copy pauses in the middle of the parts.
+    padding: Array(1700).fill(0),
+    parts: new Map(Array.from({ length: 700 }, (_, key) => [key, 1])),
+    value: 0,
+  }),
   apply(durable, { amount }) {
     const key = Math.abs(durable.value += amount) * 97 % 700;
     durable.parts.set(key, (durable.parts.get(key) ?? NaN) + amount);

@@ -10,7 +10,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { journalResult } from "../../agents/replicated/protocol.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import type { Json } from "../../core/data/data.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { GroupClient } from "../../client/group_client.ts";
@@ -164,25 +163,15 @@ export async function surviveKills(
   return { answers: service.answers, outagesMs, endsMs };
 }
 
-/** The state of a replica, as text. It is read in slices, since the answers that it keeps outgrow a message. */
+/** The state of a replica, as text. */
 async function readJournal([replica, box]: readonly [string, string]): Promise<string> {
   await using client = new Client([box]);
-  let id = 0;
-  const look = async (operation: Json) => {
-    const question = { type: "look", id: ++id, operation };
-    const answer = await client.ask(replica, question, (each) => (each.id ?? each.asked) === id);
-    assertEquals(answer.type, "looked", JSON.stringify(answer.why));
-    return journalResult.parse(answer.result);
-  };
-  const { term } = await look({ kind: "confirm" });
-  const slices: unknown[] = [];
-  for (;;) {
-    const { slice } = await look({ kind: "copy", term, slice: slices.length });
-    // Its term has changed meanwhile, or it has no state yet. Its name equals no other text.
-    if (slice === undefined) return replica;
-    slices.push(slice);
-    if (slice.isLast) return JSON.stringify([term, slices]);
-  }
+  const question = { type: "look", id: 1, operation: { kind: "read" } };
+  const answer = await client.ask(replica, question, (each) => (each.id ?? each.asked) === 1);
+  assertEquals(answer.type, "looked", JSON.stringify(answer.why));
+  const { term, snapshot } = journalResult.parse(answer.result);
+  // The name of a replica that has no state yet equals no other text.
+  return snapshot === undefined ? replica : JSON.stringify([term, snapshot]);
 }
 
 /** Waits until the replicas of an agent, each given with its box, hold the same state. */

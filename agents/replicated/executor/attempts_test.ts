@@ -7,6 +7,7 @@ import { agentIn } from "../../../core/host/whole_agents.ts";
 import { mail, makeHost } from "../../../tests/rigs/hosts.ts";
 import { executorOf } from "./executor.ts";
 import { journalOf } from "../log/journal.ts";
+import { besideJournal } from "../../../tests/rigs/executor.ts";
 
 const worker = defineAgent({
   type: "worker",
@@ -37,13 +38,14 @@ function afterThrow() {
     "grid.json",
   );
   const { id, attrs } = grid.agents.values().find(({ type }) => roleOf(type) === "executor");
-  const executor = executorOf(worker, grid, new Map());
+  const journal = journalOf(worker);
+  const state = journal.initial();
+  const executor = besideJournal(executorOf(worker, grid, new Map()), state);
   const host = makeHost({ [id]: { type: executor.type, attrs } }, [executor], {
     isGuest: (other) => other !== id,
   });
   host.boot(0);
-  const journal = journalOf(worker);
-  const [state, asked, started, running] = [journal.initial(), [], [], new Map()];
+  const [asked, started, running] = [[], [], new Map()];
   function step(input) {
     const { sends, outputs } = host.step(0, [input]);
     asked.push(...sends.filter(({ message }) => message.command ?? message.operation));

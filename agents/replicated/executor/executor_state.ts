@@ -5,7 +5,6 @@ import type { ActivityCall, ActivityEvent } from "../../../core/contract/activit
 import type { AnyMessage, ContextOf } from "../../../core/contract/agent.ts";
 import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
 import type { Json } from "../../../core/data/data.ts";
-import type { Copy } from "../../../core/data/copy.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Outgoing, Output } from "../../../core/messages/envelope.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
@@ -25,9 +24,10 @@ import type { Intake } from "../handover/intake.ts";
 import { handoverProtocol } from "../handover/protocol.ts";
 import type { RowSupplies } from "../handover/rows.ts";
 import type { Supply } from "../handover/supply.ts";
-import { versionOf } from "../log/journal.ts";
+import { type Journal, versionOf } from "../log/journal.ts";
 import { formerProtocol, proxyProtocol } from "../protocol.ts";
 import type { ExecutorRules } from "../rules.ts";
+import type { GroupVolatile } from "../../group/step.ts";
 
 const attrs = z.strictObject({
   name: agentIdAttr.describe("The agent's name"),
@@ -69,12 +69,11 @@ export interface Mail {
 /** What an executor is doing, with the data that exist only meanwhile. takeover.ts explains the phases before `acting`. */
 export type Phase =
   | Idle
-  | { readonly status: "taking" | "upgradingStore" }
-  | Reading
+  | { readonly status: "taking" | "reading" | "upgradingStore" }
   // The group has been sent the former box's data up to `offset`. `offset <= length`.
   | { readonly status: "adopting"; readonly offset: number; readonly length: number }
   | Arriving
-  | { readonly status: "building"; readonly builder: Generator<void, Host> }
+  | Building
   | Upgrading
   | Running
   | Faulted
@@ -88,12 +87,11 @@ interface Idle {
   deferredSince?: number | undefined;
 }
 
-export interface Reading {
-  readonly status: "reading";
-  /** The source of all slices in `copy`. Another replica may have the keys of the same state in another order. */
-  readonly replica: AgentId;
-  readonly copy: Copy;
-  slices: number;
+export interface Building {
+  readonly status: "building";
+  readonly builder: Generator<void, Host>;
+  /** The local replica's journal, if `builder` copies its state. That state changes only after its term has. */
+  readonly source?: Readonly<Journal> | undefined;
 }
 
 interface Arriving {
@@ -145,7 +143,7 @@ export interface Executor {
   takeover: {
     /** The group's version, as last read. It is at most that of the code. */
     groupVersion: number;
-    /** How many answers the local replica has given for the current slice. */
+    /** How many answers the local replica has given in this term. */
     reads: number;
     /** The position of the ledger that belongs to the copied state; undefined if the state contains its ledger. */
     ledger?: number | undefined;
@@ -287,6 +285,13 @@ export function replicaOf({ state, ctx: { attrs } }: ExecutorStep): AgentId {
 export function storeOf(step: ExecutorStep): ReplicaStore | undefined {
   const replica = internalsOf(step.ctx).neighbour(replicaOf(step));
   return replica?.status === "running" ? replica.replicaStore : undefined;
+}
+
+/** What the local replica has executed. After this call, what the executor sends waits for the replica's records. */
+export function localJournalOf(step: ExecutorStep): Readonly<Journal> | undefined {
+  const replica = internalsOf(step.ctx).neighbour(replicaOf(step));
+  if (replica?.status !== "running") return undefined;
+  return (replica.state as Partial<GroupVolatile>).application?.state as Journal | undefined;
 }
 
 /** Sends a request to each replica on the executor's box. */

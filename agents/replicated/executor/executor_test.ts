@@ -20,7 +20,7 @@ import {
   looked,
   mail,
   proxy,
-  sliceOf,
+  setJournal,
   till,
   told,
 } from "../../../tests/rigs/executor.ts";
@@ -36,7 +36,7 @@ Deno.test("an executor says what it needs until it runs the agent", () => {
   const id = Number(agent.take().sent[0]?.message["id"]);
   answer(agent, id, 4);
   assertEquals(needs(), "to copy its state");
-  looked(agent, id + 1, { term: 4, slice: sliceOf(1) });
+  looked(agent, id + 1, setJournal(agent, 4, { total: 1 }));
   assertEquals(needs(), undefined);
 });
 
@@ -72,39 +72,48 @@ Deno.test("an executor runs the agent once its replica leads and has executed th
   assertEquals(told(agent), [], "a copy of the answer");
 });
 
-/** Makes an idle executor begin term 4, and gives it the first slice of a state. Returns the number of that request. */
-function beginCopy(agent: Rig): number {
+const large = { total: 7, list: Array.from({ length: 3000 }, (_, index) => index) };
+
+/** Makes an idle executor begin term 4, and the copy of a large state. */
+function beginCopy(agent: Rig): void {
   agent.take();
   lead(agent);
   const id = Number(agent.take().sent[0]?.message["id"]);
   answer(agent, id, 4);
   agent.take();
-  looked(agent, id + 1, { term: 4, slice: { version: 1, steps: ["object"], isLast: false } });
-  return id + 1;
+  looked(agent, id + 1, setJournal(agent, 4, large));
 }
-
-const lastSlice = { version: 1, steps: [[["total", 7]], null], isLast: true };
 
 Deno.test("an executor copies a large state one slice a step, says so, and then wants its replica to lead", () => {
   const agent = executor();
-  const id = beginCopy(agent);
+  beginCopy(agent);
   const others = ["at/1", "at/2", "at/3", "at/4", "2", "3"];
-  const operation = { kind: "copy", term: 4, slice: 1 };
   assertEquals(told(agent), others.map((other) => `${other} busy {"term":4}`));
-  looked(agent, id, { term: 4, slice: lastSlice });
   agent.advance(0);
-  const next = `r1 look ${JSON.stringify({ id: id + 2, operation })}`;
-  assertEquals(told(agent), [next], "a second answer to the same request does not count");
-  looked(agent, id + 2, { term: 4, slice: lastSlice });
   assertEquals(told(agent), ["r1 lead {}", ...others.map((other) => `${other} acting {"term":4}`)]);
-  assertEquals(agentIn(agent.state)?.state, { durable: { total: 7 } });
+  assertEquals(agentIn(agent.state)?.state, { durable: large });
+  mail(agent, add(1));
+  assertEquals(large.total, 7, "the replica's state is as it was");
+});
+
+Deno.test("an executor asks again if its replica has restarted since its answer", () => {
+  const agent = executor();
+  lead(agent);
+  answer(agent, 2, 4);
+  agent.take();
+  setJournal(agent, 3, { total: 1 });
+  looked(agent, 3, { term: 4, version: 1 });
+  assertEquals(told(agent), []);
+  agent.advance(5);
+  looked(agent, 4, setJournal(agent, 4, { total: 2 }));
+  assertEquals(agentIn(agent.state)?.state, { durable: { total: 2 } });
 });
 
 Deno.test("an executor drops its half of a copy when another one has begun a term", () => {
   const agent = executor();
-  const id = beginCopy(agent);
+  beginCopy(agent);
+  setJournal(agent, 5, large);
   agent.advance(0);
-  looked(agent, id + 2, { term: 5 });
   act(agent, 6, 9);
   assertEquals(agentIn(agent.state)?.state, { durable: { total: 9 } });
 });
@@ -459,7 +468,7 @@ Deno.test("the first executor on new boxes fetches the data that the agent has o
     adopt(id + 2, part(5, 99)),
     `r1 look {"id":${id + 3},"operation":{"kind":"copy","term":4,"slice":0}}`,
   ]);
-  looked(agent, id + 3, { term: 4, adopted: true, slice: sliceOf(7) });
+  looked(agent, id + 3, { ...setJournal(agent, 4, { total: 7 }), adopted: true });
   assertEquals(agentIn(agent.state)?.state, { durable: { total: 7 } });
 });
 

@@ -5,7 +5,7 @@
 //   adopting    Only once: it gives the group the data that the agent had on a single box.
 //   arriving    Only once, in a handover: it gives the group the data of the agent's old place.
 //
-// takeover_whole.ts continues unless the entities are in stores. Every takeover ends in takeover_store.ts.
+// takeover_whole.ts continues unless the entities are in stores. Every takeover ends in term_start.ts.
 
 import { untilTick } from "../../group/leader/heartbeat.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
@@ -19,6 +19,7 @@ import { hasData, lookMs, resign, returnUncommitted } from "./execution.ts";
 import {
   askWhoLeads,
   type ExecutorStep,
+  localJournalOf,
   replicaOf,
   replicasOf,
   storeOf,
@@ -30,9 +31,9 @@ import { versionOf } from "../log/journal.ts";
 import { type formerProtocol, type journalResult, parseResult } from "../protocol.ts";
 import { ledgerOf, ownOf } from "../../../core/host/records/ledger.ts";
 import { newInnerHost } from "./inner_host.ts";
-import { runAgent, upgradeStore } from "./takeover_store.ts";
-import { beginBuilding, buildAgent, sendUpgrade, takeSlice } from "./takeover_whole.ts";
-import { stayClosed } from "./term_start.ts";
+import { runAgent, stayClosed } from "./term_start.ts";
+import { buildAgent, buildFromArrival, buildFromJournal, sendUpgrade } from "./takeover_whole.ts";
+import { hasOwnUpgrade } from "../../../core/host/records/upgrade_end.ts";
 
 /** How often an executor reminds the replica on its box, which may have restarted, to say when it leads. */
 export const followMs = 1000;
@@ -138,7 +139,7 @@ export function onTakeoverResult(step: ExecutorStep, latest: number | undefined)
 export function continueTakeover(step: ExecutorStep): boolean {
   const { phase } = step.state;
   if (phase.status === "reading") readJournal(step);
-  else if (phase.status === "building") buildAgent(step, phase.builder);
+  else if (phase.status === "building") buildAgent(step, phase);
   else if (phase.status === "adopting") fetchOld(step);
   else return false;
   return true;
@@ -146,17 +147,14 @@ export function continueTakeover(step: ExecutorStep): boolean {
 
 function readJournal(step: ExecutorStep): void {
   const { state, ctx } = step;
-  const replica = replicaOf(step);
-  if (state.phase.status !== "reading" || state.phase.replica !== replica) {
-    state.phase = { status: "reading", replica, copy: [[]], slices: 0 };
-  }
-  const operation = { kind: "copy", term: state.term, slice: state.phase.slices };
-  ctx.sendTo(replica, { type: "look", id: ++state.request, operation });
+  state.phase = { status: "reading" };
+  const operation = { kind: "copy", term: state.term, slice: 0 };
+  ctx.sendTo(replicaOf(step), { type: "look", id: ++state.request, operation });
   // The replica may have restarted meanwhile.
   ctx.setTimer("look", lookMs);
 }
 
-/** The replica on this box has answered with a slice of the state, or with the term alone. */
+/** The replica on this box has said what its journal holds, or only its term. */
 export function onRead(step: ExecutorStep, { id, result }: GroupMessage<"looked">): void {
   const { state, ctx, inner } = step;
   if (state.phase.status === "acting") {
@@ -166,12 +164,12 @@ export function onRead(step: ExecutorStep, { id, result }: GroupMessage<"looked"
   }
   if (id !== state.request || state.phase.status !== "reading") return;
   const found = parseResult(result);
-  const { term, slice, agreed = 1, closed, stored, ledger } = found;
+  const { term, version, agreed = 1, closed, stored, ledger } = found;
   if (term > state.term || ++state.takeover.reads > readsMax) return resign(step);
   // The replica on this box has not executed the beginning of the term yet.
   if (term < state.term) return ctx.setTimer("look", readMs);
   // Old code never runs on newer data. The replica on this box hands over to one with the new code.
-  if (Math.max(agreed, slice?.version ?? 1) > inner.version) return resign(step);
+  if (Math.max(agreed, version ?? 1) > inner.version) return resign(step);
   state.takeover.groupVersion = agreed;
   state.takeover.ledger = ledger;
   learnFormat(step, found);
@@ -186,7 +184,28 @@ export function onRead(step: ExecutorStep, { id, result }: GroupMessage<"looked"
   }
   if (fetchesData(step, found)) return;
   if (stored !== undefined) return runAgent(step, newInnerHost(step));
-  takeSlice(step, state.phase, slice);
+  if (version === undefined) return buildFromJournal(step, undefined);
+  const journal = localJournalOf(step);
+  // Code without durable state never applies a backlog.
+  const isBehind = journal?.backlog !== undefined && inner.durable !== undefined;
+  // Since its answer, the replica may have restarted, or installed a checkpoint that it has yet to upgrade.
+  const isAsAnswered = journal?.term === term && journal.version === version && !isBehind;
+  if (isAsAnswered) buildFromJournal(step, journal);
+  else ctx.setTimer("look", readMs);
+}
+
+/** Logs the entry that raises the group's version, and moves to the stores any entities that are still in memory. */
+function upgradeStore(step: ExecutorStep): void {
+  const { state, ctx, inner: { version } } = step;
+  state.phase = { status: "upgradingStore" };
+  if (state.takeover.groupVersion < version) ctx.note("agent.upgraded", { version });
+  const hasUpgrade = state.takeover.groupVersion < version && hasOwnUpgrade(step.inner);
+  submitToGroup(step, {
+    kind: "store",
+    term: state.term,
+    ...versionField(step),
+    ...hasUpgrade && { hasUpgrade },
+  });
 }
 
 /** No agent runs in a format before 4, which every box that may share the group can read. */
@@ -206,10 +225,10 @@ function learnFormat(
 /** Whether the journal lacks the data of the agent's old place. The executor then fetches them, or resigns. */
 function fetchesData(
   step: ExecutorStep,
-  { slice, stored, adopted, awaits }: Infer<typeof journalResult>,
+  { version, stored, adopted, awaits }: Infer<typeof journalResult>,
 ): boolean {
   const { ctx, ctx: { attrs: { name, former } } } = step;
-  const isBlank = slice === undefined && stored !== "filled";
+  const isBlank = version === undefined && stored !== "filled";
   if (awaits) beginArrival(step);
   else if (adopted) return false;
   else if (incoming(step) !== undefined) {
@@ -239,7 +258,7 @@ function openIfArrived(step: ExecutorStep): void {
     state.takeover.ledger = 1;
     stored = (ownOf(stored) ?? null) as Data;
   }
-  beginBuilding(step, { version: inner.version, copy: [[stored]] });
+  buildFromArrival(step, stored);
 }
 
 /** Asks for the next part of the data that the agent had on a single box. That box may be down for now. */

@@ -1,65 +1,63 @@
 // The takeover of an agent whose state is one value in memory. A ledger that is in stores is no part of it.
 //
-//   reading     The executor copies the state from the local replica, slice by slice.
-//   building    It builds the agent from the copy.
+//   building    The executor copies the state from the local replica, with pauses, and builds the agent from it.
 //   upgrading   Only with newer code than the group's: it gives the group the upgraded state.
 
-import { type Copy, endCopy, takeStep } from "../../../core/data/copy.ts";
+import { copyInSlices } from "../../../core/data/copy.ts";
 import { isComplete, nextSlice, sliceData } from "../../../core/data/slices.ts";
 import type { Host } from "../../../core/host/host.ts";
 import { storedIn } from "../../../core/host/records/ledger.ts";
 import type { AgentId } from "../../../core/id.ts";
-import type { Infer } from "../../../core/schema/schema.ts";
-import { versionOf } from "../log/journal.ts";
-import { type journalResult, oldPartLength } from "../protocol.ts";
+import { type Journal, versionOf } from "../log/journal.ts";
+import { oldPartLength } from "../protocol.ts";
 import {
+  type Building,
   type ExecutorStep,
-  type Reading,
   submitToGroup,
   type Upgrading,
 } from "./executor_state.ts";
 import { newInnerHost, rerouteAgent } from "./inner_host.ts";
-import { runAgent } from "./takeover_store.ts";
-import { sayBusy } from "./term_start.ts";
+import { runAgent, sayBusy } from "./term_start.ts";
+import type { Data } from "../../../core/data/data.ts";
+import { resign } from "./execution.ts";
 
 /** How often the rebuilding of the agent may pause before the executor lets its box do other work. */
 const pausesAtOnce = 4;
 
-type Slice = Infer<typeof journalResult>["slice"];
-
-/** Adds a slice to the copy. All slices are of one state: only this executor can change it in its term, and has not begun. */
-export function takeSlice(step: ExecutorStep, reading: Reading, slice: Slice): void {
-  if (slice === undefined) return beginBuilding(step, undefined);
-  for (const each of slice.steps) takeStep(reading.copy, each);
-  if (slice.isLast) return beginBuilding(step, { version: slice.version, copy: reading.copy });
-  reading.slices++;
-  // A duplicate of this answer no longer counts.
-  step.state.request++;
-  step.state.takeover.reads = 0;
-  pauseTakeover(step);
+/** Builds the agent from a copy of a journal's state, or with a new state if there is none. */
+export function buildFromJournal(step: ExecutorStep, source: Building["source"]): void {
+  const host = newInnerHost(step);
+  const { name } = step.ctx.attrs;
+  const builder = source === undefined ? rebuild(host, name) : copyAndRebuild(host, name, source);
+  buildAgent(step, { status: "building", builder, source });
 }
 
-/** A whole copy of the durable state. */
-interface Copied {
-  readonly version: number;
-  readonly copy: Copy;
+/** Builds the agent from a state that a handover has brought, which no replica shares. */
+export function buildFromArrival(step: ExecutorStep, durable: Data): void {
+  const { ctx, inner: { version } } = step;
+  const builder = rebuild(newInnerHost(step), ctx.attrs.name, { version, durable });
+  buildAgent(step, { status: "building", builder });
 }
 
-export function beginBuilding(step: ExecutorStep, copied: Copied | undefined): void {
-  const builder = rebuilt(newInnerHost(step), step.ctx.attrs.name, copied);
-  step.state.phase = { status: "building", builder };
-  buildAgent(step, builder);
+type VersionedState = Pick<Journal, "version" | "durable">;
+
+function* copyAndRebuild(host: Host, name: AgentId, source: VersionedState): Building["builder"] {
+  const { version, durable = null } = source;
+  return yield* rebuild(host, name, { version, durable: yield* copyInSlices(durable) });
 }
 
-function* rebuilt(host: Host, name: AgentId, copied?: Copied): Generator<void, Host> {
-  const copy = copied && { version: copied.version, durable: yield* endCopy(copied.copy) };
+function* rebuild(host: Host, name: AgentId, copy?: VersionedState): Building["builder"] {
   yield* host.rebuild(name, copy && { copy, records: [] });
   return host;
 }
 
 /** Builds the agent a little further, and starts it once it is whole. */
-export function buildAgent(step: ExecutorStep, builder: Generator<void, Host>): void {
+export function buildAgent(step: ExecutorStep, phase: Building): void {
   const { state, ctx, inner } = step;
+  const { builder, source } = phase;
+  // Only this executor can change the state in its term, and it has not begun. So all that it copies is of one state.
+  if (source !== undefined && source.term !== state.term) return resign(step);
+  state.phase = phase;
   let next = builder.next();
   for (let pauses = 1; !next.done && pauses < pausesAtOnce; pauses++) next = builder.next();
   if (!next.done) return pauseTakeover(step);

@@ -6,8 +6,9 @@ import { groupOf, proxyOn, roleOf } from "../../../core/grid/parts.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { cancelAttempts, inheritAttempts } from "./attempts.ts";
 import { hasData, holdUntilCommitted, onAttemptEvent, resign, stepAgent } from "./execution.ts";
-import { type BuiltAgent, type ExecutorStep, tellReplicas } from "./executor_state.ts";
+import { type BuiltAgent, type ExecutorStep, storeOf, tellReplicas } from "./executor_state.ts";
 import { followHandover, incoming } from "./handing_over.ts";
+import type { Host } from "../../../core/host/host.ts";
 
 /** How long a new place serves the mail that has waited, before it lets the change go on and keep all boxes busy. */
 const settleMs = 250;
@@ -15,7 +16,7 @@ const settleMs = 250;
 /** How often an executor says that it is taking over a large state. The others then wait up to `followMs`. */
 const busyMs = 50;
 
-export function startAgent(step: ExecutorStep, { host, overlay }: BuiltAgent): void {
+function startAgent(step: ExecutorStep, { host, overlay }: BuiltAgent): void {
   const { state, ctx } = step;
   assert(
     state.held.length === 0 && state.committing === undefined,
@@ -73,4 +74,16 @@ export function rivalsIn({ agents }: Grid, self: AgentId): AgentId[] {
   const isRival = ({ id, type }: AgentEntry) =>
     id !== self && groupOf(id) === groupOf(self) && roleOf(type) === "executor";
   return [...agents.values()].filter(isRival).map(({ id }) => id);
+}
+
+/** Starts the agent, on the local replica's store if the group has stores. `host` has all that is not in them. */
+export function runAgent(step: ExecutorStep, host: Host): void {
+  const { state, state: { takeover: { ledger } }, ctx, rules } = step;
+  const store = ledger !== undefined || state.stores === "used" ? storeOf(step) : undefined;
+  // The store may have stopped since the state was copied, or have got the records of a later term.
+  if (ledger !== undefined && (store?.position !== ledger || !store.canServe)) return resign(step);
+  const overlay = store?.beginTerm(state.term);
+  if (overlay !== undefined) host.instanceOf(ctx.attrs.name)?.runOn(overlay);
+  if (state.isClosed && !rules.mayWrite(true)) stayClosed(step, { host, overlay });
+  else startAgent(step, { host, overlay });
 }

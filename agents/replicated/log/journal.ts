@@ -14,7 +14,6 @@
 // 3. After record 30, A has counted 21 and B 11.
 
 import { type Data, decodeData, encodeData, type Json } from "../../../core/data/data.ts";
-import { type CopyStep, copySteps } from "../../../core/data/copy.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "../../../core/data/reader.ts";
 import { keepShared } from "../../../core/data/sharing.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
@@ -110,16 +109,6 @@ const formatOf = ({ numbered, newFormat, stored }: Journal): number =>
 
 const heldVersion = ({ version, agreed = 1 }: Journal): number => Math.max(version, agreed);
 
-/** How many steps of a copy a slice has. Each copies a small value. */
-const stepsAtOnce = 256;
-
-/** The slice of a journal that was read last, and the steps after it. */
-interface Cursor {
-  slice: number;
-  steps: CopyStep[];
-  readonly rest: Iterator<CopyStep>;
-}
-
 /** The agent's code on this box, and what a journal needs to run it. */
 interface Code {
   readonly definition: AgentDefinition;
@@ -130,8 +119,6 @@ interface Code {
   readonly quick: QuickChecks;
   /** The store for the ledger. Without one, its records are only counted. */
   readonly store?: ReplicaStore;
-  /** A cursor saves going through all earlier slices. It changes no result, so it is no part of the state. */
-  readonly cursors: WeakMap<Journal, Cursor>;
   /** The states whose version the log has raised. */
   readonly raised: WeakSet<Journal>;
   /** Saves reading the attrs for each operation. */
@@ -153,7 +140,6 @@ export function journalOf(
     version: versionOf(definition),
     present,
     quick: new QuickChecks(),
-    cursors: new WeakMap(),
     attrs: new WeakMap(),
     raised: new WeakSet(),
   });
@@ -177,9 +163,9 @@ function machineOf(rules: JournalRules, code: Code): AnyMachine {
     initial: (): Journal => ({ term: 0, attrs: {}, version: 0, durable: null }),
     apply(state, operation) {
       catchUp(state, code);
-      if (operation.kind === "copy") return copySlice(state, operation, code);
+      if (operation.kind === "copy") return describeState(state, operation);
       if (operation.kind === "confirm") return summaryOf(state);
-      if (operation.kind === "take") beginTerm(state, operation, code);
+      if (operation.kind === "take") beginTerm(state, operation);
       else if (operation.kind === "newFormat") beginFormat4(state);
       else if (operation.kind === "format") raiseFormat(state, operation.format);
       else if (operation.kind === "read") {
@@ -238,9 +224,7 @@ function catchUp(state: Journal, code: Code): void {
 function beginTerm(
   state: Journal,
   { version, attrs, awaits, storesLedger }: Operation<"take">,
-  code: Code,
 ): void {
-  code.cursors.delete(state);
   if (state.term++ === 0) raiseAgreed(state, version);
   takeAttrs(state, attrs);
   delete state.next;
@@ -297,10 +281,9 @@ function takeAttrs(state: Journal, attrs: Json): void {
 }
 
 function applyRecords(state: Journal, records: readonly string[], code: Code): void {
-  const { definition, version, quick, cursors } = code;
+  const { definition, version, quick } = code;
   assert(heldVersion(state) <= version, "old code never applies a newer record");
   assert(state.backlog === undefined, "no record overtakes the backlog");
-  cursors.delete(state);
   bringUpToDate(state, code);
   keepShared(state.durable);
   const attrs = attrsOf(state, code);
@@ -315,10 +298,9 @@ function applyWrite(
   operation: Operation<"append" | "adopt" | "upgrade" | "arrive" | "close">,
   code: Code,
 ): void {
-  const { version, cursors } = code;
+  const { version } = code;
   if (operation.kind === "adopt") return adoptOldPart(state, operation);
   if (operation.kind === "close") return void (state.closed = true);
-  cursors.delete(state);
   if (operation.kind === "upgrade") {
     code.raised.add(state);
     return takeUpgrade(state, operation);
@@ -369,19 +351,11 @@ function storeLedgerRecords(
   return ownRecords(records);
 }
 
-function copySlice(
-  state: Journal,
-  { term, slice }: Operation<"copy">,
-  { cursors }: Code,
-): Infer<typeof journalResult> {
+function describeState(state: Journal, { term }: Operation<"copy">): Infer<typeof journalResult> {
   const { version, adopted = false, agreed } = state;
   const result = { ...summaryOf(state), ...agreed && { agreed } };
   if (state.arrival !== undefined) return { ...result, awaits: true };
-  if (term !== state.term || version === 0) return result;
-  const cursor = moveTo(slice, state.durable ?? null, cursors.get(state));
-  cursors.set(state, cursor);
-  const { steps } = cursor;
-  return { ...result, slice: { version, steps, isLast: steps.length < stepsAtOnce }, adopted };
+  return term !== state.term || version === 0 ? result : { ...result, version, adopted };
 }
 
 function raiseAgreed(state: Journal, version = 1): void {
@@ -414,24 +388,6 @@ function takeUpgrade(
   raiseAgreed(state, version);
   delete state.next;
   delete state.backlog;
-}
-
-/** A cursor at a slice. It goes on from `last` if it can. Slices beyond the end are empty. */
-function moveTo(slice: number, durable: Data, last: Cursor | undefined): Cursor {
-  const cursor = last !== undefined && last.slice <= slice
-    ? last
-    : { slice: -1, steps: [], rest: copySteps(durable) };
-  while (cursor.slice < slice) {
-    cursor.slice++;
-    cursor.steps = [];
-    while (cursor.steps.length < stepsAtOnce) {
-      const { done, value } = cursor.rest.next();
-      if (done) break;
-      cursor.steps.push(value);
-    }
-    if (cursor.steps.length === 0) break;
-  }
-  return cursor;
 }
 
 /** Takes a part of the data from before. Another executor may have begun to do so, and each begins anew. */

@@ -3,7 +3,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { copyData, type Data, decodeData, encodeData, type Json } from "../../../core/data/data.ts";
-import { type Copy, takeStep } from "../../../core/data/copy.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { journalOf } from "./journal.ts";
 import { journalResult } from "../protocol.ts";
@@ -76,27 +75,15 @@ Deno.test("a journal on several boxes takes records of the latest executor alone
   );
 });
 
-Deno.test("a journal on several boxes gives the same slices of its latest state, in whatever order they are read", () => {
-  const durable = () => ({ total: 0, list: Array.from({ length: 1000 }, (_, index) => index) });
-  const { apply, initial } = journalOf(defineAgent({ ...till, durable }));
+Deno.test("a journal on several boxes offers its state only to the executor of its term", () => {
+  const { apply, initial } = journalOf(defineAgent(till));
   const state = initial();
-  const read = (from: Data, slice: number, term = 1) =>
-    journalResult.parse(apply(from, { kind: "copy", term, slice })).slice;
+  const versionIn = (term: number) =>
+    journalResult.parse(apply(state, { kind: "copy", term, slice: 0 })).version;
   apply(state, take);
-  for (const total of [5, 10]) {
-    apply(state, append({ amount: 5 }));
-    const copy: Copy = [[]];
-    for (const slice of [0, 1, 2, 3]) {
-      const { steps = [], isLast } = read(state, slice) ?? {};
-      assertEquals(isLast, slice === 3);
-      for (const step of steps) takeStep(copy, step);
-    }
-    assertEquals(copy, [[{ ...durable(), total }]]);
-    for (const slice of [3, 3, 1, 2 ** 40, 4, 0]) {
-      assertEquals(read(state, slice), read(copyData(state), slice));
-    }
-  }
-  assertEquals(read(state, 0, 2), undefined);
+  assertEquals(versionIn(1), undefined);
+  apply(state, append({ amount: 5 }));
+  assertEquals([0, 1, 2].map(versionIn), [undefined, 1, undefined]);
 });
 
 Deno.test("a journal on several boxes takes old data in parts, and only while it has none", () => {
