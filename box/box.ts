@@ -289,7 +289,10 @@ export class Box {
       },
       ended: (agent) => this.#agentEnded(agent),
       patience: 1 + seededRandom(deriveSeed(this.seed, "patience"))() / 2,
-      synced: (ms) => this.#metrics.meter.syncs.add(ms),
+      synced: (ms) => {
+        this.#metrics.meter.syncs.add(ms);
+        telemetry?.synced?.(ms);
+      },
       stepped: telemetry && ((from, to) => telemetry.stepped(from, to)),
     });
   }

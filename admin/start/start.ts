@@ -246,10 +246,8 @@ export async function prepareBox(
     ...links === undefined ? {} : { links },
     ...presentSecret && { presentSecret },
     ...listener && { listener },
-    ...telemetry === undefined ? { journal } : {
-      journal: { ...journal, journal: telemetry.journal(journal.journal) },
-      telemetry: telemetry.box,
-    },
+    journal,
+    ...telemetry && { telemetry },
     addressOf,
     filesFolder: join(folder, "files"),
   };

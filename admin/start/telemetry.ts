@@ -3,21 +3,15 @@
 
 import type { Histogram, Meter } from "@opentelemetry/api";
 import type { BoxId } from "../../core/id.ts";
-import type { Journal } from "../../box/journal/journal.ts";
 import { exporterTo } from "../../box/telemetry/metrics/open_telemetry.ts";
 import type { BoxTelemetry } from "../../box/telemetry/telemetry.ts";
 import { BoxSpans } from "../../box/telemetry/spans/box_spans.ts";
 import { hasTelemetry, startSpan } from "../../box/telemetry/spans/runtime.ts";
 import { redactSpans } from "../../box/telemetry/spans/redact_spans.ts";
-
-export interface Telemetry {
-  readonly box: BoxTelemetry;
-  /** Wraps a journal to measure its syncs. */
-  journal(journal: Journal): Journal;
-}
+import { inSeconds } from "../../box/telemetry/metrics/histogram.ts";
 
 /** The telemetry of a box; undefined if it is disabled. */
-export async function openTelemetry(box: BoxId): Promise<Telemetry | undefined> {
+export async function openTelemetry(box: BoxId): Promise<BoxTelemetry | undefined> {
   if (!hasTelemetry()) return undefined;
   redactSpans();
   return measure(box, await import("@opentelemetry/api"));
@@ -25,7 +19,7 @@ export async function openTelemetry(box: BoxId): Promise<Telemetry | undefined> 
 
 type Api = typeof import("@opentelemetry/api");
 
-function measure(box: BoxId, api: Api): Telemetry {
+function measure(box: BoxId, api: Api): BoxTelemetry {
   const meter = api.metrics.getMeter("ovid");
   const here = { "ovid.box": box };
   const metrics = exporterTo(meter, box);
@@ -33,27 +27,23 @@ function measure(box: BoxId, api: Api): Telemetry {
   const syncs = durations(meter, "ovid.journal.sync", "How long a commit of the journal took");
   const spans = new BoxSpans(box);
   return {
-    box: {
-      metrics,
-      spans,
-      started() {},
-      mail(envelope) {
-        metrics.countMessage(envelope.message.type);
-        return spans.mail(envelope);
-      },
-      stepped(begunAt, endedAt) {
-        steps.record(endedAt - begunAt, here);
-        const origin = originOfTime();
-        spans.stepped(origin + begunAt, origin + endedAt);
-      },
+    metrics,
+    spans,
+    started() {},
+    mail(envelope) {
+      metrics.countMessage(envelope.message.type);
+      return spans.mail(envelope);
     },
-    journal: (journal) =>
-      timed(journal, (begunAt, endedAt) => {
-        syncs.record(endedAt - begunAt, here);
-        const origin = originOfTime();
-        startSpan("journal.sync", { startTime: origin + begunAt, attributes: here })
-          .end(origin + endedAt);
-      }),
+    stepped(begunAt, endedAt) {
+      steps.record(endedAt - begunAt, here);
+      const origin = originOfTime();
+      spans.stepped(origin + begunAt, origin + endedAt);
+    },
+    synced(ms) {
+      syncs.record(ms, here);
+      const endTime = originOfTime() + performance.now();
+      startSpan("journal.sync", { startTime: endTime - ms, attributes: here }).end(endTime);
+    },
   };
 }
 
@@ -74,37 +64,12 @@ function durations(meter: Meter, name: string, description: string): Durations {
       description,
       advice: { explicitBucketBoundaries },
     });
-  // By way of the text, since a division could give a bound with 17 digits.
-  const seconds = histogram("duration", "s", boundsMs.map((ms) => Number(`${ms}e-3`)));
+  const seconds = histogram("duration", "s", boundsMs.map(inSeconds));
   const milliseconds = histogram("time", "ms", [0, ...boundsMs]);
   return {
     record(ms, attributes) {
       seconds.record(ms / 1000, attributes);
       milliseconds.record(ms, attributes);
-    },
-  };
-}
-
-function timed(journal: Journal, synced: (begunAt: number, endedAt: number) => void): Journal {
-  return {
-    stores: journal.stores,
-    append: (records) => journal.append(records),
-    read: (agent) => journal.read(agent),
-    compact: (snapshot) => journal.compact(snapshot),
-    close: () => journal.close(),
-    get bytesSinceSnapshot() {
-      return journal.bytesSinceSnapshot;
-    },
-    get snapshotBytes() {
-      return journal.snapshotBytes;
-    },
-    get stats() {
-      return journal.stats;
-    },
-    async commit() {
-      const begunAt = performance.now();
-      await journal.commit();
-      synced(begunAt, performance.now());
     },
   };
 }

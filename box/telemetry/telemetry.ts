@@ -37,6 +37,8 @@ export interface BoxTelemetry {
   readonly metrics?: MetricsExporter;
   /** Makes the spans that follow a request through the box. @internal */
   readonly spans?: SpanMaker;
+  /** A sync of the journal has just ended, after `ms`. @internal */
+  synced?(ms: number): void;
   /** The box has started: its gauges can be read until it ends. */
   started(gauges: BoxGauges): void;
   /** A message was delivered to an agent or a client. Returns the `trace` of what the agent sends in answer. */
