@@ -43,7 +43,7 @@ export interface KeptOptions {
 /** The grid of another version, without its code; undefined if it cannot be read. */
 export function gridOfVersion(file: LoadedGrid, { text }: GridVersion): Grid | undefined {
   const services = file.written?.draft.services;
-  return parseGrid(text, file.path, { ...services && { services } }).grid;
+  return parseGrid(text, file.path, { services }).grid;
 }
 
 /** Undefined if the boxes may run the file. */

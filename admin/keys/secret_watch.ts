@@ -10,6 +10,7 @@ import { ifThere } from "../../box/if_there.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 import { dataFolder, gridFolder } from "../folders.ts";
 import { findSecret, makeSecret } from "./secret.ts";
+import { ownerOnly } from "../../box/owner_only.ts";
 
 /** Lasts as long as its box runs. */
 export interface SecretWatch extends Disposable {
@@ -29,7 +30,8 @@ export function watchForSecret(grid: Grid, box: BoxId, creates: boolean): Secret
   try {
     // Each box locks before it looks, so of those that start together the last one sees all locks.
     const path = join(dataFolder(grid.file, box), "lock");
-    const lock = ifThere(() => Deno.openSync(path, { write: true, create: true, mode: 0o600 }));
+    const mode = ownerOnly.file;
+    const lock = ifThere(() => Deno.openSync(path, { write: true, create: true, mode }));
     held.use(lock)?.lockSync(true);
     const obstacle = creates ? findObstacle(grid) : "no box has created one";
     if (obstacle === undefined) makeSecret(grid);

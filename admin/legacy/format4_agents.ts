@@ -40,7 +40,7 @@ export async function findLegacyAgents(
   const files = ifThere(() => [...Deno.readDirSync(journal)]) ?? [];
   if (!files.some(({ name }) => /^journal-\d+$/.test(name))) return undefined;
   const services = written?.draft.services;
-  const last = record && parseGrid(record.version.text, grid.file, { ...services && { services } });
+  const last = record && parseGrid(record.version.text, grid.file, { services });
   const entries = [...(last?.grid ?? grid).agents.values()];
   const plugins = entries.filter(({ type }) => !builtInTypes.includes(wholeType(type)));
   if (plugins.length === 0) return undefined;

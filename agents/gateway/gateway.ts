@@ -45,7 +45,7 @@ import {
   tickStreams,
   writeStreams,
 } from "./streams.ts";
-import { isForList, listQuestionOf, operationQuestionOf, refuseUnlisted } from "./lists.ts";
+import { listQuestionOf, operationQuestionOf } from "./lists.ts";
 
 /** What the agents send is in their protocols, which the gateway does not have. */
 const relaying = {
@@ -128,8 +128,7 @@ function serve(
   if (request.path === metricsPath && ctx.attrs.metrics) return serveMetrics(request, ctx);
   const question = target === undefined
     ? operationQuestionOf(request, ctx) ?? unknownPath(request.path, ctx)
-    : refuseUnlisted(target, ctx) ??
-      (isForList(request, target, ctx) ? listQuestionOf : questionOf)(request, target);
+    : listQuestionOf(request, target, ctx) ?? questionOf(request, target);
   if ("status" in question) return question;
   openCall(state, ctx, request, question);
 }

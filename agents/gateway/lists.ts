@@ -46,24 +46,17 @@ export const askableIn = (definition: AgentDefinition): Exposed[] =>
 
 type Options = Readonly<Record<string, unknown>>;
 
-/** The agent may have a request or a query of the same name. */
-export function isForList(
-  { method }: HttpRequest,
-  { agent, definition, name }: Target,
-  { attrs }: GatewayContext,
-): boolean {
-  return name === listName && attrs.list.includes(agent) &&
-    (method !== "POST" || findExposed(definition, name) === undefined);
-}
-
-/** The answer to a request for a list that is not served; undefined if the target is something else. */
-export function refuseUnlisted(
+/** Reads a request for an agent's list; undefined if it is for a request or a query, which may have the same name. */
+export function listQuestionOf(
+  request: HttpRequest,
   target: Target,
   { attrs }: GatewayContext,
-): GatewayAnswer | undefined {
+): Question | GatewayAnswer | undefined {
   const { agent, definition, name } = target;
-  if (name !== listName || attrs.list.includes(agent)) return undefined;
-  return findExposed(definition, name) === undefined ? notListed(target) : undefined;
+  if (name !== listName) return undefined;
+  const isExposed = findExposed(definition, name) !== undefined;
+  if (!attrs.list.includes(agent)) return isExposed ? undefined : notListed(target);
+  return isExposed && request.method === "POST" ? undefined : plainListOf(request, target);
 }
 
 function notListed({ agent, definition }: Target): GatewayAnswer {
@@ -74,10 +67,7 @@ function notListed({ agent, definition }: Target): GatewayAnswer {
 }
 
 /** Reads `GET /AGENT/entities`. */
-export function listQuestionOf(
-  { method, query }: HttpRequest,
-  target: Target,
-): Question | GatewayAnswer {
+function plainListOf({ method, query }: HttpRequest, target: Target): Question | GatewayAnswer {
   if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
   const question = questionOfQuery(query, target, "list", {
     names: ["limit", "after"],

@@ -35,7 +35,7 @@ export function troublesOf(answers: readonly StatusAnswer[], grid: Pick<Grid, "a
 function unbornIn(answers: readonly StatusAnswer[]): string[] {
   // A group may be on the box that is down.
   if (answers.some((answer) => "fault" in answer)) return [];
-  const all = answers.flatMap((answer) => "fault" in answer ? [] : answer.status.statuses);
+  const all = statusesIn(answers).flatMap(({ statuses }) => statuses);
   const isUnborn = (statuses: typeof all) =>
     statuses.some(({ says }) => says["member"] === false) &&
     !statuses.some(({ says }) => "leader" in says);

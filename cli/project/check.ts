@@ -195,10 +195,7 @@ function placedAfterVersion(
 ): Pick<GridFile, "grid" | "draft"> {
   const { grid, draft, draft: { services } } = file;
   if (grid === undefined || version === undefined) return file;
-  return placedAfter(parseGrid(version.text, grid.file, { ...services && { services } }), {
-    grid,
-    draft,
-  });
+  return placedAfter(parseGrid(version.text, grid.file, { services }), { grid, draft });
 }
 
 async function readData(

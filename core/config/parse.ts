@@ -50,7 +50,7 @@ export interface ParseOptions {
   /** The file's name in problems, such as the user typed it; else the file itself. */
   readonly shownAs?: string;
   /** The types of entries that stand for several agents; default: those that come with Ovid. */
-  readonly services?: Services;
+  readonly services?: Services | undefined;
 }
 
 /**

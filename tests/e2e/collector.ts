@@ -36,11 +36,11 @@ export interface Span extends Pick<Point, "attributes"> {
 export class Collector implements AsyncDisposable {
   readonly metrics: Metric[] = [];
   readonly spans: Span[] = [];
-  /** The same by the ids of their traces. */
+  /** The spans by the ids of their traces. */
   readonly traces = new Map<string, Span[]>();
   /** The senders of spans: service and instance. */
   readonly senders = new Set<string>();
-  /** The same of all that has sent anything. */
+  /** The service and instance of each sender, of spans or of anything else. */
   readonly named = new Set<string>();
   readonly #server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen: () => {} },

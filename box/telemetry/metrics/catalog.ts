@@ -9,6 +9,7 @@ import type { BoxStatus } from "../../operator/status.ts";
 import type { Sample } from "../telemetry.ts";
 import type { Histogram } from "./histogram.ts";
 import type { Meter } from "./meter.ts";
+import { refusesData } from "../../../core/host/disk/room.ts";
 
 /** What the metrics are read from. */
 export interface Reading {
@@ -246,7 +247,7 @@ const boxMetrics: readonly Metric[] = [
       [{ trouble: "slow" }, disk === "slow"],
       [{ trouble: "stalled" }, disk === "stalled"],
       [{ trouble: "low" }, room === "low"],
-      [{ trouble: "full" }, room === "full" || room === "exhausted"],
+      [{ trouble: "full" }, refusesData(room ?? "enough")],
     ],
   ),
   gauge("disk.free", "By", "Free room on the disk", ofBox(({ freeBytes }) => freeBytes)),

@@ -53,9 +53,10 @@ export class OpenRequests {
     if (typeof caller !== "string" || caller.length > callerLengthMax) return;
     if (typeof message.type !== "string") return;
     const tag = tagOf(message);
-    // A box sees an agent's questions to itself only in some placements. Health checks and operators are no users.
+    // A box sees an agent's questions to itself only in some placements.
     if (tag === undefined || caller === this.#counts.agent) return;
     const known = this.#counts.types.get(message.type);
+    // Health checks and operators are no users.
     if (known === undefined && needsControl(message.type)) return;
     if (this.#size >= openMax) this.forget(Infinity);
     const key = callerKey(caller, tag[3]?.shard);

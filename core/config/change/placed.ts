@@ -26,8 +26,8 @@ export function placedLike<T extends WrittenGrid>(model: Draft, written: T): T {
   return withEntries(written, (entry) => {
     const other = model.agents.get(entry.id);
     if (entry.shard?.copies === undefined || other === undefined) return undefined;
-    const shard = { ...entry.shard, placement: placementOf(other) };
-    return inputsOf(entry) === inputsOf(other) ? { ...entry, shard } : undefined;
+    if (inputsOf(entry) !== inputsOf(other)) return undefined;
+    return { ...entry, shard: { ...entry.shard, placement: placementOf(other) } };
   });
 }
 
@@ -36,8 +36,7 @@ export function placedText(from: Draft, to: Draft, text: string): string {
   const placed = [...to.agents.values()]
     .flatMap((entry) => entryAfter(from.agents.get(entry.id), entry) ?? []);
   if (placed.length === 0) return text;
-  const { agentsPath } =
-    parseGrid(text, "", { ...to.services && { services: to.services } }).source;
+  const { agentsPath } = parseGrid(text, "", { services: to.services }).source;
   return placed.reduce((edited, { id, shard }) => {
     const path = [...agentsPath, id, "shard", "placement"];
     return applyEdits(edited, modify(edited, path, shard?.placement, {}));
