@@ -26,15 +26,22 @@ import {
   windowLimits,
 } from "../../core/messages/send_window.ts";
 import { reportFor, wantedBy, withReport } from "../../core/messages/open_report.ts";
-import { answerField, receiptType, requestField, withoutTags } from "../../core/contract/tags.ts";
+import {
+  answerField,
+  optionsOf,
+  receiptType,
+  requestField,
+  requestTagOf,
+  withoutTags,
+} from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
 import { enterReserve, leaveReserve } from "./reserve.ts";
 import type { Question } from "./routes.ts";
 import { shardFor, shardingOf } from "./shards.ts";
 import type { Call, Gateway, GatewayContext, LargeCalls } from "./state.ts";
-import { queuedIn } from "../../core/messages/deadline.ts";
-import { copyOf, noteQueued, overloadedAnswer } from "./overload.ts";
+import { queuedIn, type QueuedRange, withDeadline } from "../../core/messages/deadline.ts";
 import { advanceListing, type Listing, nextMessageOf, partialAnswer } from "./listing.ts";
+import { retryAfter } from "../../core/contract/http_rules.ts";
 
 /** How often the gateway looks for calls that are late. */
 const lookMs = 50;
@@ -278,4 +285,36 @@ function timeoutAnswer(call: Call): GatewayAnswer {
   if (sent === 0) return overloadedAnswer(call);
   const error = `${agent} has not answered ${type} in time`;
   return errorAnswer(503, error, kind === "query", { code: "timeout" });
+}
+
+/** For how long a call counts as queued after its agent has said so: see core/host/scheduling/caller_queues.ts. */
+const queuedMs = 500;
+
+/** The next copy of a call. Where handlers take no time, as in most simulations, it needs no deadline. */
+function copyOf({ message, endsAt }: Call, ctx: GatewayContext): AnyMessage {
+  if (internalsOf(ctx).budget === undefined) return message;
+  const { queueMs } = ctx.attrs;
+  const leftMs = endsAt - ctx.now;
+  return withDeadline(message, queueMs === undefined ? { leftMs } : { leftMs, queueMs });
+}
+
+/** An agent says that these calls wait for their turn, so they are not repeated. */
+function noteQueued(
+  { sessions }: Gateway,
+  { from, now }: GatewayContext,
+  [first, last]: QueuedRange,
+): void {
+  const session = sessions.get(from);
+  if (session === undefined) return;
+  for (const call of session.open.values()) {
+    if (call.number < first || call.number > last) continue;
+    call.repeatAt = Math.max(call.repeatAt, now + queuedMs);
+  }
+}
+
+/** The answer to a call of which no copy has run. With an idempotency key, an earlier call may have. */
+function overloadedAnswer({ agent, type, kind, message }: Call): GatewayAnswer {
+  const certain = kind === "query" || optionsOf(requestTagOf(message))?.key === undefined;
+  const error = `${agent} is overloaded, and had no time for ${type}; try again later`;
+  return { ...errorAnswer(503, error, certain, { code: "overloaded" }), headers: retryAfter };
 }

@@ -18,16 +18,14 @@ import { internalsOf } from "../../core/host/handlers/context.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { advanceAudit, auditStatus } from "./leader/audit.ts";
-import { onCompact } from "./compaction.ts";
 import { settleRoom, shortageOf } from "./leader/full_disk.ts";
 import { isSlow, noteEntries } from "./delay.ts";
 import { onDrained } from "./drain.ts";
-import { copyCheckpoint } from "./execute.ts";
+import { checkpointIfDue, copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader/leader_transfer.ts";
 import { followElectionTimeout, patienceOf } from "./leader/leader.ts";
 import { handOverNewGroup } from "./leader/leader_order.ts";
 import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
-import { memberStatus } from "./leader/member_status.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
 import { onLeaseRead, onLook, onRequest, passBack, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
@@ -51,6 +49,9 @@ import {
 import { hasSlowDisk, isBackingOff, leaveSlowDisk } from "./leader/slow_disk.ts";
 import { onGetRows, onRows } from "./store_copy.ts";
 import { keepUpStore, onStoreTimer, onUnsettled, storeStatus } from "./store_upkeep.ts";
+import { leadingField } from "../../core/host/status.ts";
+import { answerMs } from "./leader/heartbeat.ts";
+import { entryOfData } from "../../core/grid/parts.ts";
 
 /** The options of a type of replica. */
 export interface ReplicaOptions<R extends GroupRules> {
@@ -315,5 +316,60 @@ export function incarnationOf({ state: { durable }, ctx, rules }: Step): number 
 export function urgeMembers(step: Step): void {
   for (const agent of othersOf(step)) {
     if (!step.state.epochStarted.has(agent)) step.consensus.informOfEpoch(step, agent);
+  }
+}
+
+/** A member is down once it has missed this many answers, and been silent for this long. */
+const silence = { answers: 4, msMin: 2000 } as const;
+
+/** What a leader knows of the other members, for the metrics of its box. */
+function memberStatus(step: Step): AgentStatus {
+  const { state, ctx, consensus } = step;
+  if (!consensus.leads(step)) return {};
+  const since = ctx.now - Math.max(silence.msMin, silence.answers * answerMs(step));
+  const others = othersOf(step);
+  const up = others.filter((agent) => (state.heard.get(agent) ?? -Infinity) > since);
+  const own = consensus.position(step);
+  const lag = Math.max(0, ...up.map((agent) => own - (consensus.positionOf(step, agent) ?? own)));
+  return { [leadingField]: { members: others.length + 1, up: up.length + 1, lag } };
+}
+
+/**
+ * A replica's part in `ovid compact`. Its log has the text of every write, and its checkpoint an earlier state. So it
+ * takes a checkpoint that covers all that its group had acknowledged, and keeps no entry from before.
+ */
+function onCompact(step: Step, pass: CompactionPass): void {
+  const { state: { supply, durable }, ctx: { self }, consensus, machine, store } = step;
+  const position = consensus.position(step);
+  const waits = (what: string, progress = 0) => pass.waits(`${self} waits ${what}`, progress);
+  if (pass.phase === "expire") {
+    if (machine.journal !== undefined) return;
+    return pass.keeps(
+      `${
+        entryOfData(self)
+      } remembers the last answer to each client, until that client writes again`,
+    );
+  }
+  // A new leader may not have executed all that the last one acknowledged.
+  const isLed = consensus.leads(step) ? consensus.isCurrent(step) : consensus.follows(step);
+  if (pass.phase === "mark") {
+    pass.positions.set(self, position);
+    if (consensus.takesPart(step) && !isLed) waits("for a leader");
+    return;
+  }
+  if (!consensus.takesPart(step)) {
+    return position > 0 ? waits("to be a member of its group") : undefined;
+  }
+  const target = Math.max(...[self, ...othersOf(step)].map((id) => pass.positions.get(id) ?? 0));
+  if (store?.incoming !== undefined) {
+    return waits("for a copy of the store", store.incoming.entities.size);
+  }
+  if (position < target) return waits("to catch up", position);
+  if (pass.phase === "catchUp" || durable.base >= target) return;
+  if (!isLed || consensus.isBehind(step)) return waits("for a leader");
+  supply.unwantedTo = Math.max(supply.unwantedTo ?? 0, target);
+  checkpointIfDue(step, true);
+  if (durable.base < target) {
+    waits("for an audit, or for a replica that reads its log", durable.base);
   }
 }

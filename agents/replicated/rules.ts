@@ -1,7 +1,5 @@
 // The rules of an executor that depend only on their arguments.
 
-import { handoverRules } from "./handover/rules.ts";
-
 /** The rules of an executor. A test can break one to check that the error is noticed. */
 export type ExecutorRules = typeof executorRules;
 
@@ -17,5 +15,8 @@ export const executorRules = {
   leavesShard: (own: number, target: number) => own !== target,
   /** Whether an executor keeps the agent's subscribers, by its last term and the one that it begins. */
   keepsFeeds: (last: number, next: number) => next === last + 1,
-  ...handoverRules,
+  /** Whether the target of a handover may take what it has of a source for all of it, by whether that source has closed. */
+  mayOpen: (isClosed: boolean) => isClosed,
+  /** Whether a group may go on with its agent, by whether it has closed. */
+  mayWrite: (isClosed: boolean) => !isClosed,
 };

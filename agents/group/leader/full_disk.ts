@@ -5,7 +5,6 @@ import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { refusesData, type Room } from "../../../core/host/disk/room.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { drainExecutor } from "../drain.ts";
-import { couldTakeOver } from "./take_over.ts";
 import type { Report } from "../protocol.ts";
 import { othersOf, quorumOf, type Step } from "../step.ts";
 
@@ -76,4 +75,11 @@ function needsFullMember(step: Step): boolean {
   const since = ctx.now - silentTimeouts * ctx.attrs.viewChangeMs;
   const able = others.filter((agent) => !isFull(agent) && (heard.get(agent) ?? -Infinity) > since);
   return others.some(isFull) && able.length + 1 < quorumOf(step);
+}
+
+/** Whether the sender of a report could lead in place of this leader. One with other code would hand the lead back. */
+export function couldTakeOver({ machine }: Step, report: Report | undefined): boolean {
+  const { slowDisk, unfit, impaired, version = 1 } = report ?? {};
+  const hasOtherCode = machine.journal !== undefined && version !== (machine.version ?? 1);
+  return !(slowDisk || unfit || impaired || hasOtherCode);
 }

@@ -3,8 +3,7 @@
 
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { drainExecutor } from "../drain.ts";
-import { shortageOf } from "./full_disk.ts";
-import { couldTakeOver } from "./take_over.ts";
+import { couldTakeOver, shortageOf } from "./full_disk.ts";
 import type { Report } from "../protocol.ts";
 import { isMember, type Step } from "../step.ts";
 

@@ -8,7 +8,7 @@ import { sourcesOf } from "../../../core/host/transfer/division.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { HandoverContext, Part } from "./protocol.ts";
-import type { HandoverRules } from "./rules.ts";
+import type { ExecutorRules } from "../rules.ts";
 import { RowIntake } from "./rows.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
 
@@ -138,7 +138,7 @@ export function takePart(
   step: IntakeStep,
   part: Part,
   version: number,
-  rules: HandoverRules,
+  rules: ExecutorRules,
 ): Piece | undefined {
   const { intake, ctx } = step;
   const source = intake.inflows.findIndex(({ suppliers }) => suppliers.includes(ctx.from));

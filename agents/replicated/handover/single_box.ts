@@ -33,7 +33,7 @@ import {
   takePart,
 } from "./intake.ts";
 import { handoverProtocol, type Part, pieceSchema, reportTask } from "./protocol.ts";
-import { type HandoverRules, handoverRules } from "./rules.ts";
+import { type ExecutorRules, executorRules } from "../rules.ts";
 import { answerPull, prepareMore, type SourceState } from "./supply.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
 
@@ -88,7 +88,7 @@ interface Importer {
 export function importerFor(
   inner: AgentDefinition,
   grid: Grid,
-  rules: HandoverRules = handoverRules,
+  rules: ExecutorRules = executorRules,
 ): AgentDefinition {
   const quick = new QuickChecks();
   const dataOf = (ctx: ImporterContext) => internalsOf(ctx).neighbour(ctx.self)?.ownData;
