@@ -148,9 +148,6 @@ export const idleBeat = {
   restMs: z.number().positive().max(600_000).optional(),
 };
 
-/** In the answer to such a heartbeat: the member understands `restMs`. */
-export const patient = { patient: z.boolean().optional() };
-
 /** When the message was sent, by the sender's monotonic clock and its wall clock, and in which life of the sender. */
 export const leaseClock = z.object({
   start: count,
@@ -160,8 +157,8 @@ export const leaseClock = z.object({
   forMs: count.optional(),
 });
 
-/** The record that no open or future promise of a replica lasts longer than `ms`. */
-export const leaseRecord = z.object({ kind: z.literal("lease"), ms: count });
+/** The leader's clock and its number of starts, which a member sends back. Only used with leases. */
+export const lease = { lease: leaseClock.optional(), busy: z.boolean().optional() };
 
 /** A part of the text of a checkpoint: see `CheckpointPart`. */
 export const checkpointPartSchema = z.object({
@@ -173,8 +170,11 @@ export const checkpointPartSchema = z.object({
   records: count.optional(),
 });
 
+/** The record that no open or future promise of a replica lasts longer than `ms`. */
+export const leaseRecord = z.object({ kind: z.literal("lease"), ms: count });
+
 /** What a heartbeat says of an audit: the position to compare, and the digests that the leader has so far. */
-export const auditCall = z.object({
+const auditCall = z.object({
   position: count,
   sums: z.array(z.object({ agent: agentSchema, sum: count })).max(replicasMax).readonly(),
 });
@@ -183,7 +183,7 @@ export const auditCall = z.object({
 export type AuditCall = z.infer<typeof auditCall>;
 
 /** What a member tells its leader in an acknowledgement. */
-export const memberReport = z.object({
+const memberReport = z.object({
   /** The version of its code; default 1. */
   version: count.optional(),
   /** It cannot run its agent: its box stops, its executor has failed, or its code is older than its data. */
@@ -209,6 +209,22 @@ export const memberReport = z.object({
 
 /** See {@linkcode memberReport}. */
 export type Report = z.infer<typeof memberReport>;
+
+/** What a heartbeat carries, whatever the protocol. */
+export const heartbeat = {
+  ...lease,
+  ...idleBeat,
+  audit: auditCall.optional(),
+  /** Set while the group refuses new data: see leader/full_disk.ts. */
+  noRoom: z.boolean().optional(),
+};
+
+/** What the answer to a heartbeat carries. `patient` tells an idle leader that the member understands `restMs`. */
+export const heartbeatAnswer = {
+  ...lease,
+  patient: z.boolean().optional(),
+  report: memberReport.optional(),
+};
 
 const rowsPart = { id: count, supply: z.string(), index: count };
 
@@ -324,34 +340,11 @@ export const groupProtocol = {
 /** The messages of {@linkcode groupProtocol}. */
 export type GroupProtocol = typeof groupProtocol;
 
-const { request, reply, locate, group, lead, mayLead, stepDown, follow, leading, look, looked } =
+const { invoke: _invoke, invokeAll: _all, result: _result, cancel: _cancel, ...ofReplicas } =
   groupProtocol;
-const { review, standing, catchUp, getRows, rows, unsettled, drain, drained } = groupProtocol;
 
-/** Those that replicas take and send. */
-export const replicaProtocol = {
-  request,
-  reply,
-  locate,
-  group,
-  lead,
-  mayLead,
-  stepDown,
-  drain,
-  drained,
-  follow,
-  leading,
-  look,
-  looked,
-  leaseRead: groupProtocol.leaseRead,
-  leaseResult: groupProtocol.leaseResult,
-  review,
-  standing,
-  catchUp,
-  getRows,
-  rows,
-  unsettled,
-};
+/** The messages that replicas take and send: all but the calls to a client. */
+export const replicaProtocol = ofReplicas;
 
 /** What a replica takes from programs outside the grid. */
 export const requestTypes = ["request", "locate", "look"] as const;

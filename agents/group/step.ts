@@ -9,12 +9,21 @@ import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Lengths } from "../../core/data/lengths.ts";
 import type { AnyMachine } from "../machine/machine.ts";
-import type { Sessions } from "../machine/sessions.ts";
+import { type Sessions, sessionsMax } from "../machine/sessions.ts";
 import type { ReplicaAttrs } from "./attrs.ts";
-import type { Command, Entry, GroupMessage, Member, ReplicaProtocol } from "./protocol.ts";
+import {
+  type Command,
+  type Entry,
+  type GroupMessage,
+  type Member,
+  type ReplicaProtocol,
+  replicasMax,
+  waitingMax,
+} from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
 import { newSupply, type Supply } from "./supply.ts";
 import type { Upkeep } from "./store_state.ts";
+import type { Fetched } from "./transfer.ts";
 
 /** The replicated state: the same decisions give the same state on every replica. */
 export interface GroupApplication {
@@ -196,21 +205,41 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   upkeep?: Upkeep;
 }
 
+/** What every replica keeps on disk. A position is an op-number in VR, and a slot in Paxos. */
+export interface GroupDurable {
+  /** The name of the machine that is replicated. */
+  readonly machine: string;
+  /** Drawn at the very first start; 0 for a founder of the group, -1 before that start. */
+  incarnation: number;
+  /** How many starts there were. It tells the clock readings of two lives apart, and is the nonce of VR's recovery. */
+  starts: number;
+  /** How long its promises to a leader last at most, once that has differed from the usual length. */
+  promiseMs?: number;
+  /** The position before the first one of the log. At most that of the checkpoint. */
+  base: number;
+  /** A later checkpoint that is on its way from other replicas. */
+  fetched?: Fetched | undefined;
+}
+
 /** What every replica knows. */
-export type GroupState = GroupVolatile & {
-  readonly durable: {
-    /** The name of the machine that is replicated. */
-    readonly machine: string;
-    /** Drawn at the very first start; 0 for a founder of the group, -1 before that start. */
-    readonly incarnation: number;
-    /** How many starts there were. */
-    readonly starts: number;
-    /** How long its promises to a leader last at most, once that has differed from the usual length. */
-    readonly promiseMs?: number;
-    /** The position before the first one of the log. */
-    readonly base: number;
-  };
-};
+export type GroupState = GroupVolatile & { readonly durable: DeepReadonly<GroupDurable> };
+
+/** Asserts the invariants that hold in every protocol. */
+export function checkGroupState(state: GroupState, members: readonly Member[] = []): void {
+  assert(members.length <= replicasMax, "a group is not too large");
+  // A simulation checks after every handler, and a Set of so few members would cost more than all other checks.
+  for (let later = 1; later < members.length; later++) {
+    for (let earlier = 0; earlier < later; earlier++) {
+      assert(
+        members[earlier]?.agent !== members[later]?.agent,
+        "no agent stands in a configuration twice",
+      );
+    }
+  }
+  assert((state.application?.sessions.size ?? 0) <= sessionsMax, "the sessions have their limit");
+  assert(state.waiting.size <= state.pending.size, "who waits, waits for something");
+  assert(state.held.size <= waitingMax, "not too many requests are held");
+}
 
 /** The state before anything happened. */
 export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A> {

@@ -194,7 +194,7 @@ export function makeRoles(options: ReplicaSetup<PaxosRules>) {
 
 /** The agent type `paxos_member` for the given machines. */
 export function definePaxosMember(options: ReplicaSetup<PaxosRules>): AgentDefinition {
-  const roles = makeRoles(options);
+  const { stepOf: _, onClient, onMember, onCompact, ...hooks } = makeRoles(options);
   return defineAgent({
     type: "paxos_member",
     version: 1,
@@ -209,17 +209,11 @@ export function definePaxosMember(options: ReplicaSetup<PaxosRules>): AgentDefin
     early: ["p2a"],
     fromClients: requestTypes,
     record: recordSchema,
-    durable: roles.durable,
-    apply: roles.apply,
     init: newVolatile,
-    prepare: roles.prepare,
-    start: roles.start,
-    on: { ...roles.onClient, ...roles.onMember },
-    onTimer: roles.onTimer,
+    ...hooks,
+    on: { ...onClient, ...onMember },
     ...followsGrid<Step["state"]>((state, ms) => state.backOffMs = ms),
-    ...{ "~compact": roles.onCompact } as object,
-    onStop: roles.onStop,
-    status: roles.status,
+    ...{ "~compact": onCompact } as object,
     check: checkMember,
   });
 }

@@ -9,13 +9,12 @@ import type { Received } from "../../core/contract/agent.ts";
 import type { Machines } from "../machine/machine.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import {
-  auditCall,
+  checkpointPartSchema,
   cold,
   entrySchema,
-  idleBeat,
-  leaseClock,
-  memberReport,
-  patient,
+  heartbeat,
+  heartbeatAnswer,
+  lease,
   replicaProtocol,
 } from "../group/protocol.ts";
 import { ballotSchema } from "./ballot.ts";
@@ -47,10 +46,7 @@ const stamp = { epoch: count, ballot: ballotSchema };
 const asked = { asked: ballotSchema };
 /** The slot up to which the sender knows all decisions. */
 const decided = { decided: count };
-/** The leader's clock and its number of starts, which the acceptor sends back. Only used with leases. */
-const lease = { lease: leaseClock.optional(), busy: z.boolean().optional() };
-/** See `CheckpointPart`. */
-const source = { source: z.string().optional(), records: count.optional() };
+
 /** The messages that members receive and send. */
 export const paxosProtocol = {
   ...replicaProtocol,
@@ -71,16 +67,8 @@ export const paxosProtocol = {
   p2b: z.object({ ...stamp, ...asked, ...lease, slot: count }),
 
   /** Section 3: a leader shows that it is alive. Every ping repeats `decided`, since messages can be lost. */
-  ping: z.object({
-    ...stamp,
-    ...decided,
-    ...lease,
-    ...idleBeat,
-    audit: auditCall.optional(),
-    /** Set while the group refuses new data: see agents/group/leader/full_disk.ts. */
-    noRoom: z.boolean().optional(),
-  }),
-  pong: z.object({ ...stamp, ...decided, ...lease, ...patient, report: memberReport.optional() }),
+  ping: z.object({ ...stamp, ...decided, ...heartbeat }),
+  pong: z.object({ ...stamp, ...decided, ...heartbeatAnswer }),
 
   /** Asks whether others miss the leader too: `granted` if so. They last heard it `silentMs` ago. */
   preVote: z.object({ ...stamp, ...cold }),
@@ -101,8 +89,7 @@ export const paxosProtocol = {
     after: count,
     values: z.array(valueSchema).readonly(),
     /** A part of a snapshot's text, if the sender's log no longer has the slots that were asked for. */
-    part: z.object({ slot: count, offset: count, length: count, text: z.string(), ...source })
-      .optional(),
+    part: z.object({ slot: count, ...checkpointPartSchema.omit({ op: true }).shape }).optional(),
   }),
 
   /** Tells that a configuration has begun, and that all slots before it are decided. */

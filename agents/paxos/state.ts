@@ -4,17 +4,21 @@ import { z } from "zod";
 import type { Data, DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
-import { sessionsMax } from "../machine/sessions.ts";
-import type { Fetched, Inquiry } from "../group/transfer.ts";
+import type { Inquiry } from "../group/transfer.ts";
 import {
   agentSchema,
   checkpointPartSchema,
   leaseRecord,
   type Member,
-  replicasMax,
   waitingMax,
 } from "../group/protocol.ts";
-import { type GroupApplication, type GroupVolatile, newGroupVolatile } from "../group/step.ts";
+import {
+  checkGroupState,
+  type GroupApplication,
+  type GroupDurable,
+  type GroupVolatile,
+  newGroupVolatile,
+} from "../group/step.ts";
 import type { Thrift } from "../group/leader/thrift.ts";
 import {
   type Ballot,
@@ -57,16 +61,7 @@ export interface Checkpoint {
 }
 
 /** What a member keeps on disk. */
-export interface Durable {
-  /** The name of the machine that is replicated. */
-  readonly machine: string;
-  /** Drawn at the very first start; 0 for a founder of the group, -1 before that start. */
-  incarnation: number;
-  /** How many starts there were. This tells clock readings from before and after a restart apart. */
-  starts: number;
-  /** How long its promises to a leader last at most, once that has differed from the usual length. */
-  promiseMs?: number;
-
+export interface Durable extends GroupDurable {
   /**
    * Section 2.2: the acceptor's ballot number in the configuration `epoch`; it has promised nothing in a later one.
    * Never decreases. Section 4.3: on disk before any message tells of it, like all accepted values.
@@ -78,13 +73,9 @@ export interface Durable {
    */
   accepted: Map<number, PValue>;
 
-  /** The slot before the first of `log`. At most that of the checkpoint. */
-  base: number;
   /** The decided values, one for each slot, without gaps. */
   log: Value[];
   checkpoint: Checkpoint;
-  /** A later checkpoint that is being fetched from other members; its op-number is the slot. */
-  fetched?: Fetched | undefined;
 }
 
 const count = z.int().nonnegative();
@@ -301,17 +292,10 @@ export function checkMember(state: PaxosState): void {
     );
   }
   assert(compareBallots(state.promised, state.ballot) <= 0, "what was promised was heard of");
-  assert((application?.sessions.size ?? 0) <= sessionsMax, "the sessions have their limit");
   assert(state.pending.size <= waitingMax + windowMax, "not too many requests are under way");
-  assert(state.waiting.size <= state.pending.size, "who waits, waits for something");
-  assert(state.held.size <= waitingMax, "not too many requests are held");
-  if (application !== undefined) {
-    const { members, start } = application.configuration;
-    const agents = new Set(members.map(({ agent }) => agent));
-    assert(members.length <= replicasMax, "a group is not too large");
-    assert(agents.size === members.length, "no agent stands in a configuration twice");
-    assert(start <= decided + 1, "a configuration begins when all slots before are decided");
-  }
+  const { members, start = 1 } = application?.configuration ?? {};
+  checkGroupState(state, members);
+  assert(start <= decided + 1, "a configuration begins when all slots before are decided");
   if (leader === undefined) {
     assert(state.queue.length === 0, "only a leader has a queue");
     return assert(state.grants.size === 0, "only a leader has a lease");

@@ -7,17 +7,15 @@
 import { z } from "zod";
 import type { Received } from "../../core/contract/agent.ts";
 import {
-  auditCall,
   checkpointPartSchema,
   cold,
   content,
   groupProtocol,
-  idleBeat,
-  leaseClock,
+  heartbeat,
+  heartbeatAnswer,
+  lease,
   mark,
-  memberReport,
   members,
-  patient,
   stamp,
 } from "../group/protocol.ts";
 
@@ -48,7 +46,6 @@ const viewstamps = {
   viewstamps: z.array(z.object({ view: count, op: count })).max(viewstampsMax).readonly()
     .optional(),
 };
-const lease = { lease: leaseClock.optional(), busy: z.boolean().optional() };
 
 /** The messages of replicas: those of every group, and those of the protocol. */
 export const vrProtocol = {
@@ -56,23 +53,8 @@ export const vrProtocol = {
 
   /** Section 4.1. With leases, `lease` is the time and the life of the primary; the acknowledgement returns it. */
   prepare: z.object({ ...stamp, ...suffix, commit: count, ...lease }),
-  prepareOk: z.object({
-    ...stamp,
-    op: count,
-    ...lease,
-    ...patient,
-    report: memberReport.optional(),
-  }),
-  commit: z.object({
-    ...stamp,
-    op: count,
-    commit: count,
-    ...lease,
-    ...idleBeat,
-    audit: auditCall.optional(),
-    /** Set while the group refuses new data: see agents/group/leader/full_disk.ts. */
-    noRoom: z.boolean().optional(),
-  }),
+  prepareOk: z.object({ ...stamp, op: count, ...heartbeatAnswer }),
+  commit: z.object({ ...stamp, op: count, commit: count, ...heartbeat }),
 
   /** Asks whether others miss the primary of the view too: `granted` if so. They last heard it `silentMs` ago. */
   preVote: z.object({ ...stamp, ...cold }),

@@ -5,18 +5,23 @@ import type { Data, DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { sessionsMax } from "../machine/sessions.ts";
-import type { Fetched, Inquiry } from "../group/transfer.ts";
+import type { Inquiry } from "../group/transfer.ts";
 import {
   agentSchema,
   checkpointPartSchema,
   leaseRecord,
   type Member,
   memberSchema,
-  replicasMax,
   waitingMax,
 } from "../group/protocol.ts";
 import { type Entry, entrySchema, type Vr } from "./protocol.ts";
-import { type GroupApplication, type GroupVolatile, newGroupVolatile } from "../group/step.ts";
+import {
+  checkGroupState,
+  type GroupApplication,
+  type GroupDurable,
+  type GroupVolatile,
+  newGroupVolatile,
+} from "../group/step.ts";
 import { newThrift, type Thrift } from "../group/leader/thrift.ts";
 
 /** The replicated state: the same log gives the same state on every replica. */
@@ -40,16 +45,7 @@ export interface Checkpoint {
  * (Michael et al., "Recovering Shared Objects Without Stable Storage", DISC 2017). So a replica writes every promise
  * to disk before it sends it: which views it has voted for, and which entries it holds.
  */
-export interface Durable {
-  /** The name of the machine that is replicated. */
-  readonly machine: string;
-  /** Drawn at the very first start; 0 for a founder of the group, -1 before that start. */
-  incarnation: number;
-  /** The number of starts: the nonce of recovery, which is the counter on disk of section 4.3. */
-  starts: number;
-  /** How long its promises to a leader last at most, once that has differed from the usual length. */
-  promiseMs?: number;
-
+export interface Durable extends GroupDurable {
   /** The epoch that this replica knows to have begun. Never falls. */
   epoch: number;
   /** The configuration of the epoch: primaries take turns in its order. No agent is in it twice. */
@@ -67,13 +63,9 @@ export interface Durable {
   /** The latest view in which its status was normal. At most `view`. `log` is one that this view had. */
   lastNormal: number;
 
-  /** The op-number before the first entry of `log`. At most `checkpoint.op`. */
-  base: number;
   log: Entry[];
   /** Holds only committed operations. Its op-number is at most that of the log. */
   checkpoint: Checkpoint;
-  /** A later checkpoint that is on its way from other replicas. */
-  fetched?: Fetched | undefined;
   /** The beginning of a long log that is on its way. It counts for nothing until a `normal` record names it. */
   staged?: Entry[] | undefined;
 }
@@ -253,32 +245,18 @@ export function newDurable(machine: string, state: Data, replicas: readonly Agen
   };
 }
 
-/** A simulation asks after every handler, and a Set of so few members would cost more than all other checks. */
-function areDistinct(members: readonly { readonly agent: string }[]): boolean {
-  for (let later = 1; later < members.length; later++) {
-    for (let earlier = 0; earlier < later; earlier++) {
-      if (members[earlier]?.agent === members[later]?.agent) return false;
-    }
-  }
-  return true;
-}
-
 /** @throws {Error} if an invariant of {@linkcode ReplicaState} is broken. */
 export function checkReplica(state: ReplicaState): void {
   const { durable } = state;
   const { application, op: checkpointed } = durable.checkpoint;
-  assert(durable.replicas.length <= replicasMax, "a group is not too large");
-  assert(areDistinct(durable.replicas), "no agent stands in a configuration twice");
+  checkGroupState(state, durable.replicas);
   assert(durable.lastNormal <= durable.view, "no view was normal that was not voted for");
   assert(durable.view <= state.view, "the view-number never falls below what the disk has");
   assert(durable.base <= checkpointed, "the log begins no later than the checkpoint");
   assert(checkpointed <= state.commit, "what a checkpoint holds is committed");
   assert(state.commit <= opNumber(durable), "what is committed is in the log");
   assert(application.sessions.size <= sessionsMax, "the client table has its limit");
-  assert((state.application?.sessions.size ?? 0) <= sessionsMax, "so has the copy in use");
   assert(state.pending.size <= waitingMax, "not too many requests are under way");
-  assert(state.waiting.size <= state.pending.size, "who waits, waits for something");
-  assert(state.held.size <= waitingMax, "not too many requests are held");
   if (state.thrift.deferred !== undefined) {
     const { after, entries } = state.thrift.deferred;
     assert(state.status === "normal", "deferred entries end with their view");

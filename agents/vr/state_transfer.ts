@@ -55,6 +55,10 @@ export function beginTransfer(
   askForState(step, wanted.from ?? fetchedFor(step, transfer)?.from ?? first);
 }
 
+/** Names the log of a view that has begun, as any replica has it, or only `from`. */
+const logOfView = (view: number, from?: AgentId) =>
+  ({ want: "view", view, lastNormal: view, from }) as const;
+
 /** The checkpoint that a transfer may use, once all of it is here. */
 function fetchedFor(
   { state }: Step,
@@ -145,24 +149,14 @@ export function joinView(
   leaveView(step, "viewChange");
   beginPatience(step);
   ctx.note("vr.view_missed", { view });
-  beginTransfer(
-    step,
-    { want: "view", view, lastNormal: view, from: undefined },
-    shared,
-    from,
-  );
+  beginTransfer(step, logOfView(view), shared, from);
 }
 
 /** Section 5.2: fetches the entries of the current view that `from` has and this replica lacks. */
 export function fetchMissing(step: Step, from: AgentId): void {
   const { state } = step;
   if (state.transfer !== undefined) return;
-  beginTransfer(
-    step,
-    { want: "view", view: state.view, lastNormal: state.view, from: undefined },
-    opNumber(state.durable),
-    from,
-  );
+  beginTransfer(step, logOfView(state.view), opNumber(state.durable), from);
 }
 
 /** Section 7.1.1, step 2: first of all, fetches what the epoch before has committed. */
@@ -179,7 +173,7 @@ export function catchUp(step: Step, message: GroupMessage<"catchUp">): void {
   if (epoch > state.durable.epoch) return askForEpoch(step, from);
   if (state.status !== "spare" || state.toExecute > 0 || position <= state.commit) return;
   if (view < state.view || view <= (state.transfer?.view ?? -1)) return;
-  beginTransfer(step, { want: "view", view, lastNormal: view, from }, state.commit, from);
+  beginTransfer(step, logOfView(view, from), state.commit, from);
 }
 
 /** Advances the view-number. It is on disk before any message of this step mentions it. */
@@ -305,8 +299,7 @@ function stageEntries({ ctx }: Step, transfer: Transfer): void {
 function takeLaterLog(step: Step, { view, lastNormal }: Vr<"newState">): void {
   const { state, ctx } = step;
   if (state.status !== "transitioning" || view !== lastNormal) return;
-  const wanted = { want: "view", view, lastNormal, from: undefined } as const;
-  beginTransfer(step, wanted, state.commit, ctx.from);
+  beginTransfer(step, logOfView(view), state.commit, ctx.from);
 }
 
 /** Section 5.2: adds entries that continue those fetched so far. Returns whether there were any. */

@@ -16,7 +16,7 @@ import { auditStamp } from "./audit.ts";
 import { roomStamp } from "./full_disk.ts";
 import { isIdle } from "../idle.ts";
 import { leaseStamp } from "../lease.ts";
-import type { idleBeat, Report } from "../protocol.ts";
+import type { heartbeat, idleBeat, Report } from "../protocol.ts";
 import { othersOf, type Step } from "../step.ts";
 import { isFitToLead } from "./versions.ts";
 
@@ -27,9 +27,7 @@ const leaseKeptMs = 2000;
 type Idle = Readonly<z.infer<z.ZodObject<typeof idleBeat>>>;
 
 /** What a heartbeat carries, whatever the protocol. */
-type Stamp = ReturnType<typeof leaseStamp> & ReturnType<typeof auditStamp> & Idle & {
-  readonly noRoom?: true;
-};
+type Stamp = Readonly<z.infer<z.ZodObject<typeof heartbeat>>>;
 
 /** Milliseconds until the next multiple of `everyMs`. Timers of a box that are set like this go off together. */
 export function untilTick(now: number, everyMs: number): number {
