@@ -2,13 +2,7 @@
 // that simulated boxes share. The host keeps running during a sync; the next sync covers everything that arrives
 // meanwhile.
 
-import {
-  type Carried,
-  type CommitDuties,
-  type CommitOptions,
-  CommitPath,
-  compactBytesDefault,
-} from "../core/host/commit.ts";
+import { type Carried, type CommitDuties, type CommitOptions, CommitPath, compactBytesDefault } from "../core/host/commit.ts";
 import { type Backpressure, recheckMs } from "../core/host/backpressure.ts";
 import { Budget } from "../core/host/budget.ts";
 import { isConfigAgent } from "../core/grid/change.ts";
@@ -490,7 +484,7 @@ export class Driver {
     while (this.#captured?.get(name)?.durable.holdsData) await pause(1);
     const rebuild = (image?: DurableImage) => this.#read(agent, image);
     // The step that has thrown must end first.
-    if (host.instanceOf(agent)?.hasSavepoint) await pause(0).then(() => rebuild());
+    if (host.instanceOf(agent)?.durable.hasSavepoint) await pause(0).then(() => rebuild());
     else await (stores?.stream(name, rebuild) ?? rebuild(await journal.read(name)));
     this.#commit.rebuilt(agent);
     if (this.#closed) return;

@@ -82,7 +82,8 @@ export function takeFault(
   const isDeferred = isInterrupted && !error.isFinal;
   if (isInterrupted) effects.timers.repair();
   // With a store, all that the handler has changed is taken back, and the other entities go on.
-  const goesOn = durable.rollBack(error) === "entity" && definition["~importerOf"] === undefined &&
+  durable.rollBack(error);
+  const goesOn = instance.hasEntities && definition["~importerOf"] === undefined &&
     !isInterrupted;
   if (goesOn || isInterrupted) instance.recordedAttrs.isCurrent = false;
   else instance.taint();

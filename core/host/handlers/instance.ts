@@ -15,42 +15,22 @@ import { afterArrival } from "../transfer/arrival.ts";
 import { type Ledger, ownOf, storedOf } from "../records/ledger.ts";
 import { deepFreeze, RecordedAttrs } from "../records/recorded_attrs.ts";
 import { withoutTags } from "../../contract/tags.ts";
-import { requireType } from "../../schema/updates/updates.ts";
-import {
-  describeRename,
-  renameEvent,
-  renameSampleSize,
-} from "../../schema/updates/upgrade_errors.ts";
-import { type LedgerSink, replay } from "../records/replay.ts";
+import { describeRename, renameEvent, renameSampleSize } from "../../schema/updates/upgrade_errors.ts";
 import { Agenda } from "../work/agenda.ts";
 import { discardRecord } from "../records/discard.ts";
 import { releaseVolatile } from "../work/entities.ts";
-import { checkpointOf, checkpointOfReplica, countRecords, isEmpty } from "../records/image.ts";
+import { countRecords, isEmpty } from "../records/image.ts";
 import { isArriving, partlyArrived } from "../records/row_records.ts";
-import { recordsOfRows, withoutStore } from "../store/export.ts";
-import { KeyedData } from "../store/keyed_data.ts";
-import { newLedgerData, openLedger } from "../store/open_ledger.ts";
-import { openData, type OpenOptions, replayInto, requireFit } from "../store/open.ts";
-import {
-  codeOf,
-  hasRows,
-  openOptionsOf,
-  replicaOptionsOf,
-  requireNoStore,
-  type Storage,
-  withReplicaStore,
-} from "../store/storage.ts";
-import { type AgentData, baseOf, Overlay } from "../store/overlay.ts";
-import { sampleRename } from "../store/rename_sample.ts";
-import { ReplicaStore } from "../store/replica_store.ts";
+import { recordsOfRows } from "../store/export.ts";
+import type { KeyedData } from "../store/keyed_data.ts";
+import { replayInto, requireFit, sampleRename, createData } from "../store/open.ts";
+import { codeOf, openOptionsOf, replicaOptionsOf, type Storage } from "../store/storage.ts";
+import { type AgentData, baseOf, type Overlay } from "../store/overlay.ts";
+import type { ReplicaStore } from "../store/replica_store.ts";
 import { findNaN, readRecord } from "../records/stored_state.ts";
 import { describeIssues, describeMismatch, toJsonSchema, validate } from "../../schema/schema.ts";
 import { convertedEvent, mayBeOlder } from "../records/upgrade_end.ts";
-import type { DurableState } from "../state/durable_state.ts";
-import { EntityState } from "../state/entity_state.ts";
-import { WholeState } from "../state/whole_state.ts";
-import { memoryDataOf } from "../state/memory_data.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { DurableState } from "../state/durable_state.ts";
 import { Tap } from "../transfer/tap.ts";
 import { type SearchBudget, StorableCheck } from "../../data/storable.ts";
 import { warnsOfUnknownFields } from "../unknown_fields.ts";
@@ -61,6 +41,9 @@ import { answerBodyFor, bodyFor } from "../../schema/fields/message.ts";
 import { faultEventOf } from "../../store.ts";
 import { type Rules, rulesOf } from "../../contract/compatibility.ts";
 import { isGateway } from "../../grid/gateway.ts";
+import { diskOf, openPlacement, type Placement, placementOf } from "../state/placement.ts";
+import { ledgerCode } from "../store/ledger_code.ts";
+import type { Rows } from "../rows/rows.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -128,10 +111,15 @@ export class AgentInstance {
   seeksUnknownField: boolean;
   #hasNotedSkippedTransform = false;
   readonly storage: Storage | undefined;
-  /** The store of its entities and its ledger; undefined while it has neither. */
+  placement: Placement;
+  /** The store of its entities and its ledger; undefined while it has neither. `#setData` derives the next three fields. */
   data: AgentData | undefined;
-  /** Equals `data` if no disk has their store: see ../state/memory_data.ts. */
-  memoryData: KeyedData | undefined;
+  /** Equals `data` if the agent has that store to itself, on a disk. */
+  ownData: KeyedData | undefined;
+  /** The rows under `data`, if reading them may wait for a disk. */
+  diskRows: Rows | undefined;
+  /** Whether `data` takes all of its records, and not only those of the ledger. */
+  hasEntities = false;
   /** Set for a replica of an agent with `boxes`. */
   replicaStore: ReplicaStore | undefined;
   /** Set while it has `data`, and takes up its pending work. */
@@ -145,16 +133,13 @@ export class AgentInstance {
   #isConverted = false;
   /** The warning about a field that seems renamed, for the next start. */
   #rename: Json | undefined;
-  /** Empty for an agent with `keyedBy`. An importer has this beside its `data`. */
-  #whole: WholeState = new WholeState(this);
-  /** Takes the records: into `data` if that has entities, and otherwise into `#whole`. */
-  durable: DurableState = this.#whole;
+  durable: DurableState = new DurableState(this);
   /** By types of questions: whether their schemas want a number `id`. */
   readonly #numbered = new Map<string, boolean>();
   readonly #ownIds = new Map<string, boolean>();
   #note: (event: string, detail: Json) => void = () => {};
   #storable: StorableCheck | undefined;
-  readonly #quick: QuickChecks;
+  readonly quick: QuickChecks;
   intakes: Intakes;
   /** How its attempts have ended while it was being rebuilt. */
   readonly endedAttempts: ActivityEvent[] = [];
@@ -167,30 +152,16 @@ export class AgentInstance {
     this.rules = rulesOf(entry);
     this.definition = definition;
     this.attrs = attrsOf(entry, definition);
+    this.placement = placementOf(this);
     this.random = random;
     this.seeksUnknownField = warnsOfUnknownFields(definition);
-    this.#quick = definition["~quick"] ?? new QuickChecks();
-    this.intakes = new Intakes(definition, this.#quick, this);
+    this.quick = definition["~quick"] ?? new QuickChecks();
+    this.intakes = new Intakes(definition, this.quick, this);
   }
 
   /** The ledger without its idempotency keys and its work, which only `data` has. */
   get ledger(): Ledger | undefined {
     return this.data?.ledger.ledger;
-  }
-
-  /** How often a disk may have been read so far. */
-  get reads(): number {
-    return this.data === this.memoryData ? 0 : this.data?.reads ?? 0;
-  }
-
-  /** Whether `data` takes all of its records, and not only those of the ledger. */
-  get hasEntities(): boolean {
-    return this.durable !== this.#whole;
-  }
-
-  /** Its data, if it lives on a single box and has a store. */
-  get ownData(): KeyedData | undefined {
-    return this.data instanceof Overlay || this.memoryData ? undefined : this.data;
   }
 
   /** The data that its box has to flush. */
@@ -210,27 +181,21 @@ export class AgentInstance {
   /** A handler was interrupted, perhaps within Ovid's own code. So its savepoint and its ledger are read anew too. */
   abandon(): void {
     this.taint();
-    this.#whole = new WholeState(this);
-    this.memoryData = undefined;
+    this.durable = new DurableState(this);
     this.#setData(undefined);
-  }
-
-  /** Whether {@linkcode rebuild} needs nothing from the disk. */
-  get hasSavepoint(): boolean {
-    return this.#whole.hasSavepoint;
   }
 
   /** Builds the state from its savepoint, or else from what the disk holds, with fresh volatile state. Pauses, since that can take long. */
   *rebuild(found: DurableImage | undefined): Generator<void, void> {
     const { definition } = this;
-    yield* this.hasSavepoint ? this.#restore() : this.#load(found);
+    yield* this.durable.hasSavepoint ? this.#restore() : this.#load(found);
     if (definition.prepare !== undefined) yield* this.#named(definition.prepare(this.state));
     this.tainted = false;
   }
 
   *#restore(): Generator<void, void> {
-    this.#begin(yield* this.#named(this.#whole.restore(this.#quick)), this.data);
-    this.#whole.keepSavepoints(true);
+    this.#begin(yield* this.#named(this.durable.restore()), this.data);
+    this.durable.keepSavepoints(true);
     this.startReason = "recovered";
     // The record of the attrs may have been among those that were taken back.
     this.recordedAttrs.isCurrent = false;
@@ -238,40 +203,39 @@ export class AgentInstance {
   }
 
   *#load(found: DurableImage | undefined): Generator<void, void> {
-    const { definition, entry } = this;
+    const { definition, entry, placement } = this;
     // The old state and the new one may not fit in memory together.
     this.state = {};
-    this.durable = this.#whole = new WholeState(this);
-    const { image, stored, data } = yield* this.#named(this.#read(found));
+    this.durable = new DurableState(this);
+    // The arrival is an importer's own state.
+    const arrived = placement === "importing"
+      ? found
+      : yield* this.#named(afterArrival(found, definition, this.quick));
+    const { image, stored, data } = yield* this.#named(openPlacement(this, arrived));
     const empty = isEmpty(image);
     this.recordedAttrs = empty
       ? RecordedAttrs.ofBlank(entry.attrs)
       : RecordedAttrs.ofImage(definition, image);
-    const isReplayed = definition.replica === undefined && countRecords(image) > 0;
-    const entities = data?.hasEntities ? data.entities : undefined;
+    const isReplayed = placement !== "replica" && countRecords(image) > 0;
+    const entities = placement !== "memory" && data && baseOf(data).hasEntities ? data.entities : undefined;
     const replayed = entities?.changedStates ?? ownOf(stored);
     this.fieldWithNaN = isReplayed ? yield* findNaN(replayed) : undefined;
     this.#isConverted = entities === undefined && mayBeOlder(definition, image);
     this.startReason = empty ? "new" : "recovered";
-    if (data === undefined && definition["~entity"] !== undefined) {
-      const options = openOptionsOf(this, this.#quick, { stores: new MapStores() });
-      this.memoryData = yield* this.#named(memoryDataOf(stored, image, options));
-    }
     if (definition["~updates"] !== undefined) {
       const own = ownOf(stored);
       const states = (own instanceof Map ? own : [own]).values().take(renameSampleSize);
       this.#rename = states.map((state) => describeRename(definition, state)).find(Boolean);
     }
-    this.#begin(definition["~entity"] ? undefined : stored, data ?? this.memoryData ?? this.data);
+    this.#begin(definition["~entity"] ? undefined : stored, data);
     // A sandbox and an executor make a new host after a throw. The state of a replica is mostly its log.
-    if (this.storage && definition.replica === undefined && this.diskName === entry.id) {
-      this.#whole.keepSavepoints(!empty);
-    }
+    if (placement === "disk" && !this.hasEntities) this.durable.keepSavepoints(!empty);
   }
 
   /** For an agent on several boxes: with `keyedBy` in place of {@linkcode rebuild}, and otherwise after it. */
   runOn(overlay: Overlay): void {
     assert(this.data === undefined, "an agent has one store");
+    this.placement = "overlay";
     if (this.tainted) this.#begin(undefined, overlay);
     else this.#setLedger(overlay);
     this.tainted = false;
@@ -279,8 +243,7 @@ export class AgentInstance {
 
   /** Makes the store for the first record of a ledger, within the running handler. */
   beginLedger(): KeyedData {
-    const data = newLedgerData(this.#ledgerOptions);
-    if (!this.#hasDisk) this.memoryData = data;
+    const data = createData(openOptionsOf(this, diskOf(this)), ledgerCode);
     this.#setLedger(data);
     this.#startWork();
     data.begin();
@@ -289,82 +252,27 @@ export class AgentInstance {
 
   #setLedger(data: AgentData): void {
     this.#setData(data);
-    this.#whole.attachTo(this.state);
-  }
-
-  /** Whether a snapshot can name a store of the agent itself. */
-  get #hasDisk(): boolean {
-    return this.storage !== undefined && this.definition.replica === undefined;
-  }
-
-  get #ledgerOptions(): OpenOptions {
-    const storage = this.#hasDisk ? this.storage : undefined;
-    return openOptionsOf(this, this.#quick, storage ?? { stores: new MapStores() });
-  }
-
-  /** What the disk holds: in a store, or as one value. */
-  *#read(image: DurableImage | undefined) {
-    const { definition, entry, storage, attrs } = this;
-    const quick = this.#quick;
-    const isImporter = this.diskName !== entry.id;
-    // Only an importer writes under another name, and the arrival is its own state.
-    if (!isImporter) image = yield* afterArrival(image, definition, quick);
-    const isWhole = !isImporter && definition["~entity"] === undefined;
-    const isLedger = definition.replica === undefined && checkpointOf(image)?.isLedger === true;
-    if (isLedger && !(isWhole && storage)) image = withoutStore(image);
-    if (
-      storage !== undefined && (isImporter ? hasRows(image) : definition["~entity"] !== undefined)
-    ) {
-      const data = yield* openData(image, openOptionsOf(this, quick, storage));
-      if (data.isArriving && !isImporter) throw partlyArrived();
-      return { image, data, stored: isImporter ? definition.durable?.(attrs) : undefined };
-    }
-    if (definition.replica === undefined) {
-      const read = isLedger ? image : withoutStore(image);
-      const found = isWhole
-        ? yield* this.#readWhole(read)
-        : { stored: yield* replay(definition, quick, read, attrs, entry.attrs), data: undefined };
-      if (this.rules.requiresType) requireType(definition, ownOf(found.stored));
-      return { image, ...found };
-    }
-    const options = replicaOptionsOf(this, storage);
-    const store = this.replicaStore ??= options && new ReplicaStore(options, checkpointOf(image));
-    // First, since a replay would leave rows of this code in the store.
-    store?.requireFit(options?.code);
-    if (store === undefined) requireNoStore(image);
-    const read = store === undefined ? image : yield* withReplicaStore(image, this, store);
-    return { image, ...yield* this.#readWhole(read) };
-  }
-
-  /** The value of an agent without `keyedBy`; and its ledger, unless that has outlasted a throw or another instance. */
-  *#readWhole(image: DurableImage | undefined) {
-    const replayWith = (sink: LedgerSink) =>
-      replay(this.definition, this.#quick, image, this.attrs, this.entry.attrs, sink);
-    if (this.data !== undefined) {
-      return { stored: yield* replayWith({ import: () => [], apply() {} }), data: undefined };
-    }
-    const { own, data } = yield* openLedger(image, this.#ledgerOptions, replayWith);
-    if (!this.#hasDisk) this.memoryData = data;
-    return { stored: own, data };
+    this.durable.attachTo(this.state);
   }
 
   /** Makes fresh volatile state. */
   #begin(stored: unknown, data: AgentData | undefined): void {
     const { definition, attrs, entry } = this;
-    this.#whole = new WholeState(this, stored);
+    this.durable = new DurableState(this, stored);
     this.hasApplied = false;
     this.#storable = undefined;
     this.#setData(data);
     this.state = definition.init(attrs, entry.id);
-    (definition["~entity"] === undefined ? this.#whole : this.durable).attachTo(this.state);
+    this.durable.attachTo(this.state);
   }
 
   #setData(data: AgentData | undefined): void {
+    const base = data && baseOf(data);
     this.data = data;
+    this.ownData = diskOf(this) && base;
+    this.diskRows = (this.placement === "overlay" ? base : this.ownData)?.rows;
+    this.hasEntities = base?.hasEntities ?? false;
     this.agenda = undefined;
-    this.durable = data && baseOf(data).hasEntities
-      ? new EntityState(data, data === this.memoryData)
-      : this.#whole;
     this.onData();
   }
 
@@ -373,7 +281,7 @@ export class AgentInstance {
     const { data, ownData, definition, entry } = this;
     if (this.#rename !== undefined) note(renameEvent, this.#rename);
     if (this.#isConverted) note(convertedEvent, definition["~entity"] ? "entities" : "state");
-    const options = replicaOptionsOf(this, this.storage);
+    const options = replicaOptionsOf(this);
     if (options !== undefined) this.replicaStore?.start(options, () => this.onData());
     this.#note = note;
     if (data === undefined || definition["~importerOf"] !== undefined) return;
@@ -381,7 +289,7 @@ export class AgentInstance {
     if (ownData !== undefined) {
       const { code } = ownData.entities;
       if (code.definition !== definition || code.attrs !== this.attrs) {
-        ownData.recode(codeOf(this, this.#quick));
+        ownData.recode(codeOf(this));
       }
     }
     const rename = this.#rename === undefined ? sampleRename(baseOf(data)) : undefined;
@@ -405,11 +313,12 @@ export class AgentInstance {
   /** See `HostingContext.appendArrived`. */
   takeArrived(record: string): void {
     assert(this.storage !== undefined, "rows go only to a host with stores");
-    if (record === discardRecord) return this.#setData(undefined);
-    const options = openOptionsOf(this, this.#quick, this.storage);
-    if (isArriving(record)) {
-      const store = options.stores.create(this.diskName);
-      this.#setData(new KeyedData(store, undefined, options.code, options));
+    const options = openOptionsOf(this, this.storage);
+    if (record === discardRecord || isArriving(record)) {
+      // A snapshot may still wait for a flush of the former data, and no flush begins within a handler.
+      this.data?.end();
+      if (record === discardRecord) return this.#setData(undefined);
+      this.#setData(createData(options));
     }
     assert(this.ownData !== undefined, "an arrival begins with its state");
     replayInto(this.ownData, record, options);
@@ -444,7 +353,7 @@ export class AgentInstance {
 
   /** @throws {TypeError} if the schema of records refuses it. */
   readRecord(record: unknown): unknown {
-    return readRecord(this.definition, this.#quick, record);
+    return readRecord(this.definition, this.quick, record);
   }
 
   /** @throws {TypeError} if a message that the agent sends is not in its own protocol. */
@@ -458,7 +367,7 @@ export class AgentInstance {
       throw new TypeError(`Cannot ${act} ${sent}: the protocol of ${type} has ${known}`);
     }
     // Text gets its port from its route.
-    if (message.type === "text" || this.#quick.of(schema)(message)) return;
+    if (message.type === "text" || this.quick.of(schema)(message)) return;
     const problem = describeMismatch(schema, answerBodyFor(schema, copyJson(withoutTags(message))));
     if (problem === undefined) return;
     throw new TypeError(
@@ -506,17 +415,17 @@ export class AgentInstance {
 
   /** What another instance is rebuilt from: without the rows of a ledger that it shares. */
   #storedFor({ data }: Pick<AgentInstance, "data">): { readonly data: unknown } | undefined {
-    return data ? { data: storedOf(this.#whole.own, this.ledger) } : this.durable.whole();
+    return data ? { data: storedOf(this.durable.own, this.ledger) } : this.durable.whole();
   }
 
   /** Goes on with the store of another instance, from {@linkcode start} on. Returns whether that has all of its state. */
   #share({ ownData: data, hasEntities }: AgentInstance, isOtherCode: boolean): boolean {
     const isKeyed = this.definition["~entity"] !== undefined;
-    if (!hasEntities && !isKeyed) this.data = data;
+    if (!hasEntities && !isKeyed && diskOf(this)) this.#setData(data);
     if (data === undefined || !hasEntities || !isKeyed) return false;
     try {
       if (data.isArriving) throw partlyArrived();
-      if (isOtherCode) requireFit(data, codeOf(this, this.#quick), "each", triedMax);
+      if (isOtherCode) requireFit(data, codeOf(this), "each", triedMax);
     } catch (error) {
       throw this.#startError(error);
     }
@@ -541,11 +450,11 @@ export class AgentInstance {
     this.definition = definition;
     this.attrs = attrs;
     this.recordedAttrs.isCurrent = false;
-    this.intakes = new Intakes(definition, this.#quick, this);
+    this.intakes = new Intakes(definition, this.quick, this);
   }
 
   /** @throws {TypeError} if the durable state has what no snapshot can hold, and the budget allows a search. */
-  requireStorable(budget: SearchBudget, durable = this.#whole.own): void {
+  requireStorable(budget: SearchBudget, durable = this.durable.own): void {
     this.hasApplied = false;
     // The state of a replica is large, and mostly its log.
     if (this.definition.replica !== undefined) return;
@@ -572,16 +481,10 @@ export class AgentInstance {
     return stored && { version: this.definition.version, durable: [encodeData(stored.data)] };
   }
 
-  /**
-   * The durable state as it is now, to be written while the agent goes on. For one with a store that is a checkpoint, which
-   * counts once the store has all changes so far.
-   */
+  /** See {@linkcode DurableState.capture}. */
   capture(slicing?: Slicing): { version: number; durable: Capture } | undefined {
     this.recordedAttrs.captured();
-    const checkpoint = this.replicaStore?.capture();
-    const durable = checkpoint === undefined
-      ? this.durable.capture(slicing)
-      : new Capture(checkpointOfReplica(checkpoint, this.#whole.own), slicing);
+    const durable = this.durable.capture(slicing);
     return durable && { version: this.definition.version, durable };
   }
 

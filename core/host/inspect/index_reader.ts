@@ -33,7 +33,7 @@ export class IndexReader {
 
   /** How often the store has been read. */
   get reads(): number {
-    return this.#base.reads;
+    return this.#base.rows.reads;
   }
 
   /** The row keys of all entities, and of some that were deleted recently. */

@@ -208,9 +208,9 @@ Deno.test("an ordered page, and a narrow range in another order, read few rows",
       [{ where: { at: { gt: 2990 } } }, "102991,102992", 200],
     ]
   ) {
-    const { reads } = agent.data;
+    const { reads } = agent.data.rows;
     assertEquals(keysOf(agent.inspect("list", { ...list, limit: 2 }).items).join(), keys);
-    assert(agent.data.reads - reads <= readsMax, `${agent.data.reads - reads} reads`);
+    assert(agent.data.rows.reads - reads <= readsMax, `${agent.data.rows.reads - reads} reads`);
   }
 });
 
@@ -221,9 +221,9 @@ Deno.test("a page reads few rows, and a step ends though two filters hardly meet
   );
   agent.act("109998", "note:1");
   agent.flush();
-  const { reads } = agent.data;
+  const { reads } = agent.data.rows;
   assertEquals(keysOf(listAll(agent, { where: { first: "0", count: 2 } })), ["109998"]);
-  assert(agent.data.reads - reads < 10);
+  assert(agent.data.rows.reads - reads < 10);
   const where = { first: "0", last: "1" };
   assertEquals([agent.inspect("list", { where }).items, keysOf(listAll(agent, { where }))], [[], [
     "109998",

@@ -45,13 +45,13 @@ for (const limits of [{}, null]) {
     if (limits) agent.checkpoint();
     agent.restart(cellOf(z.number()));
     assertEquals(failingIn(agent).map(({ key }) => key), unfit);
-    const reads = agent.data?.reads;
+    const reads = agent.data?.rows.reads;
     assertEquals(
       failingIn(agent).map(({ problem }) => /value/.test(problem)),
       unfit.map(() => true),
     );
     assert(
-      !limits || agent.data.reads - reads < 100,
+      !limits || agent.data.rows.reads - reads < 100,
       "the second list tries only those that were unfit",
     );
   });

@@ -14,6 +14,8 @@ export type KeySource = (from: string, limit: number, range?: KeyRange) => strin
 const rowsOfWork = 3;
 
 export class Rows implements StoreReader {
+  /** How often the store was read. */
+  reads = 0;
   readonly #store: StoreReader;
   readonly #onError: ((error: unknown) => void) | undefined;
   /** The changes for the next flush, and those of the flush that is under way. */
@@ -26,7 +28,6 @@ export class Rows implements StoreReader {
   /** The number of rows in `#next`, plus `rowsOfWork` for each entry of `#deferred`. */
   #count = 0;
   #length = 0;
-  #reads = 0;
 
   /** @param onError Is told of each read that fails, whatever its caller makes of the error. */
   constructor(store: StoreReader, onError?: (error: unknown) => void) {
@@ -49,16 +50,11 @@ export class Rows implements StoreReader {
     return this.#length;
   }
 
-  /** How often the store was read. */
-  get reads(): number {
-    return this.#reads;
-  }
-
   get(table: Table, key: string): string | undefined {
     if (table === "work") this.undefer(key)?.();
     const changed = this.#changed(table, key);
     if (changed !== undefined) return changed ?? undefined;
-    this.#reads++;
+    this.reads++;
     try {
       return this.#store.get(table, key);
     } catch (error) {
@@ -68,7 +64,7 @@ export class Rows implements StoreReader {
   }
 
   #storedKeys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
-    this.#reads++;
+    this.reads++;
     try {
       return this.#store.keys(table, from, limit, range);
     } catch (error) {
@@ -89,7 +85,7 @@ export class Rows implements StoreReader {
 
   /** Changes a row for the next flush. */
   set(table: Table, key: string, value: string | null): void {
-    const rows = tableIn(this.#next, table);
+    const rows = this.#next.getOrInsertComputed(table, newTable);
     const before = rows.get(key);
     if (value === null && this.#inserted.get(table)?.delete(key)) {
       this.#count--;
@@ -132,7 +128,7 @@ export class Rows implements StoreReader {
   /** Changes a row for the flush that has begun. It must not have changed since that began. */
   setFlushing(table: Table, key: string, value: string | null): void {
     assert(this.#flushing !== undefined, "a flush has begun");
-    tableIn(this.#flushing, table).set(key, value);
+    this.#flushing.getOrInsertComputed(table, newTable).set(key, value);
   }
 
   /** Later changes belong to the next flush. */
@@ -168,9 +164,7 @@ export class Rows implements StoreReader {
   }
 }
 
-function tableIn(changes: Changes, table: Table): SortedMap<string | null> {
-  return changes.getOrInsertComputed(table, () => new SortedMap());
-}
+const newTable = () => new SortedMap<string | null>();
 
 const pageMax = 1024;
 

@@ -8,12 +8,7 @@ import type { Envelope, Input } from "../../messages/envelope.ts";
 import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "../handlers/context.ts";
 import type { Effects, HostCounters } from "../handlers/effects.ts";
-import {
-  limitedEvent,
-  limitedHook,
-  limitedMail,
-  limitedTimer,
-} from "../handlers/limited_handlers.ts";
+import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "../handlers/limited_handlers.ts";
 import { isRefusal, takeFault, takeRefusal } from "../handlers/faults.ts";
 import type { AgentInstance } from "../handlers/instance.ts";
 import type { MailMeter } from "../mail_meter.ts";
@@ -291,7 +286,8 @@ export class Dispatcher {
   ): void {
     const { instance } = context;
     const { acting } = this.#options();
-    const { durable, reads } = instance;
+    const { durable } = instance;
+    const reads = instance.diskRows?.reads ?? 0;
     durable.begin();
     acting?.begin(instance.entry.id);
     this.#effects.mark();
@@ -319,7 +315,7 @@ export class Dispatcher {
       context.close();
       acting?.end();
     }
-    this.reads += instance.reads - reads;
+    this.reads += (instance.diskRows?.reads ?? 0) - reads;
     if (refuse !== undefined) return this.#run(context, context.from, refuse, context, undefined);
     if (instance.status === "running" && instance.agenda !== undefined) {
       instance.agenda.follow(context);

@@ -12,12 +12,7 @@ import { type Change, isLostRow, isStoreError, type Store } from "../../store.ts
 import { deletionOf, type EntityCode, versionOfRow } from "../records/entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../records/ledger.ts";
 import { attrsInRecord, isAttrsRecord } from "../records/recorded_attrs.ts";
-import {
-  isEntityRow,
-  parseEntityRow,
-  parseRowRecord,
-  type RowRecord,
-} from "../records/row_records.ts";
+import { isEntityRow, parseEntityRow, parseRowRecord, type RowRecord } from "../records/row_records.ts";
 import { readRecord } from "../records/stored_state.ts";
 import { hasOwnUpgrade } from "../records/upgrade_end.ts";
 import { unfinishedUpgrade } from "../../schema/updates/upgrade_errors.ts";
@@ -248,11 +243,6 @@ export class KeyedData {
   stop(error: unknown): void {
     this.#isStopped = true;
     this.damaged(error);
-  }
-
-  /** How often the store has been read. */
-  get reads(): number {
-    return this.rows.reads;
   }
 
   /** Counts the record that announces data from another place. */

@@ -7,7 +7,7 @@
 //
 // A new store counts only once a snapshot names it. So a crash on the way leaves the old data as they were.
 
-import { OvidError } from "../../error.ts";
+import { OvidError, unlessThrown } from "../../error.ts";
 import { finish } from "../../data/capture.ts";
 import type { Data } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
@@ -15,25 +15,21 @@ import { fieldsOf } from "../../data/record.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentId } from "../../id.ts";
-import { isLostRow, isStoreError, storeError, type StoreReader, type Stores } from "../../store.ts";
+import { isLostRow, isStoreError, storeError, type StoreReader, type Stores, textOfRowKey } from "../../store.ts";
 import { importRows } from "../legacy/format3_snapshot.ts";
-import {
-  type EntityCode,
-  formatRow,
-  loadEntity,
-  parseRow,
-  versionOfRow,
-} from "../records/entity_row.ts";
+import { type EntityCode, formatRow, loadEntity, parseRow, versionOfRow } from "../records/entity_row.ts";
 import { type Checkpoint, checkpointOf, countRecords, recordsOf } from "../records/image.ts";
-import { ledgerOf, ownOf } from "../records/ledger.ts";
+import { ledgerOf, ownOf, type Ledger } from "../records/ledger.ts";
 import { attrsInRecord, firstAttrsRecord } from "../records/recorded_attrs.ts";
 import { isArriving, parseArriving } from "../records/row_records.ts";
 import { recordError, requireUpgradable, upgraded } from "../records/stored_state.ts";
 import { mayBeOlder } from "../records/upgrade_end.ts";
 import { entityKeysIn } from "./entity_cache.ts";
 import { KeyedData, type KeyedDataOptions } from "./keyed_data.ts";
-import { changesLedger } from "./ledger_code.ts";
+import { changesLedger, ledgerCode } from "./ledger_code.ts";
 import { readMeta } from "./meta.ts";
+import type { LedgerSink } from "../records/replay.ts";
+import { describeRename } from "../../schema/updates/upgrade_errors.ts";
 
 export interface OpenOptions extends KeyedDataOptions {
   readonly agent: AgentId;
@@ -249,4 +245,67 @@ function requireShape(code: EntityCode, key: string, text: string): void {
   } catch (error) {
     throw new ShapeError(String(fieldsOf(error).message), { cause: error });
   }
+}
+
+
+/** Makes empty data in a new store. */
+export const createData = (options: OpenOptions, code: EntityCode = options.code): KeyedData =>
+  new KeyedData(options.stores.create(options.agent), undefined, code, options);
+
+/**
+ * Builds the ledger of an agent without `keyedBy`, while its journal is replayed. A checkpoint names the store, and any
+ * other ledger moves into a new one. An agent without a ledger gets no store.
+ *
+ * @param replay Replays the image, and returns the agent's own state.
+ * @throws {Error} that says what cannot be read.
+ */
+export function* openLedger(
+  image: DurableImage | undefined,
+  options: OpenOptions,
+  replay: (sink: LedgerSink) => Generator<void, unknown>,
+): Generator<void, { stored: unknown; data: KeyedData | undefined }> {
+  const checkpoint = checkpointOf(image);
+  const store = checkpoint && options.stores.open(checkpoint.name);
+  let data = store && new KeyedData(store, readMeta(store, store.name), ledgerCode, options);
+  const [first, stored] = [checkpoint?.position ?? 0, data?.position ?? 0];
+  let count = 0;
+  const own = yield* replay({
+    import: (ledger) => checkpoint ? [] : importLedger(data = createData(options, ledgerCode), ledger),
+    apply(record) {
+      if (first + ++count <= stored || stored < first) return;
+      (data ??= createData(options, ledgerCode)).replay(record, { given: {}, read: {} });
+      flushIfDue(data);
+    },
+  });
+  if (checkpoint !== undefined) countStored(checkpoint, stored, count);
+  return { stored: own, data };
+}
+
+function* importLedger(data: KeyedData, ledger: Ledger): Generator<void, void> {
+  for (const _ of data.ledger.importInSlices(ledger)) yield flushIfDue(data);
+  data.snapshot.markImported();
+  data.touch();
+}
+
+
+/** The agent's start waits for the sample, so it has few entities, and few characters. */
+const renameSampleMax = { entities: 32, length: 100_000 };
+
+/**
+ * Looks for a likely rename in the first entities of a store, once for its code, and changes none of them. The sweep looks
+ * at more, but only after `version` was raised.
+ */
+export function sampleRename(data: KeyedData): string | undefined {
+  const { entities, entities: { code: { definition } }, versions } = data;
+  if (definition["~updates"] === undefined || versions.oldest !== definition.version) return;
+  if (entities.size === 0 || entities.observer.sampledFor === definition) return;
+  entities.observer.sampledFor = definition;
+  const end = entities.readLength + renameSampleMax.length;
+  // An entity that cannot be read is reported when it is used.
+  return unlessThrown(() => {
+    for (const rowKey of entities.keys("", renameSampleMax.entities)) {
+      const rename = describeRename(definition, entities.peek(textOfRowKey(rowKey)));
+      if (rename !== undefined || entities.readLength >= end) return rename;
+    }
+  });
 }

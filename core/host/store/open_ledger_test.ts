@@ -44,7 +44,7 @@ Deno.test("neither a snapshot nor a start has the idempotency keys of an agent w
   agent.checkpoint();
   assert(agent.image.snapshot.durable[0].length < 200);
   agent.restart();
-  assert(agent.data.reads < 10, `${agent.data.reads} reads`);
+  assert(agent.data.rows.reads < 10, `${agent.data.rows.reads} reads`);
   assertEquals([add(agent, 7), add(agent, "new")], [7, 2001]);
 });
 

@@ -70,10 +70,6 @@ export class Overlay {
     return this.base.position >= this.#position;
   }
 
-  get reads(): number {
-    return this.base.reads;
-  }
-
   damaged(error: unknown): void {
     this.base.damaged(error);
   }

@@ -1,7 +1,5 @@
-// Decides whether an agent of a host has its data in a store, and opens them.
+// The options with which the agents of a host open their stores: the code, the limits, and the shares of the cache.
 
-import type { Data } from "../../data/data.ts";
-import { readPieces } from "../../data/reader.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentEntry, Grid } from "../../grid/grid.ts";
@@ -11,26 +9,13 @@ import { QuickChecks } from "../../schema/quick_check.ts";
 import { validate } from "../../schema/schema.ts";
 import type { Stores } from "../../store.ts";
 import type { EntityCode } from "../records/entity_row.ts";
-import {
-  checkpointOf,
-  countRecords,
-  firstOf,
-  piecesOf,
-  recordsOf,
-  replicaIn,
-} from "../records/image.ts";
+import { checkpointOf, firstOf, recordsOf } from "../records/image.ts";
 import { isArriving } from "../records/row_records.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { ledgerCode } from "./ledger_code.ts";
 import type { OpenOptions } from "./open.ts";
-import {
-  cacheMbDefault,
-  type StoreLimits,
-  storeLimits,
-  type StoreRules,
-  storeRules,
-} from "./rules.ts";
-import type { ReplicaStore } from "./replica_store.ts";
+import { cacheMbDefault, type StoreLimits, storeLimits, type StoreRules, storeRules } from "./rules.ts";
+import { MapStores } from "../rows/map_store.ts";
 
 /**
  * Where a host keeps the data of its agents with `keyedBy`.
@@ -43,15 +28,18 @@ export interface Storage {
   readonly rules?: StoreRules | undefined;
 }
 
-interface Owner {
+/** See the fields of the same names in `AgentInstance`. */
+export interface StoreOwner {
   readonly entry: AgentEntry;
   readonly diskName: AgentId;
   readonly definition: AgentDefinition;
   readonly attrs: unknown;
+  readonly quick: QuickChecks;
+  readonly storage: Storage | undefined;
 }
 
 /** An importer reads the entities that it takes with the code of their agent. */
-export function codeOf({ definition, attrs }: Owner, quick: QuickChecks): EntityCode {
+export function codeOf({ definition, attrs, quick }: StoreOwner): EntityCode {
   return { definition: definition["~importerOf"] ?? definition, quick, attrs };
 }
 
@@ -90,13 +78,14 @@ function limitsOf(entry: AgentEntry): StoreLimits {
   };
 }
 
-export function openOptionsOf(owner: Owner, quick: QuickChecks, storage: Storage): OpenOptions {
+/** Without `storage`, the stores are in memory. */
+export function openOptionsOf(owner: StoreOwner, storage: Storage = { stores: new MapStores() }): OpenOptions {
   const { entry, diskName: agent, definition } = owner;
   const { stores, limits = limitsOf(entry), rules = storeRules } = storage;
   // The attrs of an importer say nothing of those of its agent.
   const given = definition["~importerOf"] === undefined ? entry.attrs : undefined;
   const cacheMb = cacheMbOf(entry);
-  return { agent, stores, limits, rules, cacheMb, given, code: codeOf(owner, quick) };
+  return { agent, stores, limits, rules, cacheMb, given, code: codeOf(owner) };
 }
 
 /** Whether the data of an importer are rows. Otherwise they are pieces of a text, or nothing. */
@@ -104,42 +93,16 @@ export const hasRows = (image: DurableImage | undefined): boolean =>
   checkpointOf(image) !== undefined || isArriving(firstOf(recordsOf(image)));
 
 /** The options for the store of a replica; undefined for other agents. */
-export function replicaOptionsOf(
-  owner: Owner,
-  storage: Storage | undefined,
-): OpenOptions | undefined {
+export function replicaOptionsOf(owner: StoreOwner): OpenOptions | undefined {
+  const { storage } = owner;
   const agent = owner.definition["~replicaOf"]?.(owner.entry.id);
   if (agent === undefined || storage === undefined) return undefined;
   const { definition, attrs: given } = agent;
   if (definition["~entity"] === undefined) {
-    return { ...openOptionsOf(owner, ledgerCode.quick, storage), code: ledgerCode };
+    return { ...openOptionsOf(owner, storage), code: ledgerCode };
   }
   const read = validate(definition.attrs, given);
   const quick = definition["~quick"] ?? new QuickChecks();
   const attrs = read.ok ? read.value : given;
-  return { ...openOptionsOf({ ...owner, definition, attrs }, quick, storage), given };
-}
-
-/** Refuses data that name a store, for a replica that has none. Its next snapshot would drop the name, and so the data. */
-export function requireNoStore(image: DurableImage | undefined): void {
-  const name = checkpointOf(image)?.name;
-  if (name === undefined) return;
-  throw new TypeError(
-    `its data are in the store "${name}", and the journal of its box has no stores. Give the box the journal of openJournal(), not a wrapper`,
-  );
-}
-
-/** The image of a replica as one whose state is read, and has its store. Pauses. */
-export function* withReplicaStore(
-  image: DurableImage | undefined,
-  { definition, attrs }: Owner,
-  store: ReplicaStore | undefined,
-): Generator<void, DurableImage> {
-  const version = (image?.snapshot ?? image?.copy ?? definition).version;
-  const durable = image?.snapshot === undefined
-    ? image?.copy?.durable ?? definition.durable?.(attrs)
-    : replicaIn(yield* readPieces(piecesOf(image)));
-  store?.attachTo(durable);
-  const stream = { count: countRecords(image), pieces: () => [], records: () => recordsOf(image) };
-  return { copy: { version, durable: durable as Data }, records: [], stream };
+  return { ...openOptionsOf({ ...owner, definition, attrs, quick }, storage), given };
 }

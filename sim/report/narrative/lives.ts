@@ -25,11 +25,11 @@ export interface Life {
 
 /** A number for the stored data: with a store the count of its records, otherwise a digest. */
 export function versionOf(
-  { instance: { data, state, memoryData, hasEntities } }: RecordingContext,
+  { instance: { data, state, placement, hasEntities } }: RecordingContext,
   { term = 0 }: Life,
 ): number {
   // Each term begins with one record.
-  if (data && hasEntities && !memoryData) return data.position - term;
+  if (data && hasEntities && placement !== "memory") return data.position - term;
   return digestOf([
     fieldsOf(state).durable ?? null,
     [...ledgerOf(state)?.work.keys() ?? []].sort(),
@@ -77,7 +77,7 @@ export class Lives {
       undoLostSteps(
         before,
         versionOf(ctx, life),
-        ctx.instance.hasEntities && !ctx.instance.memoryData,
+        ctx.instance.hasEntities && ctx.instance.placement !== "memory",
       );
       return life;
     });

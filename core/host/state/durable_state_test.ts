@@ -3,7 +3,7 @@ import { z } from "zod";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import { MapStores } from "../rows/map_store.ts";
-import { savepointLengthMax } from "./savepoint.ts";
+import { savepointLengthMax } from "./durable_state.ts";
 
 /** An agent without `keyedBy` that has served 5,000 requests. */
 function meter(ballast: unknown = "") {

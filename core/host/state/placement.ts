@@ -1,0 +1,164 @@
+// Where the data of an agent live, and how each placement reads them from what the journal holds.
+
+import type { Data } from "../../data/data.ts";
+import type { Entities } from "../../definitions/entities.ts";
+import type { DurableImage } from "../../messages/envelope.ts";
+import { anyVersion } from "../records/stored_state.ts";
+import { withoutStore } from "../store/export.ts";
+import { ledgerOf, ownOf } from "../records/ledger.ts";
+import type { KeyedData } from "../store/keyed_data.ts";
+import { flushIfDue, openData, type OpenOptions, openLedger, createData } from "../store/open.ts";
+import type { AgentData } from "../store/overlay.ts";
+import { readPieces } from "../../data/reader.ts";
+import { checkpointOf, countRecords, piecesOf, recordsOf, replicaIn } from "../records/image.ts";
+import { partlyArrived } from "../records/row_records.ts";
+import { ReplicaStore } from "../store/replica_store.ts";
+import { assert } from "../../error.ts";
+import { requireType } from "../../schema/updates/updates.ts";
+import { type LedgerSink, replay } from "../records/replay.ts";
+import { hasRows, openOptionsOf, replicaOptionsOf, type Storage, type StoreOwner } from "../store/storage.ts";
+import type { Rules } from "../../contract/compatibility.ts";
+
+/**
+ * Where an agent's entities and its ledger are. An agent that has neither has no store yet.
+ *
+ * - `disk`: in a store of its own, which its box flushes and a snapshot names.
+ * - `memory`: in a store that no snapshot can name: in a sandbox, in the explorer, beside a journal without stores, or in a
+ *   group whose replicas have no stores yet. A snapshot has all data as one value, and each start fills a new store.
+ * - `overlay`: in the store of the replica on the same box, under the changes that are not committed.
+ * - `replica`: the group's data are in a `ReplicaStore`, and the replica's own ledger is in memory.
+ * - `importing`: under the name of the agent for which the data arrive, as rows or as pieces of a text.
+ */
+export type Placement = "disk" | "memory" | "overlay" | "replica" | "importing";
+
+/** See the fields of the same names in `AgentInstance`. */
+export interface DataOwner extends StoreOwner {
+  readonly rules: Rules;
+  readonly placement: Placement;
+  readonly data: AgentData | undefined;
+  replicaStore: ReplicaStore | undefined;
+}
+
+interface OpenedData {
+  /** The state as one value; undefined if only the store has it. */
+  readonly stored: unknown;
+  readonly data: AgentData | undefined;
+}
+
+type Opening = Generator<void, OpenedData>;
+
+const entitiesAtOnce = 64;
+
+/** An agent keeps this placement, unless its executor gives it an overlay. */
+export function placementOf({ entry, diskName, definition, storage }: StoreOwner): Placement {
+  if (diskName !== entry.id) return "importing";
+  if (definition.replica !== undefined) return "replica";
+  return storage === undefined ? "memory" : "disk";
+}
+
+/** The storage for an agent's own store; undefined if no snapshot can name that store. */
+export const diskOf = ({ placement, storage }: DataOwner): Storage | undefined =>
+  placement === "disk" || placement === "importing" ? storage : undefined;
+
+/** Reads an agent's data, and returns them with the image that they came from. Pauses, since that can take long. */
+export function* openPlacement(
+  owner: DataOwner,
+  found: DurableImage | undefined,
+): Generator<void, OpenedData & { readonly image: DurableImage | undefined }> {
+  const { placement, definition } = owner;
+  assert(placement !== "overlay", "an executor makes a new host after a throw");
+  const isKeyed = definition["~entity"] !== undefined;
+  const keepsLedgerStore = placement === "replica" || (placement === "disk" && !isKeyed);
+  const image = checkpointOf(found)?.isLedger && !keepsLedgerStore ? withoutStore(found) : found;
+  const open = {
+    disk: isKeyed ? openEntitiesOnDisk : openWhole,
+    memory: isKeyed ? openEntitiesInMemory : openWhole,
+    replica: openReplica,
+    importing: openImporter,
+  }[placement];
+  return { image, ...yield* open(owner, image) };
+}
+
+function* openEntitiesOnDisk(owner: DataOwner, image: DurableImage | undefined): Opening {
+  const data = yield* openData(image, openOptionsOf(owner, owner.storage));
+  if (data.isArriving) throw partlyArrived();
+  return { stored: undefined, data };
+}
+
+function* openEntitiesInMemory(owner: DataOwner, image: DurableImage | undefined): Opening {
+  const stored = yield* replayFor(owner, withoutStore(image));
+  const options = openOptionsOf(owner);
+  try {
+    return { stored, data: yield* fillStore(stored, options) };
+  } catch (error) {
+    if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
+    // An entity is not plain data. As on a disk, its row must keep its records.
+    let whole = withoutStore(image);
+    if (whole?.snapshot?.version === anyVersion) {
+      whole = { ...whole, snapshot: { ...whole.snapshot, version: owner.definition.version } };
+    }
+    return { stored, data: yield* openData(whole, options) };
+  }
+}
+
+function* fillStore(stored: unknown, options: OpenOptions): Generator<void, KeyedData> {
+  const data = createData(options);
+  for (const [key, state] of ownOf(stored) as Entities) {
+    data.entities.import(key, state);
+    // Encodes the row now, so that no later flush can fail.
+    data.entities.rowOf(key);
+    flushIfDue(data);
+    if (data.entities.size % entitiesAtOnce === 0) yield;
+  }
+  const ledger = ledgerOf(stored);
+  if (ledger !== undefined) data.ledger.import(ledger);
+  return data;
+}
+
+/** Reads the value of an agent without `keyedBy`; and its ledger, unless that has outlasted a throw or another instance. */
+function* openWhole(owner: DataOwner, found: DurableImage | undefined): Opening {
+  const image = checkpointOf(found)?.isLedger ? found : withoutStore(found);
+  const replayWith = (sink: LedgerSink) => replayFor(owner, image, sink);
+  return owner.data === undefined
+    ? yield* openLedger(image, openOptionsOf(owner, diskOf(owner)), replayWith)
+    : { stored: yield* replayWith({ import: () => [], apply() {} }), data: owner.data };
+}
+
+function* openImporter(owner: DataOwner, image: DurableImage | undefined): Opening {
+  if (owner.storage === undefined || !hasRows(image)) {
+    return { stored: yield* replayFor(owner, withoutStore(image)), data: owner.data };
+  }
+  const data = yield* openData(image, openOptionsOf(owner, owner.storage));
+  return { stored: owner.definition.durable?.(owner.attrs), data };
+}
+
+function* openReplica(owner: DataOwner, image: DurableImage | undefined): Opening {
+  const { definition, attrs } = owner;
+  const checkpoint = checkpointOf(image);
+  const options = replicaOptionsOf(owner);
+  const store = owner.replicaStore ??= options && new ReplicaStore(options, checkpoint);
+  if (store === undefined) {
+    if (checkpoint === undefined) return yield* openWhole(owner, image);
+    // The next snapshot would drop the name, and so the data.
+    throw new TypeError(
+      `its data are in the store "${checkpoint.name}", and the journal of its box has no stores. Give the box the journal of openJournal(), not a wrapper`,
+    );
+  }
+  // First, since a replay would leave rows of this code in the store.
+  store.requireFit(options?.code);
+  const { version } = image?.snapshot ?? image?.copy ?? definition;
+  const durable = image?.snapshot === undefined
+    ? image?.copy?.durable ?? definition.durable?.(attrs)
+    : replicaIn(yield* readPieces(piecesOf(image)));
+  store.attachTo(durable);
+  const copy = { version, durable: durable as Data };
+  const stream = { count: countRecords(image), pieces: () => [], records: () => recordsOf(image) };
+  return yield* openWhole(owner, { copy, records: [], stream });
+}
+
+function* replayFor(owner: DataOwner, image: DurableImage | undefined, sink?: LedgerSink) {
+  const { definition, quick, attrs, entry, rules } = owner;
+  const stored = yield* replay(definition, quick, image, attrs, entry.attrs, sink);
+  if (rules.requiresType) requireType(definition, ownOf(stored));
+  return stored;
+}
