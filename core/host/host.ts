@@ -31,7 +31,6 @@ import { type Timer, Timers } from "./timers.ts";
 import type { DiskCondition } from "./disk/disk_condition.ts";
 import type { MailMeter } from "./mail_meter.ts";
 import type { UnsyncedMail } from "./unsynced_mail.ts";
-import { WaitingMail } from "./scheduling/waiting_mail.ts";
 
 export type { Acting, HostOptions };
 export { faultsMax, faultWindowMs } from "./handlers/faults.ts";
@@ -104,7 +103,6 @@ export class Host {
       effects: this.#effects,
       refusals: new Refusals(this.#effects, this.counters, options),
       queue: this.#queue,
-      waiting: new WaitingMail(),
     };
     this.#dispatcher = new Dispatcher(parts);
     this.#scheduler = new Scheduler(parts, this.#dispatcher);

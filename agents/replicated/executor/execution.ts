@@ -14,23 +14,11 @@ import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
 import type { Batch, Fault, Outgoing } from "../../../core/messages/envelope.ts";
 import { isOn, sandboxBox } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
-import { waitingMailMax } from "../../../core/host/scheduling/waiting_mail.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
 import { jsonLength, lengths, listedLength } from "../../../core/data/lengths.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
-import {
-  type Executor,
-  type ExecutorContext,
-  type ExecutorStep,
-  type Held,
-  type Mail,
-  replicaOf,
-  storeOf,
-  submitToGroup,
-  tellReplicas,
-  versionField,
-} from "./executor_state.ts";
+import { type Executor, type ExecutorContext, type ExecutorStep, type Held, type Mail, replicaOf, storeOf, submitToGroup, tellReplicas, versionField } from "./executor_state.ts";
 import { stepLengthMax } from "../protocol.ts";
 import { cancelAttempts, commandAttempt, keepAttemptEnd, keepCall } from "./attempts.ts";
 import { bundle } from "../log/bundle.ts";
@@ -45,6 +33,9 @@ export const behindMs = 5;
 const uncommittedLengthMax = 1 << 20;
 
 const resumedAtOnce = 128;
+
+/** How many messages may wait for the store or the group. */
+const waitingMailMax = 10_000;
 
 /** For how many clients an executor remembers the proxy. */
 const proxiesMax = 10_000;

@@ -1,5 +1,6 @@
-// The work that waits for one agent because its box is out of time. It is of three kinds, which take turns: due timers,
-// the mail of callers, and the rest, which is the mail of agents and the events of devices.
+// The work that waits for one agent, because its box is out of time or its store is behind. It is of three kinds, which
+// take turns: due timers, the mail of callers, and the rest, which is the mail of agents and the events of devices.
+// Only mail waits for the store, so that the agent's changes cannot pile up in memory.
 
 import type { Grid } from "../../grid/grid.ts";
 import type { MailInput } from "../../messages/envelope.ts";
@@ -7,7 +8,7 @@ import { CallerQueues, overloadedEvent } from "./caller_queues.ts";
 import type { Hosted, QueuedInput } from "./dispatcher.ts";
 import type { Effects } from "../handlers/effects.ts";
 import { InputQueue } from "./input_queue.ts";
-import { isBlocked, isCaller, unwrap, wrapReply } from "./priority.ts";
+import { awaitsStore, isBlocked, isCaller, unwrap, wrapReply } from "./priority.ts";
 import { Queue } from "../queue.ts";
 import type { Timer } from "../timers.ts";
 
@@ -46,12 +47,17 @@ export class Backlog {
 
   /** Whether any of its work can run. */
   get isReady(): boolean {
-    return this.timers.size > 0 || this.others.size > 0 || this.#hasCallers;
+    return this.timers.size > 0 || this.#hasOthers || this.#hasCallers;
   }
 
   /** Whether the current turn has further mail. */
   get hasMoreMail(): boolean {
     return this.#kind !== "timers" && this[this.#kind].size > 0;
+  }
+
+  get #hasOthers(): boolean {
+    const { others, agent } = this;
+    return others.size > 0 && (others.hasEvents || !awaitsStore(agent.context.instance));
   }
 
   get #hasCallers(): boolean {
@@ -72,7 +78,8 @@ export class Backlog {
 
   /** Picks the kind of work for a turn. Timers get every other one, so that a few are never far behind the mail. */
   beginTurn(): void {
-    const [hasCallers, hasOthers] = [this.#hasCallers, this.others.size > 0];
+    const hasCallers = this.#hasCallers;
+    const hasOthers = this.#hasOthers;
     if (this.timers.size > 0 && (this.#kind !== "timers" || !(hasCallers || hasOthers))) {
       this.#kind = "timers";
       return;
@@ -84,7 +91,7 @@ export class Backlog {
   /** The next work of the current turn. */
   next(now: number): Timer | QueuedInput | undefined {
     if (this.#kind === "timers") return this.timers.shift();
-    if (this.#kind === "others") return this.others.shift();
+    if (this.#kind === "others") return this.others.shift(awaitsStore(this.agent.context.instance));
     return this.#hasCallers ? this.callers.shift(now, true) : undefined;
   }
 

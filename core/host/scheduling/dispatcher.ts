@@ -17,7 +17,6 @@ import { isRelay, type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "../queue.ts";
 import type { Refusals } from "../handlers/refusals.ts";
 import type { Timer } from "../timers.ts";
-import type { WaitingMail } from "./waiting_mail.ts";
 import { resumeAttempts } from "../work/activities.ts";
 import { takeAttemptEvent } from "../work/attempt_calls.ts";
 import { workTimers } from "../work/pending.ts";
@@ -53,7 +52,6 @@ export interface HostParts {
   readonly effects: Effects;
   readonly refusals: Refusals;
   readonly queue: Queue<Item>;
-  readonly waiting: WaitingMail;
 }
 
 export class Dispatcher {
@@ -72,15 +70,13 @@ export class Dispatcher {
   readonly #effects: Effects;
   readonly #refusals: Refusals;
   readonly #queue: Queue<Item>;
-  readonly #waiting: WaitingMail;
 
-  constructor({ host, options, effects, refusals, queue, waiting }: HostParts) {
+  constructor({ host, options, effects, refusals, queue }: HostParts) {
     this.#host = host;
     this.#options = options;
     this.#effects = effects;
     this.#refusals = refusals;
     this.#queue = queue;
-    this.#waiting = waiting;
   }
 
   get agents(): ReadonlyMap<AgentId, Hosted> {
@@ -217,20 +213,13 @@ export class Dispatcher {
     this.#run(context, agent, limitedTimer(context, fire, name, key), context, undefined);
   }
 
-  deliver(envelope: Envelope, sender?: AgentInstance, hasWaited = false): void {
+  deliver(envelope: Envelope, sender?: AgentInstance): void {
     const { from, to, message } = envelope;
     const { unsynced } = this.#effects;
     if (sender !== undefined && sender.writes > unsynced.synced && this.find(to)?.isRelay) {
       return unsynced.hold(envelope, sender.writes) ? undefined : this.#refusals.overflow(to);
     }
     const context = this.#running(to);
-    if (
-      context?.instance.data !== undefined && !hasWaited && this.#waiting.mustWait(context.instance)
-    ) {
-      return this.#waiting.add(context.instance, { envelope, sender })
-        ? undefined
-        : this.#refusals.overflow(to);
-    }
     this.#host.meter?.delivered(envelope);
     const trace = this.#host.observer?.(envelope);
     if (context === undefined) {

@@ -7,14 +7,23 @@ import type { Envelope } from "../../messages/envelope.ts";
 import { callerLimits } from "./caller_queues.ts";
 import { Queue } from "../queue.ts";
 
+/** `number` gives the order of arrival. */
+type Entry<T> = { input: T; number: number; length: number; identity: string | undefined };
+
 export class InputQueue<T> {
-  readonly #entries = new Queue<{ input: T; length: number; identity: string | undefined }>();
+  readonly #mail = new Queue<Entry<T>>();
+  readonly #events = new Queue<Entry<T>>();
+  #added = 0;
   readonly #identities = new Set<string | undefined>();
   /** The rough length of the queued mail. */
   #length = 0;
 
   get size(): number {
-    return this.#entries.size;
+    return this.#mail.size + this.#events.size;
+  }
+
+  get hasEvents(): boolean {
+    return this.#events.size > 0;
   }
 
   /** Queues an input, which may carry `mail`. Returns false if there is no room. */
@@ -23,14 +32,17 @@ export class InputQueue<T> {
     if (this.#identities.has(identity)) return true;
     if (this.size >= sizeMax || (mail && this.#length >= callerLimits.length)) return false;
     const length = mail ? roughLength(mail.message) : 0;
-    this.#entries.push({ input, length, identity });
+    (mail ? this.#mail : this.#events).push({ input, number: this.#added++, length, identity });
     this.#length += length;
     if (identity !== undefined) this.#identities.add(identity);
     return true;
   }
 
-  shift(): T | undefined {
-    const entry = this.#entries.shift();
+  /** Takes out the oldest input; with `skipsMail`, the oldest event. */
+  shift(skipsMail = false): T | undefined {
+    const mail = skipsMail ? undefined : this.#mail.first;
+    const isMailNext = mail !== undefined && mail.number < (this.#events.first?.number ?? Infinity);
+    const entry = (isMailNext ? this.#mail : this.#events).shift();
     if (entry === undefined) return undefined;
     this.#length -= entry.length;
     this.#identities.delete(entry.identity);

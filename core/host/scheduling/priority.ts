@@ -50,9 +50,14 @@ export function inputTakesTurns(priority: Priority, input: Input): boolean {
 }
 
 /** Whether an agent takes no mail until its store has caught up. */
-export function isBlocked(priority: Priority, { data, state, status }: AgentInstance): boolean {
-  if (status !== "running") return false;
-  return priority === "executor" ? fieldsOf(state).waiting !== undefined : data?.isBehind === true;
+export function awaitsStore({ data, status }: AgentInstance): boolean {
+  return status === "running" && data?.isBehind === true;
+}
+
+/** Whether the mail of callers must wait: for the agent's store, or for the store or the group of an executor. */
+export function isBlocked(priority: Priority, instance: AgentInstance): boolean {
+  if (priority !== "executor") return awaitsStore(instance);
+  return instance.status === "running" && fieldsOf(instance.state).waiting !== undefined;
 }
 
 /** Whether a sender has a queue of its own. Agents on single boxes share one, which keeps the causal order of their mail. */

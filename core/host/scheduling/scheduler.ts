@@ -1,13 +1,14 @@
 // Decides what a host runs next, and when its step ends. While there is time, that is due timers, and then the queue in
 // order. Once the budget (budget.ts) is spent, only the protocols (priority.ts) go on like that. The work of other agents
-// moves to their backlogs, and each later step gives one backlog a turn, until all are empty.
+// moves to their backlogs, and each later step gives one backlog a turn, until all are empty. Mail for an agent whose store is
+// behind waits in its backlog too, with or without a budget.
 
 import type { AgentId } from "../../id.ts";
 import type { Batch, Input, MailInput } from "../../messages/envelope.ts";
 import { Backlog } from "./backlog.ts";
 import type { Budget } from "../budget.ts";
 import type { Dispatcher, Hosted, HostParts, Item } from "./dispatcher.ts";
-import { inputTakesTurns, isBlocked, timerTakesTurns } from "./priority.ts";
+import { awaitsStore, inputTakesTurns, isBlocked, timerTakesTurns } from "./priority.ts";
 import type { Timer } from "../timers.ts";
 
 /** After so many reads of stores a step ends. They block, and each may have to wait for the disk. */
@@ -43,8 +44,7 @@ export class Scheduler {
 
   /** How much work waits for a step. */
   get size(): number {
-    let size = this.#parts.queue.size + this.#parts.waiting.size +
-      this.#parts.effects.unsynced.ready.size;
+    let size = this.#parts.queue.size + this.#parts.effects.unsynced.ready.size;
     for (const backlog of this.#backlogs.values()) size += backlog.size;
     return size;
   }
@@ -71,13 +71,13 @@ export class Scheduler {
 
   /** Like a step with only this message, which skips the queue if nothing is ahead of it. */
   deliver(mail: MailInput): Batch {
-    const { queue, waiting, effects } = this.#parts;
+    const { queue, effects } = this.#parts;
     if (
-      (effects.budget ?? this.#outerBudget) !== undefined || queue.size > 0 || waiting.isReady ||
-      effects.unsynced.ready.size > 0 ||
+      (effects.budget ?? this.#outerBudget) !== undefined || queue.size > 0 ||
+ this.#backlogs.size > 0 ||       effects.unsynced.ready.size > 0 ||
       (effects.timers.nextAt() ?? Infinity) <= effects.now
     ) return this.step([mail]);
-    this.#dispatcher.deliver(mail.envelope);
+    if (!this.#defers(mail, undefined)) this.#dispatcher.deliver(mail.envelope);
     // No timer was due before, and timers armed since are for a later step.
     if (queue.size > 0) return this.#work(this.#itemsMax - 1, true);
     this.#settleAfter(true);
@@ -86,9 +86,8 @@ export class Scheduler {
 
   /** See `Host.settle`. */
   settle(): Batch {
-    const { queue, waiting, effects } = this.#parts;
     this.#dispatcher.settle();
-    return effects.finish(queue.size > 0 || waiting.isReady);
+    return this.#parts.effects.finish(this.#isQueueReady || this.#reviewBacklogs());
   }
 
   /** Puts the backlog of an agent that is about to be replaced at the front of the queue, for its successor. */
@@ -104,7 +103,7 @@ export class Scheduler {
   }
 
   #work(itemsMax: number, hasInputs: boolean): Batch {
-    const { queue, waiting, effects, effects: { timers, budget, now } } = this.#parts;
+    const { queue, effects, effects: { timers, budget, now } } = this.#parts;
     const dispatcher = this.#dispatcher;
     const { sequence } = timers;
     const { ready } = effects.unsynced;
@@ -116,12 +115,12 @@ export class Scheduler {
         if (budget !== undefined && this.#defersTimer(timer, budget)) continue;
         this.#fire(timer);
       } else if (ready.size > 0) this.#deliverSynced();
-      else if (waiting.isReady && budget?.hasTime() !== false) this.#resumeMail();
-      else {
+      // Without a budget, a backlog goes first, since the queue may never be empty.
+      else if (budget !== undefined || !this.#continueTurn(undefined)) {
         const item = queue.shift();
         if (item === undefined) {
           if (budget === undefined || !this.#continueTurn(budget)) break;
-        } else if (budget !== undefined && this.#defers(item, budget)) {
+        } else if (this.#defers(item, budget)) {
           left -= deferralWeight;
           continue;
         } else dispatcher.take(item);
@@ -130,7 +129,7 @@ export class Scheduler {
     }
     this.#settleAfter(hasInputs);
     budget?.endStep();
-    const hasWork = (this.#backlogs.size > 0 && this.#reviewBacklogs()) || waiting.isReady;
+    const hasWork = this.#backlogs.size > 0 && this.#reviewBacklogs();
     budget?.noteBacklog(hasWork, now);
     // Without time left, the driver takes the next step once it has renewed the budget.
     return effects.finish(queue.size + ready.size > 0 || (hasWork && (budget?.leftMs ?? 1) > 0));
@@ -141,25 +140,32 @@ export class Scheduler {
    * never stay queued, since the executor must know in which step they took effect.
    */
   #stepWithin(budget: Budget, inputs: readonly Input[]): Batch {
-    const { queue, waiting, effects, effects: { timers, now } } = this.#parts;
+    const { queue, effects, effects: { timers, now } } = this.#parts;
     const { sequence } = timers;
     for (const input of inputs) this.#dispatcher.take(input);
     const firesTimers = inputs.length === 0 && !this.#owesMail;
     for (let count = inputs.length; count < this.#itemsMax; count++) {
       const timer = firesTimers ? timers.nextDue(now, sequence) : undefined;
-      if (timer === undefined && queue.size === 0 && !waiting.isReady) break;
+      if (timer === undefined && !this.#isQueueReady) break;
       if (count > 0 && !budget.hasTime()) break;
       if (timer !== undefined) this.#fire(timer);
-      else if (waiting.isReady) this.#resumeMail();
       else {
         const item = queue.shift();
         if (item !== undefined) this.#dispatcher.take(item);
       }
     }
     this.#settleAfter(inputs.length > 0);
-    const isBusy = queue.size > 0 || waiting.isReady;
+    const isBusy = this.#isQueueReady;
     this.#owesMail = isBusy && (inputs.length === 0 ? firesTimers : this.#owesMail);
     return effects.finish(isBusy);
+  }
+
+  /** In the host of an executor, the queue is for a single agent, so all of it waits while the store is behind. */
+  get #isQueueReady(): boolean {
+    const { first } = this.#parts.queue;
+    if (first?.kind !== "mail") return first !== undefined;
+    const agent = this.#dispatcher.find(first.envelope.to);
+    return agent === undefined || !awaitsStore(agent.context.instance);
   }
 
   /** Timers never wait for a commit, or only one round of due alarms would fire for each. */
@@ -176,11 +182,6 @@ export class Scheduler {
     if (envelope !== undefined) this.#dispatcher.deliver(envelope);
   }
 
-  #resumeMail(): void {
-    const mail = this.#parts.waiting.next();
-    if (mail !== undefined) this.#dispatcher.deliver(mail.envelope, mail.sender, true);
-  }
-
   /** Moves a due timer to its agent's backlog, if it has to wait. */
   #defersTimer(timer: Timer, budget: Budget): boolean {
     const agent = this.#dispatcher.find(timer.agent);
@@ -192,11 +193,18 @@ export class Scheduler {
   }
 
   /** Moves an item to its agent's backlog, if it has to wait. */
-  #defers(item: Item, budget: Budget): boolean {
+  #defers(item: Item, budget: Budget | undefined): boolean {
     if (item.kind === "start") return false;
     const agent = this.#dispatcher.find(item.kind === "mail" ? item.envelope.to : item.agent);
-    if (agent === undefined || !inputTakesTurns(agent.priority, item)) return false;
+    if (agent === undefined) return false;
     const { priority, context: { instance, self } } = agent;
+    if (budget === undefined || !inputTakesTurns(priority, item)) {
+      if (item.kind !== "mail" || instance.data === undefined) return false;
+      if (!awaitsStore(instance) && !this.#backlogs.has(agent)) return false;
+      const { others } = this.#backlogOf(agent);
+      if (!others.add(item, item.envelope, this.#queueMax)) this.#parts.refusals.overflow(self);
+      return true;
+    }
     if (this.#backlogs.size === 0 && !isBlocked(priority, instance) && budget.hasTime()) {
       return false;
     }
@@ -214,8 +222,8 @@ export class Scheduler {
   }
 
   /** Runs the next work of this step's turn. Returns false if the turn is over, or no backlog is ready. */
-  #continueTurn(budget: Budget): boolean {
-    if (this.#backlogs.size === 0 || !budget.hasTime()) return false;
+  #continueTurn(budget: Budget | undefined): boolean {
+    if (this.#backlogs.size === 0 || budget?.hasTime() === false) return false;
     const work = (this.#turn ??= this.#beginTurn(budget))?.next(this.#parts.effects.now);
     if (work === undefined) return false;
     if ("kind" in work) this.#dispatcher.take(work);
@@ -223,14 +231,14 @@ export class Scheduler {
     return true;
   }
 
-  #beginTurn(budget: Budget): Backlog | undefined {
+  #beginTurn(budget: Budget | undefined): Backlog | undefined {
     const backlog = this.#backlogs.values().find(({ isReady }) => isReady);
     if (backlog === undefined) return undefined;
     this.#backlogs.delete(backlog.agent);
     this.#backlogs.set(backlog.agent, backlog);
     backlog.beginTurn();
     // Short turns make small batches, so they are only worth it while another agent waits.
-    if (this.#backlogs.size > 1) budget.beginTurn();
+    if (this.#backlogs.size > 1) budget?.beginTurn();
     return backlog;
   }
 

@@ -11,7 +11,6 @@ import { randomInteger, seededRandom } from "../../random.ts";
 import { type Change, keysIn, storeError } from "../../store.ts";
 import { ledgerOf, ownOf, storedOf } from "../records/ledger.ts";
 import { applyStored, replay } from "../records/replay.ts";
-import { waitingMailMax } from "../scheduling/waiting_mail.ts";
 import { withoutStore } from "./export.ts";
 import { type Bookmark, firstBookmark, readChunk } from "./stream.ts";
 import { copyData } from "../../data/data.ts";
@@ -327,16 +326,17 @@ Deno.test("a damaged row fails the requests of its entity alone, and shows in th
 });
 
 Deno.test("mail waits, in order and up to a limit, while the store is behind", () => {
+  const queueMax = 100_000;
   const agent = new Accounts(accountOf(), { rows: 2 });
   const endFlush = agent.beginFlush();
   const answers = ["a", "b", "c", "d", "e", "e"].map((key, index) =>
     agent.act(key, `note:${index}`).length
   );
   assertEquals([answers, agent.host.queued], [[1, 1, 1, 1, 0, 0], 2]);
-  for (let count = 0; count < waitingMailMax; count++) {
+  for (let count = 0; count < queueMax; count++) {
     agent.deliver("ann", { type: "ovid.receipt" });
   }
-  assertEquals([agent.host.queued, agent.host.counters.overflowed], [waitingMailMax, 2]);
+  assertEquals([agent.host.queued, agent.host.counters.overflowed], [queueMax, 2]);
   endFlush();
   assertEquals(agent.act("e", "note:6").map(({ notes }) => notes), [["4"], ["4", "5"], [
     "4",
