@@ -7,7 +7,7 @@ import { type Capture, finish, type Slicing } from "../data/capture.ts";
 import { AgentInstance } from "./handlers/instance.ts";
 import type { RecordingContext } from "./handlers/context.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
-import { Effects, type HostCounters, settingsOf } from "./handlers/effects.ts";
+import { Effects, type HostCounters } from "./handlers/effects.ts";
 import type { Budget } from "./budget.ts";
 import { restartFromDisk } from "./handlers/faults.ts";
 import { Dispatcher, type HostParts, type Item } from "./scheduling/dispatcher.ts";
@@ -15,11 +15,10 @@ import { Scheduler } from "./scheduling/scheduler.ts";
 import { Queue } from "./queue.ts";
 import { definitionFor, succession } from "./regrid.ts";
 import { Refusals } from "./handlers/refusals.ts";
-import { Router } from "./router.ts";
 import { statusOf } from "./status.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "../messages/envelope.ts";
 import { assert } from "../error.ts";
-import { agentsOf, type Grid, typeOf } from "../grid/grid.ts";
+import { agentsOf, type Grid } from "../grid/grid.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { wholeType } from "../grid/parts.ts";
 import type { SnapshotContent } from "./journal/journal_format.ts";
@@ -27,7 +26,7 @@ import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import type { Acting, HostOptions } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
 import { sizeCaches } from "./store/storage.ts";
-import { type Timer, Timers } from "./timers.ts";
+import type { Timer } from "./timers.ts";
 import type { DiskCondition } from "./disk/disk_condition.ts";
 import type { MailMeter } from "./mail_meter.ts";
 import type { UnsyncedMail } from "./unsynced_mail.ts";
@@ -55,11 +54,8 @@ export class Host {
   observer: ((envelope: Envelope) => string | void) | undefined;
   /** Set by a real box. @internal */
   meter: MailMeter | undefined;
-  #options: HostOptions;
-  readonly #router: Router;
   readonly #dispatcher: Dispatcher;
   readonly #scheduler: Scheduler;
-  readonly #timers = new Timers();
   readonly #effects: Effects;
   readonly #queue = new Queue<Item>();
   /** See {@linkcode stored}; undefined if it is out of date. */
@@ -71,21 +67,9 @@ export class Host {
    * @throws {TypeError} if a definition is missing, or an agent's attrs are not what its type wants.
    */
   constructor(options: HostOptions) {
-    this.#options = options;
     this.box = options.box;
-    this.#router = new Router(options.grid, options.box, options.discover);
-    this.#effects = new Effects({
-      ...settingsOf(options),
-      router: this.#router,
-      timers: this.#timers,
+    this.#effects = new Effects(options, {
       counters: this.counters,
-      definitionOf: (agent) => {
-        const entry = this.#options.grid.agents.get(agent);
-        return entry &&
-          (this.#dispatcher.agents.get(agent)?.context.instance.definition ??
-            this.#options.definitions.get(entry.type));
-      },
-      declaredBy: (agent) => this.#options.definitions.get(typeOf(agent, this.#options.grid) ?? ""),
       instanceOf: (agent) => this.instanceOf(agent),
       deliver: (envelope) => {
         this.meter?.queued(envelope);
@@ -99,9 +83,8 @@ export class Host {
     });
     const parts: HostParts = {
       host: this,
-      options: () => this.#options,
       effects: this.#effects,
-      refusals: new Refusals(this.#effects, this.counters, options),
+      refusals: new Refusals(this.#effects),
       queue: this.#queue,
     };
     this.#dispatcher = new Dispatcher(parts);
@@ -231,7 +214,7 @@ export class Host {
     this.#effects.now = now;
     for (const instance of successors) {
       this.#scheduler.release(instance.entry.id);
-      this.#timers.clearAll(instance.entry.id);
+      this.#effects.timers.clearAll(instance.entry.id);
       // At once, so that queued mail finds it running.
       this.#dispatcher.start(this.#add(instance));
     }
@@ -256,8 +239,8 @@ export class Host {
 
   /** Sends mail by another grid from now on, which has the same agents on this box. */
   reroute(grid: Grid, definitions: HostOptions["definitions"]): void {
-    this.#options = { ...this.#options, grid, definitions };
-    this.#router.follow(grid, this.box);
+    this.#effects.options = { ...this.#effects.options, grid, definitions };
+    this.#effects.router.follow(grid, this.box);
   }
 
   /**
@@ -277,7 +260,7 @@ export class Host {
       Array.from(this.#dispatcher.agents, ([id, { context }]) => [id, context]),
     );
     const running = new Map(Array.from(before, ([id, { instance }]) => [id, instance]));
-    const next = { ...this.#options, grid, definitions };
+    const next = { ...this.#effects.options, grid, definitions };
     const { ended, begun, rebound } = succession(running, next, (id) => this.#randomOf(id), images);
     this.#begin(now);
     this.#dispatcher.deliverUnsynced(ended);
@@ -287,7 +270,7 @@ export class Host {
       if (grid.agents.get(agent)?.box !== this.box) {
         this.#dispatcher.runHook(before.get(agent), "~leave");
       }
-      this.#timers.clearAll(agent);
+      this.#effects.timers.clearAll(agent);
       this.#dispatcher.remove(agent);
       this.#effects.subscriberTables.delete(agent);
       this.#effects.attempts.delete(agent);
@@ -316,7 +299,7 @@ export class Host {
     const own = this.instanceOf(agent)?.definition;
     if (!own?.["~activity"]) return own;
     // Definitions are kept under the grid's name for the type, which may be a path.
-    const { definitions, grid } = this.#options;
+    const { definitions, grid } = this.#effects.options;
     return definitions.get(wholeType(grid.agents.get(agent)?.type ?? own.type));
   }
 
@@ -385,7 +368,7 @@ export class Host {
 
   /** The grid by which it sends mail. */
   get grid(): Grid {
-    return this.#options.grid;
+    return this.#effects.options.grid;
   }
 
   /** How many inputs and messages wait for a step. */
@@ -430,7 +413,7 @@ export class Host {
    * @internal
    */
   get timers(): Timer[] {
-    return this.#timers.inOrder();
+    return this.#effects.timers.inOrder();
   }
 
   /**
@@ -439,11 +422,11 @@ export class Host {
    * @internal
    */
   get nextTimer(): Timer | undefined {
-    return this.#timers.next();
+    return this.#effects.timers.next();
   }
 
   #randomOf(agent: AgentId): Random {
-    return this.#options.random ?? seededRandom(deriveSeed(this.#options.seed, agent));
+    return this.#effects.options.random ?? seededRandom(deriveSeed(this.#effects.options.seed, agent));
   }
 
   /** Whether the agent has ended and will not restart by itself. */

@@ -16,35 +16,11 @@ import type { AgentId } from "../../id.ts";
 import { resultType } from "../../messages/inspection.ts";
 import { cancelActivity, runActivity } from "../work/activities.ts";
 import { clearAlarm, setAlarm } from "../work/alarms.ts";
-import {
-  type Published,
-  publishedOf,
-  sendEvent,
-  type SubscriberTable,
-} from "../subscriber_table.ts";
-import {
-  askDurably,
-  takeDurableAnswer,
-  takeDurableFailure,
-  takeDurableReceipt,
-} from "../work/durable_questions.ts";
-import {
-  dropVolatile,
-  enterEntity,
-  entityRecordOf,
-  parseTimerKey,
-  saveTimer,
-  timerKeyOf,
-  trackTimer,
-} from "../work/entities.ts";
+import { type Published, publishedOf, sendEvent, type SubscriberTable } from "../subscriber_table.ts";
+import { askDurably, takeDurableAnswer, takeDurableFailure, takeDurableReceipt } from "../work/durable_questions.ts";
+import { dropVolatile, enterEntity, entityRecordOf, parseTimerKey, saveTimer, timerKeyOf, trackTimer } from "../work/entities.ts";
 import type { LedgerRecord } from "../records/ledger.ts";
-import {
-  answerCaller,
-  formatCaller,
-  parseCaller,
-  passRefusal,
-  refuseLargeAnswer,
-} from "../requests/requests.ts";
+import { answerCaller, formatCaller, parseCaller, passRefusal, refuseLargeAnswer } from "../requests/requests.ts";
 import type { HostingContext } from "./hosting_context.ts";
 import type { Queue } from "../queue.ts";
 import { type Attempts, refusePromise, type Scope, type Step } from "../step.ts";
@@ -55,6 +31,10 @@ import { fieldsOf } from "../../data/record.ts";
 import { isUpdateRecord } from "../../schema/updates/updates.ts";
 import { beginClaims, requireUnique } from "./unique.ts";
 import { outgoing, outgoingMail } from "../unknown_fields.ts";
+import type { Acting } from "../options.ts";
+import type { Room } from "../disk/room.ts";
+import { typeOf } from "../../grid/grid.ts";
+import { newestFormat } from "../../contract/stored_format.ts";
 
 /** The part of a handler's context that the types of handlers leave out. */
 export const internalsOf = (ctx: { readonly self: AgentId }): HostingContext =>
@@ -87,6 +67,11 @@ export class RecordingContext implements HostingContext, Step {
   readonly tracing: Effects["tracing"];
   readonly checks: boolean;
   readonly hasWallClock: boolean;
+  readonly acting: Acting | undefined;
+  readonly holdsWork: boolean;
+  readonly shard: number | undefined;
+  readonly disk: Effects["disk"];
+  readonly subscriberTables: Map<AgentId, SubscriberTable>;
   readonly #effects: Effects;
   /** The host's queue, which has the handler's mail for agents of this box. */
   readonly #queue: Queue<unknown>;
@@ -97,10 +82,15 @@ export class RecordingContext implements HostingContext, Step {
     this.attrs = instance.attrs;
     this.instance = instance;
     this.#effects = effects;
-    this.monitor = effects.monitor;
+    this.monitor = effects.options.monitor;
     this.tracing = effects.tracing;
-    this.checks = effects.checks;
-    this.hasWallClock = effects.hasWallClock;
+    this.checks = effects.options.checks ?? false;
+    this.hasWallClock = effects.options.wallNow !== undefined;
+    this.acting = effects.options.acting;
+    this.holdsWork = effects.options.holdsWork ?? false;
+    this.shard = effects.options.shard;
+    this.disk = effects.disk;
+    this.subscriberTables = effects.subscriberTables;
   }
 
   rebind(binding: Binding): void {
@@ -142,8 +132,10 @@ export class RecordingContext implements HostingContext, Step {
 
   get wallNow(): number {
     // A service's handler reads it for each piece of work, and the clock is slow.
-    if (this.scope === undefined) return this.#effects.wallNow;
-    return this.#wallNow ??= this.#effects.wallNow;
+    if (this.scope !== undefined && this.#wallNow !== undefined) return this.#wallNow;
+    const wallNow = this.#effects.options.wallNow?.() ?? Math.floor(this.now);
+    if (this.scope !== undefined) this.#wallNow = wallNow;
+    return wallNow;
   }
 
   random(): number {
@@ -152,7 +144,7 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   targets(route: string): readonly AgentId[] {
-    return this.#effects.targets(this.self, route).map((target) => target.agent);
+    return this.#effects.router.resolve(this.self, route).map((target) => target.agent);
   }
 
   accepts(agent: AgentId, type: string): boolean {
@@ -162,8 +154,8 @@ export class RecordingContext implements HostingContext, Step {
   send(route: string, given: AnyMessage): void {
     this.#requireOpen();
     const message = outgoingMail(this.instance.definition, given);
-    if (this.#effects.checks) this.instance.requireOwn(message);
-    const targets = this.#effects.targets(this.self, route);
+    if (this.checks) this.instance.requireOwn(message);
+    const targets = this.#effects.router.resolve(this.self, route);
     if (targets.length === 0) return noteUnrouted(this.#effects, this, route);
     const early = this.#early;
     for (const { agent, port } of targets) {
@@ -183,7 +175,7 @@ export class RecordingContext implements HostingContext, Step {
     if (message.type === resultType) {
       throw new TypeError(`Cannot send ${resultType}: only Ovid does`);
     }
-    if (this.#effects.checks) this.instance.requireOwn(message);
+    if (this.checks) this.instance.requireOwn(message);
     this.#effects.mail(this.self, agent, message, this.#early);
   }
 
@@ -198,7 +190,7 @@ export class RecordingContext implements HostingContext, Step {
 
   /** The agents that a durable question for this name would go to. */
   receivers(name: string): readonly AgentId[] {
-    return this.#effects.receivers(this.self, name);
+    return this.#effects.router.receivers(this.self, name);
   }
 
   ask(name: string, question: AnyMessage, options?: AskOptions): number {
@@ -207,7 +199,7 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   askTo(agent: AgentId, question: AnyMessage, options?: AskOptions): number {
-    this.#effects.findAgent(agent);
+    this.#effects.router.findAgent(agent);
     return this.#ask([agent], question, options);
   }
 
@@ -343,42 +335,31 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   /** See {@linkcode HostingContext}. */
-  get acting(): Effects["acting"] {
-    return this.#effects.acting;
-  }
-
   get budget(): Effects["budget"] {
     return this.#effects.budget;
   }
 
-  get disk(): Effects["disk"] {
-    return this.#effects.disk;
-  }
-
-  get room(): Effects["room"] {
-    return this.#effects.room;
-  }
-
-  get holdsWork(): boolean {
-    return this.#effects.holdsWork;
+  get room(): Room {
+    return this.#effects.options.room?.() ?? "enough";
   }
 
   get hasMoreMail(): boolean {
-    return this.#effects.nextReceiver() === this.self;
+    return this.#effects.host.nextReceiver() === this.self;
   }
 
   passTo(agent: AgentId, message: AnyMessage): void {
     this.#requireOpen();
-    if (this.#effects.checks) this.instance.requireOwn(message);
+    if (this.checks) this.instance.requireOwn(message);
     this.#effects.mail(this.self, agent, message, this.#early, undefined, true);
   }
 
   declaredBy(agent: AgentId): AgentDefinition | undefined {
-    return this.#effects.declaredBy(agent);
+    const { definitions, grid } = this.#effects.options;
+    return definitions.get(typeOf(agent, grid) ?? "");
   }
 
   neighbour(agent: AgentId): AgentInstance | undefined {
-    const other = this.#effects.instanceOf(agent);
+    const other = this.#effects.host.instanceOf(agent);
     this.instance.writes = Math.max(this.instance.writes, other?.writes ?? 0);
     return other;
   }
@@ -425,14 +406,6 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   /** From here on: what the host's own parts use. See {@linkcode Step}, core/definitions/ask.ts and core/definitions/entities.ts. */
-  get shard(): number | undefined {
-    return this.#effects.shard;
-  }
-
-  get subscriberTables(): Map<AgentId, SubscriberTable> {
-    return this.#effects.subscriberTables;
-  }
-
   get attempts(): Attempts {
     return this.#effects.attempts.getOrInsertComputed(this.self, () => new Map());
   }
@@ -442,18 +415,18 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   get format(): number {
-    return this.#effects.format;
+    return this.#effects.options.format?.() ?? newestFormat;
   }
 
-  sendPublished(observer: ((published: Published) => void) | undefined): void {
+  sendPublished(): void {
     for (const published of this.published ?? []) {
-      observer?.(published);
+      this.#effects.options.published?.(published);
       sendEvent(this, published);
     }
   }
 
   isClient(agent: AgentId): boolean {
-    return this.#effects.isGuest(agent);
+    return this.#effects.options.isGuest?.(agent) ?? false;
   }
 
   appendToLedger(record: LedgerRecord): void {
@@ -461,7 +434,7 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   sendChecked(agent: AgentId, message: AnyMessage): void {
-    if (this.#effects.checks) this.instance.requireOwn(message);
+    if (this.checks) this.instance.requireOwn(message);
     this.sendUnchecked(agent, message);
   }
 
@@ -567,7 +540,7 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   isForOtherShard(message: AnyMessage): boolean {
-    return this.instance.definition.keyedBy !== undefined && this.#effects.leavesBox(message);
+    return this.instance.definition.keyedBy !== undefined && this.#effects.options.leavesBox?.(message) === true;
   }
 
   #requireDeclared(kind: "timer" | "alarm", name: string): void {

@@ -31,8 +31,8 @@ export function receiversOfQuestion(
   const { routes } = instance.definition;
   const isOptionalRoute = !isDurable && routes?.includes(name) === true;
   const receivers = isOptionalRoute
-    ? effects.targets(self, name).map(({ agent }) => agent)
-    : effects.receivers(self, name);
+    ? effects.router.resolve(self, name).map(({ agent }) => agent)
+    : effects.router.receivers(self, name);
   if (receivers.length > 0) return receivers;
   if (isDurable || (routes !== undefined && !isOptionalRoute)) {
     const advice = "use the name of an agent in the grid, or of a route that leads to one";

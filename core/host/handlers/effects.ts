@@ -8,42 +8,23 @@ import { checkedJson, copyJson, copyJsonAt, type Json, type Tally } from "../../
 import { roughLength, roughLengthSafe, validateMessageBytes } from "../../data/lengths.ts";
 import { fieldsOf } from "../../data/record.ts";
 import { checkingBudget, servingBudget } from "../../data/storable.ts";
-import type { AgentDefinition } from "../../definitions/define.ts";
 import type { DeviceOutput } from "../../contract/devices.ts";
-import type {
-  Append,
-  Batch,
-  Envelope,
-  Fault,
-  Note,
-  Outgoing,
-  Output,
-  Release,
-} from "../../messages/envelope.ts";
-import type { Target } from "../../grid/grid.ts";
+import type { Append, Batch, Envelope, Fault, Note, Outgoing, Output, Release } from "../../messages/envelope.ts";
 import { messageOf } from "../../error.ts";
-import type { AgentId, BoxId } from "../../id.ts";
+import type { AgentId } from "../../id.ts";
 import { deriveSeed, type Random, seededRandom } from "../../random.ts";
 import { oneLine } from "../../contract/text.ts";
-import {
-  asReplayed,
-  formatLedgerRecord,
-  isLedgerRecord,
-  ledgerField,
-  type LedgerRecord,
-} from "../records/ledger.ts";
+import { asReplayed, formatLedgerRecord, isLedgerRecord, ledgerField, type LedgerRecord } from "../records/ledger.ts";
 import { formatAttrsRecord } from "../records/recorded_attrs.ts";
 import { discardRecord } from "../records/discard.ts";
 import { isArriving } from "../records/row_records.ts";
 import type { Budget } from "../budget.ts";
 import { DiskCondition } from "../disk/disk_condition.ts";
 import { UnsyncedMail } from "../unsynced_mail.ts";
-import type { Room } from "../disk/room.ts";
-import type { Router } from "../router.ts";
-import type { Timers } from "../timers.ts";
+import { Router } from "../router.ts";
+import { Timers } from "../timers.ts";
 import type { HostOptions } from "../options.ts";
 import type { Attempts } from "../step.ts";
-import { newestFormat } from "../../contract/stored_format.ts";
 import { TraceContext } from "../../messages/trace_context.ts";
 
 /** What a host has counted since it was made. */
@@ -62,82 +43,14 @@ export interface HostCounters {
   overflowed: number;
 }
 
-export interface EffectsOptions {
-  readonly box: BoxId;
-  readonly router: Router;
-  readonly timers: Timers;
-  readonly subscriberTables: Map<AgentId, SubscriberTable>;
-  readonly attempts: Map<AgentId, Attempts>;
-  readonly isInProcess: HostOptions["isInProcess"];
+/** What effects need of their host. */
+interface EffectsOwner {
   readonly counters: HostCounters;
-  /** The definition of an agent of any box, if this host has it. */
-  readonly definitionOf: (agent: AgentId) => AgentDefinition | undefined;
-  /** The same by its name in the grid file, also for an agent on several boxes or in a sandbox. */
-  readonly declaredBy: (agent: AgentId) => AgentDefinition | undefined;
   readonly instanceOf: (agent: AgentId) => AgentInstance | undefined;
-  readonly seed: bigint;
-  readonly loss: number;
-  readonly takesTyped: (box: BoxId) => boolean;
-  /** Whether this id belongs to a client outside the grid. Its mail goes to the driver, as mail for this box. */
-  readonly isGuest: (agent: AgentId) => boolean;
-  /** See `HostOptions.leavesBox`. */
-  readonly leavesBox: ((message: AnyMessage) => boolean) | undefined;
-  /** See `HostOptions.checks`. */
-  readonly checks: boolean;
-  readonly needsCopies: boolean;
-  readonly holdsWork: boolean;
-  readonly room: HostOptions["room"];
-  readonly monitor: HostOptions["monitor"];
-  readonly spans: HostOptions["spans"];
-  readonly acting: HostOptions["acting"];
-  readonly reuseBatch: boolean;
-  readonly format: (() => number) | undefined;
-  readonly recordsAttrs: boolean;
-  readonly shard: number | undefined;
-  readonly wallNow: (() => number) | undefined;
   /** Queues mail for an agent of this box. */
   readonly deliver: (envelope: Envelope) => void;
   /** The receiver of the mail that is next in line. */
   readonly nextReceiver: () => AgentId | undefined;
-}
-
-/** Those that follow from the options of the host alone. */
-export function settingsOf(
-  options: HostOptions,
-): Omit<
-  EffectsOptions,
-  | "router"
-  | "timers"
-  | "counters"
-  | "definitionOf"
-  | "declaredBy"
-  | "instanceOf"
-  | "deliver"
-  | "nextReceiver"
-> {
-  return {
-    box: options.box,
-    subscriberTables: options.subscriberTables ?? new Map(),
-    attempts: options.attempts ?? new Map(),
-    isInProcess: options.isInProcess,
-    seed: options.seed,
-    loss: options.loss ?? 0,
-    takesTyped: options.takesTyped ?? (() => true),
-    isGuest: options.isGuest ?? (() => false),
-    leavesBox: options.leavesBox,
-    checks: options.checks ?? false,
-    needsCopies: options.needsCopies ?? false,
-    holdsWork: options.holdsWork ?? false,
-    monitor: options.monitor,
-    spans: options.spans,
-    room: options.room,
-    acting: options.acting,
-    reuseBatch: options.reuseBatch ?? false,
-    format: options.format,
-    recordsAttrs: options.recordsAttrs ?? true,
-    shard: options.shard,
-    wallNow: options.wallNow,
-  };
 }
 
 /** Shared by all empty parts of batches, since most batches have few kinds of entries. */
@@ -160,11 +73,13 @@ export class Effects {
   isIndependent = false;
   /** See `Host.takeSentLength`. */
   readonly sent: Tally = { length: 0 };
-  readonly timers: Timers;
-  readonly checks: boolean;
-  readonly hasWallClock: boolean;
-  readonly isGuest: EffectsOptions["isGuest"];
-  readonly #options: EffectsOptions;
+  readonly timers: Timers = new Timers();
+  readonly router: Router;
+  readonly subscriberTables: Map<AgentId, SubscriberTable>;
+  readonly attempts: Map<AgentId, Attempts>;
+  readonly host: EffectsOwner;
+  /** The host's options. Only `grid` and `definitions` ever change. */
+  options: HostOptions;
   readonly #random: Random;
   #appends: Append[] = [];
   #sends: Outgoing[] = [];
@@ -177,12 +92,12 @@ export class Effects {
   readonly #reused: MutableBatch | undefined;
   readonly #marked = { appends: 0, sends: 0, outputs: 0, notes: 0 };
 
-  constructor(options: EffectsOptions) {
-    this.#options = options;
-    this.timers = options.timers;
-    this.checks = options.checks;
-    this.hasWallClock = options.wallNow !== undefined;
-    this.isGuest = options.isGuest;
+  constructor(options: HostOptions, host: EffectsOwner) {
+    this.options = options;
+    this.host = host;
+    this.router = new Router(options.grid, options.box, options.discover);
+    this.subscriberTables = options.subscriberTables ?? new Map();
+    this.attempts = options.attempts ?? new Map();
     this.tracing = new TraceContext(options.spans);
     this.#reused = options.reuseBatch ? this.#batch(undefined, false) : undefined;
     this.#random = seededRandom(deriveSeed(options.seed, "loss"));
@@ -228,7 +143,7 @@ export class Effects {
 
   /** @throws {Error} if a handler has appended too much, or has left a state that is refused. */
   verify(instance: AgentInstance): void {
-    const { checks, needsCopies } = this.#options;
+    const { checks, needsCopies } = this.options;
     if (!instance.hasEntities) {
       this.requireLength();
       instance.requireLoadable(fieldsOf(instance.state).durable);
@@ -269,30 +184,6 @@ export class Effects {
     last.outputs = this.#outputs.length;
   }
 
-  get acting(): HostOptions["acting"] {
-    return this.#options.acting;
-  }
-
-  get room(): Room {
-    return this.#options.room?.() ?? "enough";
-  }
-
-  get holdsWork(): boolean {
-    return this.#options.holdsWork;
-  }
-
-  get monitor(): HostOptions["monitor"] {
-    return this.#options.monitor;
-  }
-
-  get subscriberTables(): Map<AgentId, SubscriberTable> {
-    return this.#options.subscriberTables;
-  }
-
-  get attempts(): Map<AgentId, Attempts> {
-    return this.#options.attempts;
-  }
-
   /**
    * See `Step.validateLength`. Mail within a process needs no link, except that an agent's mail to itself may leave its shard.
    * The length also counts against the budget.
@@ -306,25 +197,9 @@ export class Effects {
     this.budget?.chargeMail(length);
     if (length <= roughLengthSafe) return undefined;
     const isLocal = from === to
-      ? !this.checks && this.shard === undefined
-      : this.instanceOf(to) !== undefined || this.#options.isInProcess?.(to);
+      ? !this.options.checks && this.options.shard === undefined
+      : this.host.instanceOf(to) !== undefined || this.options.isInProcess?.(to);
     return isLocal ? undefined : validateMessageBytes(message);
-  }
-
-  get shard(): number | undefined {
-    return this.#options.shard;
-  }
-
-  get format(): number {
-    return this.#options.format?.() ?? newestFormat;
-  }
-
-  leavesBox(message: AnyMessage): boolean {
-    return this.#options.leavesBox?.(message) ?? false;
-  }
-
-  get wallNow(): number {
-    return this.#options.wallNow?.() ?? Math.floor(this.now);
   }
 
   /** Begins a step. Empties the reused batch, if there is one. */
@@ -398,46 +273,23 @@ export class Effects {
     this.#endings.push(agent);
   }
 
-  nextReceiver(): AgentId | undefined {
-    return this.#options.nextReceiver();
-  }
-
-  targets(agent: AgentId, route: string): readonly Target[] {
-    return this.#options.router.resolve(agent, route);
-  }
-
-  receivers(agent: AgentId, name: string): readonly AgentId[] {
-    return this.#options.router.receivers(agent, name);
-  }
-
-  findAgent(name: string): AgentId | undefined {
-    return this.#options.router.findAgent(name);
-  }
-
-  declaredBy(agent: AgentId): AgentDefinition | undefined {
-    return this.#options.declaredBy(agent);
-  }
-
-  instanceOf(agent: AgentId): AgentInstance | undefined {
-    return this.#options.instanceOf(agent);
-  }
-
   /** See `HostingContext.relay`. */
   relay(from: AgentId, to: AgentId, message: AnyMessage): void {
-    const { router, box } = this.#options;
-    if (router.boxOf(to) === box || this.instanceOf(from) !== undefined) {
+    if (this.router.boxOf(to) === this.options.box || this.host.instanceOf(from) !== undefined) {
       this.mail(from, to, message, undefined, undefined, true);
     } else this.#drop("unknown", from, to, message.type);
   }
 
   accepts(agent: AgentId, type: string): boolean {
-    const { router, box: here, definitionOf, takesTyped, isGuest } = this.#options;
-    if (isGuest(agent)) return true;
-    const box = router.boxOf(agent);
+    const { box: here, grid, definitions, takesTyped, isGuest } = this.options;
+    if (isGuest?.(agent)) return true;
+    const box = this.router.boxOf(agent);
     if (box === undefined) return false;
-    const definition = definitionOf(agent);
+    const entry = grid.agents.get(agent);
+    const definition = entry &&
+      (this.host.instanceOf(agent)?.definition ?? definitions.get(entry.type));
     if (definition !== undefined && !Object.hasOwn(definition.on, type)) return false;
-    return box === here || type === "text" || takesTyped(box);
+    return box === here || type === "text" || (takesTyped?.(box) ?? true);
   }
 
   /**
@@ -457,8 +309,8 @@ export class Effects {
     if (typeof message.type !== "string") {
       throw new TypeError("Cannot send a message without a type");
     }
-    const { router, counters, loss, deliver, isGuest, box: here } = this.#options;
-    const client = isGuest(to);
+    const { router, host, options: { loss = 0, isGuest, box: here } } = this;
+    const client = isGuest?.(to);
     const box = client ? here : router.boxOf(to);
     if (box === undefined) return this.#drop("unknown", from, to, message.type);
     // Copied at once, so that later changes to the sender's state cannot reach the receiver.
@@ -467,21 +319,21 @@ export class Effects {
       : isCopy
       ? message
       : copyJsonAt(message, 0, this.sent) as AnyMessage;
-    counters.sent++;
+    host.counters.sent++;
     if (loss > 0 && this.#random() < loss) return this.#drop("lost", from, to, message.type);
     const sender = box === here ? router.nameOf(from) : from;
     const plain: Outgoing = { from: sender, to, message: copy, box };
     const trace = this.tracing.current;
     const outgoing = trace === undefined ? plain : { ...plain, trace };
-    if (box === here && !client && !this.#options.leavesBox?.(copy)) deliver(outgoing);
+    if (box === here && !client && !this.options.leavesBox?.(copy)) host.deliver(outgoing);
     else this.#sends.push(early?.includes(message.type) ? { ...outgoing, early: true } : outgoing);
   }
 
   /** See `HostingContext.sendAfterSync`. */
   mailAfterSync(from: AgentId, to: AgentId, message: AnyMessage): void {
-    const { router, counters, box } = this.#options;
+    const { router, host, options: { box } } = this;
     if (router.boxOf(to) !== box) return this.mail(from, to, message, undefined);
-    counters.sent++;
+    host.counters.sent++;
     this.#sends.push({ from, to, message: copyJson(message), box });
   }
 
@@ -504,12 +356,12 @@ export class Effects {
   }
 
   #drop(what: "unknown" | "lost", from: AgentId, to: AgentId, type: string): void {
-    this.#options.counters[what]++;
+    this.host.counters[what]++;
     this.note(from, `mail.${what}`, { to, type });
   }
 
   unrouted(from: AgentId, route: string): void {
-    this.#options.counters.unknown++;
+    this.host.counters.unknown++;
     this.note(from, "mail.unrouted", { route });
   }
 
@@ -531,7 +383,7 @@ export class Effects {
     }
     let read: unknown;
     try {
-      read = isUpdate && !this.checks ? copy : instance.readRecord(copy);
+      read = isUpdate && !this.options.checks ? copy : instance.readRecord(copy);
     } catch (error) {
       throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
     }
@@ -553,7 +405,7 @@ export class Effects {
     { recordedAttrs, entry, definition, diskName, ownData, hasEntities }: AgentInstance,
   ): void {
     const due = recordedAttrs.take(entry.attrs);
-    if (!definition["~readsAttrs"] || !this.#options.recordsAttrs) return;
+    if (!definition["~readsAttrs"] || this.options.recordsAttrs === false) return;
     for (const record of new Set(due.map(formatAttrsRecord))) {
       if (hasEntities) ownData?.recordAttrs(record);
       this.#appends.push({ agent: diskName, record });

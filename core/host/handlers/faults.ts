@@ -9,7 +9,6 @@ import { ownFailure } from "../work/durable_questions.ts";
 import type { Effects } from "./effects.ts";
 import { isStoreError } from "../../store.ts";
 import { AgentFailure, type AgentInstance } from "./instance.ts";
-import type { HostOptions } from "../options.ts";
 import { failureTo } from "../requests/requests.ts";
 import type { Handler } from "../step.ts";
 import { answerRefusal, ClaimRefusal } from "./unique.ts";
@@ -62,12 +61,8 @@ export function restartFromDisk(instance: AgentInstance, error: unknown, effects
  * A message fails alone. Otherwise any sender could stop an agent by repeating it. The context says whom the agent
  * served: for the answer to a question, that is whom it served when it asked.
  */
-export function takeFault(
-  context: RecordingContext,
-  error: unknown,
-  effects: Effects,
-  { isGuest, grid, checks }: HostOptions,
-): void {
+export function takeFault(context: RecordingContext, error: unknown, effects: Effects): void {
+  const { isGuest, grid, checks } = effects.options;
   const { instance, from, asked, scope } = context;
   const { durable, definition } = instance;
   // The note of an unknown field may be among those of the handler, which are taken back.

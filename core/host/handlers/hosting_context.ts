@@ -8,6 +8,8 @@ import type { AgentId } from "../../id.ts";
 import type { Fault, Note } from "../../messages/envelope.ts";
 import type { Effects } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
+import type { Acting } from "../options.ts";
+import type { Room } from "../disk/room.ts";
 
 /** What the context has for an agent that runs another one in a host of its own, or speaks for its clients. */
 export interface HostingContext {
@@ -18,11 +20,11 @@ export interface HostingContext {
   /** The agent itself. */
   readonly instance: Pick<AgentInstance, "rules">;
   /** See `HostOptions.room`. */
-  readonly room: Effects["room"];
+  readonly room: Room;
   readonly monitor: Monitor | undefined;
   readonly tracing: Effects["tracing"];
   /** See `HostOptions.acting`. */
-  readonly acting: Effects["acting"];
+  readonly acting: Acting | undefined;
   /** The time that the box has for agents; undefined if it has no limit. */
   readonly budget: Effects["budget"];
   /** What is wrong with the disk of the box. */

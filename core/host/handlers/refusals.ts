@@ -7,7 +7,6 @@ import type { AgentId } from "../../id.ts";
 import { optionsOf, receiptType, requestTagOf } from "../../contract/tags.ts";
 import type { Effects, HostCounters } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
-import type { HostOptions } from "../options.ts";
 import { answerRepetition, failureTo, type Handler } from "../requests/requests.ts";
 import type { Intake, Step } from "../step.ts";
 
@@ -17,12 +16,10 @@ const overflowsPerNote = 1000;
 export class Refusals {
   readonly #effects: Effects;
   readonly #counters: HostCounters;
-  readonly #isClient: HostOptions["isClient"];
 
-  constructor(effects: Effects, counters: HostCounters, { isClient }: HostOptions) {
-    this.#isClient = isClient;
+  constructor(effects: Effects) {
     this.#effects = effects;
-    this.#counters = counters;
+    this.#counters = effects.host.counters;
   }
 
   /** The handler for a message that the quick check did not accept; undefined if it is refused. */
@@ -44,7 +41,7 @@ export class Refusals {
   #invalid(instance: AgentInstance, envelope: Envelope, why: string): void {
     const { from, to, message } = envelope;
     this.#refuse(to, "mail.invalid", { from, type: message.type, why });
-    if (requestTagOf(message) || this.#isClient?.(from)) this.#tell(instance, envelope, why);
+    if (requestTagOf(message) || this.#effects.options.isClient?.(from)) this.#tell(instance, envelope, why);
   }
 
   /** The sender of a request is not told: another version of the agent has it, and may have taken an earlier copy. */
@@ -53,7 +50,7 @@ export class Refusals {
     if (type === failureType || type === receiptType) return;
     const want = Object.keys(instance.definition.on);
     this.#refuse(instance.entry.id, "mail.refused", { from, type, want });
-    if (requestTagOf(envelope.message) || !this.#isClient?.(from)) return;
+    if (requestTagOf(envelope.message) || !this.#effects.options.isClient?.(from)) return;
     this.#tell(instance, envelope, "it has no handler for that type of message");
   }
 

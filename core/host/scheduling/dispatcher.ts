@@ -12,7 +12,6 @@ import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "../handler
 import { isRefusal, takeFault, takeRefusal } from "../handlers/faults.ts";
 import type { AgentInstance } from "../handlers/instance.ts";
 import type { MailMeter } from "../mail_meter.ts";
-import type { HostOptions } from "../options.ts";
 import { isRelay, type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "../queue.ts";
 import type { Refusals } from "../handlers/refusals.ts";
@@ -47,8 +46,6 @@ export interface HostParts {
     hasEnded(agent: AgentId): boolean;
     instanceOf(agent: AgentId): AgentInstance | undefined;
   };
-  /** The host's options, which change with the grid. */
-  readonly options: () => HostOptions;
   readonly effects: Effects;
   readonly refusals: Refusals;
   readonly queue: Queue<Item>;
@@ -66,14 +63,12 @@ export class Dispatcher {
   #last: AgentId | undefined;
   #lastFound: Hosted | undefined;
   readonly #host: HostParts["host"];
-  readonly #options: () => HostOptions;
   readonly #effects: Effects;
   readonly #refusals: Refusals;
   readonly #queue: Queue<Item>;
 
-  constructor({ host, options, effects, refusals, queue }: HostParts) {
+  constructor({ host, effects, refusals, queue }: HostParts) {
     this.#host = host;
-    this.#options = options;
     this.#effects = effects;
     this.#refusals = refusals;
     this.#queue = queue;
@@ -274,7 +269,7 @@ export class Dispatcher {
     third: unknown,
   ): void {
     const { instance } = context;
-    const { acting } = this.#options();
+    const { acting } = this.#effects.options;
     const { durable } = instance;
     const reads = instance.diskRows?.reads ?? 0;
     durable.begin();
@@ -287,7 +282,7 @@ export class Dispatcher {
     let refuse: Handler | undefined;
     try {
       context.verify(handler(instance.state, second, third));
-      if (context.published !== undefined) context.sendPublished(this.#options().published);
+      if (context.published !== undefined) context.sendPublished();
       if (instance.stopping) {
         this.#end(instance);
         this.#effects.ending(instance.entry.id);
@@ -299,7 +294,7 @@ export class Dispatcher {
       this.#effects.rollBack();
       this.#queue.truncate(queued);
       if (isRefusal(error)) refuse = takeRefusal(context, error);
-      else takeFault(context, error, this.#effects, this.#options());
+      else takeFault(context, error, this.#effects);
     } finally {
       context.close();
       acting?.end();

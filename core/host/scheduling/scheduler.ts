@@ -34,8 +34,7 @@ export class Scheduler {
   constructor(parts: HostParts, dispatcher: Dispatcher) {
     this.#parts = parts;
     this.#dispatcher = dispatcher;
-    const { stepMailMax = 1024, queueMax = 100_000, outerBudget, defersWork = false } = parts
-      .options();
+    const { stepMailMax = 1024, queueMax = 100_000, outerBudget, defersWork = false } = parts.effects.options;
     this.#itemsMax = stepMailMax;
     this.#queueMax = queueMax;
     this.#outerBudget = outerBudget;
@@ -208,9 +207,9 @@ export class Scheduler {
     if (this.#backlogs.size === 0 && !isBlocked(priority, instance) && budget.hasTime()) {
       return false;
     }
-    const { options, effects, refusals } = this.#parts;
+    const { effects, refusals } = this.#parts;
     const room = isKept(item) ? Infinity : this.#queueMax;
-    if (!this.#backlogOf(agent).add(item, options().grid, effects.now, room)) {
+    if (!this.#backlogOf(agent).add(item, effects.options.grid, effects.now, room)) {
       refusals.overflow(self);
     }
     return true;
