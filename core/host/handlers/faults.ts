@@ -57,87 +57,123 @@ export function restartFromDisk(instance: AgentInstance, error: unknown, effects
   if (instance.status === "running") instance.status = "faulted";
 }
 
-/**
- * A message fails alone. Otherwise any sender could stop an agent by repeating it. The context says whom the agent
- * served: for the answer to a question, that is whom it served when it asked.
- */
+/** What is known of a handler that has thrown. */
+interface FaultFacts {
+  /** Whom it served. `self` is also any agent, for a replica or another part: those must end if they cannot follow. */
+  readonly sender: "client" | "agent" | "self";
+  /** What the sender waits for an answer to. */
+  readonly awaited: "request" | "question" | undefined;
+  /** Set if its time limit has ended it. A `deferred` handler gets another try. */
+  readonly interruption: "deferred" | "final" | undefined;
+  /** Whether the store has taken back all of its changes, so that the other entities can go on. */
+  readonly isRolledBack: boolean;
+  readonly isOfEntity: boolean;
+  /** Whether it has served pending work, which is tried again later. */
+  readonly isPostponed: boolean;
+  /** Whether it has called `ctx.fail`. */
+  readonly isFatal: boolean;
+  /** The earlier faults that count towards {@linkcode faultsMax}. */
+  readonly recentFaults: number;
+}
+
+interface FaultVerdict {
+  readonly blame: "sender" | "agent";
+  readonly restart: "entity" | "agent" | "never";
+  /** Whether the sender is told of the failure. */
+  readonly reply: boolean;
+}
+
+/** A message fails alone. Otherwise any sender could stop an agent by repeating it. */
+export function classifyFault(facts: FaultFacts): FaultVerdict {
+  const { sender, awaited, interruption, isRolledBack, isOfEntity, isPostponed } = facts;
+  const restart = facts.isFatal ? "never" : isRolledBack ? "entity" : "agent";
+  if (isPostponed || interruption === "deferred") return { blame: "sender", restart, reply: false };
+  // An interruption restarts all entities, but is still the trouble of one.
+  if (sender !== "self" || awaited === "request" || (interruption !== undefined && isOfEntity)) {
+    return { blame: "sender", restart, reply: sender === "client" || awaited !== undefined };
+  }
+  // What throws for no entity and no sender is the host's own work, which has not been done then.
+  const mustStop = isRolledBack ? !isOfEntity : facts.recentFaults + 1 >= faultsMax;
+  return { blame: "agent", restart: mustStop ? "never" : restart, reply: false };
+}
+
+/** Takes back the step of a handler that has thrown, and carries out the verdict of {@linkcode classifyFault}. */
 export function takeFault(context: RecordingContext, error: unknown, effects: Effects): void {
-  const { isGuest, grid, checks } = effects.options;
-  const { instance, from, asked, scope } = context;
-  const { durable, definition } = instance;
+  const { instance, from, asked, scope, self: agent, now } = context;
   // The note of an unknown field may be among those of the handler, which are taken back.
   instance.seeksUnknownField = warnsOfUnknownFields(instance.definition);
-  const isOwnWork = scope?.work !== undefined || from === instance.entry.id;
-  if (isOwnWork && instance.ownData?.store.awaitsSalvage && isStoreError(error)) {
-    // No sender would repeat this step, so the agent waits for the salvage.
-    durable.rollBack(error);
-    return restartFromDisk(instance, error, effects);
-  }
+  const isOwnWork = scope?.work !== undefined || from === agent;
+  const awaitsSalvage = isOwnWork && instance.ownData?.store.awaitsSalvage && isStoreError(error);
   const isInterrupted = error instanceof Interruption;
-  const isDeferred = isInterrupted && !error.isFinal;
   if (isInterrupted) effects.timers.repair();
-  // With a store, all that the handler has changed is taken back, and the other entities go on.
-  durable.rollBack(error);
-  const goesOn = instance.hasEntities && definition["~importerOf"] === undefined &&
-    !isInterrupted;
-  if (goesOn || isInterrupted) instance.recordedAttrs.isCurrent = false;
+  instance.durable.rollBack(error);
+  // No sender would repeat this step, so the agent waits for the salvage.
+  if (awaitsSalvage) return restartFromDisk(instance, error, effects);
+  const isRolledBack = instance.hasEntities && !instance.definition["~importerOf"] && !isInterrupted;
+  if (isRolledBack || isInterrupted) instance.recordedAttrs.isCurrent = false;
   else instance.taint();
-  const entity = goesOn ? scope?.key : undefined;
-  if (entity !== undefined) context.restartEntity(entity);
-  const agent = instance.entry.id;
-  const { now } = effects;
-  const isOfClient = scope?.work === undefined &&
-    (isGuest?.(from) === true || grid.agents.get(from)?.isClient === true);
-  // A replica that cannot follow its group must end, so that its operator hears of it.
-  const isPart = instance.definition.replica !== undefined ||
-    roleOf(instance.entry.type) !== undefined;
-  const why = isInterrupted ? error.message : `its handler threw: ${messageOf(error)}`;
-  const delay = scope?.work !== undefined
-    ? postponement(context, scope.work, why, scope.result)
-    : isDeferred
-    ? undefined
-    : ownFailure(context, error);
-  // An interruption restarts all entities, but is still the trouble of one.
-  const isExcused = isDeferred || (isInterrupted && scope?.key !== undefined);
-  const isOfSender = isOfClient || isExcused || (delay ?? scope?.caller?.number) !== undefined ||
-    (from !== agent && !isPart);
-  if (!isOfSender) {
-    if (!goesOn) {
-      instance.faultsAt = [...instance.faultsAt.filter((at) => at >= now - faultWindowMs), now];
-    }
-  } else if (delay !== undefined) {
-    context.appendToLedger(delay);
-    if (isInterrupted && !isDeferred && scope?.work !== undefined) {
-      context.appendToLedger(["amended", scope.work[0], { isHeld: true }]);
-    }
-    // Another attempt may still run.
-    if (scope?.work?.[1].kind === "activity") {
-      context.commandActivity({ type: "cancel", id: scope.work[0] });
-    }
-    effects.settle(instance);
-  } else if (!isDeferred && (isOfClient || (asked ?? scope?.caller?.number) !== undefined)) {
+  const entity = scope?.key;
+  if (isRolledBack && entity !== undefined) context.restartEntity(entity);
+  const isPostponed = postpone(context, error);
+  if (isPostponed) effects.settle(instance);
+  const sender = senderOf(context, effects.options);
+  const faultsAt = instance.faultsAt.filter((at) => at >= now - faultWindowMs);
+  const isRequest = scope?.caller?.number !== undefined;
+  const { blame, restart, reply } = classifyFault({
+    sender,
+    awaited: isRequest ? "request" : asked === undefined ? undefined : "question",
+    interruption: !isInterrupted ? undefined : error.isFinal ? "final" : "deferred",
+    isRolledBack,
+    isOfEntity: entity !== undefined,
+    isPostponed,
+    isFatal: error instanceof AgentFailure,
+    recentFaults: faultsAt.length,
+  });
+  if (blame === "agent" && !isRolledBack) instance.faultsAt = [...faultsAt, now];
+  if (reply) {
     const { caller = { id: asked, slot: undefined }, answer } = scope ?? {};
     // The first step of its request has taken effect.
     const isLater = caller.slot !== undefined && answer === undefined;
-    const failure = failureTo(caller, error, isLater ? { code: "later" } : undefined);
-    effects.mail(agent, from, failure, undefined);
+    context.sendUnchecked(from, failureTo(caller, error, isLater ? { code: "later" } : undefined));
   }
   if (isInterrupted) instance.abandon();
-  // What throws for no entity and no sender is the host's own work, which has not been done then.
-  const stopped = error instanceof AgentFailure || instance.faultsAt.length >= faultsMax ||
-    (goesOn && !isOfSender && entity === undefined);
   const fault: Fault = {
     agent,
     error,
-    then: stopped ? "stopped" : "rebuild",
-    ...isOfSender && { isOfSender },
-    ...isOfClient && checks && { client: from },
-    ...!stopped && entity !== undefined && { entity },
+    then: restart === "never" ? "stopped" : "rebuild",
+    ...blame === "sender" && { isOfSender: true },
+    ...sender === "client" && context.checks && { client: from },
+    ...restart === "entity" && entity !== undefined && { entity },
   };
-  if (goesOn) effects.noteFault(fault, { fault });
+  if (isRolledBack) effects.noteFault(fault, { fault });
   else effects.fault(fault);
-  if (goesOn && !stopped) return;
+  if (restart === "entity") return;
   effects.timers.clearAll(agent);
   instance.faultedAt = now;
-  instance.status = stopped ? "failed" : "faulted";
+  instance.status = restart === "never" ? "failed" : "faulted";
+}
+
+/** For the answer to a question, the context says whom the agent served when it asked. */
+function senderOf(context: RecordingContext, { grid }: HostOptions): FaultFacts["sender"] {
+  const { from, self, scope, instance: { definition, entry } } = context;
+  if (!scope?.work && (context.isClient(from) || grid.agents.get(from)?.isClient)) return "client";
+  const isPart = definition.replica !== undefined || roleOf(entry.type) !== undefined;
+  return from === self || isPart ? "self" : "agent";
+}
+
+/** Records that the pending work of a failed handler is tried again later. Returns false if it had no such work. */
+function postpone(context: RecordingContext, error: unknown): boolean {
+  const { work, result } = context.scope ?? {};
+  const isInterrupted = error instanceof Interruption;
+  if (work === undefined && isInterrupted && !error.isFinal) return false;
+  const why = isInterrupted ? error.message : `its handler threw: ${messageOf(error)}`;
+  const delay = work ? postponement(context, work, why, result) : ownFailure(context, error);
+  if (delay === undefined) return false;
+  context.appendToLedger(delay);
+  if (work === undefined) return true;
+  const [id, { kind }] = work;
+  if (isInterrupted && error.isFinal) context.appendToLedger(["amended", id, { isHeld: true }]);
+  // Another attempt may still run.
+  if (kind === "activity") context.commandActivity({ type: "cancel", id });
+  return true;
 }

@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { bootPuppets, mail } from "../../../tests/rigs/hosts.ts";
+import { classifyFault, faultsMax } from "./faults.ts";
 
 Deno.test("takeFault() tells a client that its message has failed, and does not tell an agent", () => {
   const toldOfFailure = (from: string) => {
@@ -11,4 +12,30 @@ Deno.test("takeFault() tells a client that its message has failed, and does not 
     return host.step(0, [mail(from, "a", { type: "go" })]).sends.map(({ to }) => to);
   };
   assertEquals([toldOfFailure("guest"), toldOfFailure("b")], [["guest"], []]);
+});
+
+Deno.test("classifyFault() stops an agent only for its own faults, and tells a sender that waits", () => {
+  const last = { recentFaults: faultsMax - 1 };
+  const entity = { isRolledBack: true, isOfEntity: true };
+  const table = [
+    [{ recentFaults: faultsMax - 2 }, "agent", "agent", false],
+    [last, "agent", "never", false],
+    [{ ...last, ...entity }, "agent", "entity", false],
+    [{ isRolledBack: true }, "agent", "never", false],
+    [{ ...last, sender: "client" }, "sender", "agent", true],
+    [{ ...entity, sender: "client" }, "sender", "entity", true],
+    [{ sender: "client", isFatal: true }, "sender", "never", true],
+    [{ sender: "agent" }, "sender", "agent", false],
+    [{ sender: "agent", awaited: "question" }, "sender", "agent", true],
+    [{ awaited: "question" }, "agent", "agent", false],
+    [{ awaited: "request" }, "sender", "agent", true],
+    [{ awaited: "request", isPostponed: true }, "sender", "agent", false],
+    [{ sender: "client", interruption: "deferred" }, "sender", "agent", false],
+    [{ interruption: "final" }, "agent", "agent", false],
+    [{ interruption: "final", isOfEntity: true }, "sender", "agent", false],
+  ];
+  for (const [facts, blame, restart, reply] of table) {
+    const verdict = classifyFault({ sender: "self", recentFaults: 0, ...facts });
+    assertEquals(verdict, { blame, restart, reply }, JSON.stringify(facts));
+  }
 });
