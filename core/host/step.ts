@@ -8,20 +8,13 @@ import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
 import type { QuickCheck } from "../schema/quick_check.ts";
-import type {
-  Activity,
-  Caller,
-  KeptResult,
-  Ledger,
-  LedgerRecord,
-  Origin,
-  Work,
-} from "./records/ledger.ts";
+import type { Activity, Caller, KeptResult, Ledger, LedgerRecord, Origin, Work } from "./records/ledger.ts";
 import type { Room } from "./disk/room.ts";
 import type { AgentData } from "./store/overlay.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import type { Rules } from "../contract/compatibility.ts";
 
+/** A handler of any kind. Its arguments after the state depend on the kind, and are named as for mail. */
 export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
 
 /** How an agent takes messages of one type. */

@@ -7,7 +7,7 @@ import { AgentFailure, type AgentInstance, type Binding } from "./instance.ts";
 import { noteUnrouted, receiversOfQuestion } from "./destinations.ts";
 import type { Effects } from "./effects.ts";
 import { copyJson, type Json } from "../../data/data.ts";
-import { checkingBudget } from "../../data/storable.ts";
+import { checkingBudget, servingBudget } from "../../data/storable.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { type DeviceName, requireOutput } from "../../contract/devices.ts";
 import type { Fault, Note } from "../../messages/envelope.ts";
@@ -16,7 +16,7 @@ import type { AgentId } from "../../id.ts";
 import { resultType } from "../../messages/inspection.ts";
 import { cancelActivity, runActivity } from "../work/activities.ts";
 import { clearAlarm, setAlarm } from "../work/alarms.ts";
-import { type Published, publishedOf, sendEvent, type SubscriberTable } from "../subscriber_table.ts";
+import { type Published, publishedOf, type SubscriberTable } from "../subscriber_table.ts";
 import { askDurably, takeDurableAnswer, takeDurableFailure, takeDurableReceipt } from "../work/durable_questions.ts";
 import { dropVolatile, enterEntity, entityRecordOf, parseTimerKey, saveTimer, timerKeyOf, trackTimer } from "../work/entities.ts";
 import type { LedgerRecord } from "../records/ledger.ts";
@@ -418,13 +418,6 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.options.format?.() ?? newestFormat;
   }
 
-  sendPublished(): void {
-    for (const published of this.published ?? []) {
-      this.#effects.options.published?.(published);
-      sendEvent(this, published);
-    }
-  }
-
   isClient(agent: AgentId): boolean {
     return this.#effects.options.isGuest?.(agent) ?? false;
   }
@@ -490,7 +483,15 @@ export class RecordingContext implements HostingContext, Step {
   verify(result: unknown): void {
     if (this.scope?.isVerified) return;
     if (result !== undefined) refusePromise(result);
-    this.#effects.verify(this.instance);
+    const { instance, checks } = this;
+    if (!instance.hasEntities) {
+      this.#effects.requireLength();
+      instance.requireLoadable(instance.durable.own);
+    }
+    if (checks) instance.definition.check?.(instance.state);
+    if (instance.hasApplied && (checks || this.#effects.options.needsCopies)) {
+      instance.requireStorable(checks ? checkingBudget : servingBudget);
+    }
     if (this.scope !== undefined) this.scope.isVerified = true;
   }
 

@@ -6,8 +6,6 @@ import type { SubscriberTable } from "../subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
 import { checkedJson, copyJson, copyJsonAt, type Json, type Tally } from "../../data/data.ts";
 import { roughLength, roughLengthSafe, validateMessageBytes } from "../../data/lengths.ts";
-import { fieldsOf } from "../../data/record.ts";
-import { checkingBudget, servingBudget } from "../../data/storable.ts";
 import type { DeviceOutput } from "../../contract/devices.ts";
 import type { Append, Batch, Envelope, Fault, Note, Outgoing, Output, Release } from "../../messages/envelope.ts";
 import { messageOf } from "../../error.ts";
@@ -56,7 +54,7 @@ interface EffectsOwner {
 /** Shared by all empty parts of batches, since most batches have few kinds of entries. */
 const none: readonly never[] = [];
 
-type MutableBatch = { -readonly [K in keyof Batch]: Batch[K] };
+type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** Records what handlers ask for. */
 export class Effects {
@@ -81,15 +79,18 @@ export class Effects {
   /** The host's options. Only `grid` and `definitions` ever change. */
   options: HostOptions;
   readonly #random: Random;
-  #appends: Append[] = [];
-  #sends: Outgoing[] = [];
-  #outputs: Output[] = [];
-  #notes: Note[] = [];
-  #faults: Fault[] = [];
-  #endings: AgentId[] = [];
-  #releases: { -readonly [K in keyof Release]: Release[K] }[] = [];
-  /** The batch that is reused if the host reuses batches; its arrays are those above. */
-  readonly #reused: MutableBatch | undefined;
+  /** The batch of the current step. */
+  readonly #batch = {
+    appends: [] as Append[],
+    sends: [] as Outgoing[],
+    outputs: [] as Output[],
+    notes: [] as Note[],
+    faults: [] as Fault[],
+    endings: [] as AgentId[],
+    releases: [] as Mutable<Release>[],
+    wakeAt: undefined as number | undefined,
+    busy: false,
+  };
   readonly #marked = { appends: 0, sends: 0, outputs: 0, notes: 0 };
 
   constructor(options: HostOptions, host: EffectsOwner) {
@@ -99,40 +100,42 @@ export class Effects {
     this.subscriberTables = options.subscriberTables ?? new Map();
     this.attempts = options.attempts ?? new Map();
     this.tracing = new TraceContext(options.spans);
-    this.#reused = options.reuseBatch ? this.#batch(undefined, false) : undefined;
     this.#random = seededRandom(deriveSeed(options.seed, "loss"));
   }
 
   /** Remembers how much has been recorded, for {@linkcode rollBack}. */
   mark(): void {
-    this.#marked.appends = this.#appends.length;
-    this.#marked.sends = this.#sends.length;
-    this.#marked.outputs = this.#outputs.length;
-    this.#marked.notes = this.#notes.length;
+    this.#marked.appends = this.#batch.appends.length;
+    this.#marked.sends = this.#batch.sends.length;
+    this.#marked.outputs = this.#batch.outputs.length;
+    this.#marked.notes = this.#batch.notes.length;
   }
 
   /** Forgets what was recorded since {@linkcode mark}. */
   rollBack(): void {
     this.tracing.rollBack();
-    this.#appends.length = this.#marked.appends;
-    this.#sends.length = this.#marked.sends;
-    this.#outputs.length = this.#marked.outputs;
-    this.#notes.length = this.#marked.notes;
+    this.#batch.appends.length = this.#marked.appends;
+    this.#batch.sends.length = this.#marked.sends;
+    this.#batch.outputs.length = this.#marked.outputs;
+    this.#batch.notes.length = this.#marked.notes;
   }
 
   /** Returns a function that forgets what a query records from now on. */
   savepoint(): () => void {
-    const [sends, outputs, notes] = [this.#sends.length, this.#outputs.length, this.#notes.length];
+    const sends = this.#batch.sends.length;
+const outputs = this.#batch.outputs.length;
+const notes = this.#batch.notes.length;
     return () => {
-      this.#sends.length = sends;
-      this.#outputs.length = outputs;
-      this.#notes.length = notes;
+      this.#batch.sends.length = sends;
+      this.#batch.outputs.length = outputs;
+      this.#batch.notes.length = notes;
     };
   }
 
   /** @throws {RangeError} if the records since {@linkcode mark} are too long. */
   requireLength(): void {
-    const [appends, first] = [this.#appends, this.#marked.appends];
+    const { appends } = this.#batch;
+const first = this.#marked.appends;
     let length = 0;
     for (let at = first; at < appends.length; at++) length += appends[at]?.record.length ?? 0;
     if (length <= stepRecordsLengthMax) return;
@@ -141,27 +144,14 @@ export class Effects {
     );
   }
 
-  /** @throws {Error} if a handler has appended too much, or has left a state that is refused. */
-  verify(instance: AgentInstance): void {
-    const { checks, needsCopies } = this.options;
-    if (!instance.hasEntities) {
-      this.requireLength();
-      instance.requireLoadable(fieldsOf(instance.state).durable);
-    }
-    if (checks) instance.definition.check?.(instance.state);
-    if (instance.hasApplied && (checks || needsCopies)) {
-      instance.requireStorable(checks ? checkingBudget : servingBudget);
-    }
-  }
-
   /** A handler of an agent has returned. What it asked for waits for the records that the agent may know of. */
   settle(instance: AgentInstance): void {
     const first = this.#marked.appends;
-    if (this.#appends.length > first) {
+    if (this.#batch.appends.length > first) {
       instance.writes = this.writes + 1;
       const { tap, ownData } = instance;
       if (tap !== undefined || ownData?.log !== undefined) {
-        for (const { record } of this.#appends.slice(first)) {
+        for (const { record } of this.#batch.appends.slice(first)) {
           tap?.add(record);
           ownData?.log?.add(record);
         }
@@ -169,19 +159,19 @@ export class Effects {
     }
     const { writes } = instance;
     const { sends, outputs } = this.#marked;
-    if (this.writes === 0 && this.#releases.length === 0) {
+    if (this.writes === 0 && this.#batch.releases.length === 0) {
       // Nothing waits in a box that has not written anything yet.
       if (writes === 0) return;
-      this.#releases.push({ writes: 0, sends, outputs });
+      this.#batch.releases.push({ writes: 0, sends, outputs });
     }
-    if (this.#sends.length === sends && this.#outputs.length === outputs) return;
-    let last = this.#releases[this.#releases.length - 1];
+    if (this.#batch.sends.length === sends && this.#batch.outputs.length === outputs) return;
+    let last = this.#batch.releases[this.#batch.releases.length - 1];
     if (last?.writes !== writes) {
       last = { writes, sends, outputs };
-      this.#releases.push(last);
+      this.#batch.releases.push(last);
     }
-    last.sends = this.#sends.length;
-    last.outputs = this.#outputs.length;
+    last.sends = this.#batch.sends.length;
+    last.outputs = this.#batch.outputs.length;
   }
 
   /**
@@ -205,72 +195,54 @@ export class Effects {
   /** Begins a step. Empties the reused batch, if there is one. */
   begin(now: number): void {
     this.now = now;
-    if (this.#reused === undefined) return;
-    if (this.#sends.length > 0) empty(this.#sends);
-    if (this.#appends.length > 0) empty(this.#appends);
-    if (this.#outputs.length > 0) empty(this.#outputs);
-    if (this.#notes.length > 0) empty(this.#notes);
-    if (this.#faults.length > 0) empty(this.#faults);
-    if (this.#endings.length > 0) empty(this.#endings);
-    if (this.#releases.length > 0) empty(this.#releases);
+    if (!this.options.reuseBatch) return;
+    // Popping keeps an array's memory; setting its length to 0 frees it.
+    while (this.#batch.appends.length > 0) this.#batch.appends.pop();
+    while (this.#batch.sends.length > 0) this.#batch.sends.pop();
+    while (this.#batch.outputs.length > 0) this.#batch.outputs.pop();
+    while (this.#batch.notes.length > 0) this.#batch.notes.pop();
+    while (this.#batch.faults.length > 0) this.#batch.faults.pop();
+    while (this.#batch.endings.length > 0) this.#batch.endings.pop();
+    while (this.#batch.releases.length > 0) this.#batch.releases.pop();
   }
 
   /** Hands over the batch of the step. */
   finish(busy: boolean): Batch {
-    const wakeAt = this.timers.nextAt();
-    if (this.#appends.length > 0) this.writes++;
-    if (this.#reused === undefined) return this.#handOver(wakeAt, busy);
-    this.#reused.wakeAt = wakeAt;
-    this.#reused.busy = busy;
-    return this.#reused;
-  }
-
-  #batch(wakeAt: number | undefined, busy: boolean): Required<Batch> {
-    return {
-      appends: this.#appends,
-      sends: this.#sends,
-      outputs: this.#outputs,
-      notes: this.#notes,
-      faults: this.#faults,
-      endings: this.#endings,
-      releases: this.#releases,
-      wakeAt,
-      busy,
-    };
-  }
-
-  /** Makes a new batch. It takes the arrays that have entries; the empty ones are kept for the next batch. */
-  #handOver(wakeAt: number | undefined, busy: boolean): Batch {
-    const batch: MutableBatch = this.#batch(wakeAt, busy);
-    if (this.#appends.length > 0) this.#appends = [];
+    if (this.#batch.appends.length > 0) this.writes++;
+    this.#batch.wakeAt = this.timers.nextAt();
+    this.#batch.busy = busy;
+    if (this.options.reuseBatch) return this.#batch;
+    // A new batch takes the arrays that have entries; the empty ones are kept for the next batch.
+    const batch: Mutable<Batch> = { ...this.#batch };
+    if (this.#batch.appends.length > 0) this.#batch.appends = [];
     else batch.appends = none;
-    if (this.#sends.length > 0) this.#sends = [];
+    if (this.#batch.sends.length > 0) this.#batch.sends = [];
     else batch.sends = none;
-    if (this.#outputs.length > 0) this.#outputs = [];
+    if (this.#batch.outputs.length > 0) this.#batch.outputs = [];
     else batch.outputs = none;
-    if (this.#notes.length > 0) this.#notes = [];
+    if (this.#batch.notes.length > 0) this.#batch.notes = [];
     else batch.notes = none;
-    if (this.#faults.length > 0) this.#faults = [];
+    if (this.#batch.faults.length > 0) this.#batch.faults = [];
     else batch.faults = none;
-    if (this.#endings.length > 0) this.#endings = [];
+    if (this.#batch.endings.length > 0) this.#batch.endings = [];
     else batch.endings = none;
-    if (this.#releases.length > 0) this.#releases = [];
+    if (this.#batch.releases.length > 0) this.#batch.releases = [];
     else batch.releases = none;
     return batch;
   }
 
   fault(fault: Fault): void {
-    this.#faults.push(fault);
+    this.#batch.faults.push(fault);
     this.noteFault(fault);
   }
 
   noteFault({ agent, error, then }: Fault, more?: Pick<Note, "fault">): void {
     const event = then === "stopped" ? "agent.stopped" : "agent.faulted";
-    this.#notes.push({ agent, event, detail: { why: messageOf(error) }, ...more });
+    this.#batch.notes.push({ agent, event, detail: { why: messageOf(error) }, ...more });
   }
 
   ending(agent: AgentId): void {
-    this.#endings.push(agent);
+    this.#batch.endings.push(agent);
   }
 
   /** See `HostingContext.relay`. */
@@ -326,7 +298,7 @@ export class Effects {
     const trace = this.tracing.current;
     const outgoing = trace === undefined ? plain : { ...plain, trace };
     if (box === here && !client && !this.options.leavesBox?.(copy)) host.deliver(outgoing);
-    else this.#sends.push(early?.includes(message.type) ? { ...outgoing, early: true } : outgoing);
+    else this.#batch.sends.push(early?.includes(message.type) ? { ...outgoing, early: true } : outgoing);
   }
 
   /** See `HostingContext.sendAfterSync`. */
@@ -334,13 +306,13 @@ export class Effects {
     const { router, host, options: { box } } = this;
     if (router.boxOf(to) !== box) return this.mail(from, to, message, undefined);
     host.counters.sent++;
-    this.#sends.push({ from, to, message: copyJson(message), box });
+    this.#batch.sends.push({ from, to, message: copyJson(message), box });
   }
 
   /** Sends mail of the host that follows from no record, such as a refusal for overload. No handler may be running. */
   mailAtOnce(from: AgentId, to: AgentId, message: AnyMessage): void {
     if (this.unsynced.synced === Infinity) return this.mail(from, to, message, undefined);
-    this.#releaseRest(this.writes + Math.sign(this.#appends.length));
+    this.#releaseRest(this.writes + Math.sign(this.#batch.appends.length));
     this.isIndependent = true;
     this.mail(from, to, message, undefined);
     this.isIndependent = false;
@@ -349,10 +321,11 @@ export class Effects {
 
   /** Lets the sends and outputs that no release names yet wait for so many writes. */
   #releaseRest(writes: number): void {
-    const [sends, outputs] = [this.#sends.length, this.#outputs.length];
-    const last = this.#releases.at(-1);
+    const sends = this.#batch.sends.length;
+const outputs = this.#batch.outputs.length;
+    const last = this.#batch.releases.at(-1);
     if (sends === (last?.sends ?? 0) && outputs === (last?.outputs ?? 0)) return;
-    this.#releases.push({ writes, sends, outputs });
+    this.#batch.releases.push({ writes, sends, outputs });
   }
 
   #drop(what: "unknown" | "lost", from: AgentId, to: AgentId, type: string): void {
@@ -390,14 +363,14 @@ export class Effects {
     instance.durable.apply(read, text, initial);
     instance.hasApplied = true;
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
-    this.#appends.push({ agent: instance.diskName, record: text });
+    this.#batch.appends.push({ agent: instance.diskName, record: text });
   }
 
   appendToLedger(instance: AgentInstance, record: LedgerRecord): void {
     const text = formatLedgerRecord(record);
     instance.durable.applyToLedger(asReplayed(record, text), text);
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
-    this.#appends.push({ agent: instance.diskName, record: text });
+    this.#batch.appends.push({ agent: instance.diskName, record: text });
   }
 
   /** Stores the attrs with which the next records are applied, if a replay needs them. */
@@ -408,31 +381,26 @@ export class Effects {
     if (!definition["~readsAttrs"] || this.options.recordsAttrs === false) return;
     for (const record of new Set(due.map(formatAttrsRecord))) {
       if (hasEntities) ownData?.recordAttrs(record);
-      this.#appends.push({ agent: diskName, record });
+      this.#batch.appends.push({ agent: diskName, record });
     }
   }
 
   /** See `HostingContext.appendArrived`. */
   appendArrived(instance: AgentInstance, record: string): void {
     const agent = instance.diskName;
-    if (isArriving(record)) this.#appends.push({ agent, record: discardRecord });
+    if (isArriving(record)) this.#batch.appends.push({ agent, record: discardRecord });
     instance.takeArrived(record);
-    this.#appends.push({ agent, record });
+    this.#batch.appends.push({ agent, record });
   }
 
   output(agent: AgentId, device: DeviceOutput["device"], output: Json): void {
     if (device === "http") this.tracing.spans?.httpOutput(agent, output);
-    this.#outputs.push({ agent, output: { device, output } as DeviceOutput });
+    this.#batch.outputs.push({ agent, output: { device, output } as DeviceOutput });
   }
 
   note(agent: AgentId | undefined, event: string, detail?: Json): void {
-    this.#notes.push(detail === undefined ? { agent, event } : { agent, event, detail });
+    this.#batch.notes.push(detail === undefined ? { agent, event } : { agent, event, detail });
   }
-}
-
-/** Popping keeps the array's memory; setting its length to 0 frees it. */
-function empty(array: unknown[]): void {
-  while (array.length > 0) array.pop();
 }
 
 function trimmed(message: AnyMessage, tally: Tally, port = message.port): AnyMessage {

@@ -19,9 +19,11 @@ import type { Timer } from "../timers.ts";
 import { resumeAttempts } from "../work/activities.ts";
 import { takeAttemptEvent } from "../work/attempt_calls.ts";
 import { workTimers } from "../work/pending.ts";
+import { sendEvent } from "../subscriber_table.ts";
+import type { Handler } from "../step.ts";
+import type { Json } from "../../data/data.ts";
 
-/** A handler of any kind. It takes the state and two more arguments that depend on the kind. */
-type Handler = (state: object, second: unknown, third: unknown) => unknown;
+const noEvents: readonly never[] = [];
 
 /** `sender`: the agent of this box that the mail comes from. */
 export type QueuedInput = Input & { readonly sender?: AgentInstance | undefined };
@@ -138,13 +140,8 @@ export class Dispatcher {
         const context = this.#running(item.agent);
         const handler = context?.instance.definition.onStop;
         if (context === undefined || handler === undefined) return;
-        return this.#run(
-          context,
-          item.agent,
-          limitedHook(context, handler, "onStop"),
-          context,
-          undefined,
-        );
+const stop = limitedHook(context, handler, "onStop");
+return this.#run(context, item.agent, stop, context);
       }
       case "mail":
         return this.deliver(item.envelope, item.sender);
@@ -163,35 +160,25 @@ export class Dispatcher {
           const { tracing } = this.#effects;
           tracing.enter(tracing.spans?.httpEvent(item.agent, item.event.event));
         }
-        this.#run(
-          context,
-          item.agent,
-          limitedEvent(context, handler, item.event),
-          item.event.event,
-          context,
-        );
+const limited = limitedEvent(context, handler, item.event);
+this.#run(context, item.agent, limited, item.event.event, context);
       }
     }
   }
 
   start(context: RecordingContext): void {
     const { instance } = context;
-    const { definition, startReason } = instance;
+    const { definition, startReason, fieldWithNaN } = instance;
     instance.status = "running";
-    instance.start((event, detail) => this.#effects.note(instance.entry.id, event, detail));
-    if (instance.fieldWithNaN !== undefined) {
-      this.#effects.note(
-        instance.entry.id,
-        "state.nan",
-        `its durable state has NaN in ${instance.fieldWithNaN}`,
-      );
-    }
+    const note = (event: string, detail: Json) => this.#effects.note(context.self, event, detail);
+    instance.start(note);
+    if (fieldWithNaN !== undefined) note("state.nan", `its durable state has NaN in ${fieldWithNaN}`);
     const start: Handler = (state) => {
       if (instance.recordedAttrs.isMissing) this.#effects.appendAttrs(instance);
       if (definition.activities !== undefined) resumeAttempts(context);
       return definition.start?.(state, context, startReason);
     };
-    this.#run(context, instance.entry.id, limitedHook(context, start, "start"), context, undefined);
+    this.#run(context, instance.entry.id, limitedHook(context, start, "start"), context);
     // Otherwise queued mail that throws after each start would keep all pending work from running.
     this.settle();
     for (const event of instance.endedAttempts.splice(0)) {
@@ -205,7 +192,7 @@ export class Dispatcher {
     if (context === undefined || (handler === undefined && !workTimers.has(name))) return;
     const fire: Handler = (state, ctx) =>
       handler ? handler(state, ctx, key) : workTimers.get(name)?.(context, key ?? "");
-    this.#run(context, agent, limitedTimer(context, fire, name, key), context, undefined);
+    this.#run(context, agent, limitedTimer(context, fire, name, key), context);
   }
 
   deliver(envelope: Envelope, sender?: AgentInstance): void {
@@ -254,7 +241,7 @@ export class Dispatcher {
     if (this.#unsettled.size === 0) return;
     for (const context of this.#unsettled) {
       if (this.#running(context.self) !== context || !context.instance.agenda?.hasNews) continue;
-      this.#run(context, context.self, settleWork as Handler, context, undefined);
+      this.#run(context, context.self, settleWork as Handler, context);
     }
     this.#unsettled.clear();
   }
@@ -266,10 +253,10 @@ export class Dispatcher {
     from: AgentId,
     handler: Handler,
     second: unknown,
-    third: unknown,
+    third?: unknown,
   ): void {
     const { instance } = context;
-    const { acting } = this.#effects.options;
+    const { acting, published } = this.#effects.options;
     const { durable } = instance;
     const reads = instance.diskRows?.reads ?? 0;
     durable.begin();
@@ -282,9 +269,13 @@ export class Dispatcher {
     let refuse: Handler | undefined;
     try {
       context.verify(handler(instance.state, second, third));
-      if (context.published !== undefined) context.sendPublished();
+      for (const event of context.published ?? noEvents) {
+ published?.(event);
+ sendEvent(context, event);
+}
       if (instance.stopping) {
-        this.#end(instance);
+        instance.status = "stopped";
+this.#effects.timers.clearAll(instance.entry.id);
         this.#effects.ending(instance.entry.id);
       }
       this.#effects.settle(instance);
@@ -300,17 +291,12 @@ export class Dispatcher {
       acting?.end();
     }
     this.reads += (instance.diskRows?.reads ?? 0) - reads;
-    if (refuse !== undefined) return this.#run(context, context.from, refuse, context, undefined);
+    if (refuse !== undefined) return this.#run(context, context.from, refuse, context);
     if (instance.status === "running" && instance.agenda !== undefined) {
       instance.agenda.follow(context);
       this.#unsettled.add(context);
     }
     this.#effects.tracing.current = undefined;
-  }
-
-  #end(instance: AgentInstance): void {
-    instance.status = "stopped";
-    this.#effects.timers.clearAll(instance.entry.id);
   }
 
   #running(agent: AgentId): RecordingContext | undefined {
