@@ -23,12 +23,11 @@ import type { AgentId, BoxId } from "../id.ts";
 import { wholeType } from "../grid/parts.ts";
 import type { SnapshotContent } from "./journal/journal_format.ts";
 import { deriveSeed, type Random, seededRandom } from "../random.ts";
-import type { Acting, HostOptions } from "./options.ts";
+import type { Acting, HostOptions, MailMeter } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
 import { sizeCaches } from "./store/storage.ts";
 import type { Timer } from "./timers.ts";
 import type { DiskCondition } from "./disk/disk_condition.ts";
-import type { MailMeter } from "./mail_meter.ts";
 import type { UnsyncedMail } from "./unsynced_mail.ts";
 
 export type { Acting, HostOptions };

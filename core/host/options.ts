@@ -12,6 +12,7 @@ import type { Budget } from "./budget.ts";
 import type { Attempts } from "./step.ts";
 import type { Monitor } from "../definitions/monitor.ts";
 import type { SpanMaker } from "../messages/trace_context.ts";
+import type { Envelope } from "../messages/envelope.ts";
 
 /** The options of a host. */
 export interface HostOptions {
@@ -148,4 +149,15 @@ export interface Acting {
    * @internal
    */
   inner?(): Acting;
+}
+
+
+/** The points at which a box measures its mail. A host reads no clock, so it only reports them. @internal */
+export interface MailMeter {
+  /** Mail begins to wait for an agent of the box. */
+  queued(envelope: Envelope): void;
+  /** Its receiver gets it. */
+  delivered(envelope: Envelope): void;
+  /** Mail leaves the host, after the sync that it waited for. */
+  released(envelope: Envelope): void;
 }

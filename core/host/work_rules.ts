@@ -26,15 +26,8 @@ export const workRules = {
 
 export type WorkRules = typeof workRules;
 
-const rulesField = "~workRules";
-
-/** A copy of a definition with smaller limits, or with some rules broken to check that the error is noticed. */
-export function withWorkRules(
-  definition: AgentDefinition,
-  broken: Partial<WorkRules>,
-): AgentDefinition {
-  return Object.freeze({ ...definition, [rulesField]: { ...workRules, ...broken } });
-}
+/** The field of a definition in which a test gives it other rules. */
+export const rulesField = "~workRules";
 
 export function workRulesOf(definition: AgentDefinition): WorkRules {
   return fieldsOf(definition)[rulesField] as WorkRules | undefined ?? workRules;

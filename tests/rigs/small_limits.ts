@@ -1,7 +1,7 @@
 // Shrinks the limits on requests, so that a simulation with a few dozen of them reaches those limits.
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { withWorkRules, workRules, workRulesOf } from "../../core/host/work_rules.ts";
+import { rulesField, type WorkRules, workRules, workRulesOf } from "../../core/host/work_rules.ts";
 
 export const smallLimits = { unconfirmedMax: 2, reportedMax: 2, questionsMax: 12 } as const;
 
@@ -11,3 +11,12 @@ export function withSmallLimits(definition: AgentDefinition): AgentDefinition {
     ? withWorkRules(definition, smallLimits)
     : definition;
 }
+
+/** A copy of a definition with smaller limits, or with some rules broken to check that the error is noticed. */
+export function withWorkRules(
+  definition: AgentDefinition,
+  broken: Partial<WorkRules>,
+): AgentDefinition {
+  return Object.freeze({ ...definition, [rulesField]: { ...workRules, ...broken } });
+}
+

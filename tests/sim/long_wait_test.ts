@@ -3,10 +3,9 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { withWorkRules } from "../../core/host/work_rules.ts";
+import { withWorkRules, smallLimits } from "../rigs/small_limits.ts";
 import { agentId } from "../../core/id.ts";
 import { defineInvariant } from "../../sim/checks/invariant.ts";
-import { smallLimits } from "../rigs/small_limits.ts";
 import { failureOf, runsOf } from "./service_grid.ts";
 
 const keyed = z.object({ key: z.string() });

@@ -8,7 +8,7 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { withWorkRules } from "../../core/host/work_rules.ts";
+import { withWorkRules } from "../rigs/small_limits.ts";
 import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { makePlan } from "../../sim/search/plan.ts";

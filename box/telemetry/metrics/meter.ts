@@ -9,7 +9,7 @@ import { fieldsOf } from "../../../core/data/record.ts";
 import { isConfigAgent } from "../../../core/grid/change.ts";
 import { agentsOf, type Grid } from "../../../core/grid/grid.ts";
 import { roleOf, wholeType } from "../../../core/grid/parts.ts";
-import type { MailMeter } from "../../../core/host/mail_meter.ts";
+import type { MailMeter } from "../../../core/host/options.ts";
 import { WholeAgents } from "../../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { Envelope, Fault, Note } from "../../../core/messages/envelope.ts";

@@ -3,11 +3,10 @@
 // That refusal is recorded as the request's answer. Otherwise a late copy could take effect once the value is free. Like any
 // answer, it waits for all earlier records, and so for the claim that has caused it.
 
-import { type IndexedFields, indexFieldsOf, valuesOf } from "../../contract/index_fields.ts";
+import { type IndexedFields, indexFieldsOf, valuesOf, type IndexValue } from "../../contract/index_fields.ts";
 import { optionsOf } from "../../contract/tags.ts";
 import { assert } from "../../error.ts";
 import { indexingOnce } from "../../messages/failure.ts";
-import { findHolder } from "../inspect/holders.ts";
 import { Refusal } from "../inspect/refusal.ts";
 import { failCaller, failureTo, isWaiting } from "../requests/requests.ts";
 import { recordRequest } from "../requests/retention.ts";
@@ -15,6 +14,13 @@ import { type Claims, dataOf, type Step } from "../step.ts";
 import { resultNote } from "../work_rules.ts";
 import { saveVolatile } from "../work/entities.ts";
 import { endWork, postponement } from "../work/work.ts";
+import { rowKeyOf } from "../../store.ts";
+import { unindexedPrefixOf } from "../index/index_rows.ts";
+import { anyWord, furtherWords, wordsIn, wordsOf } from "../index/unindexed.ts";
+import { IndexReader } from "../inspect/index_reader.ts";
+import { findItems, type Scan } from "../inspect/pages.ts";
+import { planScan } from "../inspect/plan.ts";
+import { seekIn, unionOf } from "../inspect/seeks.ts";
 
 /** Ends a step whose value is taken, or cannot be looked up yet. It is not a fault of the agent. */
 export class ClaimRefusal extends Error {
@@ -100,4 +106,42 @@ export function answerRefusal(step: Step, { code, field, message: why }: ClaimRe
   if (caller?.slot !== undefined || (asked === undefined && !step.isClient(from))) return;
   const detail = step.completed === undefined ? { code, field } : later;
   step.sendUnchecked(from, failureTo(caller ?? { id: asked }, why, detail));
+}
+
+
+/**
+ * Whether another entity than the step's has this value, also by a step that is not committed. A `possible` holder is an
+ * unindexed entity whose unique values are unknown.
+ *
+ * @throws {Refusal} `indexing` while the field is being built.
+ */
+function findHolder(
+  step: Step,
+  field: string,
+  value: IndexValue,
+): "certain" | "possible" | undefined {
+  const index = new IndexReader(step);
+  const ownKey = rowKeyOf(step.scope?.key ?? "");
+  const hasOther = (scan: Scan<string>) =>
+    findItems(scan, { from: "", limit: 2, budget: Infinity }).items
+      .some(([, rowKey]) => rowKey !== ownKey);
+  const conditions = [{ field, values: new Set([value]), intervals: undefined }];
+  const isHeld = hasOther(planScan({ index, conditions, order: undefined }, 2));
+  index.requireReady(field);
+  if (isHeld) return "certain";
+  if (!index.hasUnindexed) return undefined;
+  return hasOther(scanByWords(index, value, step.scope?.entity?.durable)) ? "possible" : undefined;
+}
+
+/**
+ * Finds the unindexed entities that have each word which `index` has taken from the state `durable` into a value. If it has
+ * taken none, as into a hash, any of them may hold the value.
+ */
+function scanByWords(index: IndexReader, value: IndexValue, durable: unknown): Scan<string> {
+  const words = wordsIn(durable).intersection(new Set(wordsOf(value)));
+  const seek = (word: string) => seekIn(index.rowsWith(unindexedPrefixOf("word", word)), 2);
+  return {
+    seeks: [...words, anyWord].map((word) => unionOf([seek(word), seek(furtherWords)])),
+    itemAt: (rowKey) => index.isUnindexed(rowKey) ? rowKey : undefined,
+  };
 }

@@ -178,7 +178,7 @@ Deno.test("the first list after many writes indexes them in steps, and ends thou
 Deno.test("lists wait only for the entities that have changed while their replica's code was too old", () => {
   const agent = filled(2000, indexes[0]);
   for (let key = 1850; key < 2050; key++) agent.act(`${1e5 + key}`, "note:new");
-  agent.data.entities.setOutdated(true);
+  agent.data.entities.isOutdated = true;
   agent.checkpoint();
   agent.restart(accountOf({ index: indexes[0], version: 2, upgrade: (old) => old }));
   const where = { last: "new" };

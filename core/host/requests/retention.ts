@@ -4,16 +4,8 @@
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import type { RequestTag } from "../../contract/tags.ts";
-import {
-  type AnswerTable,
-  findSession,
-  isFinished,
-  type Latest,
-  sameSession,
-  type Slot,
-} from "../records/answer_table.ts";
-import { ageOf, type Rotated, setAge } from "./generation_age.ts";
-import type { Step } from "../step.ts";
+import { type AnswerTable, findSession, isFinished, type Latest, sameSession, type Slot } from "../records/answer_table.ts";
+import { type Step, volatilePart } from "../step.ts";
 
 /** What an agent or a shard remembers of requests. Each table has two generations, with these limits for each. */
 export const requestLimits = {
@@ -191,4 +183,51 @@ export function recordRequest(
     const stamp = at > table.sessions.latest[0] ? at : 0;
     step.appendToLedger(["served", kind, sameSession, number, stamp, acked, answer]);
   } else step.appendToLedger(["served", kind, name, number, at, acked, answer]);
+}
+
+
+/** The tables that have generations. */
+type Rotated = "keys" | "sessions";
+
+interface Beginning {
+  /** What the table says. */
+  readonly since: number;
+  /** The generation began at this monotonic time, or earlier. */
+  at: number;
+  /** Whether that includes the time before the agent started. */
+  isComplete: boolean;
+}
+
+function beginningsOf(step: Step): { [K in Rotated]?: Beginning } {
+  return volatilePart(step, "ovid.generations", () => ({}));
+}
+
+/**
+ * The least age, in milliseconds, of a generation that began at `since`. The time of day can jump, so it only tells how
+ * much time had passed before the agent started. From then on the monotonic clock counts.
+ *
+ * @param confirmed The time of day, if a caller's clock agrees with it.
+ */
+function ageOf(
+  step: Step,
+  kind: Rotated,
+  since: number,
+  confirmed: number | undefined,
+): number {
+  const { now } = step;
+  if (!step.hasWallClock) return now - since;
+  const beginnings = beginningsOf(step);
+  let known = beginnings[kind];
+  if (known?.since !== since) known = beginnings[kind] = { since, at: now, isComplete: false };
+  if (!known.isComplete && confirmed !== undefined) {
+    known.at = Math.min(known.at, now - (confirmed - since));
+    known.isComplete = true;
+  }
+  return now - known.at;
+}
+
+/** The table has a new `since` for a generation of this age. */
+function setAge(step: Step, kind: Rotated, since: number, ageMs: number): void {
+  if (!step.hasWallClock) return;
+  beginningsOf(step)[kind] = { since, at: step.now - ageMs, isComplete: true };
 }

@@ -11,7 +11,7 @@ import type { Effects, HostCounters } from "../handlers/effects.ts";
 import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "../handlers/limited_handlers.ts";
 import { isRefusal, takeFault, takeRefusal } from "../handlers/faults.ts";
 import type { AgentInstance } from "../handlers/instance.ts";
-import type { MailMeter } from "../mail_meter.ts";
+import type { MailMeter } from "../options.ts";
 import { isRelay, type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "../queue.ts";
 import type { Refusals } from "../handlers/refusals.ts";

@@ -7,18 +7,7 @@
 import type { Entities } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
 import { isStoreError, keysIn, rowKeyOf, storeError, textOfRowKey } from "../../store.ts";
-import {
-  applyToEntity,
-  completed,
-  digestOfRow,
-  type EntityCode,
-  formatReplicaRow,
-  formatRow,
-  loadEntity,
-  missedRow,
-  versionOfRow,
-  withRecords,
-} from "../records/entity_row.ts";
+import { applyToEntity, completed, digestOfRow, type EntityCode, formatReplicaRow, formatRow, loadEntity, missedRow, versionOfRow, withRecords } from "../records/entity_row.ts";
 import { Digests } from "../rows/digests.ts";
 import { mergeKeys, type Rows } from "../rows/rows.ts";
 import type { StoreRules } from "./rules.ts";
@@ -44,13 +33,15 @@ export interface CacheOptions {
 }
 
 export class EntityCache {
+  /** The capacity in characters, from the next {@linkcode trim} on. A single entity may exceed it. */
+  lengthMax = 0;
+  /** Whether newer code writes the records. They are then kept in their rows, and not applied. */
+  isOutdated = false;
   #size: number;
-  #lengthMax = 0;
   #changedLength = 0;
   #largestLength = 0;
   #readLength = 0;
   #observer: CacheObserver = {};
-  #isOutdated = false;
   #code: EntityCode;
   readonly #options: CacheOptions;
   readonly #rows: Rows;
@@ -84,11 +75,6 @@ export class EntityCache {
     return this.#size;
   }
 
-  /** The capacity in characters. A single entity may exceed it. */
-  get lengthMax(): number {
-    return this.#lengthMax;
-  }
-
   /** The approximate characters of all dirty entities. */
   get changedLength(): number {
     return this.#changedLength;
@@ -106,11 +92,6 @@ export class EntityCache {
 
   get observer(): CacheObserver {
     return this.#observer;
-  }
-
-  /** Whether newer code writes the records. They are then kept in their rows, and not applied. */
-  get isOutdated(): boolean {
-    return this.#isOutdated;
   }
 
   get code(): EntityCode {
@@ -245,15 +226,6 @@ export class EntityCache {
     return true;
   }
 
-  /** Sets {@linkcode lengthMax}, for the next {@linkcode trim}. */
-  setCapacity(lengthMax: number): void {
-    this.#lengthMax = lengthMax;
-  }
-
-  setOutdated(isOutdated: boolean): void {
-    this.#isOutdated = isOutdated;
-  }
-
   forgetObserver(): void {
     this.#observer = {};
     this.#pinned.clear();
@@ -351,7 +323,7 @@ export class EntityCache {
     const { entitiesMax, rules } = this.#options;
     const cached = this.#cached;
     this.#lastUsed = undefined;
-    while (cached.size > entitiesMax || (this.#length > this.#lengthMax && cached.size > 1)) {
+    while (cached.size > entitiesMax || (this.#length > this.lengthMax && cached.size > 1)) {
       const entry = this.#clockHand.next().value ??
         (this.#clockHand = cached.values()).next().value;
       assert(entry !== undefined, "a full cache has an entry");
@@ -456,7 +428,7 @@ export class EntityCache {
     entry.exists = true;
     this.#noteRow(entry, row);
     try {
-      if (!this.#isOutdated) entry.state = loadEntity(this.#code, key, row);
+      if (!this.isOutdated) entry.state = loadEntity(this.#code, key, row);
     } catch {
       // The entity is loaded again when its state is needed. Deleting it needs no state.
     }
@@ -531,7 +503,7 @@ export class EntityCache {
   #index(entry: Entry, isFlushing: boolean, isChanged = false): void {
     const { index } = this.#options;
     const { definition } = this.#code;
-    if (this.#isOutdated && entry.exists) return index.skip(entry.rowKey, isFlushing);
+    if (this.isOutdated && entry.exists) return index.skip(entry.rowKey, isFlushing);
     const before = entry.indexed ?? index.textOf(entry.rowKey);
     const fields = entry.exists && definition.index &&
       presentFields({ peek: () => this.#loaded(entry) }, definition, entry.key);
@@ -552,7 +524,7 @@ export class EntityCache {
     if (!entry.exists) return null;
     const { key, rowKey, records } = entry;
     const { version } = this.#code.definition;
-    if (this.#isOutdated) return withRecords(key, this.#rowOf(rowKey), records, version);
+    if (this.isOutdated) return withRecords(key, this.#rowOf(rowKey), records, version);
     try {
       const loaded = this.#loaded(entry);
       const state = this.#code.definition["~updates"]?.stored(loaded) ?? loaded;

@@ -2,7 +2,7 @@
 // in the background.
 
 import type { IndexedFields } from "../../contract/index_fields.ts";
-import { isLostRow, isStoreError, rowKeyOf, textOfRowKey } from "../../store.ts";
+import { isLostRow, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { differingFields, endOf, parseFields } from "../index/index_rows.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { presentFields } from "../index/recent_index.ts";
@@ -19,7 +19,7 @@ export function sweepIndex(data: KeyedData): void {
   const differing = new Set<string>();
   let length = 0;
   const repair = (rowKey: string, isChanged = false) =>
-    unlessDamaged(data, () => {
+    data.reading(() => {
       const key = textOfRowKey(rowKey);
       const row = entities.rowOf(key);
       length += row?.length ?? 0;
@@ -48,21 +48,19 @@ export function sweepIndex(data: KeyedData): void {
 export function* recheckEntities(data: KeyedData): Generator<void, void> {
   const { index, entities } = data;
   const unindexed = index.unindexedKeys();
-  for (let rowKey; (rowKey = unlessDamaged(data, () => unindexed.next().value)) !== undefined;) {
+  for (let rowKey; (rowKey = data.reading(() => unindexed.next().value)) !== undefined;) {
     const key = textOfRowKey(rowKey);
-    unlessDamaged(data, () => {
+    data.reading(() => {
       if (entities.rowOf(key) !== undefined) entities.reindex(key);
       index.dropStaleMark(rowKeyOf(key));
     });
     yield;
   }
   for (const key of entities.unwrittenKeys) {
-    const fields = unlessDamaged(
-      data,
-      () => presentFields(entities, entities.code.definition, key),
+    const fields = data.reading(() => presentFields(entities, entities.code.definition, key),
     );
     // Writing the entity's row also indexes it.
-    if (fields instanceof Error) unlessDamaged(data, () => entities.rowOf(key));
+    if (fields instanceof Error) data.reading(() => entities.rowOf(key));
     yield;
   }
 }
@@ -75,7 +73,7 @@ export function sampleIndex(data: KeyedData): void {
   for (const rowKey of sampledKeys(data).take(sampleMax.entities)) {
     if (entities.readLength >= end) break;
     if (entities.isUnwritten(textOfRowKey(rowKey))) continue;
-    unlessDamaged(data, () => compareEntity(data, rowKey));
+    data.reading(() => compareEntity(data, rowKey));
   }
   index.markSampled();
 }
@@ -107,14 +105,5 @@ function* sampledKeys({ rows }: KeyedData): Generator<string, void> {
     yield row.slice(head.length);
     [field, values] = [ofField, ofField === field ? values + 1 : 1];
     from = endOf(values < sampleMax.values ? head : ofField);
-  }
-}
-
-function unlessDamaged<T>(data: KeyedData, read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (!isStoreError(error)) throw error;
-    data.damaged(error);
   }
 }

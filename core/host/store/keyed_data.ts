@@ -71,7 +71,8 @@ export class KeyedData {
   #isArriving: boolean;
   #sources: Record<number, string>;
   #bookmark: string | undefined;
-  #sweep: SweepProgress | undefined;
+  /** The progress of the upgrade of all entities. */
+  sweep: SweepProgress | undefined;
   #begun = 0;
   #flushed = 0;
   #damage: string | undefined;
@@ -170,11 +171,6 @@ export class KeyedData {
     return this.#bookmark;
   }
 
-  /** The progress of the upgrade of all entities. */
-  get sweep(): SweepProgress | undefined {
-    return this.#sweep;
-  }
-
   /** Flushes started. `flushed <= begun <= flushed + 1`. */
   get begun(): number {
     return this.#begun;
@@ -211,7 +207,7 @@ export class KeyedData {
   }
 
   set cacheMb(megabytes: number) {
-    this.entities.setCapacity(megabytes * 1e6);
+    this.entities.lengthMax = megabytes * 1e6;
   }
 
   /** False for the store of an agent without `keyedBy`. */
@@ -239,6 +235,16 @@ export class KeyedData {
     this.entities.observer.damaged?.(this.#damage);
   }
 
+  /** Returns undefined if `read` finds damage. The data do not stop, since reading changes nothing. */
+  reading<T>(read: () => T): T | undefined {
+    try {
+      return read();
+    } catch (error) {
+      if (!isStoreError(error)) throw error;
+      this.damaged(error);
+    }
+  }
+
   /** See {@linkcode isStopped}. */
   stop(error: unknown): void {
     this.#isStopped = true;
@@ -256,10 +262,6 @@ export class KeyedData {
     assert(this.#undo === undefined, "rows are copied between two handlers");
     this.#position = position;
     this.#bookmark = bookmark;
-  }
-
-  attachSweep(sweep: SweepProgress): void {
-    this.#sweep = sweep;
   }
 
   /** The entities may stem from code as old as this version. */
@@ -428,13 +430,8 @@ export class KeyedData {
       case "unsettled":
         return group?.mark(record[1], true);
       case "settled":
-        return this.settle();
+        return group?.settle();
     }
-  }
-
-  /** No member of the group has an unsettled entity left. */
-  settle(): void {
-    this.group?.settle();
   }
 
   /** Adds or replaces an entity by its row. */
@@ -561,10 +558,8 @@ export class KeyedData {
 
   #raiseVersion(): void {
     const { version } = this.entities.code.definition;
-    this.entities.setOutdated(
-      this.group !== undefined &&
-        (version < this.group.version || this.missingUpgrade() !== undefined),
-    );
+    this.entities.isOutdated = this.group !== undefined &&
+        (version < this.group.version || this.missingUpgrade() !== undefined);
     this.#noteVersion(this.group?.version ?? version);
   }
 

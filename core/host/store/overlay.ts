@@ -134,7 +134,7 @@ export class Overlay {
   commit(text: string): void {
     const { base } = this;
     assert(base.position < this.#position, "the overlay has an uncommitted record");
-    if (text === settledRecord) base.settle();
+    if (text === settledRecord) base.group?.settle();
     else if (!isLedgerRecord(text) || isEntityRow(text)) this.entities.commit(text);
     else {
       const record = this.#ledgerRecords.shift();

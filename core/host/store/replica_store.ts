@@ -156,14 +156,9 @@ export class ReplicaStore {
     for (const data of this.all) if (!data.isStopped) data.recode(this.#codeFor(data.attrs));
   }
 
-  /** Returns undefined if `read` finds damage. The data do not stop, since reading changes nothing. */
+  /** See {@linkcode KeyedData.reading}. */
   reading<T>(read: () => T): T | undefined {
-    try {
-      return read();
-    } catch (error) {
-      if (!isStoreError(error)) throw error;
-      this.#data.damaged(error);
-    }
+    return this.#data.reading(read);
   }
 
   /** Begins a term in which the agent runs on this box. */
@@ -295,7 +290,7 @@ export class ReplicaStore {
 
   #replace(data: KeyedData): void {
     this.endTerm();
-    data.entities.setCapacity(this.#data.entities.lengthMax);
+    data.entities.lengthMax = this.#data.entities.lengthMax;
     this.#data = data;
     this.dropCopy();
   }
