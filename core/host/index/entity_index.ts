@@ -6,23 +6,10 @@
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { digestOf } from "../../data/digest.ts";
-import {
-  anyField,
-  changedFields,
-  type IndexCode,
-  indexCodeOf,
-} from "../../definitions/index_code.ts";
+import { anyField, changedFields, type IndexCode, indexCodeOf } from "../../definitions/index_code.ts";
 import { assert } from "../../error.ts";
 import { keyAfter, keysIn, rowKeyOf } from "../../store.ts";
-import {
-  changeRows,
-  endOf,
-  fieldsPrefix,
-  noFields,
-  parseFields,
-  skippedPrefix,
-  unindexedPrefix,
-} from "./index_rows.ts";
+import { changeRows, endOf, fieldsPrefix, noFields, parseFields, skippedPrefix, unindexedPrefix } from "./index_rows.ts";
 import type { Rows } from "../rows/rows.ts";
 
 /** The index's part of a store's metadata. Release 0.1.0 wrote only the first two fields. */
@@ -117,6 +104,7 @@ export class EntityIndex {
 
   get summary(): IndexSummary | undefined {
     if (!this.isUsed) return undefined;
+    assert(this.#isBuilding || this.#stale.size === 0, "lists wait only for a build");
     const build = {
       from: this.#from ?? "",
       stale: [...this.#stale],
@@ -167,6 +155,7 @@ export class EntityIndex {
   }
 
   advancePast(rowKey: string): void {
+    assert(this.#from !== undefined, "the index is being compared");
     this.#from = keyAfter(rowKey);
     this.#count++;
   }

@@ -3,7 +3,7 @@
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
-import { messageOf } from "../../error.ts";
+import { assert, messageOf } from "../../error.ts";
 import { isStoreError, type KeyRange, rowKeyOf } from "../../store.ts";
 import { changeRows, fieldsPrefix, formatFields, noFields } from "./index_rows.ts";
 import { SortedMap } from "../rows/sorted_map.ts";
@@ -47,7 +47,7 @@ export class RecentIndex {
   }
 
   /**
-   * Returns whether the index is up to date, which it must be before it is read.
+   * Returns whether the index is up to date.
    *
    * @param most How many entities it indexes, beside those that have changed since an unfinished update. So writes cannot
    * keep it from finishing.
@@ -75,7 +75,14 @@ export class RecentIndex {
 
   /** See {@linkcode StoreReader.keys}. */
   keys(from: string, limit: number, range?: KeyRange): string[] {
+    assert(this.#backlog === 0, "update() has finished before a read");
     return this.#rows.keys(from, limit, range);
+  }
+
+  /** Asserts that no change is missing, which takes a pass over the unwritten entities. */
+  check(): void {
+    const isKnown = (key: string) => this.#changed.has(key) || this.#texts.has(rowKeyOf(key));
+    assert(this.#entities.unwrittenKeys.every(isKnown), "the index knows each unwritten entity");
   }
 
   #replace(rowKey: string, text: string | null | undefined): void {

@@ -12,15 +12,10 @@ import type { AnyMessage } from "../../contract/agent.ts";
 import { requestIdentity, requestTagOf } from "../../contract/tags.ts";
 import { roughLength } from "../../data/lengths.ts";
 import type { AgentId } from "../../id.ts";
-import {
-  burstMs,
-  type Deadline,
-  deadlineIn,
-  queuedReceipt,
-  reserveMsMax,
-} from "../../messages/deadline.ts";
+import { burstMs, type Deadline, deadlineIn, queuedReceipt, reserveMsMax } from "../../messages/deadline.ts";
 import { Queue } from "../queue.ts";
 import { failureTo } from "../requests/requests.ts";
+import { assert } from "../../error.ts";
 
 /** The note that an agent cannot keep up with its callers. */
 export const overloadedEvent = "agent.overloaded";
@@ -182,6 +177,9 @@ export class CallerQueues<T> {
   review(now: number): void {
     if (now < this.#reviewAt) return;
     this.#reviewAt = now + receiptMs;
+    const size = this.#queues.values().reduce((sum, { entries }) => sum + entries.size, 0);
+    assert(size === this.#size && (size > 0 || this.#length === 0), "each entry is counted once");
+    assert(this.#turns.size === this.#queues.size, "each queue waits for one turn");
     for (const queue of this.#queues.values()) {
       this.#expire(queue, now);
       const { first } = queue.entries;

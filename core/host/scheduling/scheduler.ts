@@ -10,6 +10,7 @@ import type { Budget } from "../budget.ts";
 import type { Dispatcher, Hosted, HostParts, Item } from "./dispatcher.ts";
 import { awaitsStore, inputTakesTurns, isBlocked, timerTakesTurns } from "./priority.ts";
 import type { Timer } from "../timers.ts";
+import { assert } from "../../error.ts";
 
 /** After so many reads of stores a step ends. They block, and each may have to wait for the disk. */
 const readsPerStep = 128;
@@ -235,6 +236,8 @@ export class Scheduler {
     if (backlog === undefined) return undefined;
     this.#backlogs.delete(backlog.agent);
     this.#backlogs.set(backlog.agent, backlog);
+    const current = this.#dispatcher.agents.get(backlog.agent.context.self);
+    assert(current === backlog.agent, "a replaced agent has released its backlog");
     backlog.beginTurn();
     // Short turns make small batches, so they are only worth it while another agent waits.
     if (this.#backlogs.size > 1) budget?.beginTurn();

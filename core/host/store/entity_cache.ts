@@ -344,6 +344,19 @@ export class EntityCache {
     }
   }
 
+  /** Asserts the invariants that take a pass over all entries. */
+  check(): void {
+    const length = this.#cached.values().reduce((sum, entry) => sum + entry.length, 0);
+    assert(length === this.#length, "the cache's length is that of its entries");
+    for (const entry of this.#unwritten) {
+      assert(this.#find(entry.key, entry.rowKey) === entry, "an entity has one entry");
+    }
+    for (const { key, records } of this.#cached.values()) {
+      assert(records.length === 0 || this.isUnwritten(key), "each record waits for a flush");
+    }
+    this.#observer.recentIndex?.check();
+  }
+
   /** The changes so far belong to the flush that begins. */
   beginFlush(): void {
     this.#lastUsed = undefined;

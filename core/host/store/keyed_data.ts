@@ -33,6 +33,8 @@ export interface KeyedDataOptions {
   readonly cacheMb: number;
   readonly limits: StoreLimits;
   readonly rules: StoreRules;
+  /** See `Storage.checks`. */
+  readonly checks?: boolean | undefined;
   /** Set if the store was just created, though it begins with metadata. */
   readonly isNew?: boolean;
 }
@@ -521,6 +523,7 @@ export class KeyedData {
     assert(this.#undo === undefined, "a flush begins between two handlers");
     assert(this.#begun === this.#flushed, "one flush at a time");
     const { rows, entities } = this;
+    if (this.options.checks) entities.check();
     const meta: Meta = { ...this.summary, ...this.ledger.write() };
     rows.set("meta", metaKey, encodeData(meta));
     rows.beginFlush();

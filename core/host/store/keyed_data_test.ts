@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { searchSize } from "../../../tests/rigs/search_size.ts";
 import { testSeed } from "../../../tests/rigs/seed.ts";
@@ -14,6 +14,7 @@ import { applyStored, replay } from "../records/replay.ts";
 import { withoutStore } from "./export.ts";
 import { type Bookmark, firstBookmark, readChunk } from "./stream.ts";
 import { copyData } from "../../data/data.ts";
+import { recentIndexOf } from "../index/recent_index.ts";
 
 const day = 24 * 3_600_000;
 const self = agentId("agent");
@@ -434,4 +435,14 @@ Deno.test("handlers that throw do not let the cache grow", () => {
   const { reads } = agent.data.rows;
   agent.act("a", "throw");
   assertEquals(agent.data.rows.reads, reads + 1);
+});
+
+Deno.test("the check of a cache notices an entity whose change the index has missed", () => {
+  const agent = new Accounts();
+  const { entities } = agent.data;
+  const index = recentIndexOf(entities);
+  agent.act("a", "note:1");
+  entities.check();
+  index.note("a", false);
+  assertThrows(() => entities.check(), Error, "the index knows each unwritten entity");
 });

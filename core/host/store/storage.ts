@@ -26,6 +26,8 @@ export interface Storage {
   readonly stores: Stores;
   readonly limits?: StoreLimits | undefined;
   readonly rules?: StoreRules | undefined;
+  /** Whether each flush first checks the whole cache and its index, as in the simulator. */
+  readonly checks?: boolean;
 }
 
 /** See the fields of the same names in `AgentInstance`. */
@@ -81,11 +83,11 @@ function limitsOf(entry: AgentEntry): StoreLimits {
 /** Without `storage`, the stores are in memory. */
 export function openOptionsOf(owner: StoreOwner, storage: Storage = { stores: new MapStores() }): OpenOptions {
   const { entry, diskName: agent, definition } = owner;
-  const { stores, limits = limitsOf(entry), rules = storeRules } = storage;
+  const { stores, limits = limitsOf(entry), rules = storeRules, checks } = storage;
   // The attrs of an importer say nothing of those of its agent.
   const given = definition["~importerOf"] === undefined ? entry.attrs : undefined;
   const cacheMb = cacheMbOf(entry);
-  return { agent, stores, limits, rules, cacheMb, given, code: codeOf(owner) };
+  return { agent, stores, limits, rules, checks, cacheMb, given, code: codeOf(owner) };
 }
 
 /** Whether the data of an importer are rows. Otherwise they are pieces of a text, or nothing. */
