@@ -93,9 +93,14 @@ export const isUnavailable = (error: unknown): boolean =>
 export const isStoreError = (error: unknown): boolean =>
   (error instanceof OvidError && error.code === "store.corrupt") || isUnavailable(error);
 
-/** The event under which the message of such an error is logged. */
-export const faultEventOf = (message: string): string =>
-  message.startsWith(unavailableStart) ? "store.unavailable" : "store.damaged";
+/** The event under which such an error is logged. Of another box's error, only the message is known. */
+export function faultEventOf(error: unknown): string {
+  const isSound = typeof error === "string" ? error.startsWith(unavailableStart) : isUnavailable(error);
+  return isSound ? "store.unavailable" : "store.damaged";
+}
+
+/** The cause of the error for a write that was refused for lack of room. */
+export const fullCause = "the disk is full";
 
 /** The result of `read`; undefined if that meets damage. An unavailable store still throws, since its rows may be sound. */
 export function unlessDamaged<T>(read: () => T): T | undefined {

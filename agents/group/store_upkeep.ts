@@ -31,8 +31,8 @@ export function keepUpStore(step: Step): void {
   // It stops if it lacks records that the log no longer has.
   store.apply(storedPosition(step) ?? 0, []);
   if (store.isKeyed && store.position > 0) step.state.supply.keptLength = keptLength;
-  const { damage, group } = store.data;
-  if (damage !== undefined && upkeep.damage === undefined) ctx.note(faultEventOf(damage), damage);
+  const { damage, fault, group } = store.data;
+  if (damage !== undefined && upkeep.damage === undefined) ctx.note(faultEventOf(fault), damage);
   upkeep.damage = damage;
   if (upkeep.copying === undefined && (damage ?? store.incoming) !== undefined) {
     beginCopy(step, damage === undefined ? "behind" : "damaged", sourcesOf(step));

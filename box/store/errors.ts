@@ -3,7 +3,7 @@
 
 import { dirname } from "@std/path";
 import { OvidError } from "../../core/error.ts";
-import { storeError, unavailableError } from "../../core/store.ts";
+import { fullCause, storeError, unavailableError } from "../../core/store.ts";
 import { exists, ifThere } from "../if_there.ts";
 
 /** How the errors begin that say nothing about the content of a file, and what to do about each. */
@@ -24,7 +24,8 @@ export function readError(path: string, why: string, cause?: unknown): OvidError
 /** The error for a transaction that SQLite has not written. */
 export function writeError(path: string, why: string): OvidError {
   if (isFileFault(why)) return readError(path, why);
-  return new OvidError("store.refused", `Cannot write to the store "${path}": ${why}`);
+  const options = why.endsWith("disk is full") ? { cause: fullCause } : {};
+  return new OvidError("store.refused", `Cannot write to the store "${path}": ${why}`, options);
 }
 
 /** The error for a file that has been deleted or emptied; undefined for any other. */

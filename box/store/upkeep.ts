@@ -171,7 +171,7 @@ export class StoreUpkeep {
     if (agent === undefined || data?.group !== undefined || this.#repairs.has(agent)) return;
     const why = messageOf(error);
     this.#folder.open(store).awaitsSalvage = true;
-    note({ agent, event: faultEventOf(why), detail: why });
+    note({ agent, event: faultEventOf(error), detail: why });
     this.#troubles.set(agent, why);
     // Until a snapshot names a store, the journal has all of its data.
     const isNeeded = data?.snapshot.isNamed !== false;

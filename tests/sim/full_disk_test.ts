@@ -6,11 +6,11 @@ import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { OvidError } from "../../core/error.ts";
 import { MapStore } from "../../core/host/rows/map_store.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { World } from "../../sim/world/world.ts";
 import { a, b, c, written } from "../rigs/change.ts";
+import { writeError } from "../../box/store/errors.ts";
 
 const key = z.string();
 const protocol = {
@@ -149,7 +149,7 @@ Deno.test("a box starts although its store has no room for the records of its jo
     world.crash(a);
     MapStore.prototype.commit = () => {
       refusals++;
-      throw new OvidError("store.refused", "database or disk is full");
+      throw writeError("store", "database or disk is full");
     };
     try {
       world.restart(a);

@@ -305,7 +305,8 @@ export class AgentInstance {
 
   #startWork(): void {
     const { data, ownData, definition } = this;
-    if (ownData) ownData.entities.observer.damaged = (why) => this.#note(faultEventOf(why), why);
+    const noteDamage = (error: unknown) => this.#note(faultEventOf(error), messageOf(error));
+    if (ownData) ownData.entities.observer.damaged = noteDamage;
     data?.ledger.trackWork(undefined);
     if (data !== undefined && !definition["~isIdle"]) this.agenda = new Agenda(data);
   }

@@ -2,7 +2,7 @@
 //
 // Such an entity keeps its last known fields. Those no longer count if it has changed since it was indexed, or has come from
 // another store, and the code that could compute them is gone. Its unique values must stay taken all the same. So the index
-// has the words of its data instead, and ../inspect/holders.ts refuses any value that could be made of them.
+// has the words of its data instead, and ../handlers/unique.ts refuses any value that could be made of them.
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { indexLimits } from "../../contract/index_fields.ts";

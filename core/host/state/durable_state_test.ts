@@ -48,7 +48,7 @@ function meter(ballast: unknown = "") {
   return { agent, act, counts };
 }
 
-Deno.test("WholeState: a throw applies only recent records again, also after a throw or a start", () => {
+Deno.test("DurableState: a throw applies only recent records again, also after a throw or a start", () => {
   const { agent, act, counts } = meter();
   for (const restarts of [false, false, true]) {
     if (restarts) agent.restart();
@@ -60,7 +60,7 @@ Deno.test("WholeState: a throw applies only recent records again, also after a t
   assertEquals(agent.request("ann", 7, { type: "act", acts: [] })[0]?.total, 7);
 });
 
-Deno.test("WholeState: after a throw, the state and the ledger are those of the journal", () => {
+Deno.test("DurableState: after a throw, the state and the ledger are those of the journal", () => {
   const { agent, act } = meter();
   const throws = [
     () => act("set", "throw"),
@@ -77,7 +77,7 @@ Deno.test("WholeState: after a throw, the state and the ledger are those of the 
   }
 });
 
-Deno.test("WholeState: a state that has no savepoint is rebuilt from the journal", () => {
+Deno.test("DurableState: a state that has no savepoint is rebuilt from the journal", () => {
   for (const ballast of ["x".repeat(savepointLengthMax), new class {}()]) {
     const { act, counts } = meter(ballast);
     act("throw");
@@ -85,7 +85,7 @@ Deno.test("WholeState: a state that has no savepoint is rebuilt from the journal
   }
 });
 
-Deno.test("WholeState: a default that no record has set is still implied after a throw", () => {
+Deno.test("DurableState: a default that no record has set is still implied after a throw", () => {
   const definition = defineAgent({
     type: "fees",
     protocol: { act: z.object({ throws: z.boolean() }), ok: z.object({}) },

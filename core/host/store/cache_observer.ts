@@ -13,9 +13,9 @@ export interface CacheObserver {
   /** An entity could not be indexed, because the code cannot read it or `index` threw. */
   unindexed?(key: string, why: string): void;
   /** A row of any table cannot be read. */
-  damaged?(why: string): void;
+  damaged?(error: unknown): void;
   /** Is told of each change of an entity, and of each row that is written. */
   recentIndex?: RecentIndex;
-  /** The definition for which rename_sample.ts has run, so that a start after a throw does not repeat it. */
+  /** The definition for which `sampleRename` has run, so that a start after a throw does not repeat it. */
   sampledFor?: object;
 }

@@ -77,7 +77,8 @@ export class KeyedData {
   sweep: SweepProgress | undefined;
   #begun = 0;
   #flushed = 0;
-  #damage: string | undefined;
+  /** The error behind {@linkcode damage}. */
+  fault: unknown;
   /** The transaction of a flush that the store has refused during a start. flushes.ts takes it over. */
   unwritten: readonly Change[] | undefined;
   #damages = 0;
@@ -102,7 +103,7 @@ export class KeyedData {
     const { version } = code.definition;
     const { cacheMb, limits, rules } = this.options = options;
     const rows = this.rows = new Rows(store, (error) => {
-      if (this.group !== undefined && isStoreError(error)) this.#damage = messageOf(error);
+      if (this.group !== undefined && isStoreError(error)) this.fault = error;
     });
     this.store = store;
     this.group = meta?.group && new GroupVersion(rows, meta.group);
@@ -134,7 +135,7 @@ export class KeyedData {
     this.#sources = { ...meta?.sources };
     this.drops = meta?.drops;
     this.#bookmark = meta?.bookmark;
-    this.#damage = this.#loss = meta?.damage;
+    this.fault = this.#loss = meta?.damage;
     this.snapshot = new SnapshotStatus(meta !== undefined && !options.isNew);
     this.#raiseVersion();
   }
@@ -185,7 +186,7 @@ export class KeyedData {
 
   /** The latest damage that was found in the store. */
   get damage(): string | undefined {
-    return this.#damage;
+    return this.fault === undefined ? undefined : messageOf(this.fault);
   }
 
   /** How often damage has interrupted some work. */
@@ -232,9 +233,9 @@ export class KeyedData {
 
   /** Reports a row that cannot be read. */
   damaged(error: unknown): void {
-    this.#damage = messageOf(error);
+    this.fault = error;
     this.#damages++;
-    this.entities.observer.damaged?.(this.#damage);
+    this.entities.observer.damaged?.(error);
   }
 
   /** Returns undefined if `read` finds damage. The data do not stop, since reading changes nothing. */
@@ -361,7 +362,8 @@ export class KeyedData {
         }
         // A replica keeps its other entities current. Another replica may need them for its own repair.
         if (!this.group || !isStoreError(error) || !entities.lose(firstStringOf(text))) throw error;
-        this.#damage = this.#loss = messageOf(error);
+        this.fault = error;
+this.#loss = messageOf(error);
       }
     } else if (isAttrsRecord(text)) {
       const attrs = attrsInRecord(definition, text, present.given, present.read);

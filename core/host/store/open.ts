@@ -7,7 +7,7 @@
 //
 // A new store counts only once a snapshot names it. So a crash on the way leaves the old data as they were.
 
-import { OvidError, unlessThrown } from "../../error.ts";
+import { unlessThrown } from "../../error.ts";
 import { finish } from "../../data/capture.ts";
 import type { Data } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
@@ -15,7 +15,7 @@ import { fieldsOf } from "../../data/record.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentId } from "../../id.ts";
-import { isLostRow, isStoreError, storeError, type StoreReader, type Stores, textOfRowKey } from "../../store.ts";
+import { isLostRow, isStoreError, storeError, type StoreReader, type Stores, textOfRowKey, fullCause } from "../../store.ts";
 import { importRows } from "../legacy/format3_snapshot.ts";
 import { type EntityCode, formatRow, loadEntity, parseRow, versionOfRow } from "../records/entity_row.ts";
 import { type Checkpoint, checkpointOf, countRecords, recordsOf } from "../records/image.ts";
@@ -131,8 +131,7 @@ export function flushIfDue(data: KeyedData): void {
     data.store.commit(transaction);
     data.endFlush();
   } catch (error) {
-    const isRefused = error instanceof OvidError && error.code === "store.refused";
-    if (!isRefused || !error.message.endsWith("disk is full")) throw error;
+    if (fieldsOf(error).cause !== fullCause) throw error;
     data.unwritten = transaction;
   }
 }

@@ -306,7 +306,7 @@ export class ReplicaStore {
         else overlay.commit(record);
       }
       data.entities.trim();
-      if (data.damages > damages) data.stop(data.damage);
+      if (data.damages > damages) data.stop(data.fault);
       else if (this.#isOpening) flushIfDue(data);
     } catch (error) {
       if (!isStoreError(error)) throw error;
