@@ -5,7 +5,14 @@ import { join } from "@std/path";
 import { keepsData } from "../core/contract/keeps_data.ts";
 import { isConfigAgent } from "../core/grid/change.ts";
 import { agentsOf } from "../core/grid/grid.ts";
-import { type DiskUsage, exhaustedBytes, keptBytesOf, refusesData, type Room, roomOf } from "../core/host/disk/room.ts";
+import {
+  type DiskUsage,
+  exhaustedBytes,
+  keptBytesOf,
+  refusesData,
+  type Room,
+  roomOf,
+} from "../core/host/disk/room.ts";
 import type { DiskCondition } from "../core/host/disk/disk_condition.ts";
 import type { HostOptions } from "../core/host/options.ts";
 import type { KeyedData } from "../core/host/store/keyed_data.ts";
@@ -112,7 +119,9 @@ export class DiskRoom {
     let bytes = 0;
     for (const [, key, value] of changes) bytes += key.length + (value?.length ?? 0);
     if (this.freeBytes - bytes < exhaustedBytes) {
-      throw new OvidError("store.refused", "Cannot write to the store: the disk is full", { cause: fullCause });
+      throw new OvidError("store.refused", "Cannot write to the store: the disk is full", {
+        cause: fullCause,
+      });
     }
     this.#flushingBytes += bytes;
     try {

@@ -2,7 +2,13 @@
 // that simulated boxes share. The host keeps running during a sync; the next sync covers everything that arrives
 // meanwhile.
 
-import { type Carried, type CommitDuties, type CommitOptions, CommitPath, compactBytesDefault } from "../core/host/commit.ts";
+import {
+  type Carried,
+  type CommitDuties,
+  type CommitOptions,
+  CommitPath,
+  compactBytesDefault,
+} from "../core/host/commit.ts";
 import { type Backpressure, recheckMs } from "../core/host/backpressure.ts";
 import { Budget } from "../core/host/budget.ts";
 import { isConfigAgent } from "../core/grid/change.ts";

@@ -95,7 +95,9 @@ export const isStoreError = (error: unknown): boolean =>
 
 /** The event under which such an error is logged. Of another box's error, only the message is known. */
 export function faultEventOf(error: unknown): string {
-  const isSound = typeof error === "string" ? error.startsWith(unavailableStart) : isUnavailable(error);
+  const isSound = typeof error === "string"
+    ? error.startsWith(unavailableStart)
+    : isUnavailable(error);
   return isSound ? "store.unavailable" : "store.damaged";
 }
 

@@ -425,7 +425,8 @@ export class Host {
   }
 
   #randomOf(agent: AgentId): Random {
-    return this.#effects.options.random ?? seededRandom(deriveSeed(this.#effects.options.seed, agent));
+    return this.#effects.options.random ??
+      seededRandom(deriveSeed(this.#effects.options.seed, agent));
   }
 
   /** Whether the agent has ended and will not restart by itself. */

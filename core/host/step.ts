@@ -8,7 +8,15 @@ import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
 import type { QuickCheck } from "../schema/quick_check.ts";
-import type { Activity, Caller, KeptResult, Ledger, LedgerRecord, Origin, Work } from "./records/ledger.ts";
+import type {
+  Activity,
+  Caller,
+  KeptResult,
+  Ledger,
+  LedgerRecord,
+  Origin,
+  Work,
+} from "./records/ledger.ts";
 import type { Room } from "./disk/room.ts";
 import type { AgentData } from "./store/overlay.ts";
 import type { TraceContext } from "../messages/trace_context.ts";

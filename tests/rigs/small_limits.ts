@@ -19,4 +19,3 @@ export function withWorkRules(
 ): AgentDefinition {
   return Object.freeze({ ...definition, [rulesField]: { ...workRules, ...broken } });
 }
-

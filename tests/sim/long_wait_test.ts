@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { withWorkRules, smallLimits } from "../rigs/small_limits.ts";
+import { smallLimits, withWorkRules } from "../rigs/small_limits.ts";
 import { agentId } from "../../core/id.ts";
 import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { failureOf, runsOf } from "./service_grid.ts";

@@ -18,7 +18,18 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
 import { jsonLength, lengths, listedLength } from "../../../core/data/lengths.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
-import { type Executor, type ExecutorContext, type ExecutorStep, type Held, type Mail, replicaOf, storeOf, submitToGroup, tellReplicas, versionField } from "./executor_state.ts";
+import {
+  type Executor,
+  type ExecutorContext,
+  type ExecutorStep,
+  type Held,
+  type Mail,
+  replicaOf,
+  storeOf,
+  submitToGroup,
+  tellReplicas,
+  versionField,
+} from "./executor_state.ts";
 import { stepLengthMax } from "../protocol.ts";
 import { cancelAttempts, commandAttempt, keepAttemptEnd, keepCall } from "./attempts.ts";
 import { bundle } from "../log/bundle.ts";

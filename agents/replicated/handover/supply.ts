@@ -6,7 +6,13 @@ import { isComplete, nextSlice, sliceData } from "../../../core/data/slices.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { type Handover, placeOf } from "../../../core/grid/handover.ts";
 import { headOf } from "../../../core/host/transfer/arrival.ts";
-import { concerns, type IsMine, keysOf, shareOf, sourcesOf } from "../../../core/host/transfer/division.ts";
+import {
+  concerns,
+  type IsMine,
+  keysOf,
+  shareOf,
+  sourcesOf,
+} from "../../../core/host/transfer/division.ts";
 import { drainAttempts } from "../../../core/host/drain.ts";
 import type { AgentInstance } from "../../../core/host/handlers/instance.ts";
 import type { Tap } from "../../../core/host/transfer/tap.ts";
@@ -107,7 +113,10 @@ function nextPart(
     return void ctx.note("handover.old_format", { to: ctx.from, format });
   }
   // Positions in a store in memory begin anew with each start, so no copy of rows could resume.
-  if (pull.rows !== undefined && instance.data && instance.hasEntities && instance.placement !== "memory") {
+  if (
+    pull.rows !== undefined && instance.data && instance.hasEntities &&
+    instance.placement !== "memory"
+  ) {
     const division = { from: handover.from, into: handover.into, shard: target };
     const rows = { data: baseOf(instance.data), attrs: instance.entry.attrs, division, isClosed };
     return supplyRows(state.rows ??= new Map(), rows, pull, {

@@ -17,10 +17,29 @@ import { resultType } from "../../messages/inspection.ts";
 import { cancelActivity, runActivity } from "../work/activities.ts";
 import { clearAlarm, setAlarm } from "../work/alarms.ts";
 import { type Published, publishedOf, type SubscriberTable } from "../subscriber_table.ts";
-import { askDurably, takeDurableAnswer, takeDurableFailure, takeDurableReceipt } from "../work/durable_questions.ts";
-import { dropVolatile, enterEntity, entityRecordOf, parseTimerKey, saveTimer, timerKeyOf, trackTimer } from "../work/entities.ts";
+import {
+  askDurably,
+  takeDurableAnswer,
+  takeDurableFailure,
+  takeDurableReceipt,
+} from "../work/durable_questions.ts";
+import {
+  dropVolatile,
+  enterEntity,
+  entityRecordOf,
+  parseTimerKey,
+  saveTimer,
+  timerKeyOf,
+  trackTimer,
+} from "../work/entities.ts";
 import type { LedgerRecord } from "../records/ledger.ts";
-import { answerCaller, formatCaller, parseCaller, passRefusal, refuseLargeAnswer } from "../requests/requests.ts";
+import {
+  answerCaller,
+  formatCaller,
+  parseCaller,
+  passRefusal,
+  refuseLargeAnswer,
+} from "../requests/requests.ts";
 import type { HostingContext } from "./hosting_context.ts";
 import type { Queue } from "../queue.ts";
 import { type Attempts, refusePromise, type Scope, type Step } from "../step.ts";
@@ -541,7 +560,8 @@ export class RecordingContext implements HostingContext, Step {
   }
 
   isForOtherShard(message: AnyMessage): boolean {
-    return this.instance.definition.keyedBy !== undefined && this.#effects.options.leavesBox?.(message) === true;
+    return this.instance.definition.keyedBy !== undefined &&
+      this.#effects.options.leavesBox?.(message) === true;
   }
 
   #requireDeclared(kind: "timer" | "alarm", name: string): void {

@@ -7,12 +7,27 @@ import type { AgentInstance } from "./instance.ts";
 import { checkedJson, copyJson, copyJsonAt, type Json, type Tally } from "../../data/data.ts";
 import { roughLength, roughLengthSafe, validateMessageBytes } from "../../data/lengths.ts";
 import type { DeviceOutput } from "../../contract/devices.ts";
-import type { Append, Batch, Envelope, Fault, Note, Outgoing, Output, Release } from "../../messages/envelope.ts";
+import type {
+  Append,
+  Batch,
+  Envelope,
+  Fault,
+  Note,
+  Outgoing,
+  Output,
+  Release,
+} from "../../messages/envelope.ts";
 import { messageOf } from "../../error.ts";
 import type { AgentId } from "../../id.ts";
 import { deriveSeed, type Random, seededRandom } from "../../random.ts";
 import { oneLine } from "../../contract/text.ts";
-import { asReplayed, formatLedgerRecord, isLedgerRecord, ledgerField, type LedgerRecord } from "../records/ledger.ts";
+import {
+  asReplayed,
+  formatLedgerRecord,
+  isLedgerRecord,
+  ledgerField,
+  type LedgerRecord,
+} from "../records/ledger.ts";
 import { formatAttrsRecord } from "../records/recorded_attrs.ts";
 import { discardRecord } from "../records/discard.ts";
 import { isArriving } from "../records/row_records.ts";
@@ -123,8 +138,8 @@ export class Effects {
   /** Returns a function that forgets what a query records from now on. */
   savepoint(): () => void {
     const sends = this.#batch.sends.length;
-const outputs = this.#batch.outputs.length;
-const notes = this.#batch.notes.length;
+    const outputs = this.#batch.outputs.length;
+    const notes = this.#batch.notes.length;
     return () => {
       this.#batch.sends.length = sends;
       this.#batch.outputs.length = outputs;
@@ -135,7 +150,7 @@ const notes = this.#batch.notes.length;
   /** @throws {RangeError} if the records since {@linkcode mark} are too long. */
   requireLength(): void {
     const { appends } = this.#batch;
-const first = this.#marked.appends;
+    const first = this.#marked.appends;
     let length = 0;
     for (let at = first; at < appends.length; at++) length += appends[at]?.record.length ?? 0;
     if (length <= stepRecordsLengthMax) return;
@@ -298,7 +313,9 @@ const first = this.#marked.appends;
     const trace = this.tracing.current;
     const outgoing = trace === undefined ? plain : { ...plain, trace };
     if (box === here && !client && !this.options.leavesBox?.(copy)) host.deliver(outgoing);
-    else this.#batch.sends.push(early?.includes(message.type) ? { ...outgoing, early: true } : outgoing);
+    else {this.#batch.sends.push(
+        early?.includes(message.type) ? { ...outgoing, early: true } : outgoing,
+      );}
   }
 
   /** See `HostingContext.sendAfterSync`. */
@@ -322,7 +339,7 @@ const first = this.#marked.appends;
   /** Lets the sends and outputs that no release names yet wait for so many writes. */
   #releaseRest(writes: number): void {
     const sends = this.#batch.sends.length;
-const outputs = this.#batch.outputs.length;
+    const outputs = this.#batch.outputs.length;
     const last = this.#batch.releases.at(-1);
     if (sends === (last?.sends ?? 0) && outputs === (last?.outputs ?? 0)) return;
     this.#batch.releases.push({ writes, sends, outputs });

@@ -9,6 +9,7 @@ import { ownFailure } from "../work/durable_questions.ts";
 import type { Effects } from "./effects.ts";
 import { isStoreError } from "../../store.ts";
 import { AgentFailure, type AgentInstance } from "./instance.ts";
+import type { HostOptions } from "../options.ts";
 import { failureTo } from "../requests/requests.ts";
 import type { Handler } from "../step.ts";
 import { answerRefusal, ClaimRefusal } from "./unique.ts";
@@ -109,7 +110,8 @@ export function takeFault(context: RecordingContext, error: unknown, effects: Ef
   instance.durable.rollBack(error);
   // No sender would repeat this step, so the agent waits for the salvage.
   if (awaitsSalvage) return restartFromDisk(instance, error, effects);
-  const isRolledBack = instance.hasEntities && !instance.definition["~importerOf"] && !isInterrupted;
+  const isRolledBack = instance.hasEntities && !instance.definition["~importerOf"] &&
+    !isInterrupted;
   if (isRolledBack || isInterrupted) instance.recordedAttrs.isCurrent = false;
   else instance.taint();
   const entity = scope?.key;

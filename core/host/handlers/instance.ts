@@ -1,7 +1,7 @@
 // One agent inside its host: its definition, its state, and what is needed to run its handlers.
 
 import type { AnyMessage, StartReason } from "../../contract/agent.ts";
-import { Capture, finish, type Slicing } from "../../data/capture.ts";
+import { type Capture, finish, type Slicing } from "../../data/capture.ts";
 import { copyData, copyJson, type Data, encodeData, type Json } from "../../data/data.ts";
 import type { AgentDefinition } from "../../definitions/define.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
@@ -15,7 +15,11 @@ import { afterArrival } from "../transfer/arrival.ts";
 import { type Ledger, ownOf, storedOf } from "../records/ledger.ts";
 import { deepFreeze, RecordedAttrs } from "../records/recorded_attrs.ts";
 import { withoutTags } from "../../contract/tags.ts";
-import { describeRename, renameEvent, renameSampleSize } from "../../schema/updates/upgrade_errors.ts";
+import {
+  describeRename,
+  renameEvent,
+  renameSampleSize,
+} from "../../schema/updates/upgrade_errors.ts";
 import { Agenda } from "../work/agenda.ts";
 import { discardRecord } from "../records/discard.ts";
 import { releaseVolatile } from "../work/entities.ts";
@@ -23,7 +27,7 @@ import { countRecords, isEmpty } from "../records/image.ts";
 import { isArriving, partlyArrived } from "../records/row_records.ts";
 import { recordsOfRows } from "../store/export.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
-import { replayInto, requireFit, sampleRename, createData } from "../store/open.ts";
+import { createData, replayInto, requireFit, sampleRename } from "../store/open.ts";
 import { codeOf, openOptionsOf, replicaOptionsOf, type Storage } from "../store/storage.ts";
 import { type AgentData, baseOf, type Overlay } from "../store/overlay.ts";
 import type { ReplicaStore } from "../store/replica_store.ts";
@@ -217,7 +221,9 @@ export class AgentInstance {
       ? RecordedAttrs.ofBlank(entry.attrs)
       : RecordedAttrs.ofImage(definition, image);
     const isReplayed = placement !== "replica" && countRecords(image) > 0;
-    const entities = placement !== "memory" && data && baseOf(data).hasEntities ? data.entities : undefined;
+    const entities = placement !== "memory" && data && baseOf(data).hasEntities
+      ? data.entities
+      : undefined;
     const replayed = entities?.changedStates ?? ownOf(stored);
     this.fieldWithNaN = isReplayed ? yield* findNaN(replayed) : undefined;
     this.#isConverted = entities === undefined && mayBeOlder(definition, image);

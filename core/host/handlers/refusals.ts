@@ -41,7 +41,9 @@ export class Refusals {
   #invalid(instance: AgentInstance, envelope: Envelope, why: string): void {
     const { from, to, message } = envelope;
     this.#refuse(to, "mail.invalid", { from, type: message.type, why });
-    if (requestTagOf(message) || this.#effects.options.isClient?.(from)) this.#tell(instance, envelope, why);
+    if (requestTagOf(message) || this.#effects.options.isClient?.(from)) {
+      this.#tell(instance, envelope, why);
+    }
   }
 
   /** The sender of a request is not told: another version of the agent has it, and may have taken an earlier copy. */

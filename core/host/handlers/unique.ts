@@ -3,7 +3,12 @@
 // That refusal is recorded as the request's answer. Otherwise a late copy could take effect once the value is free. Like any
 // answer, it waits for all earlier records, and so for the claim that has caused it.
 
-import { type IndexedFields, indexFieldsOf, valuesOf, type IndexValue } from "../../contract/index_fields.ts";
+import {
+  type IndexedFields,
+  indexFieldsOf,
+  type IndexValue,
+  valuesOf,
+} from "../../contract/index_fields.ts";
 import { optionsOf } from "../../contract/tags.ts";
 import { assert } from "../../error.ts";
 import { indexingOnce } from "../../messages/failure.ts";
@@ -107,7 +112,6 @@ export function answerRefusal(step: Step, { code, field, message: why }: ClaimRe
   const detail = step.completed === undefined ? { code, field } : later;
   step.sendUnchecked(from, failureTo(caller ?? { id: asked }, why, detail));
 }
-
 
 /**
  * Whether another entity than the step's has this value, also by a step that is not committed. A `possible` holder is an

@@ -6,10 +6,23 @@
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { digestOf } from "../../data/digest.ts";
-import { anyField, changedFields, type IndexCode, indexCodeOf } from "../../definitions/index_code.ts";
+import {
+  anyField,
+  changedFields,
+  type IndexCode,
+  indexCodeOf,
+} from "../../definitions/index_code.ts";
 import { assert } from "../../error.ts";
 import { keyAfter, keysIn, rowKeyOf } from "../../store.ts";
-import { changeRows, endOf, fieldsPrefix, noFields, parseFields, skippedPrefix, unindexedPrefix } from "./index_rows.ts";
+import {
+  changeRows,
+  endOf,
+  fieldsPrefix,
+  noFields,
+  parseFields,
+  skippedPrefix,
+  unindexedPrefix,
+} from "./index_rows.ts";
 import type { Rows } from "../rows/rows.ts";
 
 /** The index's part of a store's metadata. Release 0.1.0 wrote only the first two fields. */

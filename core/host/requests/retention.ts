@@ -4,7 +4,14 @@
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import type { RequestTag } from "../../contract/tags.ts";
-import { type AnswerTable, findSession, isFinished, type Latest, sameSession, type Slot } from "../records/answer_table.ts";
+import {
+  type AnswerTable,
+  findSession,
+  isFinished,
+  type Latest,
+  sameSession,
+  type Slot,
+} from "../records/answer_table.ts";
 import { type Step, volatilePart } from "../step.ts";
 
 /** What an agent or a shard remembers of requests. Each table has two generations, with these limits for each. */
@@ -184,7 +191,6 @@ export function recordRequest(
     step.appendToLedger(["served", kind, sameSession, number, stamp, acked, answer]);
   } else step.appendToLedger(["served", kind, name, number, at, acked, answer]);
 }
-
 
 /** The tables that have generations. */
 type Rotated = "keys" | "sessions";

@@ -12,7 +12,13 @@ import type { AnyMessage } from "../../contract/agent.ts";
 import { requestIdentity, requestTagOf } from "../../contract/tags.ts";
 import { roughLength } from "../../data/lengths.ts";
 import type { AgentId } from "../../id.ts";
-import { burstMs, type Deadline, deadlineIn, queuedReceipt, reserveMsMax } from "../../messages/deadline.ts";
+import {
+  burstMs,
+  type Deadline,
+  deadlineIn,
+  queuedReceipt,
+  reserveMsMax,
+} from "../../messages/deadline.ts";
 import { Queue } from "../queue.ts";
 import { failureTo } from "../requests/requests.ts";
 import { assert } from "../../error.ts";

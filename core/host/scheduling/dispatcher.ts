@@ -8,7 +8,12 @@ import type { Envelope, Input } from "../../messages/envelope.ts";
 import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "../handlers/context.ts";
 import type { Effects, HostCounters } from "../handlers/effects.ts";
-import { limitedEvent, limitedHook, limitedMail, limitedTimer } from "../handlers/limited_handlers.ts";
+import {
+  limitedEvent,
+  limitedHook,
+  limitedMail,
+  limitedTimer,
+} from "../handlers/limited_handlers.ts";
 import { isRefusal, takeFault, takeRefusal } from "../handlers/faults.ts";
 import type { AgentInstance } from "../handlers/instance.ts";
 import type { MailMeter } from "../options.ts";
@@ -140,8 +145,8 @@ export class Dispatcher {
         const context = this.#running(item.agent);
         const handler = context?.instance.definition.onStop;
         if (context === undefined || handler === undefined) return;
-const stop = limitedHook(context, handler, "onStop");
-return this.#run(context, item.agent, stop, context);
+        const stop = limitedHook(context, handler, "onStop");
+        return this.#run(context, item.agent, stop, context);
       }
       case "mail":
         return this.deliver(item.envelope, item.sender);
@@ -160,8 +165,8 @@ return this.#run(context, item.agent, stop, context);
           const { tracing } = this.#effects;
           tracing.enter(tracing.spans?.httpEvent(item.agent, item.event.event));
         }
-const limited = limitedEvent(context, handler, item.event);
-this.#run(context, item.agent, limited, item.event.event, context);
+        const limited = limitedEvent(context, handler, item.event);
+        this.#run(context, item.agent, limited, item.event.event, context);
       }
     }
   }
@@ -172,7 +177,9 @@ this.#run(context, item.agent, limited, item.event.event, context);
     instance.status = "running";
     const note = (event: string, detail: Json) => this.#effects.note(context.self, event, detail);
     instance.start(note);
-    if (fieldWithNaN !== undefined) note("state.nan", `its durable state has NaN in ${fieldWithNaN}`);
+    if (fieldWithNaN !== undefined) {
+      note("state.nan", `its durable state has NaN in ${fieldWithNaN}`);
+    }
     const start: Handler = (state) => {
       if (instance.recordedAttrs.isMissing) this.#effects.appendAttrs(instance);
       if (definition.activities !== undefined) resumeAttempts(context);
@@ -270,12 +277,12 @@ this.#run(context, item.agent, limited, item.event.event, context);
     try {
       context.verify(handler(instance.state, second, third));
       for (const event of context.published ?? noEvents) {
- published?.(event);
- sendEvent(context, event);
-}
+        published?.(event);
+        sendEvent(context, event);
+      }
       if (instance.stopping) {
         instance.status = "stopped";
-this.#effects.timers.clearAll(instance.entry.id);
+        this.#effects.timers.clearAll(instance.entry.id);
         this.#effects.ending(instance.entry.id);
       }
       this.#effects.settle(instance);

@@ -35,7 +35,8 @@ export class Scheduler {
   constructor(parts: HostParts, dispatcher: Dispatcher) {
     this.#parts = parts;
     this.#dispatcher = dispatcher;
-    const { stepMailMax = 1024, queueMax = 100_000, outerBudget, defersWork = false } = parts.effects.options;
+    const { stepMailMax = 1024, queueMax = 100_000, outerBudget, defersWork = false } =
+      parts.effects.options;
     this.#itemsMax = stepMailMax;
     this.#queueMax = queueMax;
     this.#outerBudget = outerBudget;
@@ -74,7 +75,7 @@ export class Scheduler {
     const { queue, effects } = this.#parts;
     if (
       (effects.budget ?? this.#outerBudget) !== undefined || queue.size > 0 ||
- this.#backlogs.size > 0 ||       effects.unsynced.ready.size > 0 ||
+      this.#backlogs.size > 0 || effects.unsynced.ready.size > 0 ||
       (effects.timers.nextAt() ?? Infinity) <= effects.now
     ) return this.step([mail]);
     if (!this.#defers(mail, undefined)) this.#dispatcher.deliver(mail.envelope);

@@ -13,7 +13,7 @@ import { ledgerField, type LedgerRecord, ownField, storedOf } from "../records/l
 import type { KeyedData } from "../store/keyed_data.ts";
 import { flushIfDue } from "../store/open.ts";
 import { type AgentData, baseOf } from "../store/overlay.ts";
-import { WholeView, wholeOf } from "../store/view.ts";
+import { wholeOf, WholeView } from "../store/view.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import { copyData } from "../../data/data.ts";
 import type { DataOwner } from "./placement.ts";
@@ -84,12 +84,12 @@ export class DurableState {
     assert(this.#savepoint !== undefined, "a state is restored from its savepoint");
     const { text, attrs, records } = this.#savepoint;
     const { definition, quick } = this.#owner;
-  const { own } = fieldsOf(yield* readPieces([text]));
-  for (const [index, record] of records.entries()) {
-    if (index % 16 === 0) yield;
-    applyStored(definition, quick, own, record, attrs);
-  }
-  completeWhole(definition, own);
+    const { own } = fieldsOf(yield* readPieces([text]));
+    for (const [index, record] of records.entries()) {
+      if (index % 16 === 0) yield;
+      applyStored(definition, quick, own, record, attrs);
+    }
+    completeWhole(definition, own);
     return keepShared(own);
   }
 

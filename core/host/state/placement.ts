@@ -7,7 +7,7 @@ import { anyVersion } from "../records/stored_state.ts";
 import { withoutStore } from "../store/export.ts";
 import { ledgerOf, ownOf } from "../records/ledger.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
-import { flushIfDue, openData, type OpenOptions, openLedger, createData } from "../store/open.ts";
+import { createData, flushIfDue, openData, openLedger, type OpenOptions } from "../store/open.ts";
 import type { AgentData } from "../store/overlay.ts";
 import { readPieces } from "../../data/reader.ts";
 import { checkpointOf, countRecords, piecesOf, recordsOf, replicaIn } from "../records/image.ts";
@@ -16,7 +16,13 @@ import { ReplicaStore } from "../store/replica_store.ts";
 import { assert } from "../../error.ts";
 import { requireType } from "../../schema/updates/updates.ts";
 import { type LedgerSink, replay } from "../records/replay.ts";
-import { hasRows, openOptionsOf, replicaOptionsOf, type Storage, type StoreOwner } from "../store/storage.ts";
+import {
+  hasRows,
+  openOptionsOf,
+  replicaOptionsOf,
+  type Storage,
+  type StoreOwner,
+} from "../store/storage.ts";
 import type { Rules } from "../../contract/compatibility.ts";
 
 /**

@@ -7,7 +7,18 @@
 import type { Entities } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
 import { isStoreError, keysIn, rowKeyOf, storeError, textOfRowKey } from "../../store.ts";
-import { applyToEntity, completed, digestOfRow, type EntityCode, formatReplicaRow, formatRow, loadEntity, missedRow, versionOfRow, withRecords } from "../records/entity_row.ts";
+import {
+  applyToEntity,
+  completed,
+  digestOfRow,
+  type EntityCode,
+  formatReplicaRow,
+  formatRow,
+  loadEntity,
+  missedRow,
+  versionOfRow,
+  withRecords,
+} from "../records/entity_row.ts";
 import { Digests } from "../rows/digests.ts";
 import { mergeKeys, type Rows } from "../rows/rows.ts";
 import type { StoreRules } from "./rules.ts";

@@ -57,8 +57,7 @@ export function* recheckEntities(data: KeyedData): Generator<void, void> {
     yield;
   }
   for (const key of entities.unwrittenKeys) {
-    const fields = data.reading(() => presentFields(entities, entities.code.definition, key),
-    );
+    const fields = data.reading(() => presentFields(entities, entities.code.definition, key));
     // Writing the entity's row also indexes it.
     if (fields instanceof Error) data.reading(() => entities.rowOf(key));
     yield;

@@ -12,7 +12,12 @@ import { type Change, isLostRow, isStoreError, type Store } from "../../store.ts
 import { deletionOf, type EntityCode, versionOfRow } from "../records/entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../records/ledger.ts";
 import { attrsInRecord, isAttrsRecord } from "../records/recorded_attrs.ts";
-import { isEntityRow, parseEntityRow, parseRowRecord, type RowRecord } from "../records/row_records.ts";
+import {
+  isEntityRow,
+  parseEntityRow,
+  parseRowRecord,
+  type RowRecord,
+} from "../records/row_records.ts";
 import { readRecord } from "../records/stored_state.ts";
 import { hasOwnUpgrade } from "../records/upgrade_end.ts";
 import { unfinishedUpgrade } from "../../schema/updates/upgrade_errors.ts";
@@ -363,7 +368,7 @@ export class KeyedData {
         // A replica keeps its other entities current. Another replica may need them for its own repair.
         if (!this.group || !isStoreError(error) || !entities.lose(firstStringOf(text))) throw error;
         this.fault = error;
-this.#loss = messageOf(error);
+        this.#loss = messageOf(error);
       }
     } else if (isAttrsRecord(text)) {
       const attrs = attrsInRecord(definition, text, present.given, present.read);
@@ -564,7 +569,7 @@ this.#loss = messageOf(error);
   #raiseVersion(): void {
     const { version } = this.entities.code.definition;
     this.entities.isOutdated = this.group !== undefined &&
-        (version < this.group.version || this.missingUpgrade() !== undefined);
+      (version < this.group.version || this.missingUpgrade() !== undefined);
     this.#noteVersion(this.group?.version ?? version);
   }
 

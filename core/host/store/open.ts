@@ -15,11 +15,25 @@ import { fieldsOf } from "../../data/record.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentId } from "../../id.ts";
-import { isLostRow, isStoreError, storeError, type StoreReader, type Stores, textOfRowKey, fullCause } from "../../store.ts";
+import {
+  fullCause,
+  isLostRow,
+  isStoreError,
+  storeError,
+  type StoreReader,
+  type Stores,
+  textOfRowKey,
+} from "../../store.ts";
 import { importRows } from "../legacy/format3_snapshot.ts";
-import { type EntityCode, formatRow, loadEntity, parseRow, versionOfRow } from "../records/entity_row.ts";
+import {
+  type EntityCode,
+  formatRow,
+  loadEntity,
+  parseRow,
+  versionOfRow,
+} from "../records/entity_row.ts";
 import { type Checkpoint, checkpointOf, countRecords, recordsOf } from "../records/image.ts";
-import { ledgerOf, ownOf, type Ledger } from "../records/ledger.ts";
+import { type Ledger, ledgerOf, ownOf } from "../records/ledger.ts";
 import { attrsInRecord, firstAttrsRecord } from "../records/recorded_attrs.ts";
 import { isArriving, parseArriving } from "../records/row_records.ts";
 import { recordError, requireUpgradable, upgraded } from "../records/stored_state.ts";
@@ -246,7 +260,6 @@ function requireShape(code: EntityCode, key: string, text: string): void {
   }
 }
 
-
 /** Makes empty data in a new store. */
 export const createData = (options: OpenOptions, code: EntityCode = options.code): KeyedData =>
   new KeyedData(options.stores.create(options.agent), undefined, code, options);
@@ -269,7 +282,8 @@ export function* openLedger(
   const [first, stored] = [checkpoint?.position ?? 0, data?.position ?? 0];
   let count = 0;
   const own = yield* replay({
-    import: (ledger) => checkpoint ? [] : importLedger(data = createData(options, ledgerCode), ledger),
+    import: (ledger) =>
+      checkpoint ? [] : importLedger(data = createData(options, ledgerCode), ledger),
     apply(record) {
       if (first + ++count <= stored || stored < first) return;
       (data ??= createData(options, ledgerCode)).replay(record, { given: {}, read: {} });
@@ -285,7 +299,6 @@ function* importLedger(data: KeyedData, ledger: Ledger): Generator<void, void> {
   data.snapshot.markImported();
   data.touch();
 }
-
 
 /** The agent's start waits for the sample, so it has few entities, and few characters. */
 const renameSampleMax = { entities: 32, length: 100_000 };

@@ -14,7 +14,13 @@ import { isArriving } from "../records/row_records.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { ledgerCode } from "./ledger_code.ts";
 import type { OpenOptions } from "./open.ts";
-import { cacheMbDefault, type StoreLimits, storeLimits, type StoreRules, storeRules } from "./rules.ts";
+import {
+  cacheMbDefault,
+  type StoreLimits,
+  storeLimits,
+  type StoreRules,
+  storeRules,
+} from "./rules.ts";
 import { MapStores } from "../rows/map_store.ts";
 
 /**
@@ -81,7 +87,10 @@ function limitsOf(entry: AgentEntry): StoreLimits {
 }
 
 /** Without `storage`, the stores are in memory. */
-export function openOptionsOf(owner: StoreOwner, storage: Storage = { stores: new MapStores() }): OpenOptions {
+export function openOptionsOf(
+  owner: StoreOwner,
+  storage: Storage = { stores: new MapStores() },
+): OpenOptions {
   const { entry, diskName: agent, definition } = owner;
   const { stores, limits = limitsOf(entry), rules = storeRules, checks } = storage;
   // The attrs of an importer say nothing of those of its agent.

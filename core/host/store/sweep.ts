@@ -4,8 +4,18 @@
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
 import { isStoreError, keyAfter, sortable, textOfRowKey, unlessDamaged } from "../../store.ts";
-import { describeRename, renameEvent, renameSampleSize } from "../../schema/updates/upgrade_errors.ts";
-import { digestOfRow, formatRow, loadEntity, parseRow, versionOfRow } from "../records/entity_row.ts";
+import {
+  describeRename,
+  renameEvent,
+  renameSampleSize,
+} from "../../schema/updates/upgrade_errors.ts";
+import {
+  digestOfRow,
+  formatRow,
+  loadEntity,
+  parseRow,
+  versionOfRow,
+} from "../records/entity_row.ts";
 import { hasOwnUpgrade, upgradedEvents } from "../records/upgrade_end.ts";
 import { recheckEntities, sweepIndex } from "./index_sweep.ts";
 import type { KeyedData } from "./keyed_data.ts";

@@ -4,7 +4,14 @@ import { drain } from "../../../core/host/drain.ts";
 import { type AgentStatus, stopMsMax } from "../../../core/contract/agent.ts";
 import type { CommitPath } from "../../../core/host/commit.ts";
 import type { DeviceEvent } from "../../../core/contract/devices.ts";
-import type { Batch, Envelope, Fault, Input, MailInput, Output } from "../../../core/messages/envelope.ts";
+import type {
+  Batch,
+  Envelope,
+  Fault,
+  Input,
+  MailInput,
+  Output,
+} from "../../../core/messages/envelope.ts";
 import { agentsOf, byPresentNames, type Grid } from "../../../core/grid/grid.ts";
 import { needsOwnClock } from "../../../core/grid/grid_clock.ts";
 import { discarding } from "../../../core/host/records/discard.ts";
