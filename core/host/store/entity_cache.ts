@@ -521,7 +521,8 @@ export class EntityCache {
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);
-    this.#observer.recentIndex?.note(entry.key, this.#changed.get(rowKey) !== undefined);
+    // An overlay may have a later change of the entity, so the index must ask whether it is written.
+    this.#observer.recentIndex?.note(entry.key);
   }
 
   #index(entry: Entry, isFlushing: boolean, isChanged = false): void {

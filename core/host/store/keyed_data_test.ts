@@ -15,6 +15,7 @@ import { withoutStore } from "./export.ts";
 import { type Bookmark, firstBookmark, readChunk } from "./stream.ts";
 import { copyData } from "../../data/data.ts";
 import { recentIndexOf } from "../index/recent_index.ts";
+import { Overlay } from "./overlay.ts";
 
 const day = 24 * 3_600_000;
 const self = agentId("agent");
@@ -445,4 +446,15 @@ Deno.test("the check of a cache notices an entity whose change the index has mis
   entities.check();
   index.note("a", false);
   assertThrows(() => entities.check(), Error, "the index knows each unwritten entity");
+});
+
+Deno.test("the index keeps an uncommitted change when the entity's committed row is written", () => {
+  const agent = new Accounts();
+  agent.act("a", "note:1");
+  const overlay = new Overlay(agent.data, 1);
+  const index = recentIndexOf(overlay.entities);
+  overlay.apply(["a"], '["a"]');
+  agent.data.entities.rowOf("a");
+  index.update(agent.definition);
+  assertEquals(index.textOf("a"), null);
 });
