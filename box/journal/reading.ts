@@ -14,7 +14,7 @@ import {
   type JournalContent,
   type JournalHeader,
 } from "../../core/host/journal/journal_format.ts";
-import { claimedVersion, firstLineBytesMax } from "../../core/host/journal/journal_version.ts";
+import { claimedVersion, firstLineBytesMax } from "../../core/host/journal/first_line.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 import { inTurns } from "../turns.ts";

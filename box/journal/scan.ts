@@ -3,14 +3,13 @@
 
 import { pieceEnd } from "../../core/data/capture.ts";
 import { crc32c } from "../../core/data/crc.ts";
-import { snapshotLineOf } from "../../core/host/journal/first_line.ts";
+import { firstLineBytesMax, snapshotLineOf } from "../../core/host/journal/first_line.ts";
 import { discardRecord } from "../../core/host/records/discard.ts";
 import {
   groupHeaderBytes,
   lengthOfGroup,
   readGroup,
 } from "../../core/host/journal/journal_format.ts";
-import { firstLineBytesMax } from "../../core/host/journal/journal_version.ts";
 import { type AgentId, isToken } from "../../core/id.ts";
 import { decodeUtf8 } from "../../core/contract/text.ts";
 import type { ReadableFile } from "./files.ts";

@@ -10,11 +10,10 @@ import type { AgentDefinition } from "../definitions/define.ts";
 import { Effects, type HostCounters } from "./handlers/effects.ts";
 import type { Budget } from "./budget.ts";
 import { restartFromDisk } from "./handlers/faults.ts";
-import { Dispatcher, type HostParts, type Item } from "./scheduling/dispatcher.ts";
+import { Dispatcher, type Item } from "./scheduling/dispatcher.ts";
 import { Scheduler } from "./scheduling/scheduler.ts";
 import { Queue } from "./queue.ts";
 import { definitionFor, succession } from "./regrid.ts";
-import { Refusals } from "./handlers/refusals.ts";
 import { statusOf } from "./status.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "../messages/envelope.ts";
 import { assert } from "../error.ts";
@@ -80,14 +79,11 @@ export class Host {
       },
       nextReceiver: () => this.#scheduler.nextReceiver,
     });
-    const parts: HostParts = {
-      host: this,
-      effects: this.#effects,
-      refusals: new Refusals(this.#effects),
-      queue: this.#queue,
-    };
-    this.#dispatcher = new Dispatcher(parts);
-    this.#scheduler = new Scheduler(parts, this.#dispatcher);
+    this.#dispatcher = new Dispatcher(this, this.#effects, this.#queue);
+    this.#scheduler = new Scheduler(
+      { effects: this.#effects, queue: this.#queue },
+      this.#dispatcher,
+    );
     for (const entry of agentsOf(options.grid, options.box)) {
       const definition = definitionFor(entry, options.definitions);
       this.#add(new AgentInstance(entry, definition, this.#randomOf(entry.id), options.storage));

@@ -97,13 +97,20 @@ export class Timers {
   }
 
   /** The timer that is due next; undefined if none is armed. */
-  next(): Timer | undefined {
-    return this.#peek();
+  next(): Entry | undefined {
+    // Checked first, since every step calls this, many boxes have no timer, and reading beyond an array's end is slow.
+    if (this.#heap.length === 0) return undefined;
+    let top = this.#heap[0];
+    while (top !== undefined && !top.armed) {
+      popHeap(this.#heap, isBefore);
+      top = this.#heap[0];
+    }
+    return top;
   }
 
   /** When the next timer is due; undefined if none is armed. */
   nextAt(): number | undefined {
-    return this.#peek()?.at;
+    return this.next()?.at;
   }
 
   /** Separates the timers armed so far from later ones, for {@linkcode nextDue}. */
@@ -117,13 +124,13 @@ export class Timers {
    */
   nextDue(now: number, sequence: number): Timer | undefined {
     this.#now = now;
-    const next = this.#peek();
+    const next = this.next();
     return next === undefined || next.at > now || next.sequence >= sequence ? undefined : next;
   }
 
   /** Sets the next timer aside until its agent's turn. It stays armed, so it can still be cleared or replaced. */
   deferNext(): void {
-    const next = this.#peek();
+    const next = this.next();
     if (next === undefined) return;
     popHeap(this.#heap, isBefore);
     next.isDeferred = true;
@@ -134,17 +141,6 @@ export class Timers {
     const { armed, agent, name, key } = timer as Entry;
     if (armed) this.clear(agent, name, key);
     return armed;
-  }
-
-  #peek(): Entry | undefined {
-    // Checked first, since every step calls this, many boxes have no timer, and reading beyond an array's end is slow.
-    if (this.#heap.length === 0) return undefined;
-    let top = this.#heap[0];
-    while (top !== undefined && !top.armed) {
-      popHeap(this.#heap, isBefore);
-      top = this.#heap[0];
-    }
-    return top;
   }
 
   // Without this an agent that re-arms a far timer with every message would fill the heap with dead entries.

@@ -39,6 +39,7 @@ import { Timers } from "../timers.ts";
 import type { HostOptions } from "../options.ts";
 import type { Attempts } from "../step.ts";
 import { TraceContext } from "../../messages/trace_context.ts";
+import { readRecord } from "../records/stored_state.ts";
 
 /** What a host has counted since it was made. */
 export interface HostCounters {
@@ -373,7 +374,9 @@ export class Effects {
     }
     let read: unknown;
     try {
-      read = isUpdate && !this.options.checks ? copy : instance.readRecord(copy);
+      read = isUpdate && !this.options.checks
+        ? copy
+        : readRecord(instance.definition, instance.quick, copy);
     } catch (error) {
       throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
     }

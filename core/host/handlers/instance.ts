@@ -31,7 +31,7 @@ import { createData, replayInto, requireFit, sampleRename } from "../store/open.
 import { codeOf, openOptionsOf, replicaOptionsOf, type Storage } from "../store/storage.ts";
 import { type AgentData, baseOf, type Overlay } from "../store/overlay.ts";
 import type { ReplicaStore } from "../store/replica_store.ts";
-import { findNaN, readRecord } from "../records/stored_state.ts";
+import { findNaN } from "../records/stored_state.ts";
 import { describeIssues, describeMismatch, toJsonSchema, validate } from "../../schema/schema.ts";
 import { convertedEvent, mayBeOlder } from "../records/upgrade_end.ts";
 import { DurableState } from "../state/durable_state.ts";
@@ -144,7 +144,7 @@ export class AgentInstance {
   #note: (event: string, detail: Json) => void = () => {};
   #storable: StorableCheck | undefined;
   readonly quick: QuickChecks;
-  intakes: Intakes;
+  intakes: Intakes = new Intakes(this);
   /** How its attempts have ended while it was being rebuilt. */
   readonly endedAttempts: ActivityEvent[] = [];
 
@@ -160,7 +160,6 @@ export class AgentInstance {
     this.random = random;
     this.seeksUnknownField = warnsOfUnknownFields(definition);
     this.quick = definition["~quick"] ?? new QuickChecks();
-    this.intakes = new Intakes(definition, this.quick, this);
   }
 
   /** The ledger without its idempotency keys and its work, which only `data` has. */
@@ -358,11 +357,6 @@ export class AgentInstance {
     return isNumbered;
   }
 
-  /** @throws {TypeError} if the schema of records refuses it. */
-  readRecord(record: unknown): unknown {
-    return readRecord(this.definition, this.quick, record);
-  }
-
   /** @throws {TypeError} if a message that the agent sends is not in its own protocol. */
   requireOwn(message: AnyMessage, act = "send"): void {
     if (message.type === resultType) return;
@@ -457,7 +451,7 @@ export class AgentInstance {
     this.definition = definition;
     this.attrs = attrs;
     this.recordedAttrs.isCurrent = false;
-    this.intakes = new Intakes(definition, this.quick, this);
+    this.intakes = new Intakes(this);
   }
 
   /** @throws {TypeError} if the durable state has what no snapshot can hold, and the budget allows a search. */

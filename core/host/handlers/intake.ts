@@ -28,21 +28,21 @@ import { parseBy } from "../../schema/fields/unknown.ts";
 import { noteUnknownField, warnsOfUnknownFields } from "../unknown_fields.ts";
 
 /** The running agent. */
-type Owner = { readonly entry: { readonly id: string } };
+interface Owner {
+  readonly entry: { readonly id: string };
+  readonly definition: AgentDefinition;
+  readonly quick: QuickChecks;
+}
 
 /** The intakes of one agent, each made when it is first needed. */
 export class Intakes {
-  readonly #definition: AgentDefinition;
-  readonly #quick: QuickChecks;
-  readonly #owner: Owner | undefined;
+  readonly #owner: Owner;
   readonly #known = new Map<string, Intake>();
   #lastType: string | undefined;
   #last: Intake | undefined;
 
-  constructor(definition: AgentDefinition, quick: QuickChecks, owner?: Owner) {
+  constructor(owner: Owner) {
     this.#owner = owner;
-    this.#definition = definition;
-    this.#quick = quick;
   }
 
   /** Undefined for a type that the agent does not take. */
@@ -55,7 +55,7 @@ export class Intakes {
   }
 
   #make(type: string): Intake | undefined {
-    const definition = this.#definition;
+    const { definition } = this.#owner;
     if (isInspection(type) && (roleOf(definition.type) ?? "proxy") === "proxy") {
       const handler = definition["~forHost"] ?? takeInspection;
       return {
@@ -75,13 +75,13 @@ export class Intakes {
   }
 
   #intakeOf(type: string, own: Handler, schema: Schema<unknown>): Intake {
-    const definition = this.#definition;
+    const { definition } = this.#owner;
     const keyedBy = keyFieldOf(definition, type);
     const isProxy = roleOf(definition.type) === "proxy";
     const isAnswer = Object.values(definition.asks ?? {}).includes(type);
     // Failures, receipts and subscriptions are Ovid's own.
     const unknownFields = Object.hasOwn(definition.on, type) ? definition.unknownFields : "keep";
-    const rules = { unknownFields, "~quick": this.#quick };
+    const rules = { unknownFields, "~quick": this.#owner.quick };
     const spared = keyedBy === undefined ? ownFields : [...ownFields, keyedBy];
     const warns = unknownFields === undefined && warnsOfUnknownFields(definition);
     const guard = (handler: Handler): Handler => {
@@ -112,7 +112,7 @@ export class Intakes {
         own(state, withAddress(output, sent as AnyMessage, body, keyedBy), ctx)
       );
     };
-    const isValid = this.#quick.of(schema);
+    const isValid = this.#owner.quick.of(schema);
     const fits: QuickCheck = unknownFields === "drop"
       ? (message) => isValid(message) && !hasUnknown(schema, message as AnyMessage, spared)
       : isValid;
@@ -126,11 +126,10 @@ export class Intakes {
   /** An intake whose schema is under the agent's time limit, if it has one. */
   #limited(intake: Intake, keyedBy: string | undefined): Intake {
     const instance = this.#owner;
-    const { type } = this.#definition;
+    const { type } = instance.definition;
     const [role, whole] = [roleOf(type), wholeType(type)];
     if (timeLimits() === undefined || (role ?? "proxy") !== "proxy") return intake;
-    const limitOf = () =>
-      timeLimits()?.ofAgent(instance?.entry.id ?? "") ?? timeLimits()?.ofType(whole);
+    const limitOf = () => timeLimits()?.ofAgent(instance.entry.id) ?? timeLimits()?.ofType(whole);
     const read = (message: AnyMessage): Handler | string => {
       const limit = limitOf();
       // A proxy passes a request on without its schema.

@@ -21,6 +21,7 @@ import { diskFullText, refusesData } from "../disk/room.ts";
 import { dataOf, type Handler, type Step } from "../step.ts";
 import { beginClaims } from "./unique.ts";
 import { workOfEntity } from "../work/work.ts";
+import { readRecord } from "../records/stored_state.ts";
 
 /** Ends a step for which the disk has no room. It is not a fault of the agent. */
 export class RoomRefusal extends Error {}
@@ -88,7 +89,11 @@ function wouldAddData(step: Step, handler: Handler, message: unknown): boolean {
     const lengthBefore = lengthOf(copy.durable);
     let beginsWork = false;
     const append = (record: unknown) =>
-      definition.apply?.(copy.durable, instance.readRecord(copyJson(record)), attrs);
+      definition.apply?.(
+        copy.durable,
+        readRecord(definition, instance.quick, copyJson(record)),
+        attrs,
+      );
     const ask = (_to: string, _question: AnyMessage, options?: { durable?: boolean }) => {
       beginsWork ||= options?.durable === true;
       return 0;

@@ -2,8 +2,8 @@
 // has the rest of both formats.
 
 import { crc32c, findFlippedBit, flipBit } from "../../data/crc.ts";
-import { claimedVersion, firstLineBytesMax } from "./journal_version.ts";
 
+export const firstLineBytesMax = 128;
 export const checksumDigits = 8;
 const journalPattern =
   /^ovid journal 1 ([0-9a-f]{8}) generation ([1-9][0-9]{0,14}) sequence ([1-9][0-9]{0,14})\n$/;
@@ -132,4 +132,9 @@ function wrongBits(one: string, other: string): number {
     for (let bits = one.charCodeAt(at) ^ other.charCodeAt(at); bits > 0; bits &= bits - 1) count++;
   }
   return count;
+}
+
+/** The version that the first line names; "1" if it names none. */
+export function claimedVersion(bytes: Uint8Array): string {
+  return /^ovid [a-z]+ ([0-9]+) /.exec(latin1(bytes, 0, firstLineBytesMax))?.[1] ?? "1";
 }

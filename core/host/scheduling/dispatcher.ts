@@ -19,7 +19,7 @@ import type { AgentInstance } from "../handlers/instance.ts";
 import type { MailMeter } from "../options.ts";
 import { isRelay, type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "../queue.ts";
-import type { Refusals } from "../handlers/refusals.ts";
+import { Refusals } from "../handlers/refusals.ts";
 import type { Timer } from "../timers.ts";
 import { resumeAttempts } from "../work/activities.ts";
 import { takeAttemptEvent } from "../work/attempt_calls.ts";
@@ -43,19 +43,14 @@ export interface Hosted {
   readonly isRelay: boolean;
 }
 
-/** What the dispatcher and the scheduler of a host share. */
-export interface HostParts {
-  readonly host: {
-    readonly box: BoxId;
-    readonly counters: HostCounters;
-    readonly observer: ((envelope: Envelope) => string | void) | undefined;
-    readonly meter: MailMeter | undefined;
-    hasEnded(agent: AgentId): boolean;
-    instanceOf(agent: AgentId): AgentInstance | undefined;
-  };
-  readonly effects: Effects;
-  readonly refusals: Refusals;
-  readonly queue: Queue<Item>;
+/** What a dispatcher needs of its host. */
+interface Owner {
+  readonly box: BoxId;
+  readonly counters: HostCounters;
+  readonly observer: ((envelope: Envelope) => string | void) | undefined;
+  readonly meter: MailMeter | undefined;
+  hasEnded(agent: AgentId): boolean;
+  instanceOf(agent: AgentId): AgentInstance | undefined;
 }
 
 export class Dispatcher {
@@ -69,15 +64,15 @@ export class Dispatcher {
   /** The last agent looked up: many hosts have only one agent. */
   #last: AgentId | undefined;
   #lastFound: Hosted | undefined;
-  readonly #host: HostParts["host"];
+  readonly #host: Owner;
   readonly #effects: Effects;
-  readonly #refusals: Refusals;
+  readonly refusals: Refusals;
   readonly #queue: Queue<Item>;
 
-  constructor({ host, effects, refusals, queue }: HostParts) {
+  constructor(host: Owner, effects: Effects, queue: Queue<Item>) {
     this.#host = host;
     this.#effects = effects;
-    this.#refusals = refusals;
+    this.refusals = new Refusals(effects);
     this.#queue = queue;
   }
 
@@ -206,19 +201,19 @@ export class Dispatcher {
     const { from, to, message } = envelope;
     const { unsynced } = this.#effects;
     if (sender !== undefined && sender.writes > unsynced.synced && this.find(to)?.isRelay) {
-      return unsynced.hold(envelope, sender.writes) ? undefined : this.#refusals.overflow(to);
+      return unsynced.hold(envelope, sender.writes) ? undefined : this.refusals.overflow(to);
     }
     const context = this.#running(to);
     this.#host.meter?.delivered(envelope);
     const trace = this.#host.observer?.(envelope);
     if (context === undefined) {
-      return this.#refusals.undeliverable(envelope, this.agents.has(to));
+      return this.refusals.undeliverable(envelope, this.agents.has(to));
     }
     const intake = context.instance.intakes.of(message.type);
-    if (intake === undefined) return this.#refusals.wrongType(context.instance, envelope);
+    if (intake === undefined) return this.refusals.wrongType(context.instance, envelope);
     const handler = intake.quick(message)
       ? intake.handler
-      : this.#refusals.handlerOf(context.instance, intake, envelope);
+      : this.refusals.handlerOf(context.instance, intake, envelope);
     if (handler === undefined) return;
     this.#host.counters.delivered++;
     if (sender !== undefined) {

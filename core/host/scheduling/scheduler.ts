@@ -7,10 +7,12 @@ import type { AgentId } from "../../id.ts";
 import type { Batch, Input, MailInput } from "../../messages/envelope.ts";
 import { Backlog } from "./backlog.ts";
 import type { Budget } from "../budget.ts";
-import type { Dispatcher, Hosted, HostParts, Item } from "./dispatcher.ts";
+import type { Dispatcher, Hosted, Item } from "./dispatcher.ts";
 import { awaitsStore, inputTakesTurns, isBlocked, timerTakesTurns } from "./priority.ts";
 import type { Timer } from "../timers.ts";
 import { assert } from "../../error.ts";
+import type { Effects } from "../handlers/effects.ts";
+import type { Queue } from "../queue.ts";
 
 /** After so many reads of stores a step ends. They block, and each may have to wait for the disk. */
 const readsPerStep = 128;
@@ -18,13 +20,14 @@ const readsPerStep = 128;
 /** What moving an item to a backlog counts towards the items of a step. A proxy may release 20,000 at once. */
 const deferralWeight = 0.25;
 
+type HostParts = { readonly effects: Effects; readonly queue: Queue<Item> };
+
 export class Scheduler {
   readonly #parts: HostParts;
   readonly #dispatcher: Dispatcher;
   readonly #itemsMax: number;
   readonly #queueMax: number;
   readonly #outerBudget: Budget | undefined;
-  readonly #defersWork: boolean;
   /** The agents that are behind, in the order of their turns. */
   readonly #backlogs = new Map<Hosted, Backlog>();
   /** The backlog that has its turn in this step. */
@@ -35,12 +38,10 @@ export class Scheduler {
   constructor(parts: HostParts, dispatcher: Dispatcher) {
     this.#parts = parts;
     this.#dispatcher = dispatcher;
-    const { stepMailMax = 1024, queueMax = 100_000, outerBudget, defersWork = false } =
-      parts.effects.options;
+    const { stepMailMax = 1024, queueMax = 100_000, outerBudget } = parts.effects.options;
     this.#itemsMax = stepMailMax;
     this.#queueMax = queueMax;
     this.#outerBudget = outerBudget;
-    this.#defersWork = defersWork;
   }
 
   /** How much work waits for a step. */
@@ -59,9 +60,9 @@ export class Scheduler {
   }
 
   enqueue(item: Item): void {
-    const { queue, refusals } = this.#parts;
+    const { queue } = this.#parts;
     if (queue.size < this.#queueMax || isKept(item)) queue.push(item);
-    else refusals.overflow(undefined);
+    else this.#dispatcher.refusals.overflow(undefined);
   }
 
   step(inputs: readonly Input[]): Batch {
@@ -171,7 +172,7 @@ export class Scheduler {
 
   /** Timers never wait for a commit, or only one round of due alarms would fire for each. */
   #settleAfter(hasInputs: boolean): void {
-    if (!hasInputs || !this.#defersWork) this.#dispatcher.settle();
+    if (!hasInputs || !this.#parts.effects.options.defersWork) this.#dispatcher.settle();
   }
 
   #fire(timer: Timer): void {
@@ -203,16 +204,18 @@ export class Scheduler {
       if (item.kind !== "mail" || instance.data === undefined) return false;
       if (!awaitsStore(instance) && !this.#backlogs.has(agent)) return false;
       const { others } = this.#backlogOf(agent);
-      if (!others.add(item, item.envelope, this.#queueMax)) this.#parts.refusals.overflow(self);
+      if (!others.add(item, item.envelope, this.#queueMax)) {
+        this.#dispatcher.refusals.overflow(self);
+      }
       return true;
     }
     if (this.#backlogs.size === 0 && !isBlocked(priority, instance) && budget.hasTime()) {
       return false;
     }
-    const { effects, refusals } = this.#parts;
+    const { effects } = this.#parts;
     const room = isKept(item) ? Infinity : this.#queueMax;
     if (!this.#backlogOf(agent).add(item, effects.options.grid, effects.now, room)) {
-      refusals.overflow(self);
+      this.#dispatcher.refusals.overflow(self);
     }
     return true;
   }
