@@ -289,10 +289,7 @@ export class Box {
       },
       ended: (agent) => this.#agentEnded(agent),
       patience: 1 + seededRandom(deriveSeed(this.seed, "patience"))() / 2,
-      synced: (ms) => {
-        this.#metrics.meter.syncs.add(ms);
-        telemetry?.synced?.(ms);
-      },
+      synced: (ms) => this.#metrics.countSync(this.#options, ms),
       stepped: telemetry && ((from, to) => telemetry.stepped(from, to)),
     });
   }

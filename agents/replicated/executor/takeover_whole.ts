@@ -24,7 +24,7 @@ import { resign } from "./execution.ts";
 /** How often the rebuilding of the agent may pause before the executor lets its box do other work. */
 const pausesAtOnce = 4;
 
-/** Builds the agent from a copy of a journal's state, or with a new state if there is none. */
+/** Builds the agent from a copy of a journal's state, or with a new state without a `source`. */
 export function buildFromJournal(step: ExecutorStep, source: Building["source"]): void {
   const host = newInnerHost(step);
   const { name } = step.ctx.attrs;

@@ -37,6 +37,11 @@ export class Metrics {
     await this.#port.listen(address);
   }
 
+  countSync({ telemetry }: BoxOptions, ms: number): void {
+    this.meter.syncs.add(ms);
+    telemetry?.synced?.(ms);
+  }
+
   /** Counts an agent's HTTP answer. A gateway cannot read the metrics, so its answer gets them here. */
   complete(agent: AgentId, given: DeviceOutput): DeviceOutput {
     const { device, output } = given;
