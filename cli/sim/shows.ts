@@ -6,7 +6,8 @@ import type { Simulation } from "../../core/config/simulation.ts";
 import { decodeData } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { caseScenarios, suites } from "../../sim/scenarios/registry.ts";
+import { hints } from "../../sim/scenarios/hints.ts";
+import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
 import type { Show } from "../../web/viewer/play.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import type { Invariant } from "../../sim/checks/invariant.ts";
@@ -18,11 +19,10 @@ import type { Workload } from "../../sim/workload/workload.ts";
 
 /** The show of a built-in scenario, or of a case. */
 export function builtInShow(name: string): Show[] {
-  const suite = suites.find(({ scenario }) => scenario.name === name);
-  const scenario = suite?.scenario ?? caseScenarios.get(name);
+  const scenario = builtInScenarios.get(name) ?? caseScenarios.get(name);
   return scenario === undefined
     ? []
-    : [{ ...scenarioShow(name, scenario), showsInternals: true, ...suite?.show }];
+    : [{ ...scenarioShow(name, scenario), showsInternals: true, ...hints[name] }];
 }
 
 export function scenarioShow(name: string, scenario: Scenario): Show {

@@ -1,48 +1,57 @@
-// The suites of all protocols. A new one needs its folder, and its line here.
+// Lists the built-in scenarios, cases and subjects by their names.
 
+import { paxosMember, vrReplica } from "../../agents/built_in_replicas.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Cast } from "../stories/cast.ts";
 import type { Subject } from "../explore/explore.ts";
 import type { Scenario } from "../search/scenario.ts";
-import { chat } from "./chat/suite.ts";
-import { gobby } from "./gobby/suite.ts";
-import { kvs } from "./kvs/suite.ts";
-import { lease } from "./lease/suite.ts";
-import { paxos } from "./paxos/suite.ts";
-import { paxosChatroom } from "./paxos_chatroom/suite.ts";
-import type { Suite } from "./suite.ts";
-import { vr } from "./vr/suite.ts";
-
-export const suites: readonly Suite[] = [chat, gobby, kvs, lease, paxos, paxosChatroom, vr];
+import { chatScenario } from "./chat/scenario.ts";
+import { gobbyCases } from "./gobby/cases.ts";
+import { gobbyScenario } from "./gobby/scenario.ts";
+import { kvsSubject } from "./kvs/explore.ts";
+import { kvsScenario } from "./kvs/scenario.ts";
+import { leaseCases } from "./lease/cases.ts";
+import { leaseSubject } from "./lease/explore.ts";
+import { leaseScenario } from "./lease/scenario.ts";
+import { paxosSubject } from "./paxos/explore.ts";
+import { paxosScenario, paxosScenarioOf } from "./paxos/scenario.ts";
+import { paxosCases } from "./paxos_chatroom/cases.ts";
+import { paxosChatroomScenario } from "./paxos_chatroom/scenario.ts";
+import { vrSubject } from "./vr/explore.ts";
+import { vrScenario, vrScenarioOf } from "./vr/scenario.ts";
 
 function byName<T extends { readonly name: string }>(all: readonly T[]): ReadonlyMap<string, T> {
   return new Map(all.map((each) => [each.name, each]));
 }
 
 /** The built-in scenarios by their names. Others are files that export one as their default. */
-export const builtInScenarios: ReadonlyMap<string, Scenario> = byName(
-  suites.map(({ scenario }) => scenario),
-);
+export const builtInScenarios: ReadonlyMap<string, Scenario> = byName([
+  chatScenario,
+  gobbyScenario,
+  kvsScenario,
+  leaseScenario,
+  paxosScenario,
+  paxosChatroomScenario,
+  vrScenario,
+]);
 
 /** The built-in scenario for replicas of this type, with this one; undefined for other types. */
 export function scenarioOfVariant(replica: AgentDefinition): Scenario | undefined {
-  return suites.find((suite) => suite.replica?.type === replica.type)?.scenarioOf?.(replica);
+  if (replica.type === paxosMember.type) return paxosScenarioOf(replica);
+  return replica.type === vrReplica.type ? vrScenarioOf(replica) : undefined;
 }
 
 /** Scenarios that are one exact case each, by their names. */
 export const caseScenarios: ReadonlyMap<string, Scenario> = byName(
-  suites.flatMap(({ cases = [] }) => cases),
+  [...gobbyCases, ...leaseCases, ...paxosCases],
 );
-
-/** The built-in casts: the grids that a golden transcript may name. */
-export const builtInCasts: readonly Cast[] = suites.flatMap(({ cast = [] }) => cast);
 
 /** What can be explored, by its name. */
 export const subjects: ReadonlyMap<string, Subject> = byName(
-  suites.flatMap(({ subject = [] }) => subject),
+  [kvsSubject, leaseSubject, paxosSubject, vrSubject],
 );
 
 /** The protocols that can be compared, by the names of their scenarios. */
-export const comparable: ReadonlyMap<string, AgentDefinition> = new Map(
-  suites.flatMap(({ scenario, replica }) => replica ? [[scenario.name, replica]] : []),
-);
+export const comparable: ReadonlyMap<string, AgentDefinition> = new Map<string, AgentDefinition>([[
+  paxosScenario.name,
+  paxosMember,
+], [vrScenario.name, vrReplica]]);

@@ -1,34 +1,4 @@
-// A suite is all that tests one protocol in the simulator. Each protocol beside this file has one, in its suite.ts;
-// registry.ts lists them.
-
-import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Cast } from "../stories/cast.ts";
-import type { Subject } from "../explore/explore.ts";
-import type { Scenario } from "../search/scenario.ts";
-
-/** The suite of a protocol; its name is that of the scenario. */
-export interface Suite {
-  readonly scenario: Scenario;
-  /** What `ovid play` says of it, and sizes that one can follow. */
-  readonly show?: {
-    readonly title: string;
-    /** What to try. */
-    readonly hint: string;
-    /** The script that does it. */
-    readonly answer: string;
-    readonly sizes: { readonly [size: string]: number };
-  };
-  /** Exact cases, in which only what their names say goes wrong. */
-  readonly cases?: readonly Scenario[];
-  /** The replica of any machine, for `ovid sim compare`. */
-  readonly replica?: AgentDefinition;
-  /** The scenario with a variant of that replica. */
-  readonly scenarioOf?: (variant: AgentDefinition) => Scenario;
-  /** The grid of its golden transcripts, which are in the folder `golden`. */
-  readonly cast?: Cast;
-  /** What `ovid explore` explores. */
-  readonly subject?: Subject;
-}
+// What the suites of all protocols share: the names of agents and boxes, and the marks of faults.
 
 /** The marks of faults that had an effect, for `Scenario.sometimes`. */
 export function faultMarks(...kinds: readonly string[]): string[] {

@@ -1,7 +1,8 @@
 // Runs a golden transcript again, and compares the result with the file.
 
 import { assert, assertEquals } from "@std/assert";
-import { builtInCasts } from "../../sim/scenarios/registry.ts";
+import { kvsCast } from "../../sim/scenarios/kvs/cast.ts";
+import { vrCast } from "../../sim/scenarios/vr/cast.ts";
 import { retell } from "../../sim/stories/golden.ts";
 import { storyOf } from "../../sim/stories/story.ts";
 
@@ -21,7 +22,7 @@ export interface StoryFile {
  */
 export function checkStory({ file, text, write }: StoryFile): void {
   assert(text.startsWith("# "), `${file} opens without a comment on what must not happen`);
-  const told = retell(text, { file, teller: storyOf(builtInCasts) });
+  const told = retell(text, { file, teller: storyOf([kvsCast, vrCast]) });
   if (told === text) return;
   if (write !== undefined) return write(told);
   const how = "if it should: deno test -A tests/golden -- --update, and read the diff";

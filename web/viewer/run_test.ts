@@ -1,6 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { suites } from "../../sim/scenarios/registry.ts";
+import { hints } from "../../sim/scenarios/hints.ts";
+import { builtInScenarios } from "../../sim/scenarios/registry.ts";
 import { boxesOf } from "../../sim/faults/schedule.ts";
 import { parseScript } from "../../sim/faults/script.ts";
 import { eventAt, eventsWith, readRun, subjectOf } from "./run.ts";
@@ -8,7 +9,8 @@ import { rolesOf } from "./stage.ts";
 import { type TraceHead, traceRun } from "./trace.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
-for (const { scenario, show } of suites) {
+for (const scenario of builtInScenarios.values()) {
+  const show = hints[scenario.name];
   if (show === undefined) continue;
   slow.test(`ovid play ${scenario.name}: its answer strikes the box that leads, and is survived`, () => {
     const script = parseScript(show.answer);

@@ -30,8 +30,6 @@ interface Asked {
   readonly told: number;
 }
 
-const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value));
-
 export class GobbyReads {
   readonly #options: GobbyReadsOptions;
   readonly #asked = new Map<string, Asked>();
@@ -129,12 +127,12 @@ export class GobbyReads {
   #judgeEntry(
     user: string,
     key: string,
-    { revision, entry }: { readonly revision: number; readonly entry: unknown },
+    { revision, entry }: { readonly revision: number; readonly entry: Json },
   ): void {
     const { log, violated } = this.#options;
     const last = log.of({ kind: "key", key, only: "keys" }, 1, revision + 1).at(-1);
     const wanted = last?.kind === "keyStored" ? last.entry : null;
-    if (equalJson(asJson(wanted), asJson(entry))) return;
+    if (equalJson(wanted, entry)) return;
     violated(
       `${user} reads ${JSON.stringify(entry)} at revision ${revision}, where there was ` +
         `${JSON.stringify(wanted)}`,
@@ -146,7 +144,7 @@ export class GobbyReads {
     const { log, violated } = this.#options;
     const { range, after = "", limit, keysOnly } = asked;
     const prefix = "prefix" in range ? range.prefix : "";
-    const present = new Map<string, unknown>();
+    const present = new Map<string, Json>();
     for (const event of log.of({ kind: "prefix", prefix, only: "keys" }, 1, page.revision + 1)) {
       if (event.kind === "keyStored") present.set(event.entry.key, event.entry);
       else if (event.kind === "keyDeleted") present.delete(event.key);
@@ -163,7 +161,7 @@ export class GobbyReads {
     const isWhole = length <= limit && length >= Math.min(1, left.length) &&
       more === length < left.length && count === present.size;
     const wanted = left.slice(0, length).map(([key, entry]) => keysOnly ? key : entry);
-    if (isWhole && equalJson(asJson(wanted), asJson(entries))) return;
+    if (isWhole && equalJson(wanted, entries)) return;
     violated(
       `${user} reads the page ${JSON.stringify(page)} after "${after}", where there was ` +
         JSON.stringify(left.map(([key]) => key)),

@@ -2,6 +2,7 @@
 // meanwhile, and users who lock, count, put, get and watch. Anything may go wrong, except that clocks do not jump and
 // that a quorum of the group keeps its disks.
 
+import { driftClocks, driftsPpm } from "../lease/scenario.ts";
 import { boxOf, commonFaults, namesOf } from "../suite.ts";
 import type { GobbyOperation } from "../../../agents/gobby/machine/operation.ts";
 import type { GobbyView } from "../../../agents/gobby/machine/state.ts";
@@ -29,9 +30,6 @@ import { GobbyUser } from "./user.ts";
 import { lengthsOfSize, lineSizes, watchLines } from "../group/line_watch.ts";
 import { groupTimes } from "../group/scenario.ts";
 import { paceOf } from "../../workload/typist.ts";
-
-/** How wrong clocks may be, by the size `drift`. */
-const driftsPpm = [0, 10_000, 50_000, 100_000] as const;
 
 const sizes = {
   /** 3 servers, or 5, without those of the spares. */
@@ -177,15 +175,6 @@ function exposure(sizes: GobbySizes): Exposure {
   };
 }
 
-/** Lets clocks drift, in half of all runs by as much as they may. */
-function drift({ world, random }: Stage<keyof GobbySizes>, ppmMax: number): void {
-  const isAtBound = random() < 0.5;
-  for (const box of world.grid.boxes) {
-    const sign = random() < 0.5 ? 1 : -1;
-    world.driftClock(box, sign * (isAtBound ? ppmMax : randomInteger(random, 0, ppmMax)));
-  }
-}
-
 /** Suspends users' machines, half of the time for longer than a session lasts. */
 function suspendUsers(
   { world, sizes, safetyMs, count }: Stage<keyof GobbySizes>,
@@ -300,7 +289,7 @@ function play(stage: Stage<keyof GobbySizes>, rules: GobbyRules | undefined) {
       onlyCounts: false,
     })
   );
-  drift(stage, driftPpm);
+  driftClocks(stage, driftPpm);
   let over = false;
   suspendUsers(stage, [...clients.keys()], () => over);
   return {

@@ -100,7 +100,6 @@ export class ScriptRunner {
   #ids = 0;
   /** Counts the crashes, so that plans from before a crash are ignored after it. */
   #life = 0;
-  #gone = false;
 
   constructor(options: ScriptRunnerOptions) {
     this.#options = options;
@@ -109,12 +108,7 @@ export class ScriptRunner {
 
   /** Whether it has nothing left to do. */
   get done(): boolean {
-    return this.#gone || this.#script === undefined;
-  }
-
-  /** The box will stay in its present state forever. */
-  leave(): void {
-    this.#gone = true;
+    return this.#script === undefined;
   }
 
   /** There is more to do. */
@@ -153,15 +147,15 @@ export class ScriptRunner {
 
   #begin(): void {
     this.#script = this.#options.script();
-    const life = this.#life;
     // Not while the box is still starting.
-    this.#later(0, life, undefined);
+    this.#later(0);
   }
 
-  #later(ms: number, life: number, outcome: AskOutcome | undefined): void {
+  #later(ms: number): void {
     const { world } = this.#options;
+    const life = this.#life;
     world.at(world.now + ms, () => {
-      if (life === this.#life && !this.#gone) this.#go(outcome);
+      if (life === this.#life) this.#go(undefined);
     });
   }
 
@@ -169,7 +163,7 @@ export class ScriptRunner {
     const next = this.#script?.next(outcome);
     if (next === undefined) return;
     if (next.done === true) this.#script = undefined;
-    else if ("pauseMs" in next.value) this.#later(next.value.pauseMs, this.#life, undefined);
+    else if ("pauseMs" in next.value) this.#later(next.value.pauseMs);
     else if ("ask" in next.value) this.#askGobby(next.value);
     else {
       const { asks, outcomes } = next.value;

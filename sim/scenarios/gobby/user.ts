@@ -69,8 +69,6 @@ export class GobbyUser {
   #watches = 0;
   #watching: Watching | undefined;
   #isWriting = false;
-  /** The current call in the history. */
-  #call: number | undefined;
   /** The session in which a call has passed its deadline, until another call is answered; 0 for none. */
   #gaveUpIn = 0;
 
@@ -90,7 +88,6 @@ export class GobbyUser {
         if (this.#isWriting) this.lostWrites++;
         this.#isWriting = false;
         this.#watching = undefined;
-        this.#call = undefined;
         this.#gaveUpIn = 0;
       },
     });
@@ -273,10 +270,8 @@ export class GobbyUser {
     const key = `key${randomInteger(random, 1, keys)}`;
     const value = `${name}.${++this.#values}`;
     const [operation, ask] = drawCall(random, key, value);
-    const call = this.#call = history.invoke(`${name}.${this.#lives}`, operation, world.nowUs);
+    const call = history.invoke(`${name}.${this.#lives}`, operation, world.nowUs);
     const outcome = yield { ask };
-    if (call !== this.#call) return;
-    this.#call = undefined;
     const result = resultOf(outcome);
     if (result !== undefined) {
       this.committed++;
@@ -339,7 +334,7 @@ export class GobbyUser {
   ): void {
     const { name, log, violated } = this.#options;
     const expected = log.of(target, from, next);
-    if (equalJson(asJson(expected), asJson(events))) return;
+    if (equalJson(expected, events)) return;
     violated(
       `${name} is told of revisions ${from} to ${next} ${JSON.stringify(events)}, ` +
         `but what happened is ${JSON.stringify(expected)}`,
@@ -474,9 +469,6 @@ export class GobbyUser {
 function isCertain(outcome: AskOutcome | undefined): boolean {
   return outcome?.kind === "failed" && outcome.certain;
 }
-
-// What has come as JSON is JSON.
-const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value)) as Json;
 
 /** An operation in the words of the model, and as Gobby is asked for it. */
 export function drawCall(

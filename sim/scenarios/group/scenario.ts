@@ -52,25 +52,6 @@ export const groupSizes = {
   deadline: [100, 3000],
 } as const;
 
-/** Sizes of a group that one can follow. */
-export const shownGroup = {
-  spares: 0,
-  clients: 2,
-  requests: 60,
-  burst: 0,
-  keys: 2,
-  reconfigurations: 0,
-  machine: 0,
-  lease: 1,
-  leads: 0,
-  checkpoint: 30,
-  padding: 0,
-  line: 0,
-  aimed: 0,
-  retry: 40,
-  deadline: 3000,
-} as const;
-
 export type GroupSizes = Sizes<keyof typeof groupSizes>;
 
 /** Large checkpoints in small parts: the next one is due before a member has all of the last one. */

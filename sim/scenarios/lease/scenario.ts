@@ -22,7 +22,7 @@ import { pauseMsMax } from "../../../agents/lease/proposer.ts";
 import { type Awaited, late, type Steps } from "../steps.ts";
 
 /** How wrong clocks may be, by the size `drift`. The maximum is far more than that of real clocks, so that it shows. */
-const driftsPpm = [0, 10_000, 50_000, 100_000] as const;
+export const driftsPpm = [0, 10_000, 50_000, 100_000] as const;
 
 const sizes = {
   nodes: [3, 7],
@@ -121,8 +121,8 @@ function withdrawRivals({ world, safetyMs }: Stage<keyof LeaseSizes>, watch: Lea
   });
 }
 
-/** Lets clocks drift, in half of all runs by as much as they may, and counts when that matters most. */
-function drift({ world, count, random }: Stage<keyof LeaseSizes>, ppmMax: number): void {
+/** Lets clocks drift, in half of all runs by as much as they may. Returns the drift of each box. */
+export function driftClocks({ world, random }: Stage<never>, ppmMax: number): Map<string, number> {
   const isAtBound = random() < 0.5;
   const drifts = new Map<string, number>();
   for (const box of world.grid.boxes) {
@@ -131,10 +131,16 @@ function drift({ world, count, random }: Stage<keyof LeaseSizes>, ppmMax: number
     world.driftClock(box, ppm);
     drifts.set(box, ppm);
   }
-  world.observe((event) => {
+  return drifts;
+}
+
+/** Lets clocks drift, and counts when that matters most. */
+function drift(stage: Stage<never>, ppmMax: number): void {
+  const drifts = driftClocks(stage, ppmMax);
+  stage.world.observe((event) => {
     if (event.kind !== "note" || event.note.event !== "lease.acquired") return;
     const isSlow = ppmMax > 0 && drifts.get(event.box) === -ppmMax;
-    if (isSlow && [...drifts.values()].includes(ppmMax)) count("drift at the bound");
+    if (isSlow && [...drifts.values()].includes(ppmMax)) stage.count("drift at the bound");
   });
 }
 

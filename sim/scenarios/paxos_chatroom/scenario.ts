@@ -12,10 +12,10 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { agentsOf, type Grid } from "../../../core/grid/grid.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import type { Judge } from "../../workload/replicated.ts";
 import {
   defineScenario,
   type Exposure,
+  type Play,
   type Scenario,
   type Sizes,
   type Stage,
@@ -106,7 +106,7 @@ export function paxosChatroomScenarioOf(replica: AgentDefinition): Scenario {
     definitions: [replica, paxosClient, paxosController],
     exposure,
     ...groupTimes,
-    play: (stage) => new Dumping(stage),
+    play: playDumps,
     sometimes: [
       "note.paxos.retry",
       "note.paxos.skipped",
@@ -130,71 +130,46 @@ export function paxosChatroomScenarioOf(replica: AgentDefinition): Scenario {
 }
 
 /** Requests dumps again and again, and checks them. */
-class Dumping {
-  readonly #stage: Stage<keyof typeof sizes>;
-  readonly #places: readonly DumpPlace[];
-  readonly #clients: readonly string[];
-  readonly #judge: Judge;
-  #committed = 0;
-  #over = false;
-  #core: readonly string[];
-
-  constructor(stage: Stage<keyof typeof sizes>) {
-    const { world, random } = stage;
-    this.#stage = stage;
-    this.#places = placesOf(world.grid);
-    this.#clients = [...world.grid.agents.values()]
-      .flatMap(({ id, type }) => type === "paxos_client" ? id : []);
-    this.#core = world.grid.boxes;
-    const boxes = new Map(this.#places.map(({ replica, box }) => [replica, box]));
-    this.#judge = new PaxosWatch(world, boxes, stage.count, stage.violated).group;
-    world.observe((event) => {
-      if (event.kind === "note" && event.note.event === "paxos.committed") this.#committed++;
-    });
-    const dump = () => {
-      world.line(String(controllerId), "dump");
-      const problem = validateDumps(readDumps(world, this.#places));
-      if (problem !== undefined) stage.violated(problem);
-      world.at(world.now + randomInteger(random, 20, 200), dump);
-    };
-    world.at(0, dump);
-  }
-
-  committed(): number {
-    return this.#committed;
-  }
-
-  healed(core: readonly string[]): void {
-    this.#over = true;
-    this.#core = core;
-  }
-
-  done(): boolean {
-    const { world, sizes } = this.#stage;
-    return this.#over &&
-      this.#clients.every((client) => committedOf(world, client) === sizes.requests);
-  }
-
-  get #corePlaces(): readonly DumpPlace[] {
-    return this.#places.filter(({ box }) => this.#core.includes(box));
-  }
-
-  /** Whether all replicas that can still dump have dumped everything. */
-  converged(): boolean {
-    const { world, sizes } = this.#stage;
-    const places = this.#corePlaces;
-    const dumps = readDumps(world, places);
-    const total = sizes.clients * sizes.requests;
-    return dumps.length === places.length && dumps.every((dump) => commandsOf(dump) === total) &&
-      this.#judge.agree(places.map(({ replica }) => replica));
-  }
-
-  conclude(): void {
-    const { world, violated } = this.#stage;
-    const problem = validateDumps(readDumps(world, this.#places));
+function playDumps({ world, sizes, random, count, violated }: Stage<keyof ChatroomSizes>): Play {
+  const places = placesOf(world.grid);
+  const clients = [...world.grid.agents.values()].filter(({ type }) => type === "paxos_client");
+  const boxes = new Map(places.map(({ replica, box }) => [replica, box]));
+  const judge = new PaxosWatch(world, boxes, count, violated).group;
+  /** The places of the replicas that can still dump. */
+  let present = places;
+  let committed = 0;
+  let isHealed = false;
+  world.observe((event) => {
+    if (event.kind === "note" && event.note.event === "paxos.committed") committed++;
+  });
+  const judgeDumps = () => {
+    const problem = validateDumps(readDumps(world, places));
     if (problem !== undefined) violated(problem);
-    this.#judge.requireEqual(this.#corePlaces.map(({ replica }) => replica));
-  }
+  };
+  const dump = () => {
+    world.line(String(controllerId), "dump");
+    judgeDumps();
+    world.at(world.now + randomInteger(random, 20, 200), dump);
+  };
+  world.at(0, dump);
+  return {
+    committed: () => committed,
+    healed(core) {
+      isHealed = true;
+      present = places.filter(({ box }) => core.includes(box));
+    },
+    done: () => isHealed && clients.every(({ id }) => committedOf(world, id) === sizes.requests),
+    converged() {
+      const dumps = readDumps(world, present);
+      const total = sizes.clients * sizes.requests;
+      return dumps.length === present.length && dumps.every((dump) => commandsOf(dump) === total) &&
+        judge.agree(present.map(({ replica }) => replica));
+    },
+    conclude() {
+      judgeDumps();
+      judge.requireEqual(present.map(({ replica }) => replica));
+    },
+  };
 }
 
 export const paxosChatroomScenario: Scenario = paxosChatroomScenarioOf(paxosReplica);
