@@ -2,6 +2,7 @@
 // for a minute. Linux refuses a listener with that option, such as ours, only if the earlier server lacked it, so other
 // servers never wait.
 
+import { unlessThrown } from "../core/error.ts";
 import { accepts } from "./conversation.ts";
 import { realClock, retry } from "./wait.ts";
 
@@ -38,7 +39,7 @@ export async function untilFree(ports: readonly number[], signal: AbortSignal): 
   return ports.filter(isTaken);
 }
 
-function isTaken(port: number): boolean {
+export function isTaken(port: number): boolean {
   try {
     Deno.listen({ hostname: "127.0.0.1", port }).close();
     return false;
@@ -63,10 +64,6 @@ export function closingPorts(): number[] {
 }
 
 function read(file: string): string {
-  try {
-    return Deno.readTextFileSync(file);
-  } catch {
-    // Only Linux has these files.
-    return "";
-  }
+  // Only Linux has these files.
+  return unlessThrown(() => Deno.readTextFileSync(file)) ?? "";
 }

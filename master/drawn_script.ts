@@ -2,6 +2,7 @@
 // submission scripts of its own, so an answer that was written down for one is wrong for another.
 
 import { join } from "@std/path";
+import { createHmac } from "node:crypto";
 import { type Random, randomInteger, seededRandom } from "../core/random.ts";
 
 /** A seed that everybody may know, or one that depends on the submission and a file beside the scripts. */
@@ -53,13 +54,8 @@ export async function numberOf(seed: ScriptSeed, origin: SeedOrigin): Promise<bi
         `${JSON.stringify(file)} with at least ${secretLengthMin} random characters`,
     );
   }
-  const bytes = (text: string) => new TextEncoder().encode(text);
-  const algorithm = { name: "HMAC", hash: "SHA-256" };
-  const key = await crypto.subtle.importKey("raw", bytes(secret.trim()), algorithm, false, [
-    "sign",
-  ]);
   const text = JSON.stringify([origin.submission, origin.test]);
-  return new DataView(await crypto.subtle.sign("HMAC", key, bytes(text))).getBigUint64(0);
+  return createHmac("sha256", secret.trim()).update(text).digest().readBigUInt64BE();
 }
 
 /**

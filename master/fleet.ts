@@ -7,7 +7,7 @@ import { messageOf } from "../core/error.ts";
 import { accepts } from "./conversation.ts";
 import { type Platform, thisMachine } from "./platform.ts";
 import type { Launch, LaunchCommand, Launcher, ServerProcess } from "./process.ts";
-import { type Check, crashMsMax, Server, unsatisfied } from "./server.ts";
+import { crashMsMax, Server } from "./server.ts";
 import type { Dialect, StartCommand } from "./script.ts";
 
 export interface FleetOptions {
@@ -112,6 +112,7 @@ export class Fleet {
     const process = this.#spawn(launch, debug ? (line) => note(`${name} | ${line}`) : undefined);
     const server = new Server({
       name,
+      title,
       canonical,
       port,
       platform: this.#platform,
@@ -133,25 +134,19 @@ export class Fleet {
     deadline: number,
     signal: AbortSignal,
   ): Promise<{ late: readonly Server[]; wanted: readonly string[] }> {
-    const running = this.#running();
-    const wanted = running.map(({ canonical }) => canonical);
+    const wanted = this.#running().map(({ canonical }) => canonical);
     // A server that we could not reach in time may still be alive to others.
     const started = new Set(
       this.all.filter(({ crashedAt }) => crashedAt === undefined).map(({ canonical }) => canonical),
     );
-    const late = await unsatisfied(running, {
-      ...this.#check(deadline, signal),
-      satisfied: (alive) => wanted.every((name) => alive.has(name)) && alive.isSubsetOf(started),
-    });
-    return { late, wanted };
+    const isRight = (alive: ReadonlySet<string>) =>
+      wanted.every((name) => alive.has(name)) && alive.isSubsetOf(started);
+    return { late: await this.#untilListed(isRight, deadline, signal), wanted };
   }
 
   /** Waits until no running server lists `gone` as alive. Returns those that still do at the deadline. */
   async untilUnlinked(gone: Server, deadline: number, signal: AbortSignal): Promise<Server[]> {
-    return await unsatisfied(this.#running(), {
-      ...this.#check(deadline, signal),
-      satisfied: (alive) => !alive.has(gone.canonical),
-    });
+    return await this.#untilListed((alive) => !alive.has(gone.canonical), deadline, signal);
   }
 
   /** Ends all servers. Returns the errors. */
@@ -160,7 +155,7 @@ export class Fleet {
     const problems: string[] = [];
     for (const server of this.#silenced()) {
       if (!await accepts(server.port, this.#platform.dial)) continue;
-      const title = this.title(server.name);
+      const title = server.title;
       problems.push(`${title} accepts connections on port ${server.port} again, after its crash`);
     }
     await Promise.all([...this.#replaced, ...this.all].map((server) => server.kill()));
@@ -171,7 +166,7 @@ export class Fleet {
     await Promise.all(this.all.map(async (server) => {
       if (await server.silent(deadline, signal)) return;
       problems.push(
-        `${this.title(server.name)} was left behind: port ${server.port} still accepts connections`,
+        `${server.title} was left behind: port ${server.port} still accepts connections`,
       );
     }));
     return problems;
@@ -211,13 +206,17 @@ export class Fleet {
     return /^\d+$/.test(name) ? String(Number(name)) : name;
   }
 
-  #check(deadline: number, signal: AbortSignal): Omit<Check, "satisfied"> {
-    return {
-      clock: this.#platform.clock,
-      deadline,
-      signal,
-      canonical: (name) => this.#canonical(name),
-    };
+  /** Waits until each running server lists the right ones as alive. Returns the servers that missed the deadline. */
+  async #untilListed(
+    isRight: (alive: ReadonlySet<string>) => boolean,
+    deadline: number,
+    signal: AbortSignal,
+  ): Promise<Server[]> {
+    const running = this.#running();
+    const fits = (names: readonly string[]) =>
+      isRight(new Set(names.map((name) => this.#canonical(name))));
+    const inTime = await Promise.all(running.map((server) => server.lists(fits, deadline, signal)));
+    return running.filter((_, index) => !inTime[index]);
   }
 
   #launchOf(command: StartCommand, canonical: string, masterPort: number): Launch {
@@ -246,12 +245,12 @@ export class Fleet {
       }
       return other.canonical === canonical
         ? "it is already running"
-        : `port ${port} belongs to ${this.title(other.name)}`;
+        : `port ${port} belongs to ${other.title}`;
     }
     if (!await accepts(port, this.#platform.dial)) return undefined;
     const survivor = this.all.find((each) => each.crashedAt !== undefined && each.port === port);
     return survivor === undefined
       ? `another program accepts connections on port ${port}`
-      : `port ${port} accepts connections in spite of the crash of ${this.title(survivor.name)}`;
+      : `port ${port} accepts connections in spite of the crash of ${survivor.title}`;
   }
 }

@@ -5,7 +5,7 @@
 import { basename, dirname, join, resolve } from "@std/path";
 import { quote } from "../core/config/wording.ts";
 import type { Jail } from "./jail.ts";
-import { type Launcher, startServer } from "./process.ts";
+import { findProcesses, killProcess, type Launcher, startServer } from "./process.ts";
 import { within } from "./wait.ts";
 
 // A server may leave its process group, but it usually keeps its environment.
@@ -72,7 +72,7 @@ function localeOfServers(): Readonly<Record<string, string>> {
   return /utf-?8/i.test(own ?? "") ? {} : { LC_ALL: "C.UTF-8" };
 }
 
-async function isFile(path: string): Promise<boolean> {
+export async function isFile(path: string): Promise<boolean> {
   return await Deno.stat(path).then((found) => found.isFile, () => false);
 }
 
@@ -116,33 +116,11 @@ function startOf(file: string): string {
  * children meanwhile.
  */
 async function killMarked(entry: string): Promise<void> {
+  const isMarked = (environment: string) => environment.split("\0").includes(entry);
   for (let sweep = 0; sweep < sweepsMax; sweep++) {
-    const pids = await findMarked(entry);
+    const pids = await findProcesses("environ", isMarked).catch(() => []);
     if (pids.length === 0) return;
-    pids.forEach(killQuietly);
-  }
-}
-
-async function findMarked(entry: string): Promise<number[]> {
-  const pids: number[] = [];
-  try {
-    for await (const { name } of Deno.readDir("/proc")) {
-      const pid = Number(name);
-      if (!Number.isInteger(pid) || pid === Deno.pid) continue;
-      const environment = await Deno.readTextFile(`/proc/${name}/environ`).catch(() => "");
-      if (environment.split("\0").includes(entry)) pids.push(pid);
-    }
-  } catch {
-    // This system has no such folder.
-  }
-  return pids;
-}
-
-function killQuietly(pid: number): void {
-  try {
-    Deno.kill(pid, "SIGKILL");
-  } catch {
-    // Already ended.
+    pids.forEach(killProcess);
   }
 }
 

@@ -4,6 +4,7 @@
 
 import { basename, join } from "@std/path";
 import { pause } from "../transport/pause.ts";
+import { findProcesses, killProcess } from "./process.ts";
 
 /** The limits of a jail. The processes are all those of the submission, and a thread counts as one. */
 const limits = { nproc: 500, data: 1024 ** 3, fsize: 100 * 1024 ** 2, core: 0 };
@@ -80,8 +81,11 @@ export class Jail implements AsyncDisposable {
 
   /** Ends all processes of the submission, wherever they have gone. */
   async sweep(): Promise<void> {
+    // A zombie has ended, and waits for its parent.
+    const isOwn = (status: string) =>
+      /^State:\t[^ZX]/m.test(status) && status.includes(`\nUid:\t${this.#user}\t`);
     for (let sweep = 0; sweep < sweepsMax; sweep++) {
-      const pids = await processesOf(this.#user);
+      const pids = await findProcesses("status", isOwn);
       if (pids.length === 0) return;
       // This one signal reaches all at once, even if they fork. But they might kill its sender first.
       await new Deno.Command("sh", {
@@ -93,14 +97,8 @@ export class Jail implements AsyncDisposable {
         stdout: "null",
         stderr: "null",
       }).output();
-      for (const pid of pids) {
-        try {
-          Deno.kill(pid, "SIGKILL");
-        } catch {
-          // It has ended.
-        }
-      }
-      await pause(sweepMs, new AbortController().signal);
+      pids.forEach(killProcess);
+      await pause(sweepMs);
     }
   }
 
@@ -123,19 +121,6 @@ async function drawUser(): Promise<number> {
   const ranges = (await Deno.readTextFile("/proc/self/uid_map")).trim().split("\n");
   const [first = 0, , count = 0] = ranges.at(-1)?.trim().split(/ +/).map(Number) ?? [];
   return first + count > 2 ** 31 ? 1_879_048_192 + random % 2 ** 28 : 2000 + random % 50_000;
-}
-
-async function processesOf(user: number): Promise<number[]> {
-  const pids: number[] = [];
-  for await (const { name } of Deno.readDir("/proc")) {
-    if (!/^\d+$/.test(name)) continue;
-    const status = await Deno.readTextFile(`/proc/${name}/status`).catch(() => "");
-    // A zombie has ended, and waits for its parent.
-    if (/^State:\t[^ZX]/m.test(status) && status.includes(`\nUid:\t${user}\t`)) {
-      pids.push(Number(name));
-    }
-  }
-  return pids;
 }
 
 async function outputOf(...line: readonly string[]): Promise<string> {
@@ -162,8 +147,8 @@ const symbols = {
 } as const;
 
 /**
- * See the top of this file. Returns whether it succeeded: this needs root on Linux, and most containers do not allow it.
- * Must be called before anything listens or connects.
+ * Leaves this process and its children no network but loopback. Returns whether it succeeded: this needs root on Linux,
+ * and most containers do not allow it. Must be called before anything listens or connects.
  */
 export function keepLoopbackOnly(): boolean {
   const { open, unshare, setns, socket, ioctl, close } = Deno.dlopen("libc.so.6", symbols).symbols;

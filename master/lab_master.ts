@@ -7,6 +7,7 @@ import { Fleet, type FleetOptions, HindranceError } from "./fleet.ts";
 import type { Lab, LabAnswer, LabCommand, SentCommand } from "./labs.ts";
 import { type MasterOptions, type Outcome, type Question, timeoutMsDefault } from "./master.ts";
 import { thisMachine } from "./platform.ts";
+import { unknownServer } from "./saved_script.ts";
 import { sleepMsMax, strip, wordsOf } from "./script.ts";
 import { type Clock, retry } from "./wait.ts";
 
@@ -118,7 +119,7 @@ export class LabMaster {
       : undefined;
     const [first = "", second = ""] = words;
     if (command === undefined) {
-      this.#note(`Ignored line ${where.line}, ${quote(where.command)}: unknown command`);
+      this.#options.note(`Ignored line ${where.line}, ${quote(where.command)}: unknown command`);
       return true;
     }
     switch (command.does) {
@@ -203,8 +204,8 @@ export class LabMaster {
     const live = [...this.#live].sort((a, b) => Number(a) - Number(b));
     const server = to?.(live, words) ?? (isCoordinators ? this.#coordinator ?? "" : named);
     if (this.#fleet.get(server) === undefined) {
-      this.#note(this.#fleet.unknown(server));
-      return this.#options.out("Master or testcase error!");
+      this.#options.note(this.#fleet.unknown(server));
+      return this.#options.out(unknownServer);
     }
     const text = to === undefined
       ? strip(command.slice(named.length))
@@ -224,7 +225,7 @@ export class LabMaster {
     const server = this.#fleet.get(id);
     if (server?.conversation === undefined) {
       const why = server?.absence ?? "was never started";
-      return this.#note(`Server ${id} ${why}, and was not told ${quote(text)}`);
+      return this.#options.note(`Server ${id} ${why}, and was not told ${quote(text)}`);
     }
     await server.conversation.tell(text);
   }
@@ -234,7 +235,9 @@ export class LabMaster {
     const words = wordsOf(line);
     const [first = "", second = ""] = words;
     if (words.length < lab.answerWordsMin) {
-      return this.#note(`Server ${server} said only ${quote(line)}, which the master ignores`);
+      return this.#options.note(
+        `Server ${server} said only ${quote(line)}, which the master ignores`,
+      );
     }
     const answer: LabAnswer | undefined = Object.hasOwn(lab.answers, first)
       ? lab.answers[first]
@@ -313,10 +316,6 @@ export class LabMaster {
 
   #noteProblem(text: string): void {
     this.#problems.push(text);
-    this.#note(text);
-  }
-
-  #note(text: string): void {
     this.#options.note(text);
   }
 }

@@ -4,6 +4,7 @@
 import { messageOf } from "../core/error.ts";
 import { Fleet, type FleetOptions, HindranceError } from "./fleet.ts";
 import { thisMachine } from "./platform.ts";
+import { unknownServer } from "./saved_script.ts";
 import { crashMsMax, type Server, startMsMax } from "./server.ts";
 import {
   type AskCommand,
@@ -171,7 +172,7 @@ export class Master {
     const limit = `The script did not end within ${seconds(this.#timeoutMs)}`;
     if (pending === undefined) return this.#noteProblem(limit);
     const { server, what } = pending;
-    const title = this.#title(server);
+    const { title } = server;
     const problem = this.#unanswered
       ? `${title} did not answer ${what} within ${seconds(this.#answerMsMax)}`
       : `${limit}, waiting for ${title} to answer ${what}`;
@@ -218,7 +219,7 @@ export class Master {
     if (this.#signal.aborted) return false;
     const server = this.#fleet.get(command.box);
     if (server === undefined) {
-      this.#options.out("Master or testcase error!");
+      this.#options.out(unknownServer);
       this.#mistake(this.#fleet.unknown(command.box));
     } else if (command.kind === "crash") await this.#crash(server);
     else if (command.kind === "ask") await this.#askServer(server, command, line);
@@ -257,7 +258,7 @@ export class Master {
         ? `before it accepted a master on port ${server.port}`
         : `${seconds(startMsMax + latest - deadline)} after its start`;
       const hints = await server.misplaced() + await this.#hints(server);
-      return this.#noteProblem(`${this.#title(server)} ${server.absence} ${when}${hints}`);
+      return this.#noteProblem(`${server.title} ${server.absence} ${when}${hints}`);
     }
     if (pauses) {
       // Its timers are as late as its port.
@@ -273,7 +274,7 @@ export class Master {
   }
 
   async #askServer(server: Server, { verb, text }: AskCommand, line: number): Promise<void> {
-    const title = this.#title(server);
+    const { title } = server;
     const what = this.#options.interactive ? verb : `${verb} in line ${line}`;
     const conversation = await server.reach(this.#clock.now(), this.#signal);
     if (conversation === undefined) {
@@ -299,7 +300,7 @@ export class Master {
   }
 
   async #broadcast(server: Server, text: string): Promise<void> {
-    const title = this.#title(server);
+    const { title } = server;
     if (text === "broadcast") {
       return this.#noteProblem(`${title} was given nothing to broadcast, expected broadcast TEXT`);
     }
@@ -313,7 +314,7 @@ export class Master {
   }
 
   async #crash(server: Server): Promise<void> {
-    const title = this.#title(server);
+    const { title } = server;
     if (server.crashedAt !== undefined) return this.#mistake(`${title} has crashed before`);
     const deadline = this.#clock.now() + crashMsMax;
     const silent = await server.crash(deadline, this.#signal);
@@ -351,7 +352,7 @@ export class Master {
     if (answeredAt === undefined) {
       const { server, what } = pending;
       this.#noteProblem(
-        `Gave up waiting for ${this.#title(server)} to answer ${what}, after ${seconds(ms)}`,
+        `Gave up waiting for ${server.title} to answer ${what}, after ${seconds(ms)}`,
       );
     }
   }
@@ -366,13 +367,9 @@ export class Master {
     return `${sent}; its last words:\n${output.replaceAll(/^/gm, "  ")}`;
   }
 
-  #title(server: Server): string {
-    return this.#fleet.title(server.name);
-  }
-
   #noteLate(late: readonly Server[], what: string): void {
     if (late.length === 0 || this.#signal.aborted) return;
-    const names = late.map((server) => this.#title(server)).join(", ");
+    const names = late.map((server) => server.title).join(", ");
     this.#options.note(`${names} ${what}`);
   }
 

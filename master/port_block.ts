@@ -2,6 +2,7 @@
 // servers move there. The master does not notice: it launches and dials by the ports of the script.
 
 import { unlessThrown } from "../core/error.ts";
+import { isTaken } from "./busy_ports.ts";
 import { type Platform, thisMachine } from "./platform.ts";
 import type { Launch, Launcher } from "./process.ts";
 
@@ -13,12 +14,10 @@ const blocks = 45;
 const linksAt = 50;
 
 export class PortBlock implements Disposable {
-  readonly #claim: Deno.Listener;
-  readonly #first: number;
+  readonly #claim: Deno.TcpListener;
 
-  private constructor(claim: Deno.Listener, first: number) {
+  private constructor(claim: Deno.TcpListener) {
     this.#claim = claim;
-    this.#first = first;
   }
 
   /**
@@ -27,10 +26,10 @@ export class PortBlock implements Disposable {
    */
   static claim(): PortBlock | undefined {
     for (let first = firstPort; first < firstPort + blocks * blockPorts; first += blockPorts) {
-      const claim = listen(first);
+      const claim = unlessThrown(() => Deno.listen({ hostname: "127.0.0.1", port: first }));
       if (claim === undefined) continue;
       const others = Array.from({ length: blockPorts - 1 }, (_, index) => first + 1 + index);
-      if (others.every(isFree)) return new PortBlock(claim, first);
+      if (!others.some(isTaken)) return new PortBlock(claim);
       claim.close();
     }
     return undefined;
@@ -38,7 +37,7 @@ export class PortBlock implements Disposable {
 
   /** Moves the servers of one run of a script into this block. */
   move(launcher: Launcher, machine: Platform = thisMachine): Move {
-    return new Move(launcher, this.#first, machine);
+    return new Move(launcher, this.#claim.addr.port, machine);
   }
 
   [Symbol.dispose](): void {
@@ -104,13 +103,4 @@ export class Move {
     this.#refusal.abort();
     throw new Error("Cannot move the servers to other ports");
   }
-}
-
-function listen(port: number): Deno.Listener | undefined {
-  return unlessThrown(() => Deno.listen({ hostname: "127.0.0.1", port }));
-}
-
-function isFree(port: number): boolean {
-  using listener = listen(port);
-  return listener !== undefined;
 }

@@ -2,6 +2,8 @@
 // master is killed. Ovid's own boxes end with their standard input. Any other server runs in a process group of its
 // own, beside a guardian that kills the group when its standard input ends.
 
+import { Buffer } from "node:buffer";
+import { unlessThrown } from "../core/error.ts";
 import { pause } from "../transport/pause.ts";
 import { RawLines } from "./answers.ts";
 import type { Dialect, LabLaunch } from "./script.ts";
@@ -176,13 +178,7 @@ class Running implements ServerProcess {
 
   async kill(): Promise<void> {
     // Once the process is gone, another one may get its number.
-    if (!this.#gone) {
-      try {
-        Deno.kill(this.#supervised ? this.#child.pid : -this.#child.pid, "SIGKILL");
-      } catch {
-        // The process is about to end.
-      }
-    }
+    if (!this.#gone) killProcess(this.#supervised ? this.#child.pid : -this.#child.pid);
     await this.#ended;
     await this.#child.stdin.close().catch(() => {});
     await this.#codes?.cancel();
@@ -194,15 +190,15 @@ function endingOf(code: string | number): string {
   return `ended with code ${code}`;
 }
 
-// One output stream of a process: keeps its end, and passes on its lines.
-class Output {
+/** One output stream of a process: keeps its end, and passes on its lines. */
+export class Output {
   /** Resolves when no process can write to it any more. */
   readonly finished: Promise<void>;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
   readonly #onLine: ((line: string) => void) | undefined;
   #tail: Uint8Array = new Uint8Array();
 
-  constructor(stream: ReadableStream<Uint8Array>, onLine: ((line: string) => void) | undefined) {
+  constructor(stream: ReadableStream<Uint8Array>, onLine?: (line: string) => void) {
     this.#reader = stream.getReader();
     this.#onLine = onLine;
     this.finished = this.#read();
@@ -234,7 +230,7 @@ class Output {
     let passOn = this.#onLine;
     try {
       for (let next = await this.#reader.read(); !next.done; next = await this.#reader.read()) {
-        this.#keep(next.value);
+        this.#tail = Buffer.concat([this.#tail, next.value]).subarray(-lastOutputBytesMax);
         // A server that prints without end must not keep us from reading its answers.
         if (next.value.length >= floodBytes) await pause(0);
         if (passOn === undefined) continue;
@@ -251,11 +247,23 @@ class Output {
     const rest = passOn === undefined ? "" : lines.rest();
     if (rest !== "") passOn?.(rest);
   }
+}
 
-  #keep(bytes: Uint8Array): void {
-    const both = new Uint8Array(this.#tail.length + bytes.length);
-    both.set(this.#tail);
-    both.set(bytes, this.#tail.length);
-    this.#tail = both.slice(-lastOutputBytesMax);
+/** Kills a process, or with a negative number a process group, unless it has ended. */
+export function killProcess(pid: number): void {
+  unlessThrown(() => Deno.kill(pid, "SIGKILL"));
+}
+
+/** The other processes whose `file` in /proc matches. Throws on a system without that folder. */
+export async function findProcesses(
+  file: string,
+  matches: (text: string) => boolean,
+): Promise<number[]> {
+  const pids: number[] = [];
+  for await (const { name } of Deno.readDir("/proc")) {
+    const pid = Number(name);
+    if (!Number.isInteger(pid) || pid === Deno.pid) continue;
+    if (matches(await Deno.readTextFile(`/proc/${name}/${file}`).catch(() => ""))) pids.push(pid);
   }
+  return pids;
 }

@@ -4,12 +4,14 @@ import { quote } from "../core/config/wording.ts";
 import { accepts, Conversation } from "./conversation.ts";
 import type { Platform } from "./platform.ts";
 import type { ServerProcess } from "./process.ts";
-import { type Clock, retry } from "./wait.ts";
+import { retry } from "./wait.ts";
 import { wordsOf } from "./script.ts";
 
 export interface ServerOptions {
   /** The name in the script. */
   readonly name: string;
+  /** The name in error messages. */
+  readonly title: string;
   /** The name in the servers' own output. */
   readonly canonical: string;
   /** The port on which it takes commands. */
@@ -24,11 +26,13 @@ export interface ServerOptions {
 // Short enough to lose little time, long enough not to disturb a server that is starting.
 const dialBackoff = { firstMs: 10, factor: 1.5, mostMs: 50 };
 
+const checkBackoff = { firstMs: 5, factor: 2, mostMs: 40 };
 const shownMax = 200;
 
 export class Server {
   readonly #options: ServerOptions;
   readonly name: string;
+  readonly title: string;
   readonly canonical: string;
   readonly port: number;
   /** When the script crashed it, by the clock of its platform. */
@@ -39,7 +43,7 @@ export class Server {
 
   constructor(options: ServerOptions) {
     this.#options = options;
-    ({ name: this.name, canonical: this.canonical, port: this.port } = options);
+    ({ name: this.name, title: this.title, canonical: this.canonical, port: this.port } = options);
   }
 
   /** The conversation with it, if one is open. */
@@ -119,6 +123,21 @@ export class Server {
     return await this.#retry(closed, deadline, signal) ?? false;
   }
 
+  /** Asks who is alive until the names in the answer are right. Returns whether that happened before `deadline`. */
+  async lists(
+    isRight: (alive: readonly string[]) => boolean,
+    deadline: number,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const attempt = async () => {
+      if (this.conversation === undefined) return false;
+      const answer = await this.conversation.check(deadline, signal);
+      return answer !== undefined && isRight(aliveIn(answer)) || undefined;
+    };
+    const { clock } = this.#options.platform;
+    return await retry(attempt, checkBackoff, deadline, signal, clock) ?? false;
+  }
+
   /** Kills the server and everything it has started. */
   async kill(): Promise<void> {
     // The end that closes first keeps the port busy for a while. So we close first, and any server can start again.
@@ -142,39 +161,8 @@ export const startMsMax = 3000;
 /** How long the original slept after a crash. */
 export const crashMsMax = 1000;
 
-const checkBackoff = { firstMs: 5, factor: 2, mostMs: 40 };
-
-/** The condition that a check waits for. */
-export interface Check {
-  /** Whether a server that lists exactly these as alive need not be asked again. */
-  readonly satisfied: (alive: ReadonlySet<string>) => boolean;
-  /** Converts a name to the form in which names are compared. */
-  readonly canonical: (name: string) => string;
-  readonly clock: Clock;
-  readonly deadline: number;
-  readonly signal: AbortSignal;
-}
-
-/** Asks each server who is alive until all answers are satisfactory. Returns the servers that missed the deadline. */
-export async function unsatisfied(servers: readonly Server[], check: Check): Promise<Server[]> {
-  const satisfied = await Promise.all(servers.map((server) => untilSatisfied(server, check)));
-  return servers.filter((_, index) => !satisfied[index]);
-}
-
-async function untilSatisfied(server: Server, check: Check): Promise<boolean> {
-  const { clock, deadline, signal } = check;
-  const attempt = async () => {
-    const { conversation } = server;
-    if (conversation === undefined) return false;
-    const answer = await conversation.check(deadline, signal);
-    return answer !== undefined && check.satisfied(aliveIn(answer, check.canonical)) || undefined;
-  };
-  return await retry(attempt, checkBackoff, deadline, signal, clock) ?? false;
-}
-
 /** The servers that an answer to `alive` lists. */
-function aliveIn(answer: string, canonical: Check["canonical"]): ReadonlySet<string> {
+function aliveIn(answer: string): string[] {
   const [, ...rest] = wordsOf(answer);
-  const names = rest.join(" ").split(",").map((name) => name.trim());
-  return new Set(names.filter((name) => name !== "").map(canonical));
+  return rest.join(" ").split(",").map((name) => name.trim()).filter((name) => name !== "");
 }

@@ -5,6 +5,7 @@ import { basename, dirname, join } from "@std/path";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { messageOf } from "../../core/error.ts";
+import { isFile } from "../../master/foreign.ts";
 import { repeatCommand } from "../../sim/report/repeat_command.ts";
 import type { Result } from "../../sim/search/run.ts";
 import { readTests } from "../../master/grader.ts";
@@ -194,7 +195,7 @@ async function copyFolder(from: string, to: string): Promise<void> {
     if (isDirectory) {
       await Deno.mkdir(target, { recursive: true });
       await copyFolder(source, target);
-    } else if (await Deno.stat(source).then(({ isFile }) => isFile, () => false)) {
+    } else if (await isFile(source)) {
       await Deno.copyFile(source, target);
     }
   }

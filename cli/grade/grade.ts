@@ -6,7 +6,7 @@ import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { Jail, keepLoopbackOnly } from "../../master/jail.ts";
-import { runBuild } from "../../master/foreign.ts";
+import { isFile, runBuild } from "../../master/foreign.ts";
 import { gradeFolder, type GradeOptions, reportFailedBuild } from "../../master/grader.ts";
 import { labs } from "../../master/labs.ts";
 import { timeoutMsDefault } from "../../master/master.ts";
@@ -248,20 +248,16 @@ async function build(
 ): Promise<string | undefined> {
   const folder = serversFolder(call);
   if (folder === undefined) throw new UsageError("Cannot use --build without --process");
-  if (!await hasBuild(folder)) return undefined;
+  if (!await isFile(join(folder, "build"))) return undefined;
   const why = await runBuild({ folder: jail?.folder ?? folder, msMax: timeoutMs, jail, signal });
   return why === undefined || signal?.aborted ? undefined : `Cannot build ${quote(folder)}: ${why}`;
-}
-
-async function hasBuild(folder: string): Promise<boolean> {
-  return await Deno.stat(join(folder, "build")).then(({ isFile }) => isFile, () => false);
 }
 
 async function needsBuild(call: Call, { tests, interrupted }: Report): Promise<boolean> {
   const folder = serversFolder(call);
   if (folder === undefined || call.has("build") || interrupted) return false;
   if (tests.length === 0 || tests.some(({ verdict }) => verdict === "correct")) return false;
-  return await hasBuild(folder);
+  return await isFile(join(folder, "build"));
 }
 
 function readOptions(call: Call, jail: Jail | undefined) {

@@ -1,7 +1,6 @@
 // What `ovid master` and `ovid grade` have in common: how their servers are started. Ovid's own are this same program,
 // supervised, as a box or as a numeric server.
 
-import { join } from "@std/path";
 import { masterPortMin } from "../../box/links/master_port.ts";
 import { isLoopback } from "../../core/config/address.ts";
 import { parseGrid } from "../../core/config/parse.ts";
@@ -99,6 +98,6 @@ function numericArgs({ box, count, masterPort, portOffset }: Launch): string[] {
 
 function boxArgs({ box, masterPort, portOffset, gridFile, dataDir }: Launch): string[] {
   if (gridFile === undefined) throw new Error(`Cannot start box ${box}, expected a grid file`);
-  const data = dataDir === undefined ? [] : [`--data=${join(dataDir)}`];
+  const data = dataDir === undefined ? [] : [`--data=${dataDir}`];
   return ["box", gridFile, box, `--master=${masterPort}`, `--port-offset=${portOffset}`, ...data];
 }

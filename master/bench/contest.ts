@@ -128,11 +128,6 @@ export function spreadOf(values: readonly number[]): Spread {
   };
 }
 
-/** Lets time pass. */
-export function rest(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
-}
-
 /** The value below which such a part of them lies; 0 of none. */
 export function quantile(values: readonly number[], part: number): number {
   return values.toSorted((a, b) => a - b)[Math.round(part * (values.length - 1))] ?? 0;

@@ -1,6 +1,7 @@
 // A process that a benchmark has started. It reads a line at a time, and may answer with one.
 
 import { LineDecoder } from "../../transport/lines.ts";
+import { Output } from "../process.ts";
 
 export interface Invocation {
   readonly command: string;
@@ -18,7 +19,7 @@ export class Process implements AsyncDisposable {
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
   readonly #lines: AsyncGenerator<string>;
   readonly #wrap: (line: string) => string;
-  readonly #errors: Promise<string>;
+  readonly #errors: Output;
 
   /** @param wrap What is written for a line: boxes take theirs as JSON. */
   constructor({ command, args }: Invocation, wrap: (line: string) => string = (line) => line) {
@@ -27,7 +28,7 @@ export class Process implements AsyncDisposable {
     this.#input = this.#child.stdin.getWriter();
     this.#lines = linesOf(this.#child.stdout);
     this.#wrap = wrap;
-    this.#errors = lastOutput(this.#child.stderr);
+    this.#errors = new Output(this.#child.stderr);
   }
 
   get pid(): number {
@@ -47,7 +48,8 @@ export class Process implements AsyncDisposable {
   async hear(): Promise<string> {
     const { value, done } = await this.#lines.next();
     if (done === true) {
-      throw new Error(`Cannot measure: a process has ended: ${await this.#errors}`);
+      await this.#errors.finished;
+      throw new Error(`Cannot measure: a process has ended: ${this.#errors.tail().trim()}`);
     }
     return value;
   }
@@ -65,7 +67,7 @@ export class Process implements AsyncDisposable {
     }
     await this.#input.close().catch(() => {});
     await this.#lines.return(undefined);
-    await this.#errors;
+    await this.#errors.finished;
     await this.#child.status;
   }
 }
@@ -74,13 +76,4 @@ export class Process implements AsyncDisposable {
 export async function* linesOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<string> {
   const decoder = new LineDecoder(lineBytesMax);
   for await (const bytes of stream) yield* decoder.push(bytes).lines;
-}
-
-async function lastOutput(stream: ReadableStream<Uint8Array>): Promise<string> {
-  let text = "";
-  const decoder = new TextDecoder();
-  for await (const bytes of stream) {
-    text = (text + decoder.decode(bytes, { stream: true })).slice(-2000);
-  }
-  return text.trim();
 }

@@ -5,11 +5,12 @@
 import { join } from "@std/path";
 import { isRefused } from "../../transport/address.ts";
 import { LineDecoder } from "../../transport/lines.ts";
+import { pause } from "../../transport/pause.ts";
 import { tcp } from "../../transport/tcp.ts";
 import type { Connection } from "../../transport/transport.ts";
 import { bareCommand } from "./bare_command.ts";
 import { Boxes } from "./boxes.ts";
-import { type Contender, contender, type Contest, rest } from "./contest.ts";
+import { type Contender, contender, type Contest } from "./contest.ts";
 import { Process, type Self } from "./process.ts";
 
 const clients = 64;
@@ -79,9 +80,9 @@ async function rate(all: readonly Client[]): Promise<number> {
   const loops = all.map(async (client) => {
     for (; !stopped; count++) await client.put();
   });
-  await rest(leadMs);
+  await pause(leadMs);
   const [before, began] = [count, performance.now()];
-  await rest(sliceMs);
+  await pause(sliceMs);
   const figure = (count - before) / (performance.now() - began) * 1000;
   stopped = true;
   await Promise.all(loops);
@@ -116,7 +117,7 @@ async function whenOpen(address: string): Promise<void> {
       return (await tcp.dial(address, never)).close();
     } catch (error) {
       if (!isRefused(error)) throw error;
-      await rest(5);
+      await pause(5);
     }
   }
 }

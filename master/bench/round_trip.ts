@@ -1,8 +1,9 @@
 // Measures a round trip between agents in two boxes, and one between two bare sockets.
 
+import { pause } from "../../transport/pause.ts";
 import { bareCommand } from "./bare_command.ts";
 import { Boxes } from "./boxes.ts";
-import { type Contender, contender, type Contest, median, rest } from "./contest.ts";
+import { type Contender, contender, type Contest, median } from "./contest.ts";
 import { Process, type Self } from "./process.ts";
 
 const sliceMs = 600;
@@ -10,7 +11,7 @@ const sliceMs = 600;
 /** The median of the round trips of one slice, in microseconds. */
 async function rally(player: Process): Promise<number> {
   await player.say("go");
-  await rest(sliceMs);
+  await pause(sliceMs);
   const times: number[] = JSON.parse(await player.ask("stop"));
   if (times.length === 0) throw new Error("Not one ball came back");
   return 1000 * median(times);

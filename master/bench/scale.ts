@@ -1,8 +1,9 @@
 // Measures how many messages a second a whole grid carries, by the number of agents in each of two boxes, and by the
 // number of boxes. More agents in a box must not make a message slower; more boxes share the same processors.
 
+import { pause } from "../../transport/pause.ts";
 import { type BenchAgent, Boxes } from "./boxes.ts";
-import { median, rest } from "./contest.ts";
+import { median } from "./contest.ts";
 import type { Self } from "./process.ts";
 import { type Attributes, element, escapeXml, svgPicture } from "../../core/text/xml.ts";
 
@@ -49,9 +50,9 @@ async function rateOf(self: Self, boxes: number, pairs: number): Promise<number>
     return answers.map((answer) => JSON.parse(answer) as { taken: number; now: number });
   };
   await count();
-  await rest(leadMs);
+  await pause(leadMs);
   const before = await count();
-  await rest(sliceMs);
+  await pause(sliceMs);
   const after = await count();
   // The first sink of each box stands for all of its box: they take turns.
   return pairs * after.reduce((sum, { taken, now }, index) => {

@@ -2,9 +2,10 @@
 // processor time they take with nothing to do. They are compared with as many programs of bare sockets.
 
 import { heartbeatMs } from "../../core/messages/membership.ts";
+import { pause } from "../../transport/pause.ts";
 import { bareCommand } from "./bare_command.ts";
 import { Boxes } from "./boxes.ts";
-import { type Contender, contender, type Contest, rest } from "./contest.ts";
+import { type Contender, contender, type Contest } from "./contest.ts";
 import { Process, type Self } from "./process.ts";
 
 const boxes = 16;
@@ -85,7 +86,7 @@ function idling(group: Group): Contender {
   return contender(async () => {
     const before = await processorMs(group);
     const began = performance.now();
-    await rest(sliceMs);
+    await pause(sliceMs);
     return (await processorMs(group) - before) / (performance.now() - began) * 1000;
   }, group);
 }
@@ -109,7 +110,7 @@ export function startContest(self: Self, rounds: number): Contest {
 /** `ovid bench memory`. */
 export function memoryContest(self: Self, rounds: number): Contest {
   const memory = async (group: Group) => {
-    await rest(restMs);
+    await pause(restMs);
     return await megabytesOf(group);
   };
   return {
@@ -139,7 +140,7 @@ export function idleContest(self: Self, rounds: number): Contest {
     rounds,
     async ovid() {
       const group = await startBoxes(self);
-      await rest(settleMs);
+      await pause(settleMs);
       return idling(group);
     },
     async ceiling() {

@@ -3,9 +3,10 @@
 
 import { loadMessage, loadProtocol } from "../../agents/load/protocol.ts";
 import { validate } from "../../core/schema/schema.ts";
+import { pause } from "../../transport/pause.ts";
 import { bareCommand } from "./bare_command.ts";
 import { Boxes } from "./boxes.ts";
-import { type Contender, contender, type Contest, rest } from "./contest.ts";
+import { type Contender, contender, type Contest } from "./contest.ts";
 import { Process, type Self } from "./process.ts";
 
 const textLength = 64;
@@ -20,9 +21,9 @@ interface Counted {
 /** Messages a second that arrive while a source runs. */
 async function flow(source: Process, sink: Process): Promise<number> {
   await source.say("go");
-  await rest(leadMs);
+  await pause(leadMs);
   const before: Counted = JSON.parse(await sink.ask("count"));
-  await rest(sliceMs);
+  await pause(sliceMs);
   const after: Counted = JSON.parse(await sink.ask("count"));
   await source.say("stop");
   return (after.taken - before.taken) / (after.now - before.now) * 1000;

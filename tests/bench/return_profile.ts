@@ -4,7 +4,7 @@
 //   deno task compile && deno run -A tests/bench/return_profile.ts [RUNS]
 
 import { fromFileUrl } from "@std/path";
-import { rest } from "../../master/bench/contest.ts";
+import { pause } from "../../transport/pause.ts";
 import { Load } from "./peers/load.ts";
 import { ReplicatedStore } from "./peers/ovid.ts";
 import { awayMs, comparedMs, fill, largeWork, many, recoveryMs } from "./peers/works.ts";
@@ -32,7 +32,7 @@ for (let run = 0; run < Number(runs); run++) {
     for (const pid of boxes.slice(-1)) Deno.kill(pid, phase === "away" ? "SIGSTOP" : "SIGCONT");
     for (let second = 0; second < ms / 1000; second++) {
       const [answered, before] = [load.answered, spent()];
-      await rest(1000);
+      await pause(1000);
       const puts = load.answered - answered;
       const costs = spent().map((micros, at) => (micros - (before[at] ?? 0)) / puts);
       print([phase, ...[puts, ...costs].map(round)]);

@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
-import { rest } from "../../master/bench/contest.ts";
+import { pause } from "../../transport/pause.ts";
 import { freePorts, Running, Workspace } from "../e2e/support.ts";
 import { eventually } from "../eventually.ts";
 import { countProcessorTime, memoryOf } from "./peers/usage.ts";
@@ -66,13 +66,13 @@ const connections = await Promise.all(Array.from({ length: streams }, async () =
   return connection;
 }));
 for (const connection of connections) await readUntil(connection, "\r\n\r\n");
-await rest(2000);
+await pause(2000);
 console.log(
   `memory of a stream: ${(1000 * (memoryOf(pids) - memoryBefore) / streams).toFixed(1)} kB`,
 );
 
 const idle = countProcessorTime(pids);
-await rest(3000);
+await pause(3000);
 console.log(`processor time while all are idle: ${idle().toFixed(1)} ms a second`);
 
 const waits = [];

@@ -9,9 +9,9 @@
 
 import { fromFileUrl } from "@std/path";
 import { Boxes } from "../../master/bench/boxes.ts";
-import { rest } from "../../master/bench/contest.ts";
 import type { Self } from "../../master/bench/process.ts";
 import { GroupClient } from "../../client/group_client.ts";
+import { pause } from "../../transport/pause.ts";
 import { Guest } from "../bench/peers/ovid.ts";
 
 /** Boxes give up on a peer that is silent for twice as long. */
@@ -77,14 +77,14 @@ async function isThere(): Promise<boolean> {
 // Balls are lost until the links are back.
 do {
   await player.say("go");
-  await rest(20);
+  await pause(20);
 } while (await player.ask("stop") === "[]");
 
 let [longestMs, hasArrived] = [0, false];
 for (let stretch = 1; stretch <= stretchesMax && !hasArrived; stretch++) {
   await player.say("go");
   const beganAt = performance.now();
-  await rest(stretchMs);
+  await pause(stretchMs);
   hasArrived = await isThere().catch(() => false);
   const times: number[] = JSON.parse(await player.ask("stop"));
   // The last ball has not come back yet, or is lost.

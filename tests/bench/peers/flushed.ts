@@ -2,7 +2,7 @@
 
 import { join } from "@std/path";
 import { storePattern, viewStore } from "../../../box/store/folder.ts";
-import { rest } from "../../../master/bench/contest.ts";
+import { pause } from "../../../transport/pause.ts";
 
 const patienceMs = 120_000;
 
@@ -13,7 +13,7 @@ export async function flushed(folder: string, lastKey: string): Promise<void> {
     if (isDirectory) await flushed(join(folder, name), lastKey);
     while (storePattern.test(name) && !hasEntity(folder, name, lastKey)) {
       if (performance.now() > endAt) throw new Error(`No flush of ${name} in ${patienceMs} ms`);
-      await rest(100);
+      await pause(100);
     }
   }
 }

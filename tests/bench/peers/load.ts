@@ -1,6 +1,6 @@
 // A load of puts from clients that each have one request under way, and send the next when it is answered.
 
-import { rest } from "../../../master/bench/contest.ts";
+import { pause } from "../../../transport/pause.ts";
 
 /** What the clients of a run request. */
 export interface Work {
@@ -51,7 +51,7 @@ export class Load implements AsyncDisposable {
 
   /** Waits until this many operations have been answered, or the load fails. */
   async reach(answers: number): Promise<void> {
-    while (this.answered < answers && !this.#stopped) await rest(10);
+    while (this.answered < answers && !this.#stopped) await pause(10);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -71,7 +71,7 @@ export class Load implements AsyncDisposable {
         client?.[Symbol.dispose]();
         client = undefined;
         if (performance.now() - began > patienceMs) throw error;
-        await rest(10);
+        await pause(10);
         continue;
       }
       const now = performance.now();
@@ -86,6 +86,6 @@ export class Load implements AsyncDisposable {
 /** Operations a second during the next `ms`. */
 export async function rateOf(load: Load, ms: number): Promise<number> {
   const [before, began] = [load.answered, performance.now()];
-  await rest(ms);
+  await pause(ms);
   return (load.answered - before) / (performance.now() - began) * 1000;
 }

@@ -2,9 +2,9 @@
 
 import { fromFileUrl, join } from "@std/path";
 import * as esbuild from "esbuild";
-import { rest } from "../../../master/bench/contest.ts";
 import { Process } from "../../../master/bench/process.ts";
 import { bundleClient } from "../../../tools/binary/bundle.ts";
+import { pause } from "../../../transport/pause.ts";
 import { flushed } from "./flushed.ts";
 import type { Product, Site } from "./products.ts";
 import type { Load, Measured, Work } from "./program/callers.ts";
@@ -85,9 +85,9 @@ export class Turn implements AsyncDisposable {
 
   /** The servers' processor time in milliseconds a second, once they have settled. */
   async idle(ms: number): Promise<number> {
-    await rest(ms);
+    await pause(ms);
     const counted = countProcessorTime(this.#pids);
-    await rest(2 * ms);
+    await pause(2 * ms);
     return counted();
   }
 

@@ -1,9 +1,10 @@
 // The rows that need no client library: a replica's return, a round trip, and idle boxes.
 
 import { Boxes } from "../../../master/bench/boxes.ts";
-import { type Contender, rest } from "../../../master/bench/contest.ts";
+import type { Contender } from "../../../master/bench/contest.ts";
 import type { Self } from "../../../master/bench/process.ts";
 import { roundTripContest } from "../../../master/bench/round_trip.ts";
+import { pause } from "../../../transport/pause.ts";
 import { cpuMicros } from "../support.ts";
 import { erlangRally } from "./erlang.ts";
 import type { Needs } from "./installed.ts";
@@ -57,9 +58,9 @@ function recoveries(self: Self, kind: "pause" | "control"): Contender {
       const backup = store.boxes.processes.at(-1);
       if (backup === undefined) throw new Error("There are no boxes");
       if (kind === "pause") Deno.kill(backup.pid, "SIGSTOP");
-      await rest(awayMs);
+      await pause(awayMs);
       Deno.kill(backup.pid, "SIGCONT");
-      await rest(recoveryMs);
+      await pause(recoveryMs);
       const after = await rateOf(load, comparedMs);
       return before > 0 ? after / before : 0;
     },
@@ -83,7 +84,7 @@ async function idleTimes(self: Self): Promise<Contender> {
   return {
     async measure() {
       const [before, began] = [spent(), performance.now()];
-      await rest(idleMs);
+      await pause(idleMs);
       return (spent() - before) / (performance.now() - began);
     },
     [Symbol.asyncDispose]: () => boxes[Symbol.asyncDispose](),
