@@ -4,6 +4,7 @@
 import { counter, type CounterOperation } from "../../agents/machine/counter.ts";
 import { kv, type KvOperation } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import { anyResult, type Call } from "./history.ts";
 import { decodeData, encodeData, type Json } from "../../core/data/data.ts";
 
@@ -178,8 +179,7 @@ function kvPassage(call: KvOperation, result: Json | undefined): Passage {
 }
 
 function valueIn(result: Json): Value | undefined {
-  if (typeof result !== "object" || result === null || !("value" in result)) return undefined;
-  const { value } = result;
+  const { value } = fieldsOf(result);
   return typeof value === "string" || value === null ? value : undefined;
 }
 
@@ -220,8 +220,8 @@ export const counterModel: Model<string> = {
     const amount = amountOf(operation);
     if (result === undefined) return amount === 0 ? some : { from: "any" };
     // The answer contains the total, so at most one state can have given it.
-    const total = totalIn(result);
-    if (total === undefined) return none;
+    const { total } = fieldsOf(result);
+    if (typeof total !== "number") return none;
     for (const from of [total - amount, total]) {
       const after = addTo(from, amount);
       if (!Number.isSafeInteger(from) || !equalJson(after.result, result)) continue;
@@ -241,9 +241,4 @@ function addTo(state: number, amount: number): Applied<number> {
   return Number.isSafeInteger(total)
     ? { state: total, result: { kind: "total", total } }
     : { state, result: { kind: "overflow", total: state } };
-}
-
-function totalIn(result: Json): number | undefined {
-  if (typeof result !== "object" || result === null || !("total" in result)) return undefined;
-  return typeof result.total === "number" ? result.total : undefined;
 }

@@ -2,7 +2,7 @@
 
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
-import { isObject } from "../../sim/checker/history.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import { type Span, spansIn } from "../../sim/report/diagram/layout.ts";
 import { States } from "./replay.ts";
 import type { Homes, Trace, TraceCall, TraceEvent } from "./trace.ts";
@@ -294,7 +294,3 @@ export function roleOf(agent: string, state: Json): Role | undefined {
 
 const describeStatus = (status: string) =>
   status === "normal" ? "backup" : status.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
-
-function fieldsOf(value: Json | undefined): { readonly [field: string]: Json | undefined } {
-  return value !== undefined && isObject(value) ? value : {};
-}

@@ -98,7 +98,7 @@ export class Viewer implements View {
         target.closest<HTMLElement>("button, [type=checkbox]")?.blur();
       }
     }, until);
-    this.#show();
+    this.show();
     this.#fit();
   }
 
@@ -136,13 +136,10 @@ export class Viewer implements View {
     this.#startMoving();
   }
 
-  /** Draws the page anew. */
-  readonly show = (): void => this.#show();
-
   readonly choose = (agent: string | undefined, box?: string): void => {
     this.agent = agent;
     this.box = box;
-    this.#show();
+    this.show();
   };
 
   readonly goTo = (event: number, traced: readonly number[] = []): void => {
@@ -159,7 +156,7 @@ export class Viewer implements View {
     clearTimeout(this.#writing);
     if (!this.isPlaying) this.#writing = setTimeout(() => this.#writeAddress(), 100);
     this.#keepInSight();
-    this.#show();
+    this.show();
   }
 
   readonly play = (): void => {
@@ -172,7 +169,7 @@ export class Viewer implements View {
       this.part = 0;
       this.#writeAddress();
     }
-    this.#show();
+    this.show();
   };
 
   #startMoving(): void {
@@ -220,7 +217,8 @@ export class Viewer implements View {
     return this.#found.events;
   }
 
-  #show(): void {
+  /** Draws the page anew. */
+  show(): void {
     const causes = this.#chosen();
     const other = this.other && { ...this, run: this.other.run };
     const drawn = { ...this, run: { ...this.run, ...this.run.byAgents } };
@@ -333,7 +331,7 @@ export class Viewer implements View {
   #find(query: string): void {
     this.query = query;
     this.traced = [];
-    this.#show();
+    this.show();
   }
 
   #findNext(): void {
@@ -400,7 +398,7 @@ export class Viewer implements View {
     this.first = Math.max(0, first - 40);
     const columns = Math.max(this.run.events.length, this.other?.run.events.length ?? 0);
     this.last = Math.min(columns, last + 40);
-    this.#show();
+    this.show();
   }
 
   #keepInSight(): void {

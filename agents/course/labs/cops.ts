@@ -9,6 +9,7 @@ import { z } from "zod";
 import type { ContextOf, StateOf } from "../../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { defineAgent } from "../../../core/definitions/define.ts";
+import { unlessThrown } from "../../../core/error.ts";
 import { type AgentId, agentId } from "../../../core/id.ts";
 
 const version = z.int().min(0);
@@ -95,21 +96,13 @@ export const copsServer = defineAgent({
         state.clusters = Number(clusters);
         state.partitions = Number(partitions);
       } else {
-        const found = readWrite(event.text);
+        // Another server has printed the write. Any other line must not cost this one its data.
+        const found = unlessThrown(() => write.parse(JSON.parse(event.text)));
         if (found !== undefined) receive(state, found, ctx);
       }
     },
   },
 });
-
-/** Reads what another server has printed. Any other line must not cost this one its data. */
-function readWrite(text: string): Write | undefined {
-  try {
-    return write.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-}
 
 /** A write of another cluster becomes visible only after the writes that it depends on. */
 function receive(state: Server, write: Write, ctx: Ctx): void {

@@ -4,6 +4,7 @@
 // because its answer was lost or the client gave up. So the client withdraws it, and retries until the master has
 // answered. The same holds for a release: the user may be told that it failed, but the client keeps retrying.
 
+import { fieldsOf } from "../../../core/data/record.ts";
 import { passTo } from "../../../core/host/handlers/context.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
 import type { Gobby, GobbyOperation } from "../machine/operation.ts";
@@ -66,16 +67,13 @@ export function watchDeadline({ state, ctx }: ClientStep, until: number): void {
 }
 
 function waitMsOf(operation: Json): number {
-  if (typeof operation !== "object" || operation === null || !("waitMs" in operation)) return 0;
-  const { waitMs } = operation;
+  const { waitMs } = fieldsOf(operation);
   return typeof waitMs === "number" && waitMs > 0 && waitMs <= 86_400_000 ? waitMs : 0;
 }
 
 /** The kind of an operation that has not been validated yet. */
-export function kindOf(operation: Json): Json | undefined {
-  return typeof operation === "object" && operation !== null && "kind" in operation
-    ? operation.kind
-    : undefined;
+export function kindOf(operation: Json): unknown {
+  return fieldsOf(operation).kind;
 }
 
 /** Queues an operation of the client's own, ahead of all that have not been sent yet. */

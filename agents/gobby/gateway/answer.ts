@@ -78,16 +78,10 @@ export function streamBegin(from: number): string {
  * revision that it names, or none.
  */
 export function streamEvents(events: readonly DeepReadonly<GobbyEvent>[]): string[] {
-  const told: string[] = [];
-  for (let first = 0; first < events.length;) {
-    const revision = events[first]?.revision ?? 0;
-    let end = first;
-    while (events[end]?.revision === revision) end++;
-    const data = JSON.stringify({ revision, events: events.slice(first, end) });
-    told.push(`id: ${revision}\ndata: ${data}\n\n`);
-    first = end;
-  }
-  return told;
+  return Array.from(
+    Map.groupBy(events, ({ revision }) => revision),
+    ([revision, events]) => `id: ${revision}\ndata: ${JSON.stringify({ revision, events })}\n\n`,
+  );
 }
 
 export function streamEnd(end: DeepReadonly<WatchEnd>): string {
