@@ -73,7 +73,7 @@ const namedMax = 5;
  * @example
  * ```ts ignore
  * const report = await gradeFolder("tests", { launcher: foreignLauncher("./process") });
- * console.log(formatReport(report, { colour: false, verbose: false }));
+ * console.log(formatSummary(report, { colour: false, verbose: false }));
  * Deno.exitCode = allPass(report) ? 0 : 1;
  * ```
  *

@@ -151,12 +151,6 @@ function formatSum(report: Report, style: ReportStyle): string {
   return `${paint(count)} (${seconds(ms)})${stop}`;
 }
 
-/** A whole report. No line feed at the end. */
-export function formatReport(report: Report, style: ReportStyle): string {
-  const results = report.tests.map((result) => formatResult(result, style));
-  return [...results, formatSummary(report, style)].join("\n");
-}
-
 /** A report for programs, ready for `JSON.stringify`. */
 export function jsonReport(report: Report) {
   const { tests, ms, ...rest } = report;

@@ -1,6 +1,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { formatReport } from "../tests/rigs/grade_report.ts";
 import { diffLines } from "./diff.ts";
-import { allPass, formatReport, formatResult, jsonReport, type Report } from "./report.ts";
+import { allPass, formatResult, jsonReport, type Report } from "./report.ts";
 
 const plain = { colour: false, verbose: false };
 const right = {

@@ -160,25 +160,16 @@ interface Way {
 /** The most that a budget can hold: no path is so long. */
 const budgetMax = 2 ** 31 - 1;
 
-/**
- * Explores everything that can happen to `subject`. Messages from one box to another arrive in order, as on a
- * connection, unless `reorder` is true. Messages in flight survive a crash of their sender, and are lost if they arrive
- * while their receiver is down.
- *
- * @param changes Bounds that replace the subject's own.
- */
-export function explore(subject: Subject, changes: Partial<Bounds> = {}): Exploration {
-  const search = exploring(subject, changes);
-  for (;;) {
-    const { done, value } = search.next(false);
-    if (done === true) return value;
-  }
-}
-
 /** How far a search has come. */
 export type Progress = Pick<Exploration, "states" | "depth">;
 
-/** As {@linkcode explore}, but pauses after each state. `next(true)` ends the search there. */
+/**
+ * Explores everything that can happen to `subject`. Messages from one box to another arrive in order, as on a
+ * connection, unless `reorder` is true. Messages in flight survive a crash of their sender, and are lost if they arrive
+ * while their receiver is down. It pauses after each state, and `next(true)` ends the search there.
+ *
+ * @param changes Bounds that replace the subject's own.
+ */
 export function exploring(
   subject: Subject,
   changes: Partial<Bounds> = {},

@@ -4,7 +4,7 @@ import { assertEquals, assertLess, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { explore } from "./explore.ts";
+import { explore } from "../../tests/rigs/explore.ts";
 import { gridSubject } from "./grid.ts";
 import { defineInvariant, type Invariant } from "../checks/invariant.ts";
 import { plainGrid } from "../world/plain_grid.ts";

@@ -19,3 +19,10 @@ export function catchCanary({ scenario, verdict }: Canary, seed: bigint): Result
   const isCaught = verdict === undefined ? result.verdict !== "fine" : result.verdict === verdict;
   return isCaught ? result : undefined;
 }
+
+/** Large checkpoints in small parts: the next one is due before a member has all of the last one. */
+export function withLargeCheckpoints(scenario: Scenario): Scenario {
+  const large = { machine: [0, 0], keys: [3, 3], padding: [2000, 2000], part: [100, 100] } as const;
+  const often = { checkpoint: [1, 3], keep: [0, 0], clients: [8, 10], requests: [60, 60] } as const;
+  return { ...scenario, sizes: { ...scenario.sizes, ...large, ...often } };
+}

@@ -7,9 +7,8 @@ import { type PaxosRules, paxosRules } from "../../agents/paxos/rules.ts";
 import { paxosScenario, paxosScenarioOf } from "../../sim/scenarios/paxos/scenario.ts";
 import { leaseCanaries } from "./group_lease.ts";
 import { longLines } from "./long_lines.ts";
-import { withLargeCheckpoints } from "../../sim/scenarios/group/scenario.ts";
 import { sharedCanaries } from "./shared_entry.ts";
-import type { Canary } from "./canary.ts";
+import { type Canary, withLargeCheckpoints } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<PaxosRules> } = {
   "a lease read without the lease": { holdsLease: () => true },

@@ -12,10 +12,9 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { leaseCanaries, mishearing } from "./group_lease.ts";
 import { longLines } from "./long_lines.ts";
-import { withLargeCheckpoints } from "../../sim/scenarios/group/scenario.ts";
 import { sharedCanaries } from "./shared_entry.ts";
 import { vrScenario, vrScenarioOf } from "../../sim/scenarios/vr/scenario.ts";
-import type { Canary } from "./canary.ts";
+import { type Canary, withLargeCheckpoints } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<VrRules> } = {
   "a client table that forgets the request": {

@@ -3,11 +3,11 @@
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { makeVrReplica } from "../../agents/built_in_replicas.ts";
-import { explore } from "../../sim/explore/explore.ts";
 import { impatientVr, vrSubjectOf } from "../../sim/scenarios/vr/explore.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { vrScenarioOf } from "../../sim/scenarios/vr/scenario.ts";
 import { shrink } from "../../sim/search/shrink.ts";
+import { explore } from "../rigs/explore.ts";
 
 const broken = makeVrReplica({
   rules: {

@@ -4,8 +4,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { simulated } from "../../cli/grade/simulated_platform.ts";
 import { gradeFolder, readTests } from "../../master/grader.ts";
 import { labsByName } from "../../master/labs.ts";
-import { formatReport } from "../../master/report.ts";
 import { writers } from "../../master/writers.ts";
+import { formatReport } from "../rigs/grade_report.ts";
 import { savedForms } from "../rigs/saved_forms.ts";
 import { Folder } from "./support.ts";
 

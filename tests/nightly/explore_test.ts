@@ -1,8 +1,8 @@
 // An exhaustive search that takes too long for the unit tests.
 
 import { assertEquals, assertGreater } from "@std/assert";
-import { explore } from "../../sim/explore/explore.ts";
 import { paxosSubject } from "../../sim/scenarios/paxos/explore.ts";
+import { explore } from "../rigs/explore.ts";
 
 Deno.test("explore() goes through all of paxos with a second leader, and finds nothing", () => {
   const { complete, violation, states } = explore(paxosSubject);

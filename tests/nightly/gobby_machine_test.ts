@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { fc } from "../rigs/fast_check.ts";
-import { applyGobby, isRead, makeGobby } from "../../agents/gobby/machine/machine.ts";
+import { applyGobby, isRead } from "../../agents/gobby/machine/machine.ts";
 import { checkGobby } from "../gobby/check.ts";
 import { eventsSince } from "../../agents/gobby/machine/history.ts";
 import { type GobbyState, initialState } from "../../agents/gobby/machine/state.ts";
@@ -23,6 +23,7 @@ import {
 import { applyToTwin } from "../property/gobby/twin_apply.ts";
 import { refusalsOf } from "../property/gobby/twin_refusals.ts";
 import { newTwin, type Twin } from "../property/gobby/twin.ts";
+import { makeGobby } from "../rigs/gobby_machine.ts";
 
 const runs = 2000;
 const drafts = fc.array(draft, { maxLength: 120, size: "max" });

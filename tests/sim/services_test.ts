@@ -6,7 +6,6 @@ import { NonRetryableError } from "../../core/contract/activity.ts";
 import { activityFaults, faultNames } from "../../core/config/fault_kinds.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { explore } from "../../sim/explore/explore.ts";
 import { gridSubject } from "../../sim/explore/grid.ts";
 import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
@@ -16,6 +15,7 @@ import { firstWallMs } from "../../sim/world/clock.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { World } from "../../sim/world/world.ts";
+import { explore } from "../rigs/explore.ts";
 import { slow } from "../rigs/slow.ts";
 
 const day = 86_400_000;

@@ -3,13 +3,12 @@
 // operation when one is due.
 
 import type { DeepReadonly } from "../../../core/data/data.ts";
-import { defineMachine } from "../../machine/machine.ts";
 import { eventsSince, forgetBefore, indexOf, trimHistory } from "./history.ts";
-import { type GobbyOutcome, type GobbyResult, gobbyResult, refusalByLimit } from "./result.ts";
+import { type GobbyOutcome, type GobbyResult, refusalByLimit } from "./result.ts";
 import { deleteRange, expireKey, get, onlyReads, range, transaction, write } from "./keys.ts";
 import { type GobbyLimits, gobbyLimits } from "./limits.ts";
 import { acquire, cancelWait, endLockDelay, getLock, release, withdraw } from "./locks.ts";
-import { type Gobby, type GobbyOperation, gobbyOperation } from "./operation.ts";
+import type { Gobby, GobbyOperation } from "./operation.ts";
 import {
   beginTerm,
   closeSession,
@@ -18,24 +17,7 @@ import {
   openSession,
   renewSession,
 } from "./sessions.ts";
-import { type GobbyState, type GobbyView, initialState } from "./state.ts";
-
-/** Makes Gobby's machine with custom limits. Every replica must have the same. */
-export function makeGobby(limits: GobbyLimits) {
-  return defineMachine<GobbyState, GobbyOperation, GobbyResult>({
-    name: "gobby",
-    doc: "Keys with revisions, sessions, locks with fencing tokens, transactions, and events.",
-    operation: gobbyOperation,
-    result: gobbyResult,
-    initial: initialState,
-    apply: (state, operation) => applyGobby(state, operation, limits),
-    isRead,
-    // No `key`: results contain the revision of the whole store, so no operation concerns one key alone.
-  });
-}
-
-/** Gobby's machine. A group keeps it as a part of gobby_service, see service.ts. */
-export const gobby = makeGobby(gobbyLimits);
+import type { GobbyState, GobbyView } from "./state.ts";
 
 type Kind = GobbyOperation["kind"];
 

@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { validate } from "../../../core/schema/schema.ts";
-import { gobby, isRead } from "./machine.ts";
+import { gobby } from "../../../tests/rigs/gobby_machine.ts";
+import { isRead } from "./machine.ts";
 import { gobbyLimits } from "./limits.ts";
 import { gobbyOperation } from "./operation.ts";
 import { Trial } from "../../../tests/rigs/gobby_trial.ts";

@@ -14,7 +14,7 @@ import { burstAgent, burstCaller } from "./burst.ts";
 import { lengthsOfSize, lineSizes, watchLines } from "./line_watch.ts";
 import { modelOf } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
-import type { Exposure, Play, Scenario, Sizes, Stage } from "../../search/scenario.ts";
+import type { Exposure, Play, Sizes, Stage } from "../../search/scenario.ts";
 import { type Judge, mostOf } from "../../workload/replicated.ts";
 import { Caller, Typist } from "../../workload/typist.ts";
 import type { World } from "../../world/world.ts";
@@ -53,13 +53,6 @@ export const groupSizes = {
 } as const;
 
 export type GroupSizes = Sizes<keyof typeof groupSizes>;
-
-/** Large checkpoints in small parts: the next one is due before a member has all of the last one. */
-export function withLargeCheckpoints(scenario: Scenario): Scenario {
-  const large = { machine: [0, 0], keys: [3, 3], padding: [2000, 2000], part: [100, 100] } as const;
-  const often = { checkpoint: [1, 3], keep: [0, 0], clients: [8, 10], requests: [60, 60] } as const;
-  return { ...scenario, sizes: { ...scenario.sizes, ...large, ...often } };
-}
 
 /** How long leases last, by the size `lease`. */
 const leasesMs = [0, 60, 300] as const;

@@ -1,7 +1,7 @@
 import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
 import { leaseNode, makeLeaseNode } from "../../../agents/lease/node.ts";
 import { type LeaseRules, leaseRules } from "../../../agents/lease/rules.ts";
-import { explore } from "../../explore/explore.ts";
+import { explore } from "../../../tests/rigs/explore.ts";
 import type { BoxState } from "../../explore/state.ts";
 import { choicesOf } from "../../explore/whole.ts";
 import { leaseSubjectOf } from "./explore.ts";

@@ -1,7 +1,7 @@
 import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
 import { makePaxosMember } from "../../../agents/built_in_replicas.ts";
 import type { PaxosRules } from "../../../agents/paxos/rules.ts";
-import { explore } from "../../explore/explore.ts";
+import { explore } from "../../../tests/rigs/explore.ts";
 import { impatientPaxos, paxosSubject as subject, paxosSubjectOf } from "./explore.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
 
