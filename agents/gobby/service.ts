@@ -11,7 +11,7 @@ import { type Deadline, deadlinesOf, isUntimed } from "./machine/deadlines.ts";
 import type { GobbyEvent } from "./machine/event.ts";
 import { applyFormat1, format1Lengths, format1Limits } from "./legacy/format1.ts";
 import { firstKnown, jsonLengthAtMost } from "./machine/history.ts";
-import { type GobbyLimits, gobbyLimits, gobbyLimitsOf } from "./machine/limits.ts";
+import { type GobbyLimits, gobbyLimitsOf } from "./machine/limits.ts";
 import { type GobbyState, initialState } from "./machine/state.ts";
 import {
   type Execute,
@@ -30,9 +30,6 @@ import {
   serviceResult,
 } from "./service_operation.ts";
 import type { ServiceState } from "./service_state.ts";
-
-/** The limits of Gobby where it is replicated. */
-export const serviceLimits: GobbyLimits = gobbyLimits;
 
 export type { ServiceState };
 

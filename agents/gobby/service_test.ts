@@ -4,11 +4,12 @@ import type { Json } from "../../core/data/data.ts";
 import { lengths, lengthsOf } from "../../core/data/lengths.ts";
 import { builtInMachines } from "../machines.ts";
 import { shortAnswerLength, shortResults } from "./answers.ts";
+import { gobbyLimits } from "./machine/limits.ts";
 import { type GobbyOperation, isForClients } from "./machine/operation.ts";
 import { gobbyResult } from "./machine/result.ts";
 import { longest } from "../../tests/rigs/gobby_trial.ts";
 import { gobbyRules } from "./rules.ts";
-import { gobbyService, makeGobbyService, serviceLimits } from "./service.ts";
+import { gobbyService, makeGobbyService } from "./service.ts";
 import {
   type ServiceAnswer,
   serviceAnswer,
@@ -172,7 +173,7 @@ Deno.test("gobby_service knows how long the answers are that have no text in the
 
 // No entry of today's limits is so long.
 const withoutLimits = makeGobbyService({
-  limits: { ...serviceLimits, keyLength: 1e6, valueLength: 1e6, revisionLength: 1e6 },
+  limits: { ...gobbyLimits, keyLength: 1e6, valueLength: 1e6, revisionLength: 1e6 },
 });
 
 Deno.test("gobby_service says of an answer that is too long that it was carried out", () => {

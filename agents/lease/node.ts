@@ -5,7 +5,6 @@ import { z } from "zod";
 import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { agentIdAttr } from "../ids.ts";
-import { checkLease } from "./invariants.ts";
 import {
   acquire,
   advance,
@@ -20,7 +19,7 @@ import {
 } from "./lease.ts";
 import { leaseMsMax, leaseNodeProtocol, nodesMax } from "./protocol.ts";
 import { type LeaseRules, leaseRules } from "./rules.ts";
-import { newLeaseState } from "./state.ts";
+import { checkLease, newLeaseState } from "./state.ts";
 import type { LeaseStep } from "./step.ts";
 
 const duration = z.int().min(1).max(leaseMsMax);

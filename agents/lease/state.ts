@@ -1,8 +1,9 @@
 // What a node knows of the lease. It is plain data, so that any agent can keep it as a part of its own state. None of
 // it is ever written to disk.
 
+import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Ballot, Lease } from "./protocol.ts";
+import { type Ballot, type Lease, nodesMax } from "./protocol.ts";
 
 /** A lease that an acceptor has accepted; it ends at `until`, by the acceptor's clock. */
 export interface AcceptedLease {
@@ -125,4 +126,17 @@ export function isSameProposer(a: Omit<Ballot, "number">, b: Omit<Ballot, "numbe
 export function isHigher(a: Ballot, b: Ballot): boolean {
   if (a.number !== b.number) return a.number > b.number;
   return a.node === b.node ? a.life > b.life : a.node > b.node;
+}
+
+/** Asserts what holds between any two steps of a proposer. The simulator checks the acceptors from outside, in true time. */
+export function checkLease({ proposer }: LeaseState): void {
+  const { attempt, owned, wants, life, number } = proposer;
+  assert(owned === undefined || wants, "who does not want the lease has given it up");
+  assert(attempt === undefined || wants, "who does not want the lease does not ask for it");
+  assert(owned === undefined || owned.ballot.life === life, "a lease is owned in one life");
+  assert(owned === undefined || owned.ballot.number <= number, "a ballot that won was used");
+  assert(Number.isSafeInteger(number), "there are ballot numbers left");
+  if (attempt === undefined) return;
+  assert(attempt.ballot.number <= number && attempt.ballot.life === life, "an attempt is its own");
+  assert(attempt.held.size <= nodesMax && attempt.refused.size <= nodesMax, "nodes have a limit");
 }

@@ -2,7 +2,7 @@
 // program does on a box of the grid. All clients must be served within two seconds, and without a pause from then on.
 
 import { assert } from "@std/assert";
-import { serviceLimits } from "../../agents/gobby/service.ts";
+import { gobbyLimits } from "../../agents/gobby/machine/limits.ts";
 import { gobbyAgents, gobbyGrid } from "../../sim/scenarios/gobby/grid.ts";
 import { boxOf, namesOf } from "../../sim/scenarios/suite.ts";
 import { World } from "../../sim/world/world.ts";
@@ -27,7 +27,7 @@ class Setting {
     const options = { servers, clients: servers, engine, server: { leaseMs, maxLeaseMs: leaseMs } };
     this.world = new World({
       grid: gobbyGrid({ ...options, isFirst: true }),
-      definitions: gobbyAgents({}, serviceLimits),
+      definitions: gobbyAgents({}, gobbyLimits),
       seed: BigInt(seed),
     });
     this.world.observe((event) => {

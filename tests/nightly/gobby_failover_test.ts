@@ -2,7 +2,7 @@
 // share of each step.
 
 import { assert, assertEquals } from "@std/assert";
-import { serviceLimits } from "../../agents/gobby/service.ts";
+import { gobbyLimits } from "../../agents/gobby/machine/limits.ts";
 import type { Json } from "../../core/data/data.ts";
 import { gobbyAgents, gobbyGrid } from "../../sim/scenarios/gobby/grid.ts";
 import { boxOf } from "../../sim/scenarios/suite.ts";
@@ -35,7 +35,7 @@ class Setting {
     this.world = new World({
       grid: gobbyGrid({ ...attrs, engine, isFirst: true }),
       laterGrid: gobbyGrid({ ...attrs, engine, isFirst: false }),
-      definitions: gobbyAgents({}, serviceLimits),
+      definitions: gobbyAgents({}, gobbyLimits),
       seed: BigInt(seed),
     });
     this.world.observe((event) => {

@@ -2,8 +2,8 @@
 // group has taken the replica in again, the server must be as good a master as any other.
 
 import { assert } from "@std/assert";
+import { gobbyLimits } from "../../agents/gobby/machine/limits.ts";
 import { vrClientRules } from "../../agents/group/client/client.ts";
-import { serviceLimits } from "../../agents/gobby/service.ts";
 import type { Json } from "../../core/data/data.ts";
 import { gobbyAgents, gobbyGrid, type GobbyParts } from "../../sim/scenarios/gobby/grid.ts";
 import { boxOf, namesOf } from "../../sim/scenarios/suite.ts";
@@ -24,7 +24,7 @@ class Setting {
     this.world = new World({
       grid: gobbyGrid({ ...options, isFirst: true }),
       laterGrid: gobbyGrid({ ...options, isFirst: false }),
-      definitions: gobbyAgents(parts, serviceLimits),
+      definitions: gobbyAgents(parts, gobbyLimits),
       seed: BigInt(seed),
     });
     this.world.observe((event) => {

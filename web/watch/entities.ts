@@ -4,12 +4,14 @@ import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
 import { valuesOf } from "../../core/contract/index_fields.ts";
 import type { EntitySummary, FailedEntity } from "../../core/messages/inspection.ts";
+import type { ValueCount } from "../../core/messages/list_steps.ts";
 import { useAnswer } from "./ask.ts";
-import { Counts } from "./counts.ts";
 import {
   answered,
   entityLink,
   foldedText,
+  formatNumber,
+  link,
   Pager,
   pageSize,
   quiet,
@@ -146,5 +148,55 @@ function filters(
       }),
       "Only failing",
     ),
+  );
+}
+
+/** The count above the table: of all entities that match, or for each value of a field. */
+function Counts({ agent, place, revision }: AgentProps): ComponentChild {
+  const by = /^by:(.*)$/s.exec(place.count ?? "")?.[1];
+  const found = useAnswer({
+    type: "count",
+    agent,
+    conditions: conditionsIn(place),
+    by,
+    limit: pageSize,
+  }, revision);
+  return h(
+    "section",
+    { class: "counts" },
+    answered(found, ({ count, counts, distinct }) => [
+      h(
+        "p",
+        null,
+        h("strong", null, formatNumber(count)),
+        count === 1 ? " entity matches." : " entities match.",
+      ),
+      by !== undefined &&
+      h("ul", null, counts.map((each) => itemOf({ ...place, agent }, by, each))),
+      distinct > counts.length &&
+      quiet(`These are the ${counts.length} most frequent of ${formatNumber(distinct)} values.`),
+      (place.prefix !== undefined || place.failing) &&
+      quiet("A count uses only the filters on fields, not those on keys or failures."),
+    ]),
+  );
+}
+
+/** A value leads to the entities that have it. */
+function itemOf(place: Place, field: string, { value, count }: ValueCount): ComponentChild {
+  const others = (place.conditions ?? []).filter(([each]) => each !== field);
+  const { [field]: _, ...where } = place.where ?? {};
+  const narrowed: Place = {
+    ...place,
+    where,
+    conditions: [...others, [field, "in", String(value)]],
+    after: undefined,
+    offset: undefined,
+  };
+  return h(
+    "li",
+    null,
+    link(narrowed, userText(String(value))),
+    " ",
+    h("span", { class: "quiet" }, formatNumber(count)),
   );
 }

@@ -93,7 +93,11 @@ function loseMaster({ state: { term }, ctx }: ServerStep, client: AgentId): void
   ctx.sendTo(client, { type: "master", mine: false, term, master: null });
 }
 
-export function forgetForwarded({ state: { forwarded }, ctx }: ServerStep): void {
+/** Forgets the seekers and the forwarded clients that have long been silent. */
+export function forgetSilent({ state: { seekers, forwarded }, ctx }: ServerStep): void {
+  for (const [seeker, soughtAt] of seekers) {
+    if (ctx.now - soughtAt >= ctx.attrs.watchMs) seekers.delete(seeker);
+  }
   for (const [client, { heardAt }] of forwarded) {
     if (ctx.now - heardAt >= ctx.attrs.watchMs) forwarded.delete(client);
   }
@@ -119,10 +123,4 @@ export function tellSeekers(step: ServerStep): void {
     ctx.sendTo(seeker, { type: "master", mine: true, term, master: ctx.self, store });
   }
   seekers.clear();
-}
-
-export function forgetSeekers({ state: { seekers }, ctx }: ServerStep): void {
-  for (const [seeker, soughtAt] of seekers) {
-    if (ctx.now - soughtAt >= ctx.attrs.watchMs) seekers.delete(seeker);
-  }
 }

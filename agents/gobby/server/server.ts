@@ -12,9 +12,9 @@ import { awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { roomThrough } from "../../group/leader/full_disk.ts";
 import { refusesData } from "../../../core/host/disk/room.ts";
+import { checkLease } from "../../lease/state.ts";
 import { mayPut, refusedPut } from "../full_disk.ts";
 import { jsonLength, type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
-import { checkLease } from "../../lease/invariants.ts";
 import {
   acquire,
   advance,
@@ -48,8 +48,7 @@ import {
   sendReadsToReplica,
 } from "./reads.ts";
 import {
-  forgetForwarded,
-  forgetSeekers,
+  forgetSilent,
   forward,
   noteSeeker,
   offerToForward,
@@ -201,8 +200,7 @@ export function makeGobbyServer(
       sweep(state, ctx) {
         step(state, ctx, (taken) => {
           sweep(taken);
-          forgetSeekers(taken);
-          forgetForwarded(taken);
+          forgetSilent(taken);
         });
         ctx.setTimer("sweep", ctx.attrs.watchMs);
       },

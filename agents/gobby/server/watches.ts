@@ -133,9 +133,7 @@ function wantedBy(
     for (const name of watchersOf(watchIndex, event)) {
       const watch = watches.get(name);
       if (watch === undefined || !isOf(event, watch.target)) continue;
-      const known = wanted.get(name);
-      if (known === undefined) wanted.set(name, [event]);
-      else known.push(event);
+      wanted.getOrInsertComputed(name, () => []).push(event);
     }
   }
   return wanted;

@@ -2,8 +2,8 @@
 // clients that increase a number under a lock so many times, without faults, with late mail, and with lost
 // mail. Each has an exact verdict.
 
+import { gobbyLimits } from "../../../agents/gobby/machine/limits.ts";
 import { type GobbyRules, gobbyRules } from "../../../agents/gobby/rules.ts";
-import { serviceLimits } from "../../../agents/gobby/service.ts";
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { defineScenario, type Play, type Scenario, type Stage } from "../../search/scenario.ts";
@@ -172,7 +172,7 @@ export function gobbyCaseOf(name: string, rules: GobbyRules): Scenario {
     sizes: { engine: [0, 1] },
     grid: ({ engine }) => grid(engine, true),
     laterGrid: ({ engine }) => grid(engine, false),
-    definitions: gobbyAgents({ rules }, serviceLimits),
+    definitions: gobbyAgents({ rules }, gobbyLimits),
     // Only the faults that the case names happen.
     spares: loss === undefined ? faultNames : faultNames.filter((kind) => kind !== "loss"),
     ...loss === undefined ? {} : { loss },

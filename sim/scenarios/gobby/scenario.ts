@@ -2,11 +2,11 @@
 // meanwhile, and users who lock, count, put, get and watch. Anything may go wrong, except that clocks do not jump and
 // that a quorum of the group keeps its disks.
 
+import { gobbyLimits } from "../../../agents/gobby/machine/limits.ts";
 import { driftClocks, driftsPpm } from "../lease/scenario.ts";
 import { boxOf, commonFaults, namesOf } from "../suite.ts";
 import type { GobbyOperation } from "../../../agents/gobby/machine/operation.ts";
 import type { GobbyView } from "../../../agents/gobby/machine/state.ts";
-import { serviceLimits } from "../../../agents/gobby/service.ts";
 import type { GobbyRules } from "../../../agents/gobby/rules.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../../core/random.ts";
@@ -87,7 +87,7 @@ const operations: readonly GobbyOperation["kind"][] = [
 ];
 
 /** So few events are kept that slow watches come too late. */
-const limits = { ...serviceLimits, historyEvents: 96 };
+const limits = { ...gobbyLimits, historyEvents: 96 };
 
 const serversOf = ({ wide, spares }: GobbySizes) => namesOf("s", 3 + 2 * wide + spares);
 

@@ -4,6 +4,7 @@
 
 import { paxosClient } from "../../../agents/course/goovid/paxos_chatroom/client.ts";
 import { paxosController } from "../../../agents/course/goovid/paxos_chatroom/controller.ts";
+import { routesTo } from "../../../agents/course/goovid/paxos_chatroom/grid.ts";
 import { paxosReplica } from "../../../agents/course/goovid/paxos_chatroom/replica.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
@@ -103,14 +104,12 @@ function caseGrid(nodes: number, { script }: Case) {
   const replicas = upTo(nodes);
   const clients = replicas.map((node) => Number(clientOf(node)));
   const agents: Record<string, PlainAgent> = {};
-  const routes = (ids: readonly number[], port: number) =>
-    Object.fromEntries(ids.map((id) => [id, { [id]: port }]));
   for (const node of replicas) {
     agents[node] = {
       type: "paxos_replica",
       box: boxOf(node),
       attrs: { myid: node, replicas, clients, output: dumpPlace(node).path },
-      routes: { ...routes(replicas, 1), ...routes(clients, 1) },
+      routes: { ...routesTo(replicas, 1), ...routesTo(clients, 1) },
     };
     const mode: Record<string, Json> = script === undefined
       ? { mode: "manual" }
@@ -119,14 +118,14 @@ function caseGrid(nodes: number, { script }: Case) {
       type: "paxos_client",
       box: boxOf(node),
       attrs: { myid: clientOf(node), replicas, retryMs: 200, ...mode },
-      routes: routes(replicas, 2),
+      routes: routesTo(replicas, 2),
     };
   }
   agents["999"] = {
     type: "paxos_controller",
     box: "controller",
     attrs: { replicas, clients },
-    routes: { ...routes(replicas, 9), ...routes(clients, 9) },
+    routes: { ...routesTo(replicas, 9), ...routesTo(clients, 9) },
   };
   return plainGrid(agents);
 }

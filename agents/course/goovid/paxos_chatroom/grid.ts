@@ -58,6 +58,6 @@ export function generateGrid(
   return agents;
 }
 
-function routesTo(ids: readonly number[], port: number): GeneratedAgent["routes"] {
+export function routesTo(ids: readonly number[], port: number): GeneratedAgent["routes"] {
   return Object.fromEntries(ids.map((id) => [id, { [id]: port }]));
 }
