@@ -155,7 +155,7 @@ export class Fleet {
     const problems: string[] = [];
     for (const server of this.#silenced()) {
       if (!await accepts(server.port, this.#platform.dial)) continue;
-      const title = server.title;
+      const { title } = server;
       problems.push(`${title} accepts connections on port ${server.port} again, after its crash`);
     }
     await Promise.all([...this.#replaced, ...this.all].map((server) => server.kill()));

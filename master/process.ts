@@ -182,7 +182,8 @@ class Running implements ServerProcess {
     await this.#ended;
     await this.#child.stdin.close().catch(() => {});
     await this.#codes?.cancel();
-    await Promise.all(this.#outputs.map((output) => output.close(this.#clock)));
+    await Promise.all(this.#outputs.map((output) => output.ended(this.#clock)));
+    await Promise.all(this.#outputs.map((output) => output.cancel()));
   }
 }
 
@@ -211,12 +212,6 @@ export class Output {
   /** Waits briefly for its end: a process that escaped from the group may keep it open. */
   async ended(clock: Clock): Promise<void> {
     await within(this.finished, outputEndMs, new AbortController().signal, clock);
-  }
-
-  /** Waits briefly for the remaining output, then closes the stream. */
-  async close(clock: Clock): Promise<void> {
-    await this.ended(clock);
-    await this.cancel();
   }
 
   /** Closes the stream, even if output remains. */

@@ -99,8 +99,7 @@ another client has the lock, so lock or elect did not run its command.`,
     const { grid, problems } = await readRunningFile(path, call);
     if (grid === undefined) throw refused("run", path, problems);
     const addresses = readAddresses(call, grid);
-    const servers = serversOf(grid, path, addresses);
-    const replicas = replicasOf(grid, addresses);
+    const { servers, replicas } = findGobby(grid, path, addresses);
     const sessionTtlMs = call.integer("session", 100, 3_600_000) ?? 10_000;
     const deadlineMs = call.integer("timeout", 1, 3_600_000) ?? 10_000;
     const warn = (warning: string) => printError(`ovid: ${warning}`);
@@ -148,26 +147,21 @@ function optionsOf(call: Call, sessionTtlMs: number): Options {
   };
 }
 
-type Addresses = ReadonlyMap<BoxId, string>;
-
-function serversOf(grid: Grid, path: string, addresses: Addresses): Record<string, string> {
-  const servers = [...grid.agents.values()].filter(({ type }) => type === "gobby_server");
-  if (servers.length === 0) {
-    throw new BadGridError(
-      `Cannot use Gobby by grid ${JSON.stringify(path)}: it has no agents of type gobby_server`,
-    );
-  }
-  return Object.fromEntries(servers.map(({ id, box }) => [id, addresses.get(box) ?? box]));
-}
-
 const replicaTypes: ReadonlySet<string> = new Set(["paxos_member", "vr_replica"]);
 
-/** The agents of a grid that keep Gobby's data, or could. */
-function replicasOf({ agents }: Grid, addresses: Addresses): Record<string, string> {
-  const replicas = [...agents.values()].filter(({ type, attrs }) =>
-    replicaTypes.has(type) && attrs.machine === "gobby_service"
+/** The addresses of Gobby's servers, and of the agents that keep its data, or could. */
+function findGobby({ agents }: Grid, path: string, addresses: ReadonlyMap<BoxId, string>) {
+  const servers: Record<string, string> = {};
+  const replicas: Record<string, string> = {};
+  for (const { id, type, box, attrs } of agents.values()) {
+    const address = addresses.get(box) ?? box;
+    if (type === "gobby_server") servers[id] = address;
+    else if (replicaTypes.has(type) && attrs.machine === "gobby_service") replicas[id] = address;
+  }
+  if (Object.keys(servers).length > 0) return { servers, replicas };
+  throw new BadGridError(
+    `Cannot use Gobby by grid ${JSON.stringify(path)}: it has no agents of type gobby_server`,
   );
-  return Object.fromEntries(replicas.map(({ id, box }) => [id, addresses.get(box) ?? box]));
 }
 
 // A failed line does not end the session, but the exit code tells a script.

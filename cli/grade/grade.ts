@@ -22,6 +22,7 @@ import type { Progress } from "../../master/schedule.ts";
 import { jsonText, type Writer, writers } from "../../master/writers.ts";
 import { blameUser, type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { describeFileError, updateFile } from "../shell/files.ts";
+import { writeAll } from "../shell/terminal.ts";
 import { gradeAgents } from "./agents.ts";
 import { labFlag, readLab, readMasterOptions } from "./launcher.ts";
 import { wantsColour } from "../shell/log.ts";
@@ -274,7 +275,7 @@ function readOptions(call: Call, jail: Jail | undefined) {
     answerMsMax: answerS && answerS * 1000,
     lab: readLab(call),
     onWait(why: string) {
-      if (Deno.stderr.isTerminal()) writeError("\r\x1b[K");
+      if (Deno.stderr.isTerminal()) writeAll(Deno.stderr, "\r\x1b[K");
       printError(`ovid: ${printable(why)}`);
     },
   };
@@ -303,7 +304,7 @@ function readJobs(call: Call): number {
 function showProgress(call: Call, style: ReportStyle): (progress: Progress) => void {
   const bar = Deno.stderr.isTerminal();
   return (progress) => {
-    if (bar) writeError("\r\x1b[K");
+    if (bar) writeAll(Deno.stderr, "\r\x1b[K");
     if (progress.kind === "ended" && !call.has("json")) {
       printRaw(formatResult(progress.result, style));
     }
@@ -314,7 +315,7 @@ function showProgress(call: Call, style: ReportStyle): (progress: Progress) => v
         : "did not pass, and will run again alone";
       printError(`ovid: ${printable(progress.name)} ${what}`);
     }
-    if (bar && progress.running.length > 0) writeError(formatBar(progress));
+    if (bar && progress.running.length > 0) writeAll(Deno.stderr, formatBar(progress));
   };
 }
 
@@ -327,8 +328,4 @@ function formatBar({ done, total, running }: Progress): string {
   }${more}`;
   // Only the last row of a line that wraps could be erased.
   return printable(line).slice(0, (Deno.consoleSize().columns || 80) - 1);
-}
-
-function writeError(text: string): void {
-  Deno.stderr.writeSync(new TextEncoder().encode(text));
 }

@@ -8,7 +8,12 @@ import type { Message } from "../../master/maelstrom/message.ts";
 import { latencyDistributions } from "../../master/maelstrom/network.ts";
 import type { RunOptions } from "../../master/maelstrom/run.ts";
 import { makeServices } from "../../master/maelstrom/services.ts";
-import { arrange, topologies } from "../../master/maelstrom/workload.ts";
+import {
+  arrange,
+  topologies,
+  txnDefaults,
+  type TxnOptions,
+} from "../../master/maelstrom/workload.ts";
 import { workloads } from "../../master/maelstrom/workloads/all.ts";
 import { whyNotRunnable } from "../../master/foreign.ts";
 import {
@@ -23,7 +28,6 @@ import { readText } from "../shell/files.ts";
 import { isProgram } from "../shell/guarded_command.ts";
 import { printError } from "../shell/output.ts";
 import { models } from "../../master/maelstrom/isolation/models.ts";
-import { txnDefaults, type TxnOptions } from "../../master/maelstrom/txn_options.ts";
 
 const nodesMax = 100;
 const faults = ["partition", "kill", "pause"] as const;

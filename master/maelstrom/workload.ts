@@ -8,7 +8,6 @@ import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.
 import type { Model } from "../../sim/checker/model.ts";
 import { formatMs } from "../../sim/world/event.ts";
 import type { Body } from "./message.ts";
-import type { TxnOptions } from "./txn_options.ts";
 
 export interface Workload {
   /** What the nodes must do, in one line. */
@@ -173,3 +172,22 @@ export function arrange(nodes: readonly string[], shape: typeof topologies[numbe
     nodes.map((id, index) => [id, nodes.filter((_, other) => isBeside(index, other))]),
   );
 }
+
+/** What the transactional workloads can be told. The defaults are Maelstrom's. */
+export interface TxnOptions {
+  /** The consistency models that must all hold, by their names. */
+  readonly models: readonly string[];
+  /** How many keys are in use at a time. */
+  readonly keyCount: number;
+  /** The most steps of a transaction. */
+  readonly lengthMax: number;
+  /** How often a key is written before a new one takes its place. */
+  readonly writesPerKeyMax: number;
+}
+
+export const txnDefaults: TxnOptions = {
+  models: ["strict-serializable"],
+  keyCount: 10,
+  lengthMax: 4,
+  writesPerKeyMax: 16,
+};

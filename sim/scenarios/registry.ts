@@ -51,7 +51,7 @@ export const subjects: ReadonlyMap<string, Subject> = byName(
 );
 
 /** The protocols that can be compared, by the names of their scenarios. */
-export const comparable: ReadonlyMap<string, AgentDefinition> = new Map<string, AgentDefinition>([[
-  paxosScenario.name,
-  paxosMember,
-], [vrScenario.name, vrReplica]]);
+export const comparable: ReadonlyMap<string, AgentDefinition> = new Map<string, AgentDefinition>([
+  [paxosScenario.name, paxosMember],
+  [vrScenario.name, vrReplica],
+]);

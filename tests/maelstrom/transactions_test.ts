@@ -1,7 +1,7 @@
 // The example node for txn-list-append, as it is and with each of its mistakes.
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { txnDefaults } from "../../master/maelstrom/txn_options.ts";
+import { txnDefaults } from "../../master/maelstrom/workload.ts";
 import { projectPath } from "../e2e/support.ts";
 import { runNodes } from "./support.ts";
 

@@ -2,7 +2,7 @@
 // documentation shows.
 
 import { assertEquals, assertNotEquals } from "@std/assert";
-import { txnDefaults } from "../../master/maelstrom/txn_options.ts";
+import { txnDefaults } from "../../master/maelstrom/workload.ts";
 import { workloads } from "../../master/maelstrom/workloads/all.ts";
 import { projectPath } from "../e2e/support.ts";
 import { nodeFile, runNodes } from "./support.ts";

@@ -18,6 +18,7 @@ export type Outcome = DeepReadonly<AskOutcome>;
 export type Acquire = DeepReadonly<Gobby<"acquire">>;
 
 export const overWhy = "the session is over";
+export const lateWhy = "there was no answer in time";
 
 const givingBack: ReadonlySet<unknown> = new Set<GobbyOperation["kind"]>([
   "release",

@@ -20,6 +20,7 @@ import {
   done,
   failed,
   kindOf,
+  lateWhy,
   type Outcome,
   overWhy,
   watchDeadline,
@@ -231,7 +232,7 @@ export function onDeadline(step: ClientStep): void {
   const sent = [...waits.values(), ...request?.calls ?? []];
   for (const { number, until } of [...sent.flatMap(({ ask }) => ask ?? []), ...asks]) {
     if (until > Math.max(lateAt, ctx.now)) watchDeadline(step, until);
-    else giveUp(step, "there was no answer in time", (asked) => asked.number === number);
+    else giveUp(step, lateWhy, (asked) => asked.number === number);
   }
 }
 

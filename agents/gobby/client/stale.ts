@@ -3,7 +3,7 @@
 // read. While no server answers at all, it keeps trying.
 
 import { validate } from "../../../core/schema/schema.ts";
-import { answerAsk, failed, queueAsk } from "./asks.ts";
+import { answerAsk, failed, lateWhy, queueAsk } from "./asks.ts";
 import { validateLength } from "./requests.ts";
 import { asksMax, type ClientStep, type StaleAsk } from "./state.ts";
 import { isRead } from "../machine/machine.ts";
@@ -112,7 +112,7 @@ export function onStaleDeadline(step: ClientStep, number: number): void {
   const stale = step.state.stale.get(number);
   if (stale === undefined) return;
   endStale(step, number);
-  answerAsk(step, stale.ask, failed(true, "there was no answer in time"));
+  answerAsk(step, stale.ask, failed(true, lateWhy));
 }
 
 function endStale({ state, ctx }: ClientStep, number: number): void {

@@ -5,8 +5,7 @@ import type { Json } from "../../../core/data/data.ts";
 import { randomInteger, seededRandom } from "../../../core/random.ts";
 import type { Call } from "../../../sim/checker/history.ts";
 import { txnListAppend, txnRwRegister } from "../workloads/txn.ts";
-import { txnDefaults, type TxnOptions } from "../txn_options.ts";
-import type { Workload } from "../workload.ts";
+import { txnDefaults, type TxnOptions, type Workload } from "../workload.ts";
 import { models } from "./models.ts";
 
 type Step = [verb: string, key: number, value: Json];

@@ -12,9 +12,9 @@ import {
   type Finding,
   finding,
   nodeOf,
+  txnDefaults,
   type Workload,
 } from "../workload.ts";
-import { txnDefaults } from "../txn_options.ts";
 
 /** How often a client sends and polls before it turns to the present keys, where its group has left off. */
 const stepsMax = 4;

@@ -6,8 +6,7 @@ import { checkTransactions, type Datatype } from "../isolation/check.ts";
 import { examineList } from "../isolation/lists.ts";
 import { models } from "../isolation/models.ts";
 import { examineRegister } from "../isolation/registers.ts";
-import type { Workload } from "../workload.ts";
-import { txnDefaults, type TxnOptions } from "../txn_options.ts";
+import { txnDefaults, type TxnOptions, type Workload } from "../workload.ts";
 
 export const txnListAppend: Workload = transactional(
   "Run transactions that read and append to lists",

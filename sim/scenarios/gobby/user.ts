@@ -1,5 +1,6 @@
 // A user of Gobby in the scenarios: increases counters under locks, puts and gets, watches, and checks each answer.
 
+import { lateWhy } from "../../../agents/gobby/client/asks.ts";
 import type { GobbyOutcome, GobbyResult } from "../../../agents/gobby/machine/result.ts";
 import type { GobbyEvent } from "../../../agents/gobby/machine/event.ts";
 import type { EventTarget } from "../../../agents/gobby/machine/operation.ts";
@@ -417,7 +418,7 @@ export class GobbyUser {
     if (maxAgeMs !== undefined || deadlineMs !== undefined) return;
     const session = judge.client(box)?.session.number ?? 0;
     if (outcome.kind === "failed") {
-      if (outcome.why === "there was no answer in time") this.#gaveUpIn = session;
+      if (outcome.why === lateWhy) this.#gaveUpIn = session;
       return;
     }
     if (session !== 0 && session === this.#gaveUpIn) count("session outlived a call's deadline");
