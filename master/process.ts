@@ -192,7 +192,7 @@ function endingOf(code: string | number): string {
 }
 
 /** One output stream of a process: keeps its end, and passes on its lines. */
-export class Output {
+class Output {
   /** Resolves when no process can write to it any more. */
   readonly finished: Promise<void>;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;

@@ -1,7 +1,6 @@
 // A process that a benchmark has started. It reads a line at a time, and may answer with one.
 
 import { LineDecoder } from "../../transport/lines.ts";
-import { Output } from "../process.ts";
 
 export interface Invocation {
   readonly command: string;
@@ -19,7 +18,7 @@ export class Process implements AsyncDisposable {
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
   readonly #lines: AsyncGenerator<string>;
   readonly #wrap: (line: string) => string;
-  readonly #errors: Output;
+  readonly #errors: Promise<string>;
 
   /** @param wrap What is written for a line: boxes take theirs as JSON. */
   constructor({ command, args }: Invocation, wrap: (line: string) => string = (line) => line) {
@@ -28,7 +27,7 @@ export class Process implements AsyncDisposable {
     this.#input = this.#child.stdin.getWriter();
     this.#lines = linesOf(this.#child.stdout);
     this.#wrap = wrap;
-    this.#errors = new Output(this.#child.stderr);
+    this.#errors = lastOutput(this.#child.stderr);
   }
 
   get pid(): number {
@@ -48,8 +47,7 @@ export class Process implements AsyncDisposable {
   async hear(): Promise<string> {
     const { value, done } = await this.#lines.next();
     if (done === true) {
-      await this.#errors.finished;
-      throw new Error(`Cannot measure: a process has ended: ${this.#errors.tail().trim()}`);
+      throw new Error(`Cannot measure: a process has ended: ${await this.#errors}`);
     }
     return value;
   }
@@ -67,7 +65,7 @@ export class Process implements AsyncDisposable {
     }
     await this.#input.close().catch(() => {});
     await this.#lines.return(undefined);
-    await this.#errors.finished;
+    await this.#errors;
     await this.#child.status;
   }
 }
@@ -76,4 +74,13 @@ export class Process implements AsyncDisposable {
 export async function* linesOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<string> {
   const decoder = new LineDecoder(lineBytesMax);
   for await (const bytes of stream) yield* decoder.push(bytes).lines;
+}
+
+async function lastOutput(stream: ReadableStream<Uint8Array>): Promise<string> {
+  let text = "";
+  const decoder = new TextDecoder();
+  for await (const bytes of stream) {
+    text = (text + decoder.decode(bytes, { stream: true })).slice(-2000);
+  }
+  return text.trim();
 }
