@@ -1,7 +1,6 @@
 // What a box needs of a journal, on a disk or in memory.
 
-import type { DraftProgress } from "../store/draft.ts";
-import type { RewriteOptions } from "../store/rewrite.ts";
+import type { DraftProgress, RewriteOptions } from "../store/rewrite.ts";
 import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import type { Snapshot, SnapshotParts } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";

@@ -1,13 +1,14 @@
 // The stores in the folder of a journal: a file `store-AGENT-ID.sqlite` for each, with SQLite's own files beside it.
 
 import { join } from "@std/path";
-import { messageOf } from "../../core/error.ts";
+import { assert, messageOf } from "../../core/error.ts";
 import { metaKey } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   type Change,
   isLostRow,
   isStoreError,
+  isUnavailable,
   type KeyRange,
   type Store,
   storeError,
@@ -25,11 +26,10 @@ import {
   SqliteReader,
 } from "./sqlite.ts";
 import { ChangeLogs } from "./change_log.ts";
-import type { DraftProgress } from "./draft.ts";
+import { draftOf } from "./draft.ts";
 import { isFileFault, readError, vanishedError, writeError } from "./errors.ts";
-import { draftOf, rewrite, type RewriteOptions } from "./rewrite.ts";
-import type { SalvageOptions } from "./salvage.ts";
-import { draftSalvaged, installSalvaged } from "./salvaged_file.ts";
+import { type DraftProgress, rewrite, type RewriteOptions } from "./rewrite.ts";
+import { draftSalvaged, installSalvaged, type SalvageOptions } from "./salvage.ts";
 import type { ScrubCursor } from "./scrub.ts";
 import { KeyFilters } from "./key_filters.ts";
 import { shrinkStore } from "./shrink.ts";
@@ -93,6 +93,7 @@ export class FileStore implements Store {
   #hasFile = false;
   readonly #filters = new KeyFilters();
   #reader: SqliteReader | undefined;
+  #file: Deno.FsFile | undefined;
   /** For {@linkcode commit}. */
   #database: Database | undefined;
 
@@ -130,6 +131,11 @@ export class FileStore implements Store {
   /** The connection that {@linkcode get} reads by. Its errors are not reported. */
   get reader(): SqliteReader | undefined {
     return this.#openReader();
+  }
+
+  /** The file, to read its pages. It stays open with the store, since closing it drops SQLite's locks in this process. */
+  get file(): Deno.FsFile {
+    return this.#file ??= Deno.openSync(this.path);
   }
 
   get hasFile(): boolean {
@@ -180,8 +186,8 @@ export class FileStore implements Store {
     this.endCommits();
     this.#filters.beginWrite(changes);
     try {
-      const why = await (this.writing = writer.ask({ path: this.path, changes }));
-      if (why !== null) throw this.reported(writeError(this.path, why));
+      const { why } = await (this.writing = writer.ask({ path: this.path, changes }));
+      if (why !== undefined) throw this.reported(writeError(this.path, why));
     } finally {
       this.#reader?.refresh();
       this.#filters.endWrite();
@@ -239,7 +245,8 @@ export class FileStore implements Store {
     this.endCommits();
     this.#filters.clear();
     this.#reader?.close();
-    this.#reader = undefined;
+    this.#file?.close();
+    this.#reader = this.#file = undefined;
     this.#hasFile = false;
   }
 }
@@ -296,6 +303,7 @@ export class StoreFolder implements Stores {
       get: (table, key) => reader.get(table, key),
       keys: (table, from, limit, range) => reader.keys(table, from, limit, range),
       close: () => {
+        assert(this.#viewed.includes(name), "a view is closed once");
         this.#viewed.splice(this.#viewed.indexOf(name), 1);
         reader.close();
       },
@@ -365,9 +373,11 @@ export class StoreFolder implements Stores {
     if (!store?.hasFile || store.awaitsSalvage || this.#isClosed) return null;
     store.requireFile();
     const answer = await (this.#writer ??= new Writer()).ask({ path: store.path, scrub });
-    const result = JSON.parse(answer ?? "null");
-    if (typeof result === "string") throw readError(store.path, result);
-    return result;
+    if (answer.why === undefined) return answer.result;
+    const error = readError(store.path, answer.why);
+    // Trouble of the machine says nothing about the file, and the next pass tries again.
+    if (isUnavailable(error)) return null;
+    throw error;
   }
 
   /**

@@ -3,14 +3,34 @@
 //
 //   copy slices, and again the rows that change -> pause the flushes -> close both files -> rename -> open
 //
-// The draft has the name of a store that no snapshot names, so a start after a crash deletes it.
+// A thread reads the store through a connection of its own, so flushes go on meanwhile. Rows keep their stored checksums:
+// a new one would hide damage.
 
-import type { Change } from "../../core/store.ts";
+import { type Change, type Table, tables } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
-import { exists, ifThere } from "../if_there.ts";
-import { syncFolderOf } from "../journal/replace_file.ts";
-import { Draft, type DraftProgress, type DraftRequest } from "./draft.ts";
+import { exists } from "../if_there.ts";
+import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.ts";
 import { isFileFault, readError } from "./errors.ts";
+import { scannerOf } from "./scrub.ts";
+import { type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
+import { type Service, Thread } from "./thread.ts";
+
+type DraftRequest =
+  /** Copies the next rows. */
+  | { readonly kind: "slice" }
+  /** Copies rows again that have changed in the store. */
+  | { readonly kind: "changed"; readonly rows: readonly (readonly [Table, string])[] }
+  /** Closes both files, which makes the draft one durable file. A later request opens them again. */
+  | { readonly kind: "close" };
+
+export interface DraftProgress {
+  /** How many rows the slices have copied, and how many the store had at first. */
+  rows: number;
+  total: number;
+  /** How many of them have a wrong checksum, in both files. */
+  damaged: number;
+  isComplete: boolean;
+}
 
 export interface RewriteOptions {
   readonly signal?: AbortSignal;
@@ -37,8 +57,79 @@ const retries = { ms: 250, countMax: 40 };
 /** How much of the old file is freed at once. Freeing all of it would delay the journal's syncs. */
 const freedBytes = 16 * 1024 * 1024;
 
-/** The name or path of the draft of a store. */
-export const draftOf = (store: string): string => store.replace(/\.sqlite$/, "-draft.sqlite");
+const threadParts = { loadModules, openToWrite, restartLog, scannerOf, tables };
+
+/** Runs in the thread, as text. The store must have its checksum tables, and the draft's file must not exist. */
+function serve(
+  { tables, ...parts }: typeof threadParts & { readonly path: string; readonly draft: string },
+): Service<DraftRequest, DraftProgress> {
+  const modules = parts.loadModules();
+  const progress: DraftProgress = { rows: 0, total: 0, damaged: 0, isComplete: false };
+  /** The slices have copied all rows before this table and key. */
+  let next = { table: 0, key: "" };
+  let store: Database | undefined;
+  let draft: Database | undefined;
+  /** Copies about a megabyte of rows. */
+  function copySlice(from: Database, to: Database, table: Table): void {
+    const insert = to.prepare(`insert into ${table} values (?, ?, ?)`);
+    const first = next.key;
+    let length = 0;
+    for (const [key, checksum, value] of parts.scannerOf(from, table)(first, 4096)) {
+      insert.run(key, checksum, value);
+      if (modules.checksumOf(key, String(value)) !== checksum) progress.damaged++;
+      progress.rows++;
+      next.key = `${key}\x01`;
+      length += key.length + String(value).length;
+      if (length > 1e6) break;
+    }
+    to.prepare(`insert into ${table}_checksums select key, checksum from ${table} where key >= ?`)
+      .run(first);
+    if (next.key === first) next = { table: next.table + 1, key: "" };
+    progress.isComplete = next.table >= tables.length;
+  }
+  function copyAgain(from: Database, to: Database, table: Table, keys: readonly string[]): void {
+    const scan = parts.scannerOf(from, table);
+    const insertRow = to.prepare(`insert into ${table} values (?, ?, ?)`);
+    const insertChecksum = to.prepare(`insert into ${table}_checksums values (?, ?)`);
+    const deletions = [table, `${table}_checksums`]
+      .map((name) => to.prepare(`delete from ${name} where key = ?`));
+    for (const key of keys) {
+      if (table === tables[next.table] && key >= next.key) continue;
+      for (const deletion of deletions) deletion.run(key);
+      const [row] = scan(key, 1);
+      if (row?.[0] !== key) continue;
+      insertRow.run(...row);
+      insertChecksum.run(key, row[1]);
+    }
+  }
+  function answer(request: DraftRequest): DraftProgress {
+    if (request.kind === "close") {
+      store?.close();
+      draft?.close();
+      store = draft = undefined;
+      return progress;
+    }
+    store ??= new modules.DatabaseSync(parts.path, { readOnly: true });
+    draft ??= parts.openToWrite(modules, parts.draft, tables);
+    store.exec("pragma busy_timeout = 5000; begin");
+    // Rows come in the order of their keys, so a small cache is enough.
+    draft.exec("pragma cache_size = -2000; begin");
+    const counts = tables.map((table) => `(select count(*) from ${table}_checksums)`).join("+");
+    progress.total ||= (store.prepare(`select ${counts} as total`).get() as DraftProgress).total;
+    const current = tables[next.table];
+    if (request.kind === "changed") {
+      for (const [table, rows] of Map.groupBy(request.rows, ([table]) => table)) {
+        if (tables.indexOf(table) > next.table) continue;
+        copyAgain(store, draft, table, rows.map(([, key]) => key));
+      }
+    } else if (current !== undefined) copySlice(store, draft, current);
+    store.exec("commit");
+    draft.exec("commit");
+    parts.restartLog(draft);
+    return progress;
+  }
+  return { answer };
+}
 
 /** @throws {Error} if the store keeps its old file; with the code `store.corrupt` if that is damaged. */
 export async function rewrite(
@@ -47,23 +138,34 @@ export async function rewrite(
 ): Promise<DraftProgress> {
   const { path } = store;
   removeDraft(path);
-  const draft = new Draft({ store: path, draft: draftOf(path) });
-  const ask = async (request: DraftRequest) => {
-    const answer = await draft.ask(request);
+  const thread = new Thread(serve, { ...threadParts, path, draft: draftOf(path) });
+  /** The first error of any request. The draft may lack a change since then. */
+  let failure: Error | undefined;
+  let unanswered = 0;
+  const ask = async (request: DraftRequest): Promise<DraftProgress> => {
+    unanswered++;
+    thread.post(request);
+    const answer = await thread.nextAnswer();
+    unanswered--;
     signal?.throwIfAborted();
-    if (typeof answer !== "string") return answer;
-    throw isFileFault(answer) ? readError(path, answer) : new Error(answer);
+    if (answer.why !== undefined) {
+      const { why, isDamage } = answer;
+      throw failure ??= isDamage || isFileFault(why) ? readError(path, why) : new Error(why);
+    }
+    if (failure !== undefined) throw failure;
+    return answer.result;
   };
   const swap = async () => {
     await ask({ kind: "close" });
     // An agent that restarts writes from this thread, also while flushes wait.
-    if (!draft.isIdle || store.isViewed()) return undefined;
+    if (unanswered > 0 || failure !== undefined || store.isViewed()) return undefined;
     const old = store.withoutReader(() => replaceFileOf(path));
     if (old !== undefined) store.observe(undefined);
     return old;
   };
+  // The next slice reports an error, which must not fail the flush.
   store.observe((changes) =>
-    draft.ask({ kind: "changed", rows: changes.map(([table, key]) => [table, key]) })
+    ask({ kind: "changed", rows: changes.map(([table, key]) => [table, key]) }).catch(() => {})
   );
   try {
     for (let attempts = 0; attempts < retries.countMax;) {
@@ -80,28 +182,19 @@ export async function rewrite(
     throw new Error("another process has the file open");
   } finally {
     store.observe(undefined);
-    await draft.end();
+    await ask({ kind: "close" }).catch(() => {});
+    thread.end();
     removeDraft(path);
   }
 }
 
-/**
- * Gives a store's closed draft the store's name. Returns the old file, or undefined if a connection still has that open.
- *
- * SQLite would apply the write-ahead log of either file to the other. So the old log's removal is durable before the
- * rename, and the rename before the new log begins.
- */
+/** Returns the old file, or undefined if a connection still has that open. */
 function replaceFileOf(path: string): Deno.FsFile | undefined {
-  if (exists(`${draftOf(path)}-wal`)) throw new Error("the disk has not taken all of the new file");
-  // The last connection that closes moves the log into the file, and removes it.
+  requireWholeDraft(path);
   if (exists(`${path}-wal`)) return undefined;
   using onError = new DisposableStack();
   const old = onError.use(Deno.openSync(path, { write: true }));
-  const { mode } = old.statSync();
-  if (Deno.build.os !== "windows" && mode !== null) Deno.chmodSync(draftOf(path), mode & 0o777);
-  syncFolderOf(path);
-  Deno.renameSync(draftOf(path), path);
-  syncFolderOf(path);
+  installDraft(path);
   onError.move();
   return old;
 }
@@ -111,10 +204,4 @@ async function free(file: Deno.FsFile): Promise<void> {
   // A hard link may be somebody's copy.
   if (nlink !== 0) return;
   for (let left = size - freedBytes; left > 0; left -= freedBytes) await file.truncate(left);
-}
-
-export function removeDraft(path: string): void {
-  for (const suffix of ["-wal", "-shm", "-journal", ""]) {
-    ifThere(() => Deno.removeSync(draftOf(path) + suffix));
-  }
 }

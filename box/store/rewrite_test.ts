@@ -96,7 +96,7 @@ Deno.test("rewrite() never makes damage look sound", async () => {
   damage("delete from entity where key = 'k98'");
   const reported: string[] = [];
   stores.onDamage = (name) => reported.push(name);
-  await assertRejects(() => stores.rewrite(store.name), Error, "differs from its checksum table");
+  await assertRejects(() => stores.rewrite(store.name), Error, "disagrees with its checksum table");
   assertEquals(reported, [store.name]);
   assertThrows(() => store.get("entity", "k98"), Error, "is missing");
   assert(!rig.hasDraft());

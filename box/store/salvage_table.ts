@@ -4,36 +4,49 @@
 // These functions run in a thread, as text, and so use nothing outside of themselves.
 
 import type { Table } from "../../core/store.ts";
-import type { Found } from "./pages.ts";
+import type { RecoveredRow } from "./pages.ts";
 import type { Database } from "./sqlite.ts";
 
-/** What the damaged file has of a table. Each iterable is read at most once. */
-export interface TableSource {
-  readonly table: Table;
-  readonly rows: Iterable<Found>;
-  readonly checksums: Iterable<Found>;
-  /** SQLite's own index of the keys, which only `entity` has. */
-  readonly keys: Iterable<Found>;
-  /** Rows that may be of any table and of any age. */
-  readonly candidates: Iterable<Found>;
+/** What {@linkcode judgeRows} needs beside a comparison. */
+interface Evidence {
+  /** Rows that may be of any table and of any age. Only those with these checksums are needed. */
+  candidates(checksums: readonly number[]): Iterable<RecoveredRow>;
   readonly lostChecksum: number;
   checksumOf(key: string, value: string): number;
+}
+
+/** What the damaged file has of a table. Each iterable is read at most once. */
+interface TableSource extends Evidence {
+  readonly table: Table;
+  readonly rows: Iterable<RecoveredRow>;
+  readonly checksums: Iterable<RecoveredRow>;
+  /** SQLite's own index of the keys, which only `entity` has. */
+  readonly keys: Iterable<RecoveredRow>;
 }
 
 /** A B-tree may have had more keys between these two. */
 type Gap = [after: string, before: string];
 
-interface Comparison {
+export interface Comparison {
   readonly gaps: { readonly rows: Gap[]; readonly checksums: Gap[] };
   /** The entries of the checksum table that no sound row agrees with. */
   readonly unmatched: [key: string, checksum: number][];
+  /** The checksums of the sound rows that no entry agrees with, by their keys. */
+  readonly unlisted: Map<string, number>;
 }
+
+type Verdict =
+  /** The table's own row is right, or belongs to another table. */
+  | { readonly kind: "sound" | "foreign"; readonly checksum: number }
+  | { readonly kind: "found"; readonly checksum: number; readonly value: string }
+  /** The checksum that the row has had may be known. */
+  | { readonly kind: "lost"; readonly checksum?: number };
 
 /** Copies the sound rows, and the checksums that agree with them. */
 export function copySound(draft: Database, source: TableSource): Comparison {
   const { table, checksumOf, lostChecksum } = source;
   const gapsIn = (
-    tree: Iterable<Found>,
+    tree: Iterable<RecoveredRow>,
     isSorted: boolean,
     take: (key: string, checksum: number, value: unknown) => boolean,
   ) => {
@@ -69,16 +82,63 @@ export function copySound(draft: Database, source: TableSource): Comparison {
     if (changes === 0) unmatched.push([key, checksum]);
     return true;
   });
-  return { gaps: { rows, checksums }, unmatched };
+  const rest = draft.prepare(`select key, checksum from ${table}
+    where key not in (select key from ${table}_checksums)`);
+  rest.setReturnArrays(true);
+  const unlisted = new Map(rest.all() as Comparison["unmatched"]);
+  return { gaps: { rows, checksums }, unmatched, unlisted };
 }
 
-/** Decides each key on which the two B-trees disagree. Returns false if both may have lost the same key. */
+/** Decides each key on which the two B-trees disagree, for a salvage or a backup. A key that is itself the damage gets no verdict. */
+export function judgeRows(
+  { gaps, unmatched, unlisted }: Comparison,
+  { candidates, checksumOf, lostChecksum }: Evidence,
+): Map<string, Verdict> {
+  const verdicts = new Map<string, Verdict>();
+  const byChecksum = new Map(Array.from(unlisted, ([key, checksum]) => [checksum, key]));
+  const isIn = (gaps: Gap[], key: string) => gaps.some(([from, to]) => from <= key && key <= to);
+  const wanted = new Map<string, number>();
+  for (const [key, checksum] of unmatched) {
+    const own = unlisted.get(key);
+    const twin = checksum === lostChecksum ? undefined : byChecksum.get(checksum);
+    const bits = BigInt(own ?? 0) ^ BigInt(checksum);
+    // The entry has a wrong key, or one wrong bit. Another checksum altogether means that the row is out of date.
+    if (twin !== undefined) verdicts.set(twin, { kind: "sound", checksum });
+    else if (own !== undefined && (bits & bits - 1n) === 0n) {
+      verdicts.set(key, { kind: "sound", checksum: own });
+    } else if (own === undefined && gaps.rows.length === 0 && isIn(gaps.checksums, key)) continue;
+    else if (checksum !== checksumOf(key, "")) wanted.set(key, checksum);
+    else verdicts.set(key, { kind: "found", checksum, value: "" });
+  }
+  const wantedKeys = new Map(Array.from(wanted, ([key, checksum]) => [checksum, key]));
+  for (const found of wanted.size === 0 ? [] : candidates([...wantedKeys.keys()])) {
+    const [ownKey, ownChecksum, value] = found ?? [];
+    for (const key of [ownKey, wantedKeys.get(Number(ownChecksum))]) {
+      if (typeof key !== "string" || typeof value !== "string" || !wanted.has(key)) continue;
+      const checksum = checksumOf(key, value);
+      if (checksum === wanted.get(key)) verdicts.set(key, { kind: "found", checksum, value });
+    }
+  }
+  for (const [key, checksum] of wanted) {
+    if (!verdicts.has(key)) verdicts.set(key, { kind: "lost", checksum });
+  }
+  for (const [key, checksum] of unlisted) {
+    if (verdicts.has(key)) continue;
+    if (isIn(gaps.checksums, key)) verdicts.set(key, { kind: "sound", checksum });
+    else if (gaps.checksums.length > 0 || !isIn(gaps.rows, key)) {
+      verdicts.set(key, { kind: "lost" });
+    } else verdicts.set(key, { kind: "foreign", checksum });
+  }
+  return verdicts;
+}
+
+/** Writes the verdicts to the draft. Returns false if both B-trees may have lost the same key. */
 export function settleRest(
   draft: Database,
-  source: TableSource,
-  { gaps, unmatched }: Comparison,
+  { table, keys, lostChecksum }: TableSource,
+  { gaps }: Comparison,
+  verdicts: ReadonlyMap<string, Verdict>,
 ): boolean {
-  const { table, checksumOf, lostChecksum } = source;
   const setRow = draft.prepare(`insert or replace into ${table} values (?, ?, ?)`);
   const list = draft.prepare(`insert or replace into ${table}_checksums values (?, ?)`);
   const listed = draft.prepare(`select 1 from ${table}_checksums where key = ?`);
@@ -86,41 +146,15 @@ export function settleRest(
     setRow.run(key, checksum, value);
     list.run(key, checksum);
   };
-  const rest = draft.prepare(`select key, checksum from ${table}
-    where key not in (select key from ${table}_checksums)`);
-  rest.setReturnArrays(true);
-  const unlisted = new Map(rest.all() as Comparison["unmatched"]);
-  const byChecksum = new Map(Array.from(unlisted, ([key, checksum]) => [checksum, key]));
-  const isIn = (gaps: Gap[], key: string) => gaps.some(([from, to]) => from <= key && key <= to);
-  const wanted = new Map<string, number>();
-  for (const [key, checksum] of unmatched) {
-    const [own, twin] = [unlisted.get(key), byChecksum.get(checksum)];
-    const bits = BigInt(own ?? 0) ^ BigInt(checksum);
-    // The entry has a wrong key, or one wrong bit. Another checksum altogether means that the row is out of date.
-    if (twin !== undefined && checksum !== lostChecksum) list.run(twin, checksum);
-    else if (own !== undefined && (bits & bits - 1n) === 0n) list.run(key, own);
-    else if (own === undefined && gaps.rows.length === 0 && isIn(gaps.checksums, key)) continue;
-    else if (checksum === checksumOf(key, "")) put(key, checksum);
-    else wanted.set(key, checksum);
-  }
-  const wantedKeys = new Map(Array.from(wanted, ([key, checksum]) => [checksum, key]));
-  for (const found of wanted.size === 0 ? [] : source.candidates) {
-    const [ownKey, checksum, value] = found ?? [];
-    for (const key of [ownKey, wantedKeys.get(Number(checksum))]) {
-      if (typeof key !== "string" || typeof value !== "string" || !wanted.has(key)) continue;
-      if (checksumOf(key, value) === wanted.get(key)) put(key, wanted.get(key), value);
-    }
-  }
-  for (const key of wanted.keys()) if (!listed.get(key)) put(key);
-  for (const [key, checksum] of unlisted) {
-    if (listed.get(key)) continue;
-    if (isIn(gaps.checksums, key)) list.run(key, checksum);
-    else if (gaps.checksums.length > 0 || !isIn(gaps.rows, key)) put(key);
-    else draft.prepare(`delete from ${table} where key = ?`).run(key);
+  for (const [key, verdict] of verdicts) {
+    if (verdict.kind === "sound") list.run(key, verdict.checksum);
+    if (verdict.kind === "found") put(key, verdict.checksum, verdict.value);
+    if (verdict.kind === "foreign") draft.prepare(`delete from ${table} where key = ?`).run(key);
+    if (verdict.kind === "lost" && !listed.get(key)) put(key);
   }
   const overlaps = ([from, to]: Gap) => gaps.checksums.some((gap) => gap[0] < to && from < gap[1]);
   if (!gaps.rows.some(overlaps)) return true;
-  for (const found of source.keys) {
+  for (const found of keys) {
     if (typeof found?.[0] !== "string") return false;
     if (!listed.get(found[0])) put(found[0]);
   }

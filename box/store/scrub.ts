@@ -1,5 +1,7 @@
 // Checks a slice of a store, so that damage is found before a request needs the row, and before a second replica has it too.
 // Each slice has a connection of its own: its cache is empty, and no transaction lasts longer than the slice.
+//
+// These functions run in threads, as text, and so use nothing outside of themselves.
 
 import type { Database, Modules } from "./sqlite.ts";
 
@@ -9,73 +11,81 @@ export interface ScrubCursor {
   readonly from: string;
 }
 
+export type Row = [key: string, checksum: number, value: string];
+
+/** Returns a scan of a table, which throws at the first row that its checksum table does not confirm. No value is checked. */
+export function scannerOf(database: Database, table: string, hasChecksumTable = true) {
+  const query = (sql: string) => {
+    const statement = database.prepare(sql);
+    statement.setReturnArrays(true);
+    return (...values: unknown[]) => statement.all(...values) as unknown[][];
+  };
+  const range = "where key >= ? order by key limit ? + 0";
+  const checksums = hasChecksumTable ? `${table}_checksums` : table;
+  const scanKeys = query(`select key from ${table} ${range}`);
+  const scanChecksums = query(`select key, checksum from ${checksums} ${range}`);
+  const find = query(`select checksum, value from ${table} where key = ?`);
+  return function* (from: string, limit: number): Generator<Row, void> {
+    const keys = scanKeys(from, limit);
+    const listed = scanChecksums(from, limit);
+    for (let at = 0; at < Math.max(keys.length, listed.length); at++) {
+      const [key, expected] = listed[at] ?? keys[at] ?? [];
+      const [checksum, value] = find(key)[0] ?? [];
+      const isConfirmed = key === keys[at]?.[0] && expected !== undefined && checksum === expected;
+      if (typeof key !== "string" || key < from || !isConfirmed) {
+        const row = `the row ${JSON.stringify(String(key).slice(0, 1000))} of table ${table}`;
+        throw new Error(`${row} disagrees with its checksum table`, { cause: "damage" });
+      }
+      from = key;
+      yield [key, checksum, value] as Row;
+    }
+  };
+}
+
 /**
- * Returns the next cursor, or says what is damaged. The slice after the last table checks SQLite's own structures, and
- * returns null. It runs in the writer's thread, as text, and so uses nothing outside of itself.
+ * Returns the next cursor, or throws what is damaged. The slice after the last table checks SQLite's own structures, and
+ * returns null.
  */
 export function scrubSlice(
-  { DatabaseSync, checksumOf }: Modules,
+  parts: Modules & { readonly scannerOf: typeof scannerOf; readonly lostChecksum: number },
   path: string,
   { tables, from }: ScrubCursor,
-  lostChecksum: number,
-): ScrubCursor | string | null {
+): ScrubCursor | null {
   const left = { rows: 2000, length: 4_000_000 };
   // SQLite checks a file only as a whole. In a larger one, a write finds damage to the list of free pages.
   const wholePagesMax = 2048;
-  let opened: Database | undefined;
+  const database = new parts.DatabaseSync(path, { readOnly: true });
+  const first = (sql: string) => Object.values(database.prepare(sql).get() ?? {})[0];
   try {
-    const database = opened = new DatabaseSync(path, { readOnly: true });
-    const query = (sql: string) => {
-      const statement = database.prepare(sql);
-      statement.setReturnArrays(true);
-      return (...values: unknown[]) => statement.all(...values) as unknown[][];
-    };
-    const first = (sql: string) => query(sql)()[0]?.[0];
     database.exec("pragma busy_timeout = 1000; begin");
     if (tables.length === 0) {
       if (Number(first("pragma page_count")) > wholePagesMax) return null;
       const verdict = String(first("pragma integrity_check(1)"));
-      return verdict === "ok" ? null : verdict.replaceAll("\n", " ");
+      if (verdict === "ok") return null;
+      throw new Error(verdict.replaceAll("\n", " "));
     }
-    const isChecked = first("select 1 from sqlite_schema where name = 'checked'") &&
-      first("select 1 from checked");
+    const isChecked = first("select 1 from sqlite_schema where name = 'checked'") === 1 &&
+      first("select 1 from checked") === 1;
     // Flushes wait for the slice, and on a cold disk each row takes a read of its own.
     const endsAt = performance.now() + 100;
     for (const [index, table] of tables.entries()) {
-      const scan = (columns: string) =>
-        query(`select ${columns} where key >= ? order by key limit ${left.rows + 1}`)(from);
-      const keys = scan(`key from ${table}`);
-      const listed = scan(`key, checksum from ${table}${isChecked ? "_checksums" : ""}`);
-      const find = query(`select checksum, value from ${table} where key = ?`);
-      for (let at = 0; at < Math.max(keys.length, listed.length); at++) {
-        const [key, expected] = listed[at] ?? keys[at] ?? [];
-        const wrong = (what: string) =>
-          `the row ${JSON.stringify(String(key).slice(0, 1000))} of table ${table} ${what}`;
-        const [checksum, value] = find(key)[0] ?? [];
-        if (
-          typeof key !== "string" || key < from || key !== keys[at]?.[0] || checksum !== expected
-        ) {
-          return wrong("disagrees with its checksum table");
-        }
-        from = key;
-        const isLate = at > 0 && at % 64 === 0 && performance.now() > endsAt;
+      const scan = parts.scannerOf(database, table, isChecked);
+      let count = 0;
+      for (const [key, checksum, value] of scan(index === 0 ? from : "", left.rows + 1)) {
+        const isLate = count++ >= 64 && performance.now() > endsAt;
         if (left.rows-- === 0 || left.length < 0 || isLate) {
-          return { tables: tables.slice(index), from };
+          return { tables: tables.slice(index), from: key };
         }
-        if (checksum === lostChecksum) continue;
-        if (typeof value !== "string" || checksumOf(key, value) !== checksum) {
-          return wrong("has a wrong checksum");
+        if (checksum === parts.lostChecksum) continue;
+        if (typeof value !== "string" || parts.checksumOf(key, value) !== checksum) {
+          const row = `the row ${JSON.stringify(key.slice(0, 1000))} of table ${table}`;
+          throw new Error(`${row} has a wrong checksum`);
         }
         left.length -= value.length;
       }
-      from = "";
     }
-    return { tables: [], from };
-  } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    // These say nothing about the file, and the next pass tries again.
-    return /locked|unable to open|is full|out of memory/.test(why) ? null : why;
+    return { tables: [], from: "" };
   } finally {
-    opened?.close();
+    database.close();
   }
 }

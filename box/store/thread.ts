@@ -1,16 +1,78 @@
-// Starts the threads that work on stores. Their code is passed as text, since a bundled program has no module for them.
+// A thread that works on stores. Its code is passed as text, since the bundle that a user makes of a program would lack
+// a worker's module.
 
-/**
- * Calls `main(parts)` in a new thread. Each part is a function or a JSON value. Neither `main` nor a part may use anything
- * of its module: it has only its parameters and the globals.
- */
-export function startThread<Parts extends object>(
-  main: (parts: Parts) => void,
-  parts: Parts,
-): Worker {
-  const fields = Object.entries(parts).map(([name, part]) =>
-    `${name}: ${typeof part === "function" ? part : JSON.stringify(part)}`
-  );
-  const source = `(${main})({ ${fields.join()} })`;
-  return new Worker(`data:text/javascript,${encodeURIComponent(source)}`, { type: "module" });
+/** What a thread does with its requests. */
+export interface Service<Request, Result> {
+  /** Returns undefined for a message that gets no answer. An error with the cause `damage` blames the store's file. */
+  answer(request: Request, report: (progress: number) => void): Result | undefined;
+  /** Does the work that the caller need not wait for. */
+  afterAnswer?(request: Request, answer: Answer<Result>): void;
+}
+
+/** The result of a request, or the message of its error. */
+export type Answer<Result> =
+  | { readonly result: Result; readonly why?: undefined }
+  | { readonly why: string; readonly isDamage: boolean };
+
+/** Runs in the thread, as text. */
+function listen(service: Service<unknown, unknown>): void {
+  const post = (message: unknown) => Reflect.get(globalThis, "postMessage")(message);
+  addEventListener("message", (event) => {
+    const { data: request } = event as MessageEvent;
+    let answer: Answer<unknown>;
+    try {
+      answer = { result: service.answer(request, post) };
+      if (answer.result === undefined) return;
+    } catch (error) {
+      const { message, cause } = error instanceof Error ? error : new Error(String(error));
+      answer = { why: message, isDamage: cause === "damage" };
+    }
+    post(answer);
+    service.afterAnswer?.(request, answer);
+  });
+}
+
+export class Thread<Parts extends object, Request, Result> {
+  onProgress: ((progress: number) => void) | undefined;
+  readonly #worker: Worker;
+  /** For the requests without an answer, oldest first. */
+  readonly #waiting: PromiseWithResolvers<Answer<Result>>[] = [];
+  #failure: Error | undefined;
+
+  /**
+   * Each part is a function or a JSON value. Neither `serve` nor a part may use anything of its module: it has only its
+   * parameters and the globals.
+   */
+  constructor(serve: (parts: Parts) => Service<Request, Result>, parts: Parts) {
+    const fields = Object.entries(parts).map(([name, part]) =>
+      `${name}: ${typeof part === "function" ? part : JSON.stringify(part)}`
+    );
+    const source = encodeURIComponent(`(${listen})((${serve})({ ${fields.join()} }))`);
+    this.#worker = new Worker(`data:text/javascript,${source}`, { type: "module" });
+    this.#worker.onmessage = ({ data }) => {
+      if (typeof data === "number") return this.onProgress?.(data);
+      this.#waiting.shift()?.resolve(data);
+    };
+    this.#worker.onerror = (event) => {
+      event.preventDefault();
+      this.#failure = new Error(`Cannot write to a store: ${event.message}`);
+      for (const each of this.#waiting.splice(0)) each.reject(this.#failure);
+    };
+  }
+
+  post(request: Request): void {
+    this.#worker.postMessage(request);
+  }
+
+  /** The first answer that no earlier call waits for. It rejects only if the thread itself has failed. */
+  nextAnswer(): Promise<Answer<Result>> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    const answer = Promise.withResolvers<Answer<Result>>();
+    this.#waiting.push(answer);
+    return answer.promise;
+  }
+
+  end(): void {
+    this.#worker.terminate();
+  }
 }

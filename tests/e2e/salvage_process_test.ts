@@ -2,7 +2,7 @@
 
 import { assertEquals, assertNotMatch } from "@std/assert";
 import { exists, ifThere } from "../../box/if_there.ts";
-import { draftOf } from "../../box/store/rewrite.ts";
+import { draftOf } from "../../box/store/draft.ts";
 import { loadModules } from "../../box/store/sqlite.ts";
 import { Bank, names, soundRows } from "./damaged_bank.ts";
 

@@ -9,7 +9,7 @@ import { eventually } from "../../../tests/eventually.ts";
 import { freePorts } from "../../../tests/ports.ts";
 import { assertCode, temporary } from "../../../tests/rigs/embedded.ts";
 import { tcp } from "../../../transport/tcp.ts";
-import { draftOf } from "../../../box/store/rewrite.ts";
+import { draftOf } from "../../../box/store/draft.ts";
 import { loadModules } from "../../../box/store/sqlite.ts";
 import { backupGrid } from "../backup.ts";
 import { compactBoxes } from "../../compact.ts";

@@ -9,18 +9,21 @@ import {
 import { Workspace } from "../../../tests/e2e/support.ts";
 import { FileStore } from "../../store/folder.ts";
 import { isMarkedLost, parseLine } from "../../store/row_lines.ts";
-import { scanDamagedSlice } from "./damaged_scan.ts";
+import { RowFinder, scanDamagedSlice } from "./damaged_scan.ts";
 import type { Cursor } from "./protocol.ts";
 import { scanSlice } from "./scan.ts";
 
 const pageBytes = 4096;
 
 function scanEntities(store: FileStore): Change[] {
+  const finder = new RowFinder(store.file);
   let lines = "";
   for (let cursor: Cursor = { table: "entity", from: "" }; cursor.table === "entity";) {
-    const slice = unlessDamaged(() => scanSlice(store, cursor)) ?? scanDamagedSlice(store, cursor);
+    const slice = unlessDamaged(() => scanSlice(store, cursor)) ??
+      scanDamagedSlice(store, cursor, finder);
     [lines, cursor] = [lines + slice.lines, slice.next];
   }
+  finder.close();
   return lines.split("\n").slice(0, -1).map(parseLine);
 }
 
@@ -54,6 +57,27 @@ Deno.test("after a zeroed page or a wrong bit in a key, a scan has each row righ
   });
   assert(losses.includes(0) && losses.includes(1));
 });
+
+for (const tree of ["sqlite_autoindex_entity_1", "entity", "entity_checksums"]) {
+  Deno.test(`a scan has all rows without the root page of ${tree}, as a salvage has`, () => {
+    using workspace = new Workspace();
+    // The file has more pages than one slice indexes.
+    const rows = Array.from(
+      { length: 1000 },
+      (_, at): Change => ["entity", `k${1000 + at}`, `é ${at}`.repeat(at % 100 ? 2 : 20_000)],
+    );
+    const store = new FileStore(workspace.path, "store-a.sqlite", true);
+    store.commit(rows);
+    const sql = "select rootpage from sqlite_schema where name = ?";
+    const end = store.reader.unchecked(sql, tree)[0][0] * pageBytes;
+    store.release();
+    Deno.writeFileSync(store.path, Deno.readFileSync(store.path).fill(0, end - pageBytes, end));
+    const found = scanEntities(store);
+    store.close();
+    assertEquals(found.filter(isMarkedLost).length, 0);
+    assertEquals(found, rows);
+  });
+}
 
 Deno.test("a scan of an unavailable store fails, and marks no row as lost", () => {
   using workspace = new Workspace();

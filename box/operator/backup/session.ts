@@ -10,7 +10,7 @@ import type { SyncedFile } from "../../journal/journal.ts";
 import type { FileStore, StoreFolder } from "../../store/folder.ts";
 import { loadModules } from "../../store/sqlite.ts";
 import type { DamagedFiles } from "./damaged_files.ts";
-import { scanDamagedSlice } from "./damaged_scan.ts";
+import { RowFinder, scanDamagedSlice } from "./damaged_scan.ts";
 import { fileIn, type Hold, type OpenFile, openHeld } from "./hold.ts";
 import type { LastPoint } from "./last_point.ts";
 import {
@@ -52,6 +52,8 @@ export type Handlers = {
 
 export class Session implements Handlers {
   readonly #source: Source;
+  /** For the files of the damaged stores that it scans. */
+  readonly #finders = new Map<Deno.FsFile, RowFinder>();
   #scanned: Uint8Array = new Uint8Array();
   /** Ends this session's part in the hold. */
   #holding: ClockTimer | undefined;
@@ -170,6 +172,8 @@ export class Session implements Handlers {
     this.#cut?.timer?.stop();
     this.#cut?.open.dispose();
     this.#cut = undefined;
+    for (const finder of this.#finders.values()) finder.close();
+    this.#finders.clear();
   }
 
   #slice(store: FileStore, cursor: Cursor): Slice & { damage?: string } {
@@ -181,7 +185,9 @@ export class Session implements Handlers {
       if (store.awaitsSalvage && !store.hasFailedSalvage) {
         throw new Salvaging(`it is salvaging its damaged store ${store.name}`);
       }
-      return { ...scanDamagedSlice(store, cursor), damage: messageOf(error) };
+      store.requireFile();
+      const finder = this.#finders.getOrInsertComputed(store.file, (file) => new RowFinder(file));
+      return { ...scanDamagedSlice(store, cursor, finder), damage: messageOf(error) };
     }
   }
 

@@ -12,8 +12,8 @@ import { agentId } from "../../../core/id.ts";
 import { type Change, tables, valueUnlessLost } from "../../../core/store.ts";
 import { temporary } from "../../../tests/rigs/embedded.ts";
 import { StoreFolder } from "../folder.ts";
-import { pageReaderOf } from "../salvage.ts";
-import { type ScrubCursor, scrubSlice } from "../scrub.ts";
+import { pagesOf } from "../pages.ts";
+import { scannerOf, type ScrubCursor, scrubSlice } from "../scrub.ts";
 import { loadModules } from "../sqlite.ts";
 
 const keys = Array.from({ length: 2500 }, (_, at) => `k${at}`);
@@ -136,8 +136,8 @@ Deno.test("a salvage gives up a page only if it stays unreadable", () => {
     if (isFailing) throw new Error("EIO");
     return 8;
   };
-  const reader = pageReaderOf({ readSync }, 0, 8);
-  assertEquals(reader.read(2), new Uint8Array(8));
+  const reader = pagesOf({ readSync, seekSync() {}, statSync: () => ({ size: 8192 }) });
+  assertEquals([...reader.readTree(2)], [null]);
   reader.confirmBadPages();
   isFailing = false;
   assertThrows(reader.confirmBadPages, Error, "failed for a while");
@@ -150,6 +150,7 @@ Deno.test("a slice of the scrub ends early if its rows are slow to read", async 
     if (key === "k0") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);
     return modules.checksumOf(key, value);
   };
-  const next = scrubSlice({ ...modules, checksumOf }, rig.store.path, { tables, from: "" }, -1);
+  const parts = { ...modules, checksumOf, scannerOf, lostChecksum: -1 };
+  const next = scrubSlice(parts, rig.store.path, { tables, from: "" });
   assertEquals(next, { tables: tables.slice(1), from: keys.toSorted()[64] });
 });
