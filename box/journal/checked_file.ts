@@ -34,6 +34,9 @@ export interface Content<T> {
   readonly isChecked: boolean;
 }
 
+/** What a read does with a sound file that a release has written without a checksum. */
+export type Unchecked = "keep" | "addChecksum";
+
 /** How to read one kind of file. Both functions return undefined for a text that is not of their form. */
 export interface Decoder<T> {
   readonly format: FormatName;
@@ -115,9 +118,10 @@ export function readCheckedJson(
   path: string,
   advice: string,
   isReleased: (fields: Fields) => boolean,
-): Content<Fields> | undefined {
+  unchecked: Unchecked | undefined,
+): Fields | undefined {
   const fieldsIn = (text: string): Fields => fieldsOf(jsonIfAny(text.slice(text.indexOf("\n"))));
-  return readContent<Fields>(path, {
+  const found = readContent<Fields>(path, {
     format,
     advice,
     checked(text) {
@@ -129,6 +133,10 @@ export function readCheckedJson(
       return text === jsonText(format, fields) && isReleased(fields) ? fields : undefined;
     },
   });
+  if (found?.isChecked === false && unchecked === "addChecksum") {
+    writeCheckedJson(format, path, found.value);
+  }
+  return found?.value;
 }
 
 /** The second file, which has the checksum of the one at `path`. */

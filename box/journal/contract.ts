@@ -1,6 +1,5 @@
 // What a box needs of a journal, on a disk or in memory.
 
-import type { DraftProgress, RewriteOptions } from "../store/rewrite.ts";
 import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import type { Snapshot, SnapshotParts } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -149,8 +148,6 @@ export interface JournalStores extends Stores {
   probe?(): Promise<void>;
   /** Passes each write and sync of later snapshots through `watch`. Absent without a disk. */
   watchSnapshots?(watch: <T>(work: Promise<T>) => Promise<T>): void;
-  /** See `StoreFolder.rewrite`. Stores in memory need none. */
-  rewrite?(name: string, options?: RewriteOptions): Promise<DraftProgress>;
   /** Deletes the stores that are neither named nor in use. */
   prune(inUse: () => ReadonlySet<string>): Promise<void>;
   /** Like `Journal.read`, for an image that is needed only within `use`, and need not fit in memory. */

@@ -145,7 +145,7 @@ export const realFiles: JournalFiles = {
 };
 
 async function makeDurably(folder: string, options: Deno.MkdirOptions = {}): Promise<void> {
-  if (await exists(folder)) return;
+  if (ifThere(() => Deno.statSync(folder))?.isDirectory) return;
   const parent = dirname(folder);
   await makeDurably(parent);
   await Deno.mkdir(folder, { ...options, recursive: true });
@@ -172,15 +172,6 @@ export async function syncNames(
     return true;
   } catch (error) {
     if (isUnsyncable(error)) return false;
-    throw error;
-  }
-}
-
-async function exists(folder: string): Promise<boolean> {
-  try {
-    return (await Deno.stat(folder)).isDirectory;
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return false;
     throw error;
   }
 }

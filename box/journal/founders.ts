@@ -8,7 +8,7 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { type Content, readCheckedJson, writeCheckedJson } from "./checked_file.ts";
+import { readCheckedJson, type Unchecked, writeCheckedJson } from "./checked_file.ts";
 import { afterLossAdvice, readHeard } from "./heard.ts";
 
 const fileName = "founders";
@@ -30,21 +30,11 @@ interface Stored {
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
-export function readFounders(folder: string | undefined): Stored {
-  return (folder ? read(folder)?.value : undefined) ?? { marks: new Map(), drawn: new Set() };
-}
-
-/** Rewrites the file if it has no checksum. */
-export function addFoundersChecksum(folder: string): void {
-  const found = read(folder);
-  if (found?.isChecked === false) write(folder, found.value);
-}
-
-function read(folder: string): Content<Stored> | undefined {
-  const found = readCheckedJson("founders", join(folder, fileName), afterLossAdvice, isReleased);
-  if (found === undefined) return undefined;
-  const { marks, drawn } = found.value;
-  return { ...found, value: { marks: marksIn(marks), drawn: new Set(drawn as AgentId[]) } };
+export function readFounders(folder: string | undefined, unchecked?: Unchecked): Stored {
+  const found = folder
+    ? readCheckedJson("founders", join(folder, fileName), afterLossAdvice, isReleased, unchecked)
+    : undefined;
+  return { marks: marksIn(found?.marks), drawn: new Set(found?.drawn as AgentId[] | undefined) };
 }
 
 function isReleased(fields: { readonly [key: string]: unknown }): boolean {

@@ -5,7 +5,7 @@ import { join } from "@std/path";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { checkedBody, type Content, readContent, writeChecked } from "./checked_file.ts";
+import { checkedBody, readContent, type Unchecked, writeChecked } from "./checked_file.ts";
 import { uncheckedHeard } from "./legacy/format3_files.ts";
 
 const fileName = "heard";
@@ -17,36 +17,27 @@ const forClients: ReadonlySet<string> = new Set(["request", "reply", "group"]);
 export const afterLossAdvice =
   "Delete it, and start no box of the grid as new; its box learns it again from the others";
 
-/** Releases take the checksum in the first line for one more replica, which no grid has. */
-function read(folder: string): Content<AgentId[]> | undefined {
-  const found = readContent(join(folder, fileName), {
-    format: "heard",
-    advice: afterLossAdvice,
-    checked: (text) => checkedBody("heard", text),
-    unchecked: (text) => uncheckedHeard(text, folder),
-  });
-  const lines = found?.value.split("\n").filter((line) => line !== "");
-  return found && { ...found, value: lines as AgentId[] };
-}
-
 /** Replaces the file as a whole, since a crash during an append would leave a wrong checksum. */
 function write(folder: string, replicas: readonly AgentId[]): void {
   writeChecked("heard", join(folder, fileName), replicas.map((id) => `${id}\n`).join(""));
 }
 
 /**
- * The replicas that those with data in the journal `folder` have heard from.
+ * The replicas that those with data in the journal `folder` have heard from. Releases take the checksum in the first line
+ * for one more replica, which no grid has.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
-export function readHeard(folder: string): AgentId[] {
-  return read(folder)?.value ?? [];
-}
-
-/** Rewrites the file if it has no checksum. */
-export function addHeardChecksum(folder: string): void {
-  const found = read(folder);
-  if (found?.isChecked === false) write(folder, found.value);
+export function readHeard(folder: string, unchecked?: Unchecked): AgentId[] {
+  const found = readContent(join(folder, fileName), {
+    format: "heard",
+    advice: afterLossAdvice,
+    checked: (text) => checkedBody("heard", text),
+    unchecked: (text) => uncheckedHeard(text, folder),
+  });
+  const replicas = (found?.value ?? "").split("\n").filter((line) => line !== "") as AgentId[];
+  if (found?.isChecked === false && unchecked === "addChecksum") write(folder, replicas);
+  return replicas;
 }
 
 /** Adds to the replicas that the journal `folder` has heard from. */

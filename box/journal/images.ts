@@ -19,8 +19,6 @@ const readAtOnceBytes = { each: 1024 * 1024, all: 16 * 1024 * 1024 };
 interface Found {
   snapshot?: { readonly version: number; readonly pieces: Texts };
   readonly records: Texts[];
-  /** The last of `records`, if those are in memory. */
-  list: string[] | undefined;
   count: number;
 }
 
@@ -35,23 +33,15 @@ export class Images {
     if (count === 0) return;
     const found = this.#of(agent);
     found.records.push(records);
-    found.list = undefined;
     found.count += count;
   }
 
   addAppends(appends: readonly Append[]): void {
-    for (const { agent, record } of appends) {
-      if (record === discardRecord) {
-        this.discard(agent);
-        continue;
-      }
-      const found = this.#of(agent);
-      if (found.list === undefined) {
-        const list = found.list = [];
-        found.records.push({ read: () => list, bytes: 0 });
-      }
-      found.list.push(record);
-      found.count++;
+    for (const [agent, own] of Map.groupBy(appends, ({ agent }) => agent)) {
+      const from = own.findLastIndex(({ record }) => record === discardRecord) + 1;
+      if (from > 0) this.discard(agent);
+      const records = own.slice(from).map(({ record }) => record);
+      this.addRecords(agent, { read: () => records, bytes: 0 }, records.length);
     }
   }
 
@@ -86,7 +76,7 @@ export class Images {
   #of(agent: AgentId): Found {
     return this.#agents.getOrInsertComputed(
       agent,
-      () => ({ records: [], list: undefined, count: 0 }),
+      () => ({ records: [], count: 0 }),
     );
   }
 }

@@ -4,7 +4,7 @@
 
 import { join } from "@std/path";
 import type { Append, DurableImage } from "../../core/messages/envelope.ts";
-import { messageOf } from "../../core/error.ts";
+import { assert, messageOf } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
   encodeGroupLines,
@@ -98,17 +98,7 @@ export async function openJournal(
     const stores = new StoreFolder(folder);
     const recovered = await recover(files, folder, stores, options.streams ?? false);
     const journal = new FileJournal({ files, folder, lock, recovered, stores, waitingLengthMax });
-    const { isNew, images, repaired, mended, syncsFolder } = recovered;
-    return {
-      journal,
-      folder,
-      isNew,
-      images,
-      repaired,
-      mended,
-      syncsFolder,
-      freeze: (act) => journal.freeze(act),
-    };
+    return { journal, ...recovered.findings, freeze: (act) => journal.freeze(act) };
   } catch (error) {
     lock.release();
     throw error;
@@ -261,7 +251,6 @@ class FileJournal implements Journal {
         return (this.#filling.synced ??= Promise.withResolvers()).promise;
       },
       watchSnapshots: (watch) => void (this.#watch = watch),
-      rewrite: (name, options) => stores.rewrite(name, options),
       prune: (inUse) => this.#exclusively(() => this.#prune(inUse())),
       stream: async (agent, use) => {
         using open = new DisposableStack();
@@ -433,7 +422,7 @@ class FileJournal implements Journal {
 
   #current(): JournalPart {
     const current = this.#chain.at(-1);
-    if (current === undefined) throw new Error("Broken belief: a journal has a file");
+    assert(current !== undefined, "a journal has a file");
     return current;
   }
 

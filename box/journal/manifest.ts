@@ -33,7 +33,7 @@ import {
 } from "./manifest_file.ts";
 import { readData } from "./recovery.ts";
 import { replaceFile } from "./replace_file.ts";
-import { addChecksums, verifySmallFiles } from "./small_files.ts";
+import { verifySmallFiles } from "./small_files.ts";
 import { formatNeededBy, newestFormat } from "../../core/contract/stored_format.ts";
 import { newerAdvice } from "./markers.ts";
 
@@ -217,10 +217,9 @@ function removal(grid: string): string {
 
 /** Records which agent types write to a folder from now on; throws what {@linkcode requireOwn} throws. */
 export async function enrol(folder: string, options: ManifestOptions): Promise<void> {
-  const before = await readManifest(folder, options.grid, options.box);
-  const text = textOf(await requireOwn(folder, options, before), options.grid);
+  const text = textOf(await requireOwn(folder, options), options.grid);
   // First, since a manifest with a checksum says that no release has written to the other files since.
-  addChecksums(folder);
+  verifySmallFiles(folder, "addChecksum");
   const path = join(folder, fileName);
   if (text !== (ifThere(() => Deno.readTextFileSync(path)) ?? textOf({}, options.grid))) {
     replaceFile(path, text);

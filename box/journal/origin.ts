@@ -7,9 +7,9 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";
 import {
-  type Content,
   damaged,
   readWithSumFile,
+  type Unchecked,
   writeSumFile,
   writeWithSumFile,
 } from "./checked_file.ts";
@@ -28,30 +28,22 @@ export function drawRestoreName(): string {
 /** The names that releases have drawn. */
 const releasedName = /^(ovid restored 1 )?[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
-/** Releases take the whole text for the name, also in the folder of another box, so the checksum is in a second file. */
-function read(folder: string): Content<string> | undefined {
+/**
+ * The name of the restore that the data in the journal `folder` come from, if any. Releases take the whole text for the
+ * name, also in the folder of another box, so the checksum is in a second file.
+ *
+ * @throws {OvidError} `journal.corrupt` or `format.newer`
+ */
+export function readRestored(folder: string, unchecked?: Unchecked): string | undefined {
   const path = join(folder, fileName);
   const advice = "Copy it from another box of the grid; if no other box has it, delete it";
   const found = readWithSumFile(path, advice);
   if (found === undefined) return undefined;
   afterMarker("restored", found.value, path);
-  if (found.isChecked || releasedName.test(found.value)) return found;
-  throw damaged(path, advice);
-}
-
-/**
- * The name of the restore that the data in the journal `folder` come from, if any.
- *
- * @throws {OvidError} `journal.corrupt` or `format.newer`
- */
-export function readRestored(folder: string): string | undefined {
-  return read(folder)?.value;
-}
-
-/** Writes the checksum of the file if it has none. */
-export function addRestoredChecksum(folder: string): void {
-  const found = read(folder);
-  if (found?.isChecked === false) writeSumFile(join(folder, fileName), found.value);
+  if (found.isChecked) return found.value;
+  if (!releasedName.test(found.value)) throw damaged(path, advice);
+  if (unchecked === "addChecksum") writeSumFile(path, found.value);
+  return found.value;
 }
 
 /** Marks the data in the journal `folder`, which have no such mark, as those of a restore with this unique name. */

@@ -3,12 +3,12 @@
 
 import { join } from "@std/path";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { OvidError } from "../../core/error.ts";
+import { assert, OvidError } from "../../core/error.ts";
 import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 import { storeOfFile, viewStore } from "../store/folder.ts";
-import type { Repair } from "./contract.ts";
+import type { OpenedJournal, Repair } from "./contract.ts";
 import { attempt, type JournalFile, type JournalFiles, syncNames } from "./files.ts";
 import { corrupt, FolderReader, journalPath, type Reading, snapshotPath } from "./reading.ts";
 
@@ -21,16 +21,10 @@ export interface JournalPart {
 
 /** What {@linkcode recover} found, ready for appending. */
 export interface Recovered {
-  /** Whether the folder had no journal. */
-  readonly isNew: boolean;
-  /** Files with single-bit errors, and where: the disk may be failing. */
-  readonly mended: readonly string[];
-  /** Whether the file system can sync the folder. */
-  readonly syncsFolder: boolean;
-  readonly images: Map<AgentId, DurableImage>;
+  /** What the caller of `openJournal` is told. */
+  readonly findings: Omit<OpenedJournal, "journal">;
   /** The stores that the snapshot names. */
   readonly named: ReadonlySet<string>;
-  readonly repaired: Repair | undefined;
   /** The last journal of `chain`, open for writing. */
   readonly file: JournalFile;
   /** The journals since the snapshot, ascending; more than one after a compaction that did not finish. */
@@ -119,21 +113,16 @@ interface Listing {
 }
 
 async function list(files: JournalFiles, folder: string): Promise<Listing> {
-  const journals: number[] = [];
-  const snapshots: number[] = [];
-  const temporary: string[] = [];
   const names = await attempt("list", folder, () => files.list(folder));
-  for (const name of names) {
-    const [, kind, generation, suffix] = namePattern.exec(name) ?? [];
-    if (kind === undefined) continue;
-    if (suffix !== undefined) temporary.push(name);
-    else (kind === "journal" ? journals : snapshots).push(Number(generation));
-  }
-  const ascending = (a: number, b: number) => a - b;
+  const generationsOf = (kind: string) =>
+    names.flatMap((name) => {
+      const [, own, generation, suffix] = namePattern.exec(name) ?? [];
+      return own === kind && suffix === undefined ? Number(generation) : [];
+    }).sort((a, b) => a - b);
   return {
-    journals: journals.sort(ascending),
-    snapshots: snapshots.sort(ascending),
-    temporary,
+    journals: generationsOf("journal"),
+    snapshots: generationsOf("snapshot"),
+    temporary: names.filter((name) => namePattern.test(name) && name.endsWith(".tmp")),
     stores: names.filter(storeOfFile),
   };
 }
@@ -158,15 +147,16 @@ function chainOf(folder: string, { journals, snapshots, stores }: Listing): read
   return chain;
 }
 
-/** The journals of a chain. All but the last must be whole, and each must continue where the previous one ends. */
-async function readChain(
-  reader: FolderReader,
-  folder: string,
-  generations: readonly number[],
-): Promise<{ readonly earlier: readonly Reading[]; readonly last: Reading }> {
-  const earlier: Reading[] = [];
+/** Reads the newest snapshot and its journals. All but the last must be whole, and each must continue where the previous one ends. */
+async function readAll(reader: FolderReader, folder: string, found: Listing) {
+  const generations = chainOf(folder, found);
+  const base = found.snapshots.at(-1);
+  const snapshot = base === undefined ? undefined : await reader.readSnapshot(base);
+  const mended = base !== undefined && snapshot?.isMended ? [snapshotPath(folder, base)] : [];
+  const chain: JournalPart[] = [];
   let last: Reading | undefined;
   for (const generation of generations) {
+    const path = journalPath(folder, generation);
     const journal = await reader.readJournal(generation);
     // The next journal starts only when this one is whole and synced. Unsynced bytes may follow its last group.
     if (last !== undefined && journal.header.sequence !== last.nextSequence) {
@@ -177,52 +167,26 @@ async function readChain(
       }
       const reason = `found sequence ${journal.header.sequence}, expected ${last.nextSequence}, ` +
         `with which journal-${generation - 1} ends`;
-      throw corrupt(journalPath(folder, generation), { offset: 0, reason });
+      throw corrupt(path, { offset: 0, reason });
     }
-    if (last !== undefined) earlier.push(last);
+    chain.push({ generation, path, bytes: journal.validBytes });
+    for (const offset of journal.mended) mended.push(`${path} at byte ${offset}`);
     last = journal;
   }
-  if (last === undefined) throw new Error("Broken belief: a chain has a journal");
-  return { earlier, last };
+  assert(last !== undefined, "a chain has a journal");
+  return { base, snapshotBytes: snapshot?.bytes ?? 0, chain, last, mended };
 }
 
 /** Truncates the last journal of a chain behind its data, and makes its last group durable. */
-async function repair(
-  files: JournalFiles,
-  path: string,
-  journal: Reading,
-): Promise<{ readonly file: JournalFile; readonly repaired: Repair | undefined }> {
-  const { torn, validBytes, lastGroup, lastBytes, fileBytes } = journal;
-  const file = await attempt("open", path, () => files.open(path, "existing"));
-  try {
-    const bytes = torn === undefined ? fileBytes : validBytes;
-    await attempt("truncate", path, () => file.truncate(bytes));
-    // What we read may be in memory only: a killed process may not have synced it, and the system reports a failed sync
-    // once and then forgets it. Writing it again makes the next sync cover it or report the error again.
-    await writeAll(file, path, lastBytes, lastGroup);
-    await attempt("sync", path, () => file.sync());
-  } catch (error) {
-    file.close();
-    throw error;
-  }
-  if (torn === undefined) return { file, repaired: undefined };
-  const { offset, reason } = torn;
-  return { file, repaired: { file: path, offset, bytes: fileBytes - offset, reason } };
-}
-
-/** A folder's files and their contents. */
-async function readAll(reader: FolderReader, folder: string, found: Listing) {
-  const generations = chainOf(folder, found);
-  const base = found.snapshots.at(-1);
-  const snapshot = base === undefined
-    ? { isMended: false, bytes: 0 }
-    : await reader.readSnapshot(base);
-  const { earlier, last } = await readChain(reader, folder, generations);
-  const mended = [...earlier, last].flatMap(({ header, mended }) =>
-    mended.map((offset) => `${journalPath(folder, header.generation)} at byte ${offset}`)
-  );
-  if (snapshot.isMended) mended.unshift(snapshotPath(folder, base ?? 0));
-  return { base, snapshot, earlier, last, mended };
+async function repair(file: JournalFile, path: string, last: Reading): Promise<Repair | undefined> {
+  const { torn, validBytes, lastGroup, lastBytes, fileBytes } = last;
+  await attempt("truncate", path, () => file.truncate(torn === undefined ? fileBytes : validBytes));
+  // What we read may be in memory only: a killed process may not have synced it, and the system reports a failed sync
+  // once and then forgets it. Writing it again makes the next sync cover it or report the error again.
+  await writeAll(file, path, lastBytes, lastGroup);
+  await attempt("sync", path, () => file.sync());
+  return torn &&
+    { file: path, offset: torn.offset, bytes: fileBytes - torn.offset, reason: torn.reason };
 }
 
 /**
@@ -260,40 +224,25 @@ export async function recover(
     found = await list(files, folder);
   }
   const reader = new FolderReader(files, folder);
-  const { base, snapshot, earlier, last, mended } = await readAll(reader, folder, found);
+  const { base, snapshotBytes, chain, last, mended } = await readAll(reader, folder, found);
   const { named } = reader;
   const images = reader.images(stores, streams);
 
   const path = journalPath(folder, last.header.generation);
-  const { file, repaired } = await repair(files, path, last);
-  let syncsFolder;
+  const file = await attempt("open", path, () => files.open(path, "existing"));
   try {
+    const repaired = await repair(file, path, last);
     // Before anything is removed, the names of the files that replace it must be durable.
-    syncsFolder = await attempt("sync", folder, () => syncNames(files, folder));
+    const syncsFolder = await attempt("sync", folder, () => syncNames(files, folder));
     for (const path of useless(folder, found, base, named)) {
       await attempt("remove", path, () => files.remove(path));
     }
+    const findings = { folder, isNew, images, repaired, mended, syncsFolder };
+    return { findings, named, file, chain, base, snapshotBytes, nextSequence: last.nextSequence };
   } catch (error) {
     file.close();
     throw error;
   }
-  return {
-    isNew,
-    images,
-    named,
-    mended,
-    syncsFolder,
-    repaired,
-    file,
-    chain: [...earlier, last].map(({ header, validBytes }) => ({
-      generation: header.generation,
-      path: journalPath(folder, header.generation),
-      bytes: validBytes,
-    })),
-    base,
-    snapshotBytes: snapshot.bytes,
-    nextSequence: last.nextSequence,
-  };
 }
 
 /** What a crash left of a compaction: temporary files, generations older than the snapshot, and stores that it does not name. */

@@ -6,7 +6,7 @@ import { join } from "@std/path";
 import type { Progress } from "../../core/grid/change.ts";
 import type { AgentId } from "../../core/id.ts";
 import { ifThere } from "../if_there.ts";
-import { type Content, readCheckedJson, writeCheckedJson } from "./checked_file.ts";
+import { readCheckedJson, type Unchecked, writeCheckedJson } from "./checked_file.ts";
 import { isUncheckedVersion } from "./legacy/format3_files.ts";
 
 const fileName = "version";
@@ -19,25 +19,16 @@ export interface Entered {
   readonly founded: readonly AgentId[];
 }
 
-function read(folder: string): Content<Entered> | undefined {
-  const advice = "It is only a copy, so delete it";
-  const found = readCheckedJson("version", join(folder, fileName), advice, isUncheckedVersion);
-  return found as Content<Entered> | undefined;
-}
-
 /**
  * What the box with the journal `folder` has entered last; undefined if its grid was never changed.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
-export function readEntered(folder: string): Entered | undefined {
-  return read(folder)?.value;
-}
-
-/** Rewrites the file if it has no checksum. */
-export function addEnteredChecksum(folder: string): void {
-  const found = read(folder);
-  if (found?.isChecked === false) writeEntered(folder, found.value);
+export function readEntered(folder: string, unchecked?: Unchecked): Entered | undefined {
+  const path = join(folder, fileName);
+  const advice = "It is only a copy, so delete it";
+  const fields = readCheckedJson("version", path, advice, isUncheckedVersion, unchecked);
+  return fields as Entered | undefined;
 }
 
 export function writeEntered(folder: string, entered: Entered): void {

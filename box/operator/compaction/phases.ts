@@ -128,7 +128,7 @@ async function rewriteStore(
   if (data?.isStopped) throw new Error("it is damaged; try again once its replica has a new copy");
   job.progress = `rewriting ${name}`;
   await requireRoom(job, folder);
-  const { damaged = 0 } = await stores.rewrite?.(name, {
+  const { damaged = 0 } = await stores.folder?.rewrite(name, {
     signal: job.signal,
     async onProgress({ rows, total, isComplete }) {
       job.progress = isComplete
