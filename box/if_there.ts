@@ -23,6 +23,11 @@ export function textIfThere(path: string): string | undefined {
   return ifThere(() => Deno.readTextFileSync(path));
 }
 
+/** The names in a folder; none if it is not there. */
+export function namesIn(folder: string): string[] {
+  return ifThere(() => Array.from(Deno.readDirSync(folder), ({ name }) => name)) ?? [];
+}
+
 /** Whether a file, folder or link has this path. */
 export function exists(path: string): boolean {
   return ifThere(() => Deno.lstatSync(path)) !== undefined;

@@ -2,7 +2,7 @@
 
 import { basename, join } from "@std/path";
 import { OvidError } from "../../core/error.ts";
-import { exists } from "../../box/if_there.ts";
+import { exists, namesIn } from "../../box/if_there.ts";
 import { markerName, requireWhole } from "./checksums.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
@@ -25,11 +25,11 @@ export async function claimFolder(folder: string): Promise<Disposable> {
   using open = new DisposableStack();
   try {
     Deno.mkdirSync(folder, { recursive: true, mode: ownerOnly.folder });
-    const other = [...Deno.readDirSync(folder)].find(({ name }) =>
+    const other = namesIn(folder).find((name) =>
       !harmless.includes(name) && !name.startsWith("._")
     );
     if (other !== undefined && !isContinuous(folder)) {
-      const why = `it has ${JSON.stringify(other.name)}, and is no continuous backup`;
+      const why = `it has ${JSON.stringify(other)}, and is no continuous backup`;
       throw gridError("folder.exists", `${cannot}: ${why}; name a new or an empty folder`);
     }
     const lock = open.use(Deno.openSync(join(folder, lockName), { write: true, create: true }));
@@ -59,8 +59,7 @@ export function requireClaimed(folder: string): void {
 /** Removes what an interrupted backup has left. Returns the chains, of which each has a point. */
 export async function recoverChains(folder: string, onProgress?: OnProgress): Promise<Chain[]> {
   const chains: Chain[] = [];
-  const draftsIn = (path: string) =>
-    [...Deno.readDirSync(path)].map(({ name }) => name).filter((name) => name.endsWith(".tmp"));
+  const draftsIn = (path: string) => namesIn(path).filter((name) => name.endsWith(".tmp"));
   for (const name of draftsIn(folder).filter((name) => isChainName(basename(name, ".tmp")))) {
     await Deno.remove(join(folder, name), { recursive: true });
   }

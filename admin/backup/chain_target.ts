@@ -127,6 +127,7 @@ export class ChainTarget implements Target, Disposable {
 
   /** Resolves when the point is durable. */
   async commit(point: Point): Promise<void> {
+    assert(point.stores.every(({ id }) => !this.#stores.get(id)), "a point has no unfinished scan");
     await this.#flush({ ...point, skipped: this.#skipped });
     this.#last = point;
     for (const [id, known] of this.#stores) {
@@ -184,6 +185,7 @@ export class ChainTarget implements Target, Disposable {
 
   async #write(piece: Piece, content: Content): Promise<void> {
     const { chain } = this;
+    assert(!chain.pieces.has(piece.number), "a piece is written once");
     try {
       if (piece.number === 1) await realFiles.makeFolder(chain.path);
       this.#measure(await writePiece(chain, piece, content), piece.time);

@@ -2,7 +2,7 @@
 
 import { join } from "@std/path";
 import type { OvidError } from "../../core/error.ts";
-import { exists, ifThere } from "../../box/if_there.ts";
+import { exists, namesIn, textIfThere } from "../../box/if_there.ts";
 import { afterMarker, formatVersions } from "../../box/journal/markers.ts";
 import { replaceFile } from "../../box/journal/replace_file.ts";
 import { gridError } from "../error.ts";
@@ -39,7 +39,7 @@ export async function writeSums(folder: string, files: readonly string[]): Promi
  */
 export async function requireWhole(folder: string): Promise<void> {
   const [marker, list] = [join(folder, markerName), join(folder, name)];
-  const [format, text] = [marker, list].map((path) => ifThere(() => Deno.readTextFileSync(path)));
+  const [format, text] = [marker, list].map(textIfThere);
   if (format !== undefined) await requireKnown(marker, format, text);
   if (text === undefined) return;
   if (text === unfinishedText) {
@@ -59,10 +59,9 @@ export async function requireWhole(folder: string): Promise<void> {
     throw refuse(list, "it is damaged");
   }
   for (const [, sum, file = ""] of lines) {
-    const found = await sumOf(join(folder, file)).catch(describeFileError);
-    if (found === sum) continue;
-    const problem = /^[\da-f]{64}$/.test(found) ? "it is not as ovid backup wrote it" : found;
-    throw refuse(join(folder, file), problem);
+    const problem = await sumOf(join(folder, file))
+      .then((found) => found !== sum && "it is not as ovid backup wrote it", describeFileError);
+    if (problem !== false) throw refuse(join(folder, file), problem);
   }
   // A list that was cut at the end of a line is well-formed.
   const unlisted = filesOfBackup(folder).find((file) => !lines.some((line) => line[2] === file));
@@ -87,8 +86,6 @@ async function requireKnown(path: string, format: string, sums = ""): Promise<vo
 
 /** The files in a folder that have the names of those in a backup. */
 function filesOfBackup(folder: string): string[] {
-  const namesIn = (path: string) =>
-    ifThere(() => Array.from(Deno.readDirSync(path), ({ name }) => name)) ?? [];
   const copied = namesIn(folder).flatMap((box) =>
     namesIn(join(folder, box, "journal"))
       .filter((file) => /^(agents\.json|(journal|snapshot)-\d+|store-[\w-]+\.sqlite)$/.test(file))

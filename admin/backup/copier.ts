@@ -1,6 +1,7 @@
 // Brings a target up to date with a running grid, one point after another. box/operator/backup/protocol.ts has the steps. Whatever
 // fails, it keeps what it has copied, and the next attempt goes on from there.
 
+import { assert } from "../../core/error.ts";
 import { isSameGrid } from "../../core/grid/grid_id.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import type { BoxId } from "../../core/id.ts";
@@ -133,6 +134,7 @@ export class Copier implements AsyncDisposable {
       }
       stores.push(store);
       await this.#readChanges(store, found);
+      assert(store.position.at === found.end?.at, "a point has each store exactly up to its cut");
     }));
     this.#donors.confirm();
     await allEnded(
@@ -292,6 +294,7 @@ export class Copier implements AsyncDisposable {
   }
 
   #writeRows(store: Store, lines: Uint8Array): Promise<void> {
+    assert(lines.length === 0 || lines.at(-1) === lineFeed, "a target gets whole rows");
     store.lost = lostAfter(store.lost, lines);
     return this.#target.writeRows(store, lines);
   }
@@ -347,6 +350,7 @@ export class Copier implements AsyncDisposable {
         file.checksum = crc32(part, file.checksum);
         this.#options.onCopied(part.length);
       }
+      assert(file.bytes === found.bytes, "a point has each file exactly up to its cut");
     }));
   }
 

@@ -1,6 +1,7 @@
 // Writes one point as a folder like the one in which the boxes keep their data, so that whatever reads that can read a backup.
 
 import { dirname, join } from "@std/path";
+import { assert } from "../../core/error.ts";
 import { ifThere } from "../../box/if_there.ts";
 import { StoreCopy } from "../../box/store/copy.ts";
 import { fileNameOf } from "../folders.ts";
@@ -32,9 +33,9 @@ export class FolderTarget implements Target, Disposable {
   }
 
   writeRows(store: Copied, lines: Uint8Array): Promise<void> {
-    return Promise.try(() =>
-      this.#stores.get(this.#pathOf(store))?.write(this.#decoder.decode(lines))
-    );
+    const copy = this.#stores.get(this.#pathOf(store));
+    assert(copy !== undefined, "the scan of a store begins before its rows");
+    return Promise.try(() => copy.write(this.#decoder.decode(lines)));
   }
 
   endScan(): Promise<void> {
@@ -55,7 +56,7 @@ export class FolderTarget implements Target, Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const store of this.#stores.values()) store.close();
+    for (const store of this.#stores.values()) store[Symbol.dispose]();
   }
 
   #begin(copied: Copied): string {
@@ -69,7 +70,7 @@ export class FolderTarget implements Target, Disposable {
   }
 
   #remove(path: string): void {
-    this.#stores.get(path)?.close();
+    this.#stores.get(path)?.[Symbol.dispose]();
     this.#stores.delete(path);
     this.#ids.delete(path);
     ifThere(() => Deno.removeSync(path));

@@ -2,11 +2,12 @@
 
 import { Buffer } from "node:buffer";
 import { concat } from "../../core/host/journal/journal_format.ts";
-import { isLostEntity, lostField } from "../../core/host/records/entity_row.ts";
+import { lostField } from "../../core/host/records/entity_row.ts";
 import { countsAsLoss, listLost, type LostRow } from "../../core/host/store/lost_rows.ts";
 import type { InputOf } from "../../box/operator/backup/protocol.ts";
 import {
   checksumOfLost,
+  isLoss,
   isMarkedLost,
   lineOf,
   lostValue,
@@ -33,9 +34,8 @@ export function lostAfter(
   if (before === undefined && !mayHaveLoss(lines)) return undefined;
   const lost = new Map(before?.map((row) => [row.join(" "), row]));
   for (const change of changesIn(lines)) {
-    const [table, key, value] = change;
-    const isLost = isMarkedLost(change) || (table === "entity" && isLostEntity(value));
-    if (isLost && countsAsLoss([table, key])) lost.set(`${table} ${key}`, [table, key]);
+    const [table, key] = change;
+    if (isLoss(change) && countsAsLoss([table, key])) lost.set(`${table} ${key}`, [table, key]);
     else lost.delete(`${table} ${key}`);
   }
   return lost.size === 0 ? undefined : [...lost.values()];

@@ -6,15 +6,12 @@ import { promisify } from "node:util";
 import { z } from "zod";
 import { messageOf, type OvidError } from "../../core/error.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
-import { tables } from "../../core/store.ts";
-import { filePattern } from "../../box/operator/backup/protocol.ts";
-import { ifThere } from "../../box/if_there.ts";
+import { namesIn } from "../../box/if_there.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { giveName, writeAll } from "../../box/journal/recovery.ts";
-import { storePattern } from "../../box/store/folder.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
-import type { Point } from "./target.ts";
+import { makePointSchema, type Point } from "./target.ts";
 
 export interface Chain {
   readonly name: string;
@@ -75,12 +72,11 @@ export function newChain(folder: string, time: number): Chain {
 
 /** The oldest first. */
 export function chainsIn(folder: string): Chain[] {
-  const namesIn = (path: string) => Array.from(Deno.readDirSync(path), ({ name }) => name).sort();
-  return namesIn(folder).filter(isChainName).map((name) => {
+  return namesIn(folder).sort().filter(isChainName).map((name) => {
     const path = join(folder, name);
     const pieces = new Map<number, Piece>();
     // A running backup may have dropped it by now.
-    for (const file of ifThere(() => namesIn(path)) ?? []) {
+    for (const file of namesIn(path).sort()) {
       const [, digits, stamp] = piecePattern.exec(file) ?? [];
       const [number, time] = [Number(digits), stamp === undefined ? undefined : timeOf(stamp)];
       if (digits !== undefined) {
@@ -116,29 +112,11 @@ export async function writePiece(
 function makeHeadSchema() {
   const [text, count] = [z.string(), z.int().nonnegative()];
   const pairs = z.array(z.tuple([count, count]));
-  const copied = (name: RegExp) =>
-    z.object({ id: count, box: text.regex(/:\d+$/), name: text.regex(name) });
-  const point = z.object({
-    time: count,
-    grid: z.object({ id: text, foundedAt: z.number(), aliases: z.array(text) }).optional(),
-    disks: z.array(z.object({ box: text, agents: z.array(text), emptyStart: text.nullish() }))
-      .optional(),
-    files: z.array(copied(filePattern).extend({ tag: text, bytes: count, checksum: count })),
-    stores: z.array(
-      copied(storePattern).extend({
-        owner: text,
-        position: z.object({ log: text, at: count }),
-        lost: z.array(z.tuple([z.enum(tables), text])).optional(),
-      }),
-    ),
-    nextId: count,
-    skipped: pairs,
-  });
   return z.object({
     chain: text,
     number: count,
     lengths: pairs,
-    point: point.optional(),
+    point: makePointSchema().extend({ skipped: pairs }).optional(),
     run: text.optional(),
     previousRun: text.optional(),
   });

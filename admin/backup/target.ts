@@ -1,53 +1,54 @@
 // What a point consists of, and the place to which a backup writes it.
 
-import type { LostRow } from "../../core/host/store/lost_rows.ts";
-import type { Description } from "../../box/operator/backup/protocol.ts";
-import type { LogPosition } from "../../box/store/change_log.ts";
+import { z } from "zod";
+import { filePattern } from "../../box/operator/backup/protocol.ts";
+import { storePattern } from "../../box/store/folder.ts";
+import { tables } from "../../core/store.ts";
 
-/** A file or a store of a box. */
-export interface Copied {
-  /** Names the copy in its target. */
-  readonly id: number;
-  readonly box: string;
-  readonly name: string;
-}
-
-export interface CopiedFile extends Copied {
-  tag: string;
-  /** How much of it the target has, and the CRC-32 of that. */
-  bytes: number;
-  checksum: number;
-}
-
-export interface CopiedStore extends Copied {
-  readonly owner: string;
-  /** How far the target has its transactions. */
-  position: LogPosition;
-  /** The rows that no box could read; undefined for none. */
-  lost?: readonly LostRow[] | undefined;
-}
-
-/** What a point knows of the disk of a box. */
-export interface Disk {
-  readonly box: string;
-  /** The agents whose data no other box has. */
-  readonly agents: readonly string[];
-  /** The id of the box's last start on an empty disk; null for none, and undefined if the box has not told. */
-  readonly emptyStart?: string | null | undefined;
+export function makePointSchema() {
+  const text = z.string();
+  const count = z.int().nonnegative();
+  const copied = (name: RegExp) =>
+    z.object({ id: count, box: text.regex(/:\d+$/), name: text.regex(name) });
+  const disk = z.object({
+    box: text,
+    /** The agents whose data no other box has. */
+    agents: z.array(text),
+    /** The id of the box's last start on an empty disk; null for none, and undefined if the box has not told. */
+    emptyStart: text.nullish(),
+  });
+  const store = copied(storePattern).extend({
+    owner: text,
+    /** How far the target has its transactions. */
+    position: z.object({ log: text, at: count }),
+    /** The rows that no box could read; undefined for none. */
+    lost: z.array(z.tuple([z.enum(tables), text]).readonly()).readonly().optional(),
+  });
+  return z.object({
+    /** By the clock of the backup's machine. It has every write that was acknowledged before, and none that began later. */
+    time: count,
+    grid: z.object({ id: text, foundedAt: z.number(), aliases: z.array(text).readonly() })
+      .optional(),
+    /** Undefined in a point of release 0.2.0. */
+    disks: z.array(disk).optional(),
+    /** How much the target has of each file, and the CRC-32 of that. */
+    files: z.array(copied(filePattern).extend({ tag: text, bytes: count, checksum: count })),
+    stores: z.array(store),
+    /** No copy has had this id, or a higher one. */
+    nextId: count,
+  });
 }
 
 /** The data of a grid at one cut. */
-export interface Point {
-  /** By the clock of the backup's machine. It has every write that was acknowledged before, and none that began later. */
-  readonly time: number;
-  readonly grid?: Description["grid"];
-  /** Undefined in a point of release 0.2.0. */
-  readonly disks?: readonly Disk[] | undefined;
-  readonly files: readonly Readonly<CopiedFile>[];
-  readonly stores: readonly Readonly<CopiedStore>[];
-  /** No copy has had this id, or a higher one. */
-  readonly nextId: number;
-}
+export type Point = Readonly<z.infer<ReturnType<typeof makePointSchema>>>;
+export type CopiedFile = Point["files"][number];
+export type CopiedStore = Point["stores"][number];
+
+/** A file or a store of a box. Its id names the copy in its target. */
+export type Copied = Readonly<Pick<CopiedFile, "id" | "box" | "name">>;
+
+/** What a point knows of the disk of a box. */
+export type Disk = NonNullable<Point["disks"]>[number];
 
 /** Rows are given as whole lines: see box/store/row_lines.ts. */
 export interface Target {

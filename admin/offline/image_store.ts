@@ -5,8 +5,8 @@ import { assert, OvidError } from "../../core/error.ts";
 import { checkpointOf } from "../../core/host/records/image.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
-import { isStoreError, storeError, type StoreReader, type Stores } from "../../core/store.ts";
-import { linesWithLostOf } from "../../box/store/row_lines.ts";
+import { isStoreError, keysIn, storeError, tables, valueUnlessLost } from "../../core/store.ts";
+import { lineOf, lostValue } from "../../box/store/row_lines.ts";
 import { inStretches } from "../../box/turns.ts";
 import { megabytes, type OnProgress, sometimes } from "../progress.ts";
 
@@ -15,9 +15,9 @@ export interface ReadStoreOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-function storesIn({ stores }: DurableImage): Pick<Stores, "view"> {
+function viewOf({ stores }: DurableImage, name: string, open: DisposableStack) {
   assert(stores !== undefined, "an image with a checkpoint has its store");
-  return stores;
+  return open.adopt(stores.view(name), (view) => view.close());
 }
 
 /**
@@ -29,18 +29,12 @@ export function storeInUse(image: DurableImage): string | undefined {
   if (incoming === undefined) return name;
   try {
     using open = new DisposableStack();
-    const view = open.adopt(storesIn(image).view(incoming), (view) => view.close());
+    const view = viewOf(image, incoming, open);
     return readMeta(view, incoming).bookmark === undefined ? incoming : name;
   } catch (error) {
     if (isStoreError(error)) return name;
     throw error;
   }
-}
-
-/** @throws {OvidError} `store.corrupt` if its replica has gone on without a damaged entity. All checksums may be right then. */
-function requireNoLoss(view: StoreReader, name: string): void {
-  const { damage } = readMeta(view, name);
-  if (damage !== undefined) throw new OvidError("store.corrupt", damage);
 }
 
 /**
@@ -56,20 +50,23 @@ export async function readStore(
   },
 ): Promise<void> {
   using open = new DisposableStack();
-  const view = open.adopt(storesIn(image).view(name), (view) => view.close());
+  const view = viewOf(image, name, open);
   requireInStep(image, view, name);
-  // A copy marks the lost entities, and keeps all others.
-  if (copy === undefined) requireNoLoss(view, name);
+  const { entities, damage } = readMeta(view, name);
+  // A replica that has gone on without a damaged entity may have only right checksums. A copy marks such entities as lost.
+  if (copy === undefined && damage !== undefined) throw new OvidError("store.corrupt", damage);
   const [tell, pause] = [sometimes(onProgress), inStretches()];
   let [length, count] = [0, 0];
-  for (const line of linesWithLostOf(view)) {
-    copy?.write(line);
-    length += line.length;
-    if (line.startsWith("entity\t")) count++;
-    tell(() => `${copy === undefined ? "checked" : "copied"} ${megabytes(length)} of ${name}`);
-    await pause();
-    signal?.throwIfAborted();
+  for (const table of tables) {
+    for (const key of keysIn(view, table)) {
+      const line = lineOf([table, key, valueUnlessLost(view, table, key) ?? lostValue]);
+      copy?.write(line);
+      length += line.length;
+      if (table === "entity") count++;
+      tell(() => `${copy === undefined ? "checked" : "copied"} ${megabytes(length)} of ${name}`);
+      await pause();
+      signal?.throwIfAborted();
+    }
   }
-  const { entities } = readMeta(view, name);
   if (count !== entities) throw storeError(name, `it has ${count} entities, expected ${entities}`);
 }

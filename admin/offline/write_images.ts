@@ -28,7 +28,9 @@ export async function writeImages(
       const durable = name === undefined ? piecesOf(image) : piecesNaming(image, name);
       parts.set(agent, { version: image.snapshot.version, durable });
       if (name === undefined) continue;
-      await copyStore(folder, name, image, options);
+      using copy = new StoreCopy(folder, name);
+      await readStore(image, name, { ...options, copy });
+      copy.finish();
       names.add(name);
     }
     assert(stores !== undefined, "a journal in a folder has stores");
@@ -50,16 +52,4 @@ export async function writeImages(
   } finally {
     await journal.close();
   }
-}
-
-async function copyStore(
-  folder: string,
-  name: string,
-  image: DurableImage,
-  options: ReadStoreOptions,
-): Promise<void> {
-  using open = new DisposableStack();
-  const copy = open.adopt(new StoreCopy(folder, name), (copy) => copy.close());
-  await readStore(image, name, { ...options, copy });
-  copy.finish();
 }

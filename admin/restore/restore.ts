@@ -4,7 +4,7 @@
 import { dirname, join } from "@std/path";
 import { fingerprintOf, isFinished } from "../../core/grid/change.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
+import { type AgentEntry, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupName, groupsOf } from "../../box/groups.ts";
 import { exists } from "../../box/if_there.ts";
@@ -102,12 +102,7 @@ export async function restoreGrid(
     groupsOf(loaded),
     (group) => group.some(({ id }) => all.has(id)) ? "begun" : "unborn",
   );
-  await writeBoxes(loaded, all, {
-    begun,
-    record: await recordAfter(folder, loaded),
-    signal,
-    onProgress,
-  });
+  await writeBoxes(loaded, all, { ...options, begun, record: await recordAfter(folder, loaded) });
   return {
     agents: [...all.keys()],
     newGroups: unborn.map(groupName),
@@ -125,35 +120,30 @@ async function recordAfter(backup: string, loaded: LoadedGrid): Promise<GridReco
   return { id, foundedAt, aliases, number: 0, version: versionOf(loaded), legacyAgents };
 }
 
+const imagesOn = (grid: Grid, box: BoxId, all: ReadonlyMap<AgentId, DurableImage>) =>
+  new Map(all.entries().filter(([id]) => grid.agents.get(id)?.box === box));
+
 /** Gives each box its folder. `begun` are the groups that have data. */
 async function writeBoxes(
   { path, grid, definitions }: LoadedGrid,
   all: ReadonlyMap<AgentId, DurableImage>,
-  { begun, record, signal, onProgress }: {
+  { begun, record, signal, onProgress }: RestoreGridOptions & {
     readonly begun: readonly AgentEntry[][];
     readonly record: GridRecord | undefined;
-    readonly signal: AbortSignal | undefined;
-    readonly onProgress: OnProgress | undefined;
   },
 ): Promise<void> {
-  const boxes = grid.boxes.map((box) => {
-    const agents = agentsOf(grid, box).flatMap(({ id }) => {
-      const image = all.get(id);
-      return image === undefined ? [] : [[id, image] as const];
-    });
-    return { grid, box, definitions, images: new Map(agents) };
-  });
   const home = gridFolder(path);
   await Deno.mkdir(home, { recursive: true });
   const name = drawRestoreName();
   // With the data of only some boxes the grid would start, and the rest would be missing.
   await inDraft({ dir: home, prefix: ".restored-", signal }, async (draft) => {
-    for (const options of boxes) {
-      const journal = join(draft, fileNameOf(options.box), "journal");
-      await writeImages(journal, options.images, { signal, onProgress });
-      await enrol(journal, options);
+    for (const box of grid.boxes) {
+      const images = imagesOn(grid, box, all);
+      const journal = join(draft, fileNameOf(box), "journal");
+      await writeImages(journal, images, { signal, onProgress });
+      await enrol(journal, { grid, box, definitions, images });
       markRestored(journal, name);
-      markBegun(journal, options.box, begun);
+      markBegun(journal, box, begun);
       if (record !== undefined) writeGridRecord(journal, record);
       signal?.throwIfAborted();
     }
@@ -161,7 +151,7 @@ async function writeBoxes(
     requireNoData(path, grid);
     // Those of boxes that the grid no longer has.
     for (const journal of journalsIn(home)) forgetEntered(journal);
-    for (const { box } of boxes) {
+    for (const box of grid.boxes) {
       Deno.renameSync(join(draft, fileNameOf(box)), dataFolder(path, box));
     }
   });
@@ -219,7 +209,7 @@ export async function restoredImages(
   if (images.size === 0) throw refuse(["it has no data of any agent", ...omissions].join("; "));
   warnings.push(...omissions);
   for (const box of grid.boxes) {
-    const own = new Map([...images].filter(([id]) => grid.agents.get(id)?.box === box));
+    const own = imagesOn(grid, box, images);
     await requireOwn(backup.name, { grid, definitions, box, images: own }, manifest);
   }
   const withStores = new Map(images.entries().filter(([id]) => !omitted.has(id)));

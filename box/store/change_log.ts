@@ -1,6 +1,7 @@
 // The latest transactions of the stores that backups copy. They are only in memory, and within one limit for the whole box,
 // so a backup that has stopped costs little. A reader that falls behind that limit must scan its store again.
 
+import { assert } from "../../core/error.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import type { Change } from "../../core/store.ts";
 import { lineOf } from "./row_lines.ts";
@@ -104,6 +105,7 @@ export class ChangeLogs {
       log.transactions.shift();
       log.base += first.length;
     }
+    assert((log.base === log.end) === (log.transactions.length === 0), "a log counts its bytes");
     for (const [reader, { read }] of log.readers) if (read < log.base) log.readers.delete(reader);
     if (log.readers.size === 0) this.drop(store);
   }

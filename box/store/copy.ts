@@ -1,18 +1,27 @@
 // Copies a store row by row. That checks each row, and leaves the free pages out.
 
-import { isLostEntity } from "../../core/host/records/entity_row.ts";
-import { type LostRow, noteOf } from "../../core/host/store/lost_rows.ts";
-import { metaKey } from "../../core/host/store/meta.ts";
-import type { Change } from "../../core/store.ts";
-import { settleLosses } from "./copy_losses.ts";
+import { finish } from "../../core/data/capture.ts";
+import { digestOfRow, formatLostEntity } from "../../core/host/records/entity_row.ts";
+import { sumKey } from "../../core/host/rows/digests.ts";
+import {
+  countsAsLoss,
+  fitToLoss,
+  isDerived,
+  type LostRow,
+  noteOf,
+} from "../../core/host/store/lost_rows.ts";
+import { metaKey, readMeta } from "../../core/host/store/meta.ts";
+import { type Change, keysIn, storeError, type Table, tables } from "../../core/store.ts";
+import { lostChecksum } from "../../core/store_check.ts";
 import { FileStore } from "./folder.ts";
-import { isMarkedLost, parseLine } from "./row_lines.ts";
+import { isLoss, parseLine } from "./row_lines.ts";
+import { loadModules, openToWrite } from "./sqlite.ts";
 
 /** How many characters of rows share a transaction of a copy. */
 const batchLength = 8_000_000;
 
 /** Writes a new store from the lines of row_lines.ts. */
-export class StoreCopy {
+export class StoreCopy implements Disposable {
   readonly #store: FileStore;
   #changes: Change[] = [];
   #length = 0;
@@ -22,7 +31,7 @@ export class StoreCopy {
   readonly #lost = new Map<string, LostRow>();
 
   constructor(folder: string, name: string) {
-    this.#store = new FileStore(folder, name, true);
+    this.#store = new FileStore(folder, name);
   }
 
   /** Takes more of the text, which may end anywhere. */
@@ -45,23 +54,78 @@ export class StoreCopy {
     if (this.#lost.size > 0 || this.#store.get("meta", metaKey)?.includes('"damage":"')) {
       settleLosses(this.#store, [...this.#lost.values()]);
     }
-    this.close();
+    this.#store.close();
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#store.close();
   }
 
   #add(change: Change): void {
-    const [table, key, value] = change;
+    const [table, key] = change;
     this.#changes.push(change);
-    if (isMarkedLost(change) || (table === "entity" && isLostEntity(value))) {
-      this.#lost.set(noteOf([table, key]), [table, key]);
-    } else if (this.#lost.size > 0) this.#lost.delete(noteOf([table, key]));
+    if (isLoss(change)) this.#lost.set(noteOf([table, key]), [table, key]);
+    else if (this.#lost.size > 0) this.#lost.delete(noteOf([table, key]));
   }
 
   #commit(): void {
     this.#store.commit(this.#changes);
     [this.#changes, this.#length] = [[], 0];
   }
+}
+
+/**
+ * Makes the copy of a damaged store usable. The store of a single box ends up as after a salvage. That of a replica must
+ * not look damaged, or its group would wait for ever for a sound copy. So its lost entities get rows that no code can load,
+ * and its other lost rows are deleted. In both, `meta` lists what is lost.
+ *
+ * @param marked The rows of the copy that have only the mark of a lost row as their value.
+ */
+function settleLosses(store: FileStore, marked: readonly LostRow[]): void {
+  const { damage: _, ...meta } = readMeta(store, store.name);
+  const lost = marked.filter((row) => !isDerived(...row));
+  const emptied = tables.filter((table) =>
+    isDerived(table, "") && marked.some(([of]) => of === table)
+  );
+  const isSalvaged = meta.group === undefined &&
+    marked.every((row) => store.get("meta", noteOf(row)) !== undefined);
+  store.whileClosed(() => markInFile(store.path, lost, emptied));
+  if (isSalvaged) return;
+  const entities = keysIn(store, "entity").reduce((count) => count + 1, 0);
+  if (entities < meta.entities) {
+    throw storeError(
+      store.name,
+      `it has lost ${meta.entities - entities} entities whose keys are unknown`,
+    );
+  }
+  store.commit(lost.map((row) => ["meta", noteOf(row), ""]));
+  store.commit(finish(fitToLoss(store, { ...meta, entities }, emptied)));
+  if (meta.group === undefined) return;
+  const entity = formatLostEntity(meta.group.version);
+  store.commit(
+    lost.filter(countsAsLoss).map((
+      [table, key],
+    ): Change => [table, key, table === "entity" ? entity : null]),
+  );
+  const sum = keysIn(store, "entity").reduce(
+    (sum, key) => (sum + digestOfRow(store.get("entity", key))) >>> 0,
+    0,
+  );
+  store.commit([["meta", sumKey, String(sum)]]);
+}
+
+function markInFile(path: string, lost: readonly LostRow[], emptied: readonly Table[]): void {
+  using open = new DisposableStack();
+  const database = open.adopt(openToWrite(loadModules(), path, tables), (each) => each.close());
+  database.exec("begin");
+  for (const table of emptied) {
+    database.exec(`delete from ${table}; delete from ${table}_checksums`);
+  }
+  for (const [table, rows] of Map.groupBy(lost, ([table]) => table)) {
+    for (const start of [`${table} set value = '',`, `${table}_checksums set`]) {
+      const update = database.prepare(`update ${start} checksum = ? where key = ?`);
+      for (const [, key] of rows) update.run(lostChecksum, key);
+    }
+  }
+  database.exec("commit");
 }

@@ -98,15 +98,14 @@ export class FileStore implements Store {
   #database: Database | undefined;
 
   /** @throws {OvidError} `store.corrupt` */
-  constructor(folder: string, name: string, isNew: boolean) {
+  constructor(folder: string, name: string) {
     this.name = name;
     this.path = pathOf(folder, name);
-    if (!isNew) this.written();
   }
 
   get(table: Table, key: string): string | undefined {
     try {
-      const reader = this.#openReader();
+      const { reader } = this;
       const value = reader && this.#filters.get(reader, table, key);
       if (table === "meta" && key === metaKey) this.#meta = value;
       return value;
@@ -117,7 +116,7 @@ export class FileStore implements Store {
 
   keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
     try {
-      return this.#openReader()?.keys(table, from, limit, range) ?? [];
+      return this.reader?.keys(table, from, limit, range) ?? [];
     } catch (error) {
       throw this.reported(error);
     }
@@ -130,7 +129,7 @@ export class FileStore implements Store {
 
   /** The connection that {@linkcode get} reads by. Its errors are not reported. */
   get reader(): SqliteReader | undefined {
-    return this.#openReader();
+    return this.#hasFile ? this.#reader ??= new SqliteReader(this.path, "live") : undefined;
   }
 
   /** The file, to read its pages. It stays open with the store, since closing it drops SQLite's locks in this process. */
@@ -183,7 +182,7 @@ export class FileStore implements Store {
   /** Like {@linkcode commit}, in the writer's thread. */
   async commitBy(writer: Writer, changes: readonly Change[]): Promise<void> {
     this.requireFile();
-    this.endCommits();
+    this.#endCommits();
     this.#filters.beginWrite(changes);
     try {
       const { why } = await (this.writing = writer.ask({ path: this.path, changes }));
@@ -197,10 +196,6 @@ export class FileStore implements Store {
     await copied;
   }
 
-  get mayShrink(): boolean {
-    return this.#reader?.mayShrink ?? false;
-  }
-
   /** Its file has a transaction. */
   written(changes: readonly Change[] = []): void {
     const meta = changes.find((change) => change[0] === "meta" && change[1] === metaKey);
@@ -209,7 +204,7 @@ export class FileStore implements Store {
     this.#reader?.refresh();
     this.#hasFile = true;
     try {
-      this.#openReader();
+      this.#reader ??= new SqliteReader(this.path, "live");
     } catch (error) {
       throw this.reported(error);
     }
@@ -219,10 +214,6 @@ export class FileStore implements Store {
   release(): void {
     this.close();
     this.#hasFile = true;
-  }
-
-  #openReader(): SqliteReader | undefined {
-    return this.#hasFile ? this.#reader ??= new SqliteReader(this.path, "live") : undefined;
   }
 
   /** Closes the file for the time of `act`. If it cannot be opened again, each read tries that. */
@@ -236,13 +227,13 @@ export class FileStore implements Store {
   }
 
   /** Frees what {@linkcode commit} has used. */
-  endCommits(): void {
+  #endCommits(): void {
     this.#database?.close();
     this.#database = undefined;
   }
 
   close(): void {
-    this.endCommits();
+    this.#endCommits();
     this.#filters.clear();
     this.#reader?.close();
     this.#file?.close();
@@ -285,12 +276,12 @@ export class StoreFolder implements Stores {
     const store = this.#add(name);
     store.written();
     // The box has ended before the store had shrunk. An empty transaction resumes that, and the next flush reports any error.
-    if (store.mayShrink) this.write(store, []).catch(() => {});
+    if (store.reader?.mayShrink) this.write(store, []).catch(() => {});
     return store;
   }
 
   #add(name: string): FileStore {
-    const store = new FileStore(this.#folder, name, true);
+    const store = new FileStore(this.#folder, name);
     store.onDamage = (error) => this.onDamage?.(name, error);
     store.onWritten = (changes) => this.changeLogs.add(name, changes);
     return this.#open.getOrInsert(name, store);
@@ -353,7 +344,10 @@ export class StoreFolder implements Stores {
       rewrite({
         path: store.path,
         isViewed: () => this.#viewed.includes(name),
-        observe: (observer) => store.observer = observer,
+        observe(observer) {
+          assert(!observer || !store.observer, "a store has one rewrite at a time");
+          store.observer = observer;
+        },
         withoutWriter: (act) => this.#withoutWriter(store, act),
         withoutReader: (act) => store.whileClosed(act),
       }, { ...options, signal })

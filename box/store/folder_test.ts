@@ -5,7 +5,7 @@ import { agentId } from "../../core/id.ts";
 import { type Change, rowsIn } from "../../core/store.ts";
 import { testStores } from "../../tests/rigs/store_contract.ts";
 import { StoreCopy } from "./copy.ts";
-import { linesOf } from "./row_lines.ts";
+import { lineOf } from "./row_lines.ts";
 import { StoreFolder, storeOfFile, viewStore } from "./folder.ts";
 import { partSize } from "./writer.ts";
 
@@ -104,7 +104,7 @@ Deno.test("a store that is closed is one file, and a view leaves it as it is", a
   const store = place.stores.create(agent);
   const rows: Change[] = [["entity", "a b", '"é😀"'], ["queue", "", ""]];
   store.commit(rows);
-  const text = [...linesOf(store)].join("");
+  const text = [...rowsIn(store).map(lineOf)].join("");
   const copy = new StoreCopy(place.path, "store-copy.sqlite");
   for (const unit of text.split("")) copy.write(unit);
   copy.finish();

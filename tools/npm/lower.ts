@@ -18,7 +18,6 @@ const forBoxes =
 const ofBoxes = [
   "admin/backup/",
   "admin/offline/image_store.ts",
-  "admin/offline/write_images.ts",
   "admin/restore/",
   "admin/start/start.ts",
   "agents/replicated/restore/",

@@ -178,6 +178,22 @@ Deno.test("a backup is whole if each replica has another damaged row, and they r
   await tabs.expectCount(2);
 });
 
+Deno.test("a backup is whole if all replicas have lost SQLite's index of their entities", async () => {
+  await using tabs = await Tabs.on(3);
+  await tabs.stop();
+  for (const path of [0, 1, 2].map((box) => tabs.fileOf(box, storeFile))) {
+    const database = new (loadModules().DatabaseSync)(path);
+    const sql = "select rootpage from sqlite_schema where name = 'sqlite_autoindex_entity_1'";
+    const end = 4096 * database.prepare(sql).get().rootpage;
+    database.close();
+    Deno.writeFileSync(path, Deno.readFileSync(path).fill(0, end - 4096, end));
+  }
+  await tabs.start();
+  await tabs.backUp();
+  assertEquals(await tabs.restore(), "");
+  await tabs.expectCount(2);
+});
+
 Deno.test("a backup names the rows that all replicas have lost, and has all others", async () => {
   await using tabs = await Tabs.on(3);
   for (const box of [0, 1, 2]) {

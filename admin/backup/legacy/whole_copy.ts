@@ -128,10 +128,10 @@ class Copy implements AsyncDisposable {
         }
         this.#done.resolve();
       },
-      down: (reason) => {
+      down: (reason, isRefused) => {
         this.#problem = reason;
         // A box that is starting is dialled again. One that has refused this client would do so again.
-        if (this.#isLinked || !reason.startsWith("Cannot dial")) this.fail();
+        if (this.#isLinked || isRefused) this.fail();
       },
     });
   }
@@ -157,7 +157,7 @@ class Copy implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#link.close();
-    for (const copy of this.#stores.values()) copy.close();
+    for (const copy of this.#stores.values()) copy[Symbol.dispose]();
   }
 
   #askForMore(): void {

@@ -30,7 +30,7 @@ function scanEntities(store: FileStore): Change[] {
 Deno.test("after a zeroed page or a wrong bit in a key, a scan has each row right, or marks it as lost", () => {
   using workspace = new Workspace();
   const rows = new Map(Array.from({ length: 300 }, (_, at) => [`the key ${at}`, `value ${at}`]));
-  const store = new FileStore(workspace.path, "store-a.sqlite", true);
+  const store = new FileStore(workspace.path, "store-a.sqlite");
   store.commit(Array.from(rows, (row) => ["entity", ...row]));
   store.release();
   const sound = Deno.readFileSync(store.path);
@@ -66,7 +66,7 @@ for (const tree of ["sqlite_autoindex_entity_1", "entity", "entity_checksums"]) 
       { length: 1000 },
       (_, at): Change => ["entity", `k${1000 + at}`, `é ${at}`.repeat(at % 100 ? 2 : 20_000)],
     );
-    const store = new FileStore(workspace.path, "store-a.sqlite", true);
+    const store = new FileStore(workspace.path, "store-a.sqlite");
     store.commit(rows);
     const sql = "select rootpage from sqlite_schema where name = ?";
     const end = store.reader.unchecked(sql, tree)[0][0] * pageBytes;
@@ -83,7 +83,7 @@ Deno.test("a scan of an unavailable store fails, and marks no row as lost", () =
   using workspace = new Workspace();
   using open = new DisposableStack();
   const store = open.adopt(
-    new FileStore(workspace.path, "store-a.sqlite", true),
+    new FileStore(workspace.path, "store-a.sqlite"),
     (store) => store.release(),
   );
   store.commit([["entity", "a", "1"]]);

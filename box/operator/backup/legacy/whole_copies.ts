@@ -5,7 +5,7 @@ import { z } from "zod";
 import { fieldsOf } from "../../../../core/data/record.ts";
 import { messageOf } from "../../../../core/error.ts";
 import type { AgentId } from "../../../../core/id.ts";
-import type { StoreReader } from "../../../../core/store.ts";
+import { rowsIn, type StoreReader } from "../../../../core/store.ts";
 import type { Infer } from "../../../../core/schema/schema.ts";
 import { type Clock, systemClock } from "../../../../transport/clock.ts";
 import { validateRight } from "../../../../transport/identity.ts";
@@ -14,12 +14,10 @@ import { fileName as recordName } from "../../../journal/grid_record.ts";
 import type { OpenedJournal } from "../../../journal/journal.ts";
 import { fileName as manifestName } from "../../../journal/manifest.ts";
 import type { StageDriver } from "../../../box_options.ts";
-import { linesOf } from "../../../store/row_lines.ts";
+import { lineOf } from "../../../store/row_lines.ts";
 import { validateReader } from "../../../telemetry/tracing.ts";
 import { fileIn, type OpenFile, openHeld } from "../hold.ts";
-
-/** How long a box waits for the others before it writes again. */
-const holdMsMax = 5000;
+import { holdMsMax } from "../protocol.ts";
 
 /** How long it waits for a client to ask for the next part. */
 const readMsMax = 60_000;
@@ -161,7 +159,7 @@ export class WholeCopies {
     });
     const all = [
       ...files.map((file) => [file.name, textsOf(file)] as const),
-      ...Array.from(views, ([name, view]) => [name, partsOf(linesOf(view))] as const),
+      ...Array.from(views, ([name, view]) => [name, partsOf(rowsIn(view).map(lineOf))] as const),
     ];
     for (const [file, texts] of all) {
       for await (const text of texts) {
