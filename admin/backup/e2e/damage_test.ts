@@ -129,6 +129,8 @@ class Tabs implements AsyncDisposable {
     for (const pattern of patterns) {
       database.prepare(`update ${table} set value = 'x' where key like ?`).run(pattern);
     }
+    // Without a checkpoint, a backup finds the sound rows in the file's pages.
+    database.exec("pragma wal_checkpoint(full)");
     database.close();
   }
 
