@@ -25,7 +25,7 @@ Deno.renameSync = (from, to) => {
 };
 const { postMessage } = Worker.prototype;
 Worker.prototype.postMessage = function (message) {
-  const draft = message[0]?.draft;
+  const draft = message?.draft;
   if (draft !== undefined && moment === "during the copy") {
     setInterval(() => exists(`${draft}-journal`) && reach(moment));
     // The thread may finish between two looks. The draft then still lacks its new metadata.
