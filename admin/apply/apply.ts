@@ -23,7 +23,8 @@ import { loadPlacedAfter } from "../placed.ts";
 import { withGridSecret } from "../keys/secret.ts";
 import { openAsClient } from "../keys/security.ts";
 import { requireShareable, shareFolder } from "../shared_folder.ts";
-import { codeOf, versionOf, writtenOf } from "../versions.ts";
+import { codeOf } from "../code_hashes.ts";
+import { versionOf, writtenOf } from "../versions.ts";
 
 const rehearseMsDefault = 10_000;
 

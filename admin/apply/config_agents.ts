@@ -4,24 +4,18 @@ import { configAgentProtocol, type Report } from "../../agents/config_agent/prot
 import { ClientLink } from "../../client/link.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { configAgentOn } from "../../core/grid/change.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { validate } from "../../core/schema/schema.ts";
 import type { Transport } from "../../transport/transport.ts";
-import type { SourceObstacles } from "../change/obstacles.ts";
 import { agreedAt } from "./survey.ts";
+import type { Prepared } from "../change/prepare_for.ts";
 
 /** How long to wait for a box's answer before asking again. */
 const askAgainMs = 1000;
 
 /** Whether a box can run the new grid: the hashes of its code for that, or why not. */
 export type Preparation =
-  /** `outdated` names the code whose files have changed since the box loaded it. */
-  | {
-    readonly code: Readonly<Record<string, unknown>>;
-    readonly outdated: readonly string[];
-    readonly obstacles: SourceObstacles;
-  }
+  | Omit<Prepared, "activities">
   /** With `isForeign`, it belongs to another grid. */
   | { readonly problem: string; readonly isForeign: boolean };
 
@@ -111,14 +105,11 @@ export class ConfigAgentLink {
 
   #receive(message: AnyMessage): void {
     if (message.type === "ovid.preparedFor") {
-      const { problem, isForeign, code, outdated = [], obstacles = {} } = message;
+      const { problem, isForeign } = message;
       this.preparation = typeof problem === "string"
         ? { problem, isForeign: isForeign === true }
-        : {
-          code: fieldsOf(code),
-          outdated: outdated as string[],
-          obstacles: obstacles as SourceObstacles,
-        };
+        // Boxes of earlier releases lack some of the fields.
+        : { code: {}, imports: {}, outdated: [], obstacles: {}, ...message };
     }
     if (message.type === "ovid.reached") this.reach = message as AnyMessage & Reach;
     if (message.type !== "ovid.report") return;

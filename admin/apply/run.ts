@@ -21,6 +21,7 @@ import { agreedAt, fingerprintAfter, hasReached, type Survey, surveyOf } from ".
 import { ConfigAgentLink } from "./config_agents.ts";
 import { delaysIn } from "./delays.ts";
 import { askStatus } from "../ask_status.ts";
+import { type CodeHashes, differingModules } from "../code_hashes.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 
 /** The time between two looks at the boxes. */
@@ -50,10 +51,8 @@ export interface ApplyRunOptions
   /** Of the boxes of both grids. */
   readonly addresses: ReadonlyMap<BoxId, string>;
   /** The hashes of the code that a box needs for the new grid. */
-  readonly codeOn: (box: BoxId) => Code | Promise<Code>;
+  readonly codeOn: (box: BoxId) => Promise<CodeHashes>;
 }
-
-type Code = Readonly<Record<string, string>>;
 
 /** A state from which the new grid can be reached. */
 type Reachable = Exclude<Survey, { kind: "changed" | "other" }>;
@@ -71,7 +70,7 @@ export class ApplyRun implements AsyncDisposable {
   readonly #links: readonly ConfigAgentLink[];
   readonly #old: readonly ConfigAgentLink[];
   readonly #new: readonly ConfigAgentLink[];
-  readonly #code = new Map<BoxId, Code>();
+  readonly #code = new Map<BoxId, CodeHashes>();
   /** The number that the change has, or would have, once the boxes were seen before its end. */
   #number: number | undefined;
   #hasProposed = false;
@@ -254,8 +253,8 @@ export class ApplyRun implements AsyncDisposable {
         if (preparation.isForeign) throw this.#error("apply.conflict", foreign);
         throw this.#error("apply.unprepared", `box ${box} cannot run it: ${preparation.problem}`);
       }
-      const others = Object.entries(this.#code.get(box) ?? {})
-        .filter(([name, hash]) => preparation.code[name] !== hash).map(([name]) => name);
+      const ours = this.#code.get(box);
+      const others = ours === undefined ? [] : differingModules(ours, preparation);
       if (others.length === 0) continue;
       if (others.every((name) => preparation.outdated.includes(name))) {
         const found = `box ${box} still runs the code that ${others.join(", ")} had at its start`;

@@ -19,7 +19,7 @@ import { hasOnly, requireShareable } from "../shared_folder.ts";
 import { arrivalsOn, type SourceObstacles, sourceObstaclesOf } from "./obstacles.ts";
 import { type Disk, hasOwnData } from "./stage_data.ts";
 import type { LoadedChange, Stages } from "./stages.ts";
-import type { CodeHashes } from "../versions.ts";
+import { type CodeHashes, codeOf, differingModules } from "../code_hashes.ts";
 
 /** A box that is asked. */
 export interface Preparing extends Disk, DeployOptions {
@@ -30,8 +30,8 @@ export interface Preparing extends Disk, DeployOptions {
 }
 
 /** What a box has loaded for a change, and what it has found. */
-export interface Prepared {
-  readonly code: CodeHashes;
+export interface Prepared extends CodeHashes {
+  /** The modules whose files have changed since the box loaded them. */
   readonly outdated: string[];
   readonly activities: ActivitiesByAgent;
   readonly obstacles: SourceObstacles;
@@ -86,7 +86,9 @@ export async function prepareFor(
     });
   }
   const obstacles = sourceObstaclesOf(change.plan, box, running);
-  return { ...await stages.code.hashesOf(to, box, activities), activities, obstacles };
+  const hashes = await stages.code.hashesOf(to, box, activities);
+  const outdated = differingModules(hashes, await codeOf(to, box));
+  return { ...hashes, outdated, activities, obstacles };
 }
 
 /** Tries the `init` of each agent, which may throw for its new attrs. */

@@ -336,6 +336,7 @@ export class BoxStageDriver implements StageDriver {
       stage,
       { box, stored: this.#stored, hasTakenPart: ({ id }) => before.agents.get(id)?.box === box },
     );
+    await stages.code.remember(stage.loaded, box, next.activities);
     // A file that was edited is history now.
     const attrs = { box, fingerprint: this.#attrs.fingerprint };
     await this.#switchTo(
@@ -344,7 +345,6 @@ export class BoxStageDriver implements StageDriver {
       () => {
         this.#founded = stage.founded;
         stages.run(stage.loaded);
-        stages.code.remember(stage.loaded, box, next.activities);
         markReplicas(this.#options, [before, ...stage.earlier], grid, beginning);
       },
     );
@@ -358,6 +358,7 @@ export class BoxStageDriver implements StageDriver {
     const loaded = await stages.version(version);
     const activities = activitiesFor(loaded.grid, this.#activitiesFor(version));
     const next = await deploy(loaded, box, { ...this.#options, activities });
+    await stages.code.remember(loaded, box, next.activities);
     const ended = endedIn(loaded.grid, box, agentsOf(this.#running.grid, box).map(diskNameOf));
     const progress = withEdit(this.progress, version);
     const attrs = { box, fingerprint: version.fingerprint, ...progress && { edited: version } };
@@ -432,7 +433,9 @@ export class BoxStageDriver implements StageDriver {
     }
     try {
       this.#prepared = undefined;
-      this.#options.stages.forget(agentsOf(this.#running.grid, this.#options.box).length === 0);
+      await this.#options.stages.forget(
+        agentsOf(this.#running.grid, this.#options.box).length === 0,
+      );
       const preparing = { ...this.#options, activities: this.#activitiesFor(versions.to) };
       const { activities, ...findings } = await prepareFor(versions, preparing, this.#box);
       this.#prepared = { fingerprint: versions.to.fingerprint, activities };

@@ -20,8 +20,8 @@ import type { Entered } from "../../box/journal/version.ts";
 import { definitionsOf, type LoadedType } from "../../box/start/loader.ts";
 import { gridError, hasCode } from "../error.ts";
 import { type LoadedGrid, loadGridWith } from "../load.ts";
-import { isWrittenSince, writtenOf } from "../versions.ts";
-import { RunningCode } from "./running_code.ts";
+import { writtenOf } from "../versions.ts";
+import { isWrittenSince, RunningCode } from "../code_hashes.ts";
 
 /** What one box does in a stage. */
 export interface BoxStage {
@@ -75,7 +75,7 @@ export class Stages {
     const code = sandboxed ? { sandboxed } : source && { plugin: { definition, source } };
     const loaded = { file: this.#running.get(type)?.file, definition, ...code };
     this.#running.set(type, loaded);
-    this.code.rememberType(loaded);
+    if (loaded.file !== undefined) void this.code.sourcesOf(loaded.file, definition);
     this.#latest = undefined;
   }
 
@@ -123,9 +123,9 @@ export class Stages {
    *
    * @param isIdle Whether the box runs no agent.
    */
-  forget(isIdle: boolean): void {
+  async forget(isIdle: boolean): Promise<void> {
     this.#latest = undefined;
-    if (!isIdle || !isWrittenSince(this.#imported, this.#madeAt)) return;
+    if (!isIdle || !await isWrittenSince(this.#imported, this.#madeAt)) return;
     this.#running.clear();
     this.#isOutdated = true;
   }

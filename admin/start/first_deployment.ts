@@ -103,7 +103,7 @@ async function deployFirst(
   const isFixed = loaded.grid.agents.keys().some((id) => id === boxItself || isConfigAgent(id));
   if (isFixed || loaded.written === undefined) return await startFromFile(loaded, own, start);
   const stages = new Stages(loaded);
-  stages.code.remember(loaded, box, own.activities);
+  await stages.code.remember(loaded, box, own.activities);
   const disk = {
     box,
     folder: join(start.folder, "journal"),
@@ -142,7 +142,7 @@ async function deployFirst(
     ? await startFromFile(loaded, own, start, progress?.change.to.boxes)
     : await startKept(running, startingPoint, start);
   known.enterStage(progress, agentsOf(first.grid, box));
-  stages.code.remember(running, box, first.activities);
+  await stages.code.remember(running, box, first.activities);
   await storeStartingPoint(startingPoint, first, start);
   const news = describeStartingPoint(startingPoint, box, fileVersion);
   if (news !== undefined) log.info(news);

@@ -11,9 +11,10 @@ import { fromFileUrl } from "@std/path";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import { exists } from "../if_there.ts";
 import { cachedText } from "./deno_cache.ts";
-import { isInstalled, isPath, positionIn, realPath } from "./project.ts";
+import { isInstalled, positionIn, realPath } from "./project.ts";
 import { isOvids, isRemote, requireModule, Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
+import { isPath } from "./own_files.ts";
 
 // The runtime has one list of modules for the whole process, and so have we.
 const resolver = new Resolver();

@@ -2,8 +2,8 @@
 // load, so a look at the text comes first: most plugins import only Ovid, zod and each other.
 
 import { fromFileUrl, toFileUrl } from "@std/path";
-import { importsIn, ownFiles } from "./own_files.ts";
-import { isInstalled, isPath, Projects } from "./project.ts";
+import { isScript, type OwnFile, ownFiles, pathOf } from "./own_files.ts";
+import { isInstalled, Projects } from "./project.ts";
 import type { Rewriter } from "./rewriter.ts";
 import { essentials, mapped, needsOnlyEssentials, shortcut, whole } from "./shortcut.ts";
 
@@ -69,15 +69,36 @@ export function needsOf(first: string): { packages: boolean; allOfOvid: boolean 
   const projects = new Projects();
   projects.noteImporter(first);
   let allOfOvid = false;
-  for (const [file, text] of ownFiles(first)) {
-    // Such as ./lib, which means ./lib.ts.
-    if (text === undefined) return { packages: file !== first, allOfOvid: true };
-    const isPackage = (name: string) =>
-      name === "zod" ? projects.mayHaveOwnZod(file) : !isPath(name) && !alwaysThere.test(name);
-    if (isInstalled(file) || unreadableImport.test(text) || importsIn(text).some(isPackage)) {
+  const files = ownFiles(first);
+  for (const [file, { text, imports }] of files) {
+    if (!isScript(file)) continue;
+    const needsResolver = ([name, found]: [string, string | undefined]) => {
+      // Such as ./lib, which means ./lib.ts.
+      if (found !== undefined) return !files.has(pathOf(name, file));
+      return name === "zod" ? projects.mayHaveOwnZod(file) : !alwaysThere.test(name);
+    };
+    if (isInstalled(file) || unreadableImport.test(text) || [...imports].some(needsResolver)) {
       return { packages: true, allOfOvid: true };
     }
     allOfOvid ||= !needsOnlyEssentials(text);
   }
   return { packages: false, allOfOvid };
+}
+
+/** The project's files that `first` imports, by paths or aliases, and the manifests of the packages that these import. */
+export async function readImports(
+  first: string,
+): Promise<{ files: Map<string, OwnFile>; manifests: Set<string> }> {
+  const manifests = new Set<string>();
+  if (!needsOf(first).packages) return { files: ownFiles(first), manifests };
+  const { isRemote, Resolver } = await import("./resolver.ts");
+  const resolver = new Resolver();
+  const files = ownFiles(first, (specifier, importer) => {
+    const { module } = resolver.resolve(specifier, importer, ["node", "import"]);
+    if (module === undefined || isRemote(module)) return undefined;
+    if (!resolver.isPackaged(module)) return module;
+    const above = resolver.projects.above(module, "package.json");
+    for (const path of above) if (resolver.isPackaged(path)) manifests.add(path);
+  });
+  return { files, manifests };
 }

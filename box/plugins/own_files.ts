@@ -3,8 +3,13 @@
 import { fromFileUrl, toFileUrl } from "@std/path";
 import { exists, isFolder } from "../if_there.ts";
 import { textOf } from "./shortcut.ts";
+import { unlessThrown } from "../../core/error.ts";
 
-const anyImport = /(?<![\w"'`.])(?:from|import)\s*(?:\(\s*)?(["'])(.*?)\1/g;
+const keyword = /(?<![\w"'`]|[^.]\.)(?:from|import|require(?=\s*\())/.source;
+/** Blanks and comments. */
+const gap = /(?:\s|\/\*(?:[^*]|\*(?!\/))*\*\/|\/\/.*\n)*/.source;
+/** Only a call takes a template. */
+const anyImport = new RegExp(`${keyword}${gap}(?:\\(${gap}|(?!\`))(["'\`])(.*?)\\1`, "g");
 const lineComment = /^\s*\/\/.*/gm;
 
 /** The specifiers that a module's text seems to import. */
@@ -15,22 +20,50 @@ export function importsIn(text: string): string[] {
   );
 }
 
-/** A script and those that it imports by paths, with their texts. A path that is no file, such as ./lib, has none. */
-export function ownFiles(first: string): Map<string, string | undefined> {
-  const texts = new Map<string, string | undefined>();
-  const files = new Set([first]);
-  for (const file of files) {
-    const text = textOf(file);
-    if (text === undefined) files.add(scriptAt(file));
-    else if (!/\.[cm]?[jt]sx?$/.test(file)) continue;
-    texts.set(file, text);
-    for (const name of importsIn(text ?? "")) {
-      if (/^(?:\.{0,2}\/|\.{1,2}$|file:)/.test(name)) {
-        files.add(fromFileUrl(new URL(name, toFileUrl(file))));
-      }
-    }
+/** A user's file. */
+export interface OwnFile {
+  readonly text: string;
+  /** The user's file that each of its specifiers means, if any. That file need not exist. */
+  readonly imports: ReadonlyMap<string, string | undefined>;
+}
+
+/**
+ * A script and the files that it imports, as far as they can be read. Loading the script reports what is missing.
+ *
+ * @param follow Finds the user's file that an import means. By default, only paths are followed.
+ */
+export function ownFiles(first: string, follow = followPath): Map<string, OwnFile> {
+  const files = new Map<string, OwnFile>();
+  const paths = new Set([first]);
+  for (const path of paths) {
+    const text = textOf(path);
+    if (text === undefined) continue;
+    const specifiers = isScript(path) ? importsIn(text) : [];
+    const imports = new Map(
+      specifiers.map((name) => [name, unlessThrown(() => follow(name, path))]),
+    );
+    files.set(path, { text, imports });
+    for (const each of imports.values()) if (each !== undefined) paths.add(each);
   }
-  return texts;
+  return files;
+}
+
+function followPath(specifier: string, importer: string): string | undefined {
+  return isPath(specifier) ? scriptAt(pathOf(specifier, importer)) : undefined;
+}
+
+export function isScript(file: string): boolean {
+  return /\.[cm]?[jt]sx?$/.test(file);
+}
+
+/** Whether a specifier names a file by its path or URL. */
+export function isPath(specifier: string): boolean {
+  return /^(?:\.{0,2}\/|\.{1,2}$|file:)/.test(specifier);
+}
+
+/** The absolute path that such a specifier names. */
+export function pathOf(specifier: string, importer: string): string {
+  return fromFileUrl(new URL(specifier, toFileUrl(importer)));
 }
 
 /** The file that a path means. TypeScript projects write `./lib.js` or `./lib` for `./lib.ts`. */

@@ -35,11 +35,6 @@ export function realPath(path: string): string {
   return ifThere(() => Deno.realPathSync(path)) ?? path;
 }
 
-/** Whether a specifier names a file by its path or URL. */
-export function isPath(specifier: string): boolean {
-  return /^(?:\.{0,2}\/|\.{1,2}$|file:)/.test(specifier);
-}
-
 /** The files that describe projects. Each is read once, so a new instance sees what has changed. */
 export class Projects {
   readonly #read = new Map<string, Fields | undefined>();

@@ -17,9 +17,9 @@ import {
   type PackageRequest,
   parseRequest,
 } from "./deno_cache.ts";
-import { scriptAt } from "./own_files.ts";
+import { isPath, scriptAt } from "./own_files.ts";
 import { type Aliases, matchAlias } from "./tsconfig.ts";
-import { type Fields, isInstalled, isPath, Projects, realPath, zodVersion } from "./project.ts";
+import { type Fields, isInstalled, Projects, realPath, zodVersion } from "./project.ts";
 
 /** What an import means. */
 export type Resolved =

@@ -9,6 +9,7 @@ import type { PluginBundle } from "../../box/plugins/bundle.ts";
 import { wantsDebugger } from "../shell/debugger.ts";
 import { pinnedCommand, version } from "../shell/self.ts";
 import { stopSignals } from "../shell/signals.ts";
+import { textIfThere } from "../../box/if_there.ts";
 
 export class RemoteModules implements AsyncDisposable {
   readonly pool: Pool;
@@ -35,13 +36,10 @@ export class RemoteModules implements AsyncDisposable {
   }
 
   readonly load: RemoteLoader = async (file, declared, { definition, source, bundle }) => {
-    // A box without activities does without Node's library, which this needs.
-    const { readImports } = await import("./read_imports.ts");
-    const plugin = this.#plugins.getOrInsertComputed(
-      definition,
-      () => this.#pin(source.file, bundle ? { bundle } : readImports(source.file)),
-    );
-    return await this.#load(plugin, this.#pin(file, readImports(file)), declared);
+    const plugin = this.#plugins.get(definition) ??
+      this.#pin(source.file, bundle ? { bundle } : await textsOf(source.file));
+    this.#plugins.set(definition, plugin);
+    return await this.#load(plugin, this.#pin(file, await textsOf(file)), declared);
   };
 
   /** Loads a new version of the module behind `code`; undefined if that runs in the box. */
@@ -97,6 +95,16 @@ export class RemoteModules implements AsyncDisposable {
     this.#modules.set(file, module);
     return module;
   }
+}
+
+/** What a module is made of, so that a later process can run the same code. */
+async function textsOf(file: string): Promise<Pick<PinnedModule, "texts" | "manifests">> {
+  const { readImports } = await import("../../box/plugins/import.ts");
+  const { files, manifests } = await readImports(file);
+  return {
+    texts: Array.from(files, ([path, { text }]) => [path, text]),
+    manifests: Array.from(manifests, (path) => [path, textIfThere(path) ?? ""]),
+  };
 }
 
 /**

@@ -5,10 +5,11 @@
 import { dirname, join, relative, toFileUrl } from "@std/path";
 import { cachedFile, cachedText, parseRequest } from "../../box/plugins/deno_cache.ts";
 import type { ImportGraph } from "../../box/plugins/graph.ts";
-import { isInstalled, isPath, zodVersion } from "../../box/plugins/project.ts";
+import { isInstalled, zodVersion } from "../../box/plugins/project.ts";
 import { isRemote, type Resolved } from "../../box/plugins/resolver.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { backupOf, isBackupMarker } from "./backup_files.ts";
+import { isPath } from "../../box/plugins/own_files.ts";
 
 const packageName = /^(?:@[\w.-]+\/)?[\w-][\w.-]*$/;
 

@@ -2,9 +2,10 @@
 
 import { dirname, join, toFileUrl } from "@std/path";
 import { foldersAbove, isFolder } from "../../box/if_there.ts";
-import { type Fields, isPath, Projects } from "../../box/plugins/project.ts";
+import { type Fields, Projects } from "../../box/plugins/project.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
+import { isPath } from "../../box/plugins/own_files.ts";
 
 /** Writes a configuration for `file` and its project into an empty folder, and returns its path. */
 export async function writeTypesConfig(file: string, folder: string): Promise<string> {

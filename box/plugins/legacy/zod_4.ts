@@ -3,7 +3,7 @@
 // bundles for sandboxes and exports are made without running anything.
 
 import { dirname, join } from "@std/path";
-import { importsIn, ownFiles } from "../own_files.ts";
+import { isScript, ownFiles } from "../own_files.ts";
 
 /** The names of zod 3.25 that begin with a small letter, with those of types. */
 const namesOfZod3 = new Set(
@@ -29,8 +29,8 @@ const comment = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?\*\/)/g;
  */
 export function filesForZod4(first: string, version: string): Set<string> {
   const plugins = [first, ...agentsBeside(first)].map((file) =>
-    [...ownFiles(file)].flatMap(([file, text = ""]) =>
-      importsIn(text).includes("zod") || definitionCall.test(text)
+    [...ownFiles(file)].flatMap(([file, { text, imports }]) =>
+      imports.has("zod") || (isScript(file) && definitionCall.test(text))
         ? [{ file, text: text.replaceAll(comment, "") }]
         : []
     )
