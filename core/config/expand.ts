@@ -21,8 +21,8 @@ import { gridLimits } from "./form.ts";
 import { readJson } from "./json.ts";
 import { readAgent } from "./read_agent.ts";
 import { builtInComposites, type Services } from "./composite.ts";
-import type { Reading } from "./problem.ts";
 import { oneOf, showPath } from "./wording.ts";
+import { Field, type ReportAt } from "./field.ts";
 
 type Agents = ReadonlyMap<AgentId, DraftEntry>;
 
@@ -66,7 +66,7 @@ function readMade(
   boxes: readonly BoxId[],
   made: unknown,
 ): DraftEntry[] {
-  const refuse: Reading["error"] = (path, _offset, { found, wanted }) => {
+  const refuse: ReportAt = (path, _offset, { found, wanted }) => {
     throw new TypeError(`${showPath(path)} ${found}, expected ${wanted}`);
   };
   const root = readJson(
@@ -77,14 +77,13 @@ function readMade(
     },
   );
   const members = root?.kind === "object" ? root.members : [];
-  return members.flatMap(({ key, ...member }) => {
-    const named = { ...member, key: `${id}/${key}` };
-    const entry = readAgent(named, { agentsPath: [], error: refuse });
+  return members.flatMap(({ key, value }) => {
+    const named = new Field(value, refuse, [`${id}/${key}`]);
+    const entry = readAgent(named);
     if (entry === undefined) return [];
     const strange = (entry.boxes ?? [entry.box]).find((box) => box && !boxes.includes(box));
     if (strange !== undefined) {
-      const problem = { found: `lives on ${strange}`, wanted: oneOf(boxes) };
-      refuse([named.key], 0, problem);
+      named.report({ found: `lives on ${strange}`, wanted: oneOf(boxes) });
     }
     return [{
       ...compatibility && { compatibility },

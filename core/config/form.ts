@@ -3,29 +3,6 @@
 import type { Consensus } from "../grid/parts.ts";
 import { shardsMax } from "../grid/shard.ts";
 
-/**
- * The keys of an agent. `type` and either `box` or `boxes` are required. Those in `severalKeys` go with
- * `boxes`. `attrs` and `routes` default to empty, `sandbox` to false.
- */
-export const agentKeys = [
-  "type",
-  "box",
-  "boxes",
-  "founders",
-  "consensus",
-  "shard",
-  "electionTimeoutMs",
-  "leaseMs",
-  "attrs",
-  "routes",
-  "activities",
-  "activitiesInBox",
-  "sandbox",
-  "cacheMb",
-  "handlerMs",
-  "compatibility",
-] as const;
-
 /** The keys that only an agent with `boxes` can have. */
 export const severalKeys = [
   "founders",

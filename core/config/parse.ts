@@ -1,34 +1,25 @@
 // Parses a grid file, in GoOvid's form or in the longer one, and makes all checks that need only the file. Checks that
 // need the definitions of agents are in check.ts.
 
-import type { Json } from "../data/data.ts";
-import type { Grid, GridLinks, GridSecurity } from "../grid/grid.ts";
+import type { Grid, GridSecurity } from "../grid/grid.ts";
 import type { AgentId } from "../id.ts";
 import { natsServers } from "../grid/nats_servers.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { addComposites, gridOf, ownerOf } from "./expand.ts";
 import { gridKeys, gridLimits, natsPattern, securityKeys } from "./form.ts";
+import { type JsonNode, type JsonObject, readJson, toJson } from "./json.ts";
 import {
-  type JsonMember,
-  type JsonNode,
-  type JsonObject,
-  type JsonScalar,
-  readJson,
-  toJson,
-} from "./json.ts";
-import {
-  type Collector,
   collectProblems,
   type PlaceOf,
   placesOf,
   type Problem,
-  type Reading,
   type Source,
   sourceOf,
 } from "./problem.ts";
-import { readAgent, readText, refuse, reportToken, showNode, unknownKey } from "./read_agent.ts";
+import { readAgent } from "./read_agent.ts";
 import { builtInComposites, type Services } from "./composite.ts";
 import { count, type Path, perhaps, quote, show } from "./wording.ts";
+import { Field, type ReportAt } from "./field.ts";
 
 /** How many targets an error shows. */
 const shownTargetsMax = 10;
@@ -73,21 +64,20 @@ export function parseGrid(text: string, file: string, options: ParseOptions = {}
   // Skips a byte order mark.
   const body = text.startsWith("\uFEFF") ? text.slice(1) : text;
   const placeOf = placesOf(body, shownAs);
-  const root = readRoot(body, placeOf, problems);
+  const root = readRoot(
+    body,
+    (path, offset, finding) => problems.add(placeOf(path, offset), finding),
+  );
   const form = root === undefined ? emptyForm : formOf(root);
-  const source = sourceOf(shownAs, form.agentsPath, root, placeOf);
-  const reading: Reading = {
-    agentsPath: form.agentsPath,
-    error: (path, offset, problem) => problems.add(placeOf(path, offset), problem),
-  };
+  const source = sourceOf(shownAs, form.agentsPath, root?.node, placeOf);
   if (root !== undefined) {
-    reportKeys(root, reading, placeOf);
-    reportNumber(root, form, reading);
+    reportKeys(root, form.agentsPath, placeOf);
+    reportNumber(root, form);
   }
-  const others = readOthers(form, reading);
+  const others = readOthers(form);
   const { services = builtInComposites } = options;
   const agents = addComposites(
-    readAgents(form, services, reading),
+    readAgents(form, services),
     services,
     ({ id, type }, why) => {
       const found = `cannot become the agents of ${type}`;
@@ -104,24 +94,20 @@ export function parseGrid(text: string, file: string, options: ParseOptions = {}
 }
 
 /** The top-level object of the text. */
-function readRoot(text: string, placeOf: PlaceOf, problems: Collector): JsonObject | undefined {
+function readRoot(text: string, report: ReportAt): Field | undefined {
   const wanted = "an object of agents";
   if (text.length > gridLimits.charactersMax) {
-    problems.add(placeOf([], 0), {
+    return void report([], 0, {
       found: `has ${count(text.length, "character")}`,
       wanted: `at most ${count(gridLimits.charactersMax, "character")}`,
     });
-    return undefined;
   }
-  if (text.trim() === "") {
-    problems.add(placeOf([], 0), { found: "is empty", wanted });
-    return undefined;
-  }
-  const root = readJson(text, gridLimits.depthMax, ({ path, offset, found, wanted }) => {
-    problems.add(placeOf(path, offset), { found, wanted });
+  if (text.trim() === "") return void report([], 0, { found: "is empty", wanted });
+  const node = readJson(text, gridLimits.depthMax, ({ path, offset, ...finding }) => {
+    report(path, offset, finding);
   });
-  if (root === undefined || root.kind === "object") return root;
-  problems.add(placeOf([], root.offset), { found: `is ${showNode(root)}`, wanted });
+  const root = node && new Field(node, report);
+  return root?.requireObject(wanted) ? root : undefined;
 }
 
 /** Where the agents are, and which other keys there are. */
@@ -129,8 +115,8 @@ interface Form {
   /** Whether the agents stand under "agents". */
   readonly extended: boolean;
   readonly agentsPath: Path;
-  readonly agents: readonly JsonMember[];
-  readonly others: readonly JsonMember[];
+  readonly agents: readonly Field[];
+  readonly others: readonly Field[];
 }
 
 const emptyForm: Form = { extended: false, agentsPath: [], agents: [], others: [] };
@@ -139,16 +125,14 @@ const emptyForm: Form = { extended: false, agentsPath: [], agents: [], others: [
  * Tells the two forms apart. "agents" holds the agents, unless it looks like an agent itself: a grid in GoOvid's form
  * may have an agent with this id.
  */
-function formOf(root: JsonObject): Form {
-  const holder = root.byKey.get("agents")?.value;
+function formOf(root: Field): Form {
+  const holder = root.get("agents");
   if (holder !== undefined && !looksLikeAgent(holder)) {
-    const agents = root.members.flatMap(({ key, value }) =>
-      key === "agents" && value.kind === "object" ? value.members : []
-    );
+    const agents = root.members.flatMap((field) => field.key === "agents" ? field.members : []);
     return { extended: true, agentsPath: ["agents"], agents, others: root.members };
   }
   const keys: readonly string[] = gridKeys;
-  const isOther = ({ key, value }: JsonMember) => keys.includes(key) && !looksLikeAgent(value);
+  const isOther = (field: Field) => keys.includes(field.key) && !looksLikeAgent(field);
   return {
     extended: false,
     agentsPath: [],
@@ -158,201 +142,150 @@ function formOf(root: JsonObject): Form {
 }
 
 /** Whether an object has a `type` or a `box` or `boxes` that is not itself an object, as agents of those names would be. */
-function looksLikeAgent(node: JsonNode): boolean {
-  if (node.kind !== "object") return false;
+function looksLikeAgent(field: Field): boolean {
   return ["type", "box", "boxes"].some((key) =>
-    (node.byKey.get(key)?.value.kind ?? "object") !== "object"
+    (field.get(key)?.node.kind ?? "object") !== "object"
   );
 }
 
-function reportNumber(root: JsonObject, form: Form, reading: Reading): void {
-  const holder = form.extended ? root.byKey.get("agents")?.value : root;
+function reportNumber(root: Field, form: Form): void {
+  const holder = form.extended ? root.get("agents") : root;
   // An "agents" that is not an object has its own error.
-  if (holder?.kind !== "object") return;
+  if (holder?.node.kind !== "object") return;
   const number = form.agents.length;
   const { agentsMax } = gridLimits;
   if (number > 0 && number <= agentsMax) return;
   const problem = number === 0
     ? { found: "has no agents", wanted: "at least one" }
     : { found: `has ${count(number, "agent")}`, wanted: `at most ${count(agentsMax, "agent")}` };
-  reading.error(form.agentsPath, holder.offset, problem);
+  holder.report(problem);
 }
 
-function readAgents(form: Form, services: Services, reading: Reading): Map<AgentId, DraftEntry> {
+function readAgents(form: Form, services: Services): Map<AgentId, DraftEntry> {
   const agents = new Map<AgentId, DraftEntry>();
   for (const member of form.agents) {
-    const entry = readAgent(member, reading);
+    const entry = readAgent(member);
     if (entry !== undefined && !agents.has(entry.id)) agents.set(entry.id, entry);
   }
-  for (const { key, offset } of form.agents) {
-    const owner = ownerOf(key as AgentId, agents, services);
+  for (const member of form.agents) {
+    const owner = ownerOf(member.key as AgentId, agents, services);
     if (owner === undefined) continue;
     const found = `has a name reserved for the parts of ${quote(owner.id)}`;
     const wanted = `one that does not begin with ${quote(`${owner.id}/`)}`;
-    reading.error([...form.agentsPath, key], offset, { found, wanted });
+    member.reportKey({ found, wanted });
   }
   return agents;
 }
 
 /** Reads the keys next to "agents". */
-function readOthers(form: Form, reading: Reading): Omit<Draft, "agents" | "services"> {
+function readOthers(form: Form): Omit<Draft, "agents" | "services"> {
   const plugins = new Map<string, string>();
-  let simulation: Json | undefined;
-  let security: GridSecurity | undefined;
-  let links: GridLinks | undefined;
-  for (const member of form.others) {
+  const others = { plugins };
+  for (const field of form.others) {
     // The address of a schema cannot be mistaken for an agent, and editors need it in both forms.
-    if (!form.extended && member.key !== "$schema") {
+    if (!form.extended && field.key !== "$schema") {
       const hints = form.agents.map(({ key }) => perhaps(key, ["agents"]));
-      reading.error([member.key], member.offset, {
+      field.reportKey({
         found: "stands beside the agents",
-        wanted: `the agents inside "agents" in a grid that has "${member.key}"`,
+        wanted: `the agents inside "agents" in a grid that has "${field.key}"`,
         hint: hints.find((hint) => hint !== undefined),
       });
-    } else if (member.key === "simulation") simulation = toJson(member.value);
-    else if (member.key === "links") links = readLinks(member, reading);
-    else if (member.key === "security") security = readSecurity(member, reading);
-    else readOther(member, plugins, reading);
+    } else Object.assign(others, readOther(field, plugins));
   }
-  return {
-    plugins,
-    ...simulation === undefined ? {} : { simulation },
-    ...security === undefined ? {} : { security },
-    ...links === undefined ? {} : { links },
-  };
+  return others;
 }
 
-function readLinks(member: JsonMember, reading: Reading): GridLinks | undefined {
+/** What one of those keys adds to the draft, apart from `plugins`. */
+function readOther(field: Field, plugins: Map<string, string>): Partial<Draft> | undefined {
+  switch (field.key) {
+    case "simulation":
+      return { simulation: field.value };
+    case "links":
+      return readLinks(field);
+    case "security":
+      return { security: readSecurity(field) };
+    case "agents":
+      field.requireObject("an object of agents");
+      break;
+    case "plugins":
+      field.requireObject("an object of names and paths");
+      for (const plugin of field.members) {
+        const file = plugin.text("the path of a file");
+        if (plugin.requireName() && file !== undefined) plugins.getOrInsert(plugin.key, file);
+      }
+      break;
+    case "limits":
+      field.requireObject("an object");
+      // Users would rely on a limit that has no effect.
+      for (const setting of field.members) {
+        setting.reportKey({ found: "is not supported", wanted: 'nothing inside "limits"' });
+      }
+      break;
+    case "$schema":
+      field.text("the address of a JSON Schema");
+      break;
+    default:
+      if (!looksLikeAgent(field)) field.keyAmong(gridKeys);
+      else field.reportKey({ found: 'is an agent beside "agents"', wanted: 'it inside "agents"' });
+  }
+}
+
+function readLinks(field: Field): Pick<Draft, "links"> | undefined {
   const wanted = "the address of a NATS server, such as nats://127.0.0.1:4222";
-  const members = requireObject(member, `{"nats": ...} with ${wanted}`, reading);
-  for (const { key, offset } of members) {
-    if (key !== "nats") reading.error(["links", key], offset, unknownKey(key, ["nats"]));
-  }
-  const nats = members.find(({ key }) => key === "nats")?.value;
-  const isServers = (node: JsonNode): node is JsonScalar =>
-    node.kind === "scalar" && natsPattern.test(`${node.value}`) &&
-    natsServers(`${node.value}`).every((url) => URL.canParse(url));
-  const items = nats?.kind === "array" ? nats.items : nats === undefined ? [] : [nats];
-  if (items.length > 0 && items.every(isServers)) {
-    return { nats: items.map(({ value }) => value).join(",") };
-  }
-  for (const [index, item] of nats?.kind === "array" ? items.entries() : []) {
-    if (!isServers(item)) return refuse(["links", "nats", index], item, wanted, reading);
-  }
-  if (nats !== undefined) return refuse(["links", "nats"], nats, wanted, reading);
-  if (member.value.kind === "object") {
-    reading.error(["links"], member.offset, { found: 'has no "nats"', wanted });
-  }
+  if (!field.requireObject(`{"nats": ...} with ${wanted}`)) return undefined;
+  for (const member of field.members) member.keyAmong(["nats"]);
+  const nats = field.get("nats");
+  if (nats === undefined) return field.reportKey({ found: 'has no "nats"', wanted });
+  const isServers = ({ value }: Field) =>
+    typeof value === "string" && natsPattern.test(value) &&
+    natsServers(value).every((url) => URL.canParse(url));
+  const items = nats.items.length > 0 ? nats.items : [nats];
+  const wrong = items.find((item) => !isServers(item));
+  if (wrong !== undefined) return wrong.refuse(wanted);
+  return { links: { nats: items.map(({ value }) => value).join(",") } };
 }
 
-function readSecurity(member: JsonMember, reading: Reading): GridSecurity | undefined {
-  const members = requireObject(member, "an object of files", reading);
-  for (const { key, offset } of members) {
-    if (securityKeys.some((known) => known === key)) continue;
-    reading.error(["security", key], offset, unknownKey(key, securityKeys));
-  }
+function readSecurity(field: Field): GridSecurity {
+  const wanted = "the path of a file";
+  const isObject = field.requireObject("an object of files");
+  for (const member of field.members) member.keyAmong(securityKeys);
   const read = (name: typeof securityKeys[number]) => {
-    const found = members.find(({ key }) => key === name);
-    if (found !== undefined) {
-      return readText(["security", name], found.value, "the path of a file", reading) ?? "";
-    }
-    if (member.value.kind === "object") {
-      const problem = { found: `has no "${name}"`, wanted: "the path of a file" };
-      reading.error(["security"], member.offset, problem);
-    }
-    return "";
+    const file = field.get(name);
+    if (file === undefined && isObject) field.reportKey({ found: `has no "${name}"`, wanted });
+    return file?.text(wanted) ?? "";
   };
   return { ca: read("ca"), cert: read("cert"), key: read("key") };
 }
 
-function readOther(member: JsonMember, plugins: Map<string, string>, reading: Reading): void {
-  const { key, offset, value } = member;
-  switch (key) {
-    case "agents":
-      requireObject(member, "an object of agents", reading);
-      break;
-    case "plugins":
-      for (const plugin of requireObject(member, "an object of names and paths", reading)) {
-        readPlugin(plugin, plugins, reading);
-      }
-      break;
-    case "limits":
-      // Users would rely on a limit that has no effect.
-      for (const setting of requireObject(member, "an object", reading)) {
-        const problem = { found: "is not supported", wanted: `nothing inside "${key}"` };
-        reading.error([key, setting.key], setting.offset, problem);
-      }
-      break;
-    case "$schema":
-      readText([key], value, "the address of a JSON Schema", reading);
-      break;
-    default:
-      reading.error(
-        [key],
-        offset,
-        looksLikeAgent(value)
-          ? { found: 'is an agent beside "agents"', wanted: 'it inside "agents"' }
-          : unknownKey(key, gridKeys),
-      );
-  }
-}
-
-/** The members of an object. If it is not an object, reports an error and returns none. */
-function requireObject(
-  member: JsonMember,
-  wanted: string,
-  reading: Reading,
-): readonly JsonMember[] {
-  const { key, value } = member;
-  if (value.kind === "object") return value.members;
-  refuse([key], value, wanted, reading);
-  return [];
-}
-
-function readPlugin(member: JsonMember, plugins: Map<string, string>, reading: Reading): void {
-  const path = ["plugins", member.key];
-  const isName = reportToken(path, member, reading);
-  const file = readText(path, member.value, "the path of a file", reading);
-  if (isName && file !== undefined && !plugins.has(member.key)) plugins.set(member.key, file);
-}
-
-/** Reports every duplicate key, and every key that is not allowed, anywhere below `node`. */
-function reportKeys(node: JsonNode, reading: Reading, placeOf: PlaceOf, path: Path = []): void {
-  if (node.kind === "scalar") return;
-  if (node.kind === "array") {
-    for (const [index, item] of node.items.entries()) {
-      reportKeys(item, reading, placeOf, [...path, index]);
-    }
-    return;
-  }
-  for (const member of node.members) {
-    const memberPath = [...path, member.key];
-    const first = node.byKey.get(member.key);
+/** Reports every duplicate key, and every key that is not allowed, anywhere below `field`. */
+function reportKeys(field: Field, agentsPath: Path, placeOf: PlaceOf): void {
+  for (const item of field.items) reportKeys(item, agentsPath, placeOf);
+  for (const member of field.members) {
+    const first = field.get(member.key) ?? member;
     if (member.key === "__proto__") {
-      const problem = { found: "is not allowed as a key", wanted: "" };
-      reading.error(memberPath, member.offset, problem);
-    } else if (first !== undefined && first !== member) {
-      const { line, column } = placeOf(memberPath, first.offset);
-      reading.error(memberPath, member.offset, {
+      member.reportKey({ found: "is not allowed as a key", wanted: "" });
+    } else if (first.node !== member.node) {
+      const { line, column } = placeOf(first.path, first.keyOffset);
+      member.reportKey({
         found: `is a duplicate key, first defined at ${line}:${column}`,
-        wanted: wantedOnce(node, member, memberPath, reading.agentsPath),
+        wanted: wantedOnce(field.node, member, agentsPath),
       });
     }
-    reportKeys(member.value, reading, placeOf, memberPath);
+    reportKeys(member, agentsPath, placeOf);
   }
 }
 
 /** What is expected in place of a duplicate key, if that is not obvious. */
-function wantedOnce(parent: JsonObject, member: JsonMember, path: Path, agentsPath: Path): string {
+function wantedOnce(parent: JsonNode, { key, path }: Field, agentsPath: Path): string {
   const depth = agentsPath.every((step, index) => path[index] === step)
     ? path.length - agentsPath.length
     : 0;
   if (depth === 1) return "one agent with this id";
-  if (depth === 3 && path.at(-2) === "routes") {
-    const targets = mergedTargets(parent, member.key);
+  if (depth === 3 && path.at(-2) === "routes" && parent.kind === "object") {
+    const targets = mergedTargets(parent, key);
     return targets === undefined
       ? "one entry with all its agents"
-      : `one entry for all its agents: ${quote(member.key)}: ${targets}`;
+      : `one entry for all its agents: ${quote(key)}: ${targets}`;
   }
   return "";
 }

@@ -136,13 +136,6 @@ export function collectProblems(file: string): Collector {
 /** The position of `offset`; `path` is its name in problems. */
 export type PlaceOf = (path: Path, offset: number) => Place;
 
-/** Shared by the readers of a file. */
-export interface Reading {
-  readonly agentsPath: Path;
-  /** Reports an error at `offset`. */
-  error(path: Path, offset: number, finding: Finding): void;
-}
-
 const lineFeed = 10;
 const carriageReturn = 13;
 

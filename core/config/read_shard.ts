@@ -4,29 +4,46 @@ import { fieldsOf } from "../data/record.ts";
 import { placeShards, type ShardPlacement } from "../grid/placement.ts";
 import { type BoxId, isToken } from "../id.ts";
 import { readBox } from "./address.ts";
-import type { DraftEntry } from "./draft.ts";
 import { gridLimits } from "./form.ts";
-import { type JsonNode, type JsonObject, toJson } from "./json.ts";
-import type { Finding, Reading } from "./problem.ts";
-import { type Path, plural, quote, show } from "./wording.ts";
+import type { Finding } from "./problem.ts";
+import { plural, quote, show } from "./wording.ts";
+import { type Field, integerSchema, isBetween, type JsonSchema, objectOf, ref } from "./field.ts";
+import type { Sharding } from "../grid/shard.ts";
 
-const isBetween = (value: unknown, least: number, most: number): value is number =>
-  typeof value === "number" && Number.isInteger(value) && value >= least && value <= most;
+export const shardSchema: JsonSchema = {
+  description:
+    "Divides the agent by a field that all its messages have, so that several boxes share the load.",
+  ...objectOf<keyof Sharding>(["by", "into"], {
+    by: { description: "The field, such as key.", ...ref("name") },
+    into: {
+      description: "The number of shards.",
+      ...integerSchema(1, gridLimits.shardsMax),
+    },
+    copies: {
+      description: "On how many of the agent's boxes each shard lives. Default: on all.",
+      ...integerSchema(1, gridLimits.boxesMax),
+    },
+    placement: {
+      description:
+        "With copies: the boxes of each shard. Default: Ovid chooses them, and ovid apply moves as few as it can.",
+      type: "array",
+      items: { type: "array", items: { type: "string" } },
+    },
+  }),
+};
 
-/** The settings, or undefined if their form is wrong. Reports what is wrong with `copies` and `placement`. */
-export function readShard(
-  path: Path,
-  node: JsonNode,
-  reading: Reading,
-  agent: JsonObject,
-): DraftEntry["shard"] {
-  const { by, into, copies, placement, ...others } = fieldsOf(toJson(node));
+const wantedShard =
+  `{ "by": FIELD, "into": NUMBER } with a field of all messages and 1 to ${gridLimits.shardsMax}, and perhaps "copies"`;
+
+/** The settings, or undefined if their form is wrong. A wrong `copies` or `placement` is reported, and dropped. */
+export function readShard(field: Field, agent: Field): Sharding | undefined {
+  const { by, into, copies, placement, ...others } = fieldsOf(field.value);
   const isRight = typeof by === "string" && isToken(by) &&
     isBetween(into, 1, gridLimits.shardsMax) && Object.keys(others).length === 0;
-  if (node.kind !== "object" || !isRight) return undefined;
+  if (!isRight) return field.refuse(wantedShard);
   const plain = { by, into };
   const refuse = (key: string, finding: Finding) => {
-    reading.error([...path, key], node.byKey.get(key)?.value.offset ?? node.offset, finding);
+    field.get(key)?.report(finding);
     return plain;
   };
   if (copies === undefined) {
@@ -42,7 +59,7 @@ export function readShard(
     }`;
     return refuse("copies", { found: `is ${show(copies)}`, wanted });
   }
-  if (agent.byKey.has("founders")) {
+  if (agent.get("founders")) {
     return refuse("copies", {
       found: 'stands beside "founders"',
       wanted: "one of the two",
@@ -52,7 +69,7 @@ export function readShard(
   const given = placement === undefined ? undefined : readPlacement(placement, boxes, into, copies);
   if (given !== undefined && "found" in given) return refuse("placement", given);
   const used = new Set(
-    (given ?? placeShards({ name: String(path.at(-2)), boxes, into, copies })).flat(),
+    (given ?? placeShards({ name: agent.key, boxes, into, copies })).flat(),
   );
   const idle = boxes.find((box) => !used.has(box));
   if (idle === undefined) return { ...plain, copies, ...given && { placement: given } };
@@ -63,11 +80,11 @@ export function readShard(
 }
 
 /** Undefined unless all are addresses, and differ. */
-function boxesIn(agent: JsonObject): BoxId[] | undefined {
-  const node = agent.byKey.get("boxes")?.value;
-  if (node?.kind !== "array" || node.items.length > gridLimits.boxesMax) return undefined;
-  const boxes = new Set(node.items.flatMap((item) => addressIn(toJson(item)) ?? []));
-  return boxes.size > 0 && boxes.size === node.items.length ? [...boxes] : undefined;
+function boxesIn(agent: Field): BoxId[] | undefined {
+  const items = agent.get("boxes")?.items ?? [];
+  const boxes = new Set(items.flatMap(({ value }) => addressIn(value) ?? []));
+  const areValid = isBetween(boxes.size, 1, gridLimits.boxesMax) && boxes.size === items.length;
+  return areValid ? [...boxes] : undefined;
 }
 
 const addressIn = (value: unknown) => typeof value === "string" ? readBox(value).box : undefined;
