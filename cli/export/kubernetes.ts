@@ -71,7 +71,7 @@ const secretMode = 0o440;
 export function kubernetesManifest(deployment: Deployment): string {
   const { grid, isNew, volumes, sizes = sizesDefault } = deployment;
   const name = deploymentName(grid.file);
-  const labels = { "app.kubernetes.io/name": "ovid", "app.kubernetes.io/instance": name };
+  const labels = labelsOf("ovid", name);
   const metadata = { name, labels };
   const file = placesIn(deployment)(grid.file);
   const numbers = namesByBox(volumes);
@@ -97,13 +97,14 @@ export function kubernetesManifest(deployment: Deployment): string {
     metadata,
     spec: { maxUnavailable: grid.boxes.length > 1 ? 1 : 0, selector: { matchLabels: labels } },
   };
-  const podSpec = podSpecOf(deployment, { metadata, file, reach, replicas, sources });
+  const access = { name, file, reach, sources, digest };
+  const podSpec = podSpecOf(deployment, access, replicas);
   const partition = partitionOf(deployment);
   const set = statefulSetOf(metadata, { replicas, partition, digest, size: sizes.box }, podSpec);
   const change = partition === undefined
     ? { pods: [], steps: [changeHint] }
-    : applyPodOf(deployment, { name, file, reach, sources, digest });
-  const backup = backupSetOf(deployment, { name, file, reach, sources, digest }, sizes.backup);
+    : applyPodOf(deployment, access);
+  const backup = backupSetOf(deployment, access, sizes.backup);
   const gateways = publishGateways(grid, metadata, { podOf, isChange: partition !== undefined });
   const { does, command, operands } = useOf(grid);
   const pod = grid.boxes.slice(0, 1).map(podOf);
@@ -202,7 +203,7 @@ function backupSetOf(
     command: ["ovid", "backup", file, backup.folder, ...backup.flags, ...reach].map(kubernetesWord),
     volumeMounts: [{ name: "data", mountPath: backup.folder }],
   });
-  const labels = { "app.kubernetes.io/name": "ovid-backup", "app.kubernetes.io/instance": name };
+  const labels = labelsOf("ovid-backup", name);
   return {
     sets: [statefulSetOf({ name: own, labels }, { replicas: 1, partition: 0, digest, size }, spec)],
     steps: [
@@ -230,10 +231,7 @@ function applyPodOf(deployment: Deployment, access: GridAccess): { pods: Pod[]; 
     apiVersion: "v1",
     kind: "Pod",
     // With the labels of the boxes, their Service and their budget would count it.
-    metadata: {
-      name: own,
-      labels: { "app.kubernetes.io/name": "ovid-apply", "app.kubernetes.io/instance": name },
-    },
+    metadata: { name: own, labels: labelsOf("ovid-apply", name) },
     spec: client.spec,
   };
   // A pod lacks the modules of a "simulation".
@@ -260,6 +258,10 @@ function preparationsOf({ grid, image, project }: Deployment, name: string): str
     ],
     `For secrets and settings: kubectl create secret generic ${name}-env ${source} ${orUpdate}`,
   ];
+}
+
+function labelsOf(program: string, name: string): Metadata["labels"] {
+  return { "app.kubernetes.io/name": program, "app.kubernetes.io/instance": name };
 }
 
 function environmentOf(name: string): EnvFromSource[] {
@@ -365,16 +367,8 @@ function statefulSetOf(
   };
 }
 
-function podSpecOf(
-  deployment: Deployment,
-  { metadata: { name, labels }, file, reach, replicas, sources }: {
-    readonly metadata: Metadata;
-    readonly file: string;
-    readonly reach: readonly string[];
-    readonly replicas: number;
-    readonly sources: VolumeProjection[];
-  },
-): PodSpec {
+function podSpecOf(deployment: Deployment, access: GridAccess, replicas: number): PodSpec {
+  const { name, file, sources } = access;
   const { grid, image, terminals, volumes } = deployment;
   return {
     securityContext,
@@ -382,12 +376,12 @@ function podSpecOf(
       maxSkew: 1,
       topologyKey: "kubernetes.io/hostname",
       whenUnsatisfiable: "ScheduleAnyway",
-      labelSelector: { matchLabels: labels },
+      labelSelector: { matchLabels: labelsOf("ovid", name) },
     }],
     containers: [{
       name: "box",
       image,
-      ...commandsOf(deployment, { file, reach, replicas }),
+      ...commandsOf(deployment, access, replicas),
       env: [
         { name: "POD", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
         { name: ownDataVariable, value: "true" },
@@ -423,11 +417,8 @@ function podSpecOf(
 /** What a pod runs, and its probes. The number at the end of its name selects its box. */
 function commandsOf(
   { grid, volumes, isNew, running }: Deployment,
-  { file, reach, replicas }: {
-    readonly file: string;
-    readonly reach: readonly string[];
-    readonly replicas: number;
-  },
+  { file, reach }: GridAccess,
+  replicas: number,
 ): Pick<Container, "command" | "startupProbe" | "livenessProbe" | "readinessProbe"> {
   const length = Math.max(...volumes.keys().map(Number)) + 1;
   const boxes = Array.from({ length }, (_, number) => volumes.get(`${number}`) ?? "none");

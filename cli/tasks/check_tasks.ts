@@ -5,6 +5,8 @@ import type { Loaded } from "../../box/start/loader.ts";
 import type { Problem } from "../../core/config/problem.ts";
 import { printable } from "../../core/text/escape.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
+import { readImports } from "../../box/plugins/import.ts";
+import { isScript } from "../../box/plugins/own_files.ts";
 
 /** The tasks that never begin or are begun twice, in the workflows and the user's files that they import. */
 export async function checkTasks({ types }: Loaded): Promise<Problem[]> {
@@ -13,19 +15,12 @@ export async function checkTasks({ types }: Loaded): Promise<Problem[]> {
   );
   if (files.length === 0) return [];
   const { taskProblems } = await import("./task_problems.ts");
-  const { isRemote, requireModule, Resolver } = await import("../../box/plugins/resolver.ts");
-  const resolver = new Resolver();
+  const imported = await Promise.all(files.map(readImports));
+  const own = new Map(imported.flatMap((each) => [...each.files]));
   const resolve = (specifier: string, importer: string): string | undefined => {
-    try {
-      const { module = "" } = requireModule(
-        resolver.resolve(specifier, importer, ["node", "import"]),
-      );
-      const isScript = /\.[cm]?[jt]sx?$/.test(module);
-      return isScript && !isRemote(module) && !resolver.isPackaged(module) ? module : undefined;
-    } catch {
-      // The workflow has loaded, so an import that is missing names only types.
-      return undefined;
-    }
+    const file = own.get(importer)?.imports.get(specifier) ?? "";
+    // The workflow has loaded, so an import that is missing names only types.
+    return own.has(file) && isScript(file) ? file : undefined;
   };
   return taskProblems(files, { read: (file) => Deno.readTextFileSync(file), resolve })
     .map((problem) => ({ ...problem, file: printable(relative(Deno.cwd(), problem.file)) }));

@@ -50,46 +50,45 @@ export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Pr
   const source = withOwners(file, draft);
   const problems = collectProblems(source.file);
   const ids = [...expandAgents(draft).keys()];
-  const report: Checking["report"] = (path, finding, part, at = path) =>
-    problems.add({ ...source.locate(at, part), path: showPath(path) }, finding);
-  const warn: Report = (path, finding, part) => problems.warn(source.locate(path, part), finding);
-  const checking = {
+  const checking: Checking = {
     draft,
     options,
-    report,
-    warn,
     ids,
     known: new Set(ids),
-    broken: new Set<string>(),
+    broken: new Set(),
+    terminals: new Map(),
+    report: (path, finding, part, at = path) =>
+      problems.add({ ...source.locate(at, part), path: showPath(path) }, finding),
+    warn: (path, finding, part) => problems.warn(source.locate(path, part), finding),
   };
-  const terminals = new Map<BoxId, AgentId>();
   for (const entry of draft.agents.values()) {
-    const path = [...source.agentsPath, entry.id];
-    const shape = checkType(entry, path, checking);
-    checkBoxes(entry, path, checking);
-    checkSandbox(entry, path, checking);
-    checkTimeLimit(entry, path, checking);
-    checkCompatibility(entry, path, checking);
-    checkTargets(entry, path, checking);
-    if (shape === undefined) continue;
-    const { attrs } = entry;
-    if (attrs !== undefined) readBy(shape.attrs, attrs, shape.type, [...path, "attrs"], report);
-    checkRoutes(entry, path, shape, checking);
-    if (entry.routes.size === 0) checkQuestions(path, shape, checking);
-    checkReplicated(entry, path, shape, checking);
-    checkCache(entry, path, shape, checking);
-    checkSharding(entry, path, shape, checking);
-    checkKey(path, shape, checking);
-    checkActivities(entry, path, checking);
-    checkTerminal(entry, path, shape, terminals, checking);
-    if (!isGateway(shape)) continue;
-    checkExposed(entry, path, checking);
-    checkListed(entry, path, checking);
-    checkGuarded(entry, path, checking);
+    checkEntry({ ...checking, entry, path: [...source.agentsPath, entry.id] });
   }
   checkPlugins(checking);
   checkLinks(checking);
   return problems.list();
+}
+
+function checkEntry(checking: EntryChecking): void {
+  const { entry: { attrs, routes }, path, report } = checking;
+  const shape = checkType(checking);
+  checkBoxes(checking);
+  checkPluginKeys(checking);
+  checkTargets(checking);
+  if (shape === undefined) return;
+  if (attrs !== undefined) readBy(shape.attrs, attrs, shape.type, [...path, "attrs"], report);
+  checkRoutes(shape, checking);
+  if (routes.size === 0) checkQuestions(shape, checking);
+  checkReplicated(shape, checking);
+  checkCache(shape, checking);
+  checkSharding(shape, checking);
+  checkKey(shape, checking);
+  checkActivities(checking);
+  checkTerminal(shape, checking);
+  if (!isGateway(shape)) return;
+  checkExposed(checking);
+  checkListed(checking);
+  checkGuarded(checking);
 }
 
 /** The source in which an agent of a composite stands where the composite does. */
@@ -117,12 +116,20 @@ interface Checking {
   readonly known: ReadonlySet<AgentId>;
   /** The plugins that did not load: their errors can be long, so each is reported for one agent only. */
   readonly broken: Set<string>;
+  /** The first agent of each box that uses its terminal. */
+  readonly terminals: Map<BoxId, AgentId>;
 }
 
-function checkType(entry: DraftEntry, path: Path, checking: Checking): AgentShape | undefined {
+/** The same for the checks of one entry. */
+interface EntryChecking extends Checking {
+  readonly entry: DraftEntry;
+  readonly path: Path;
+}
+
+function checkType(checking: EntryChecking): AgentShape | undefined {
+  const { entry, path, draft, options, report, broken } = checking;
   const { type } = entry;
   if (type === undefined) return undefined;
-  const { draft, options, report, broken } = checking;
   const shape = compositeIn(draft, entry) ?? options.lookUp(type);
   if (shape !== undefined && !("error" in shape)) return shape;
   if (broken.has(type)) return undefined;
@@ -137,11 +144,8 @@ function checkType(entry: DraftEntry, path: Path, checking: Checking): AgentShap
   return undefined;
 }
 
-function checkBoxes(
-  { box, boxes, former, owner }: DraftEntry,
-  path: Path,
-  { draft, options, report }: Checking,
-): void {
+function checkBoxes({ entry, path, draft, options, report }: EntryChecking): void {
+  const { box, boxes, former, owner } = entry;
   // The agents of a composite live on its boxes.
   if (owner !== undefined) return;
   const single = boxes === undefined ? box : former;
@@ -165,12 +169,8 @@ function safeAddress({ nameOption = asInCode }: CheckOptions): string {
 }
 
 /** An agent on several boxes may run on any of them, so it cannot use what belongs to one. */
-function checkReplicated(
-  entry: DraftEntry,
-  path: Path,
-  { type, devices = [] }: AgentShape,
-  { draft, report }: Checking,
-): void {
+function checkReplicated(shape: AgentShape, { entry, path, draft, report }: EntryChecking): void {
+  const { type, devices = [] } = shape;
   const { boxes, former, shard, sandbox } = entry;
   if (boxes === undefined) return;
   const isComposite = compositeIn(draft, entry) !== undefined;
@@ -197,12 +197,9 @@ function checkReplicated(
 }
 
 /** Only an agent with a store has a cache. */
-function checkCache(
-  { cacheMb, sandbox }: DraftEntry,
-  path: Path,
-  { type, on, keyedBy }: AgentShape,
-  { report }: Checking,
-): void {
+function checkCache(shape: AgentShape, { entry, path, report }: EntryChecking): void {
+  const { cacheMb, sandbox } = entry;
+  const { type, on, keyedBy } = shape;
   // The code of a plugin that has not been run is not known.
   const isWhole = on !== undefined && keyedBy === undefined;
   if (cacheMb === undefined || !(isWhole || sandbox)) return;
@@ -211,7 +208,7 @@ function checkCache(
   report([...path, "cacheMb"], { found: `cannot be used with ${beside}`, wanted }, "key");
 }
 
-function checkKey(path: Path, shape: AgentShape, { warn }: Checking): void {
+function checkKey(shape: AgentShape, { path, warn }: EntryChecking): void {
   const change = keyChangeOf(shape);
   if (change === undefined) return;
   warn([...path, "type"], {
@@ -223,12 +220,9 @@ function checkKey(path: Path, shape: AgentShape, { warn }: Checking): void {
 }
 
 /** Every message must say which shard it is for. */
-function checkSharding(
-  { shard }: DraftEntry,
-  path: Path,
-  { type, on = {}, protocol = {}, asks = {}, keyedBy, unique = [] }: AgentShape,
-  { report, warn }: Checking,
-): void {
+function checkSharding(shape: AgentShape, { entry, path, report, warn }: EntryChecking): void {
+  const { shard } = entry;
+  const { type, on = {}, protocol = {}, asks = {}, keyedBy, unique = [] } = shape;
   if (shard === undefined) return;
   const { by } = shard;
   if (unique.length > 0) {
@@ -278,11 +272,7 @@ export function declaredActivities(type: string, lookUp: LookUp): string[] | und
 }
 
 /** The opposite is not an error of the file: a simulation has stand-ins, and a program may bring the code. */
-function checkActivities(
-  entry: DraftEntry,
-  path: Path,
-  { draft, options, report }: Checking,
-): void {
+function checkActivities({ entry, path, draft, options, report }: EntryChecking): void {
   const { type = "", activities } = entry;
   if (activities === undefined && entry.activitiesInBox) {
     report([...path, "activitiesInBox"], {
@@ -298,8 +288,9 @@ function checkActivities(
 }
 
 /** Each agent that a gateway exposes must exist, and have something that clients may ask. */
-function checkExposed({ id: self, attrs }: DraftEntry, path: Path, checking: Checking): void {
-  const { draft, options, report } = checking;
+function checkExposed(checking: EntryChecking): void {
+  const { entry, path, draft, options, report } = checking;
+  const { id: self, attrs } = entry;
   const agents = [...draft.agents.values()].filter((each) =>
     compositeIn(draft, each) === undefined
   );
@@ -329,11 +320,8 @@ function checkExposed({ id: self, attrs }: DraftEntry, path: Path, checking: Che
 }
 
 /** Each agent that a gateway lists must be exposed, and have an index. */
-function checkListed(
-  { attrs }: DraftEntry,
-  path: Path,
-  { draft, options, report }: Checking,
-): void {
+function checkListed({ entry, path, draft, options, report }: EntryChecking): void {
+  const { attrs } = entry;
   const [listed = [], exposed = []] = [attrs?.list, attrs?.expose].map((names) =>
     Array.isArray(names) ? names.map(String) : []
   );
@@ -351,39 +339,30 @@ function checkListed(
 }
 
 /** A gateway that other machines can reach must know its callers, as a box must. */
-function checkGuarded(
-  { attrs }: DraftEntry,
-  path: Path,
-  { draft, options, report }: Checking,
-): void {
+function checkGuarded({ entry, path, draft, options, report }: EntryChecking): void {
+  const { attrs } = entry;
   const { insecure = false, nameOption = asInCode } = options;
   if (attrs?.public !== true || (attrs.token ?? draft.security) !== undefined || insecure) return;
   const wanted = `a "token" beside it, "security" in the grid, or ${nameOption("insecure")}`;
   report([...path, "attrs", "public"], { found: "is true", wanted });
 }
 
-function checkCompatibility(
-  { compatibility, type = "", owner }: DraftEntry,
-  path: Path,
-  { options, report }: Checking,
-): void {
-  if (compatibility === undefined || owner !== undefined) return;
-  if (type === gatewayType || !options.builtIn?.includes(type)) return;
-  const wanted = "it only for a gateway or the agent of a plugin";
-  report([...path, "compatibility"], { found: `cannot be used with ${type}`, wanted }, "key");
-}
-
-function checkTimeLimit(entry: DraftEntry, path: Path, { draft, options, report }: Checking): void {
-  if (entry.handlerMs === undefined) return;
-  if (!options.builtIn?.includes(entry.type ?? "") && !compositeIn(draft, entry)) return;
-  const found = `cannot be used with ${entry.type}`;
-  report([...path, "handlerMs"], { found, wanted: "it only for the agent of a plugin" }, "key");
-}
-
-function checkSandbox(entry: DraftEntry, path: Path, { options, report }: Checking): void {
-  if (!entry.sandbox || !options.builtIn?.includes(entry.type ?? "")) return;
-  const found = `is true, but ${entry.type} is built in`;
-  report([...path, "sandbox"], { found, wanted: "true only for a plugin" });
+/** Some keys only concern the code of a plugin. */
+function checkPluginKeys({ entry, path, draft, options, report }: EntryChecking): void {
+  const { type = "", sandbox, handlerMs, compatibility, owner } = entry;
+  const isBuiltIn = options.builtIn?.includes(type);
+  const refuse = (key: string, wanted: string) =>
+    report([...path, key], { found: `cannot be used with ${type}`, wanted }, "key");
+  if (sandbox && isBuiltIn) {
+    const found = `is true, but ${type} is built in`;
+    report([...path, "sandbox"], { found, wanted: "true only for a plugin" });
+  }
+  if (handlerMs !== undefined && (isBuiltIn || compositeIn(draft, entry))) {
+    refuse("handlerMs", "it only for the agent of a plugin");
+  }
+  if (compatibility !== undefined && owner === undefined && isBuiltIn && type !== gatewayType) {
+    refuse("compatibility", "it only for a gateway or the agent of a plugin");
+  }
 }
 
 function hasAgent(agent: AgentId, { draft, known }: Checking): boolean {
@@ -393,8 +372,9 @@ function hasAgent(agent: AgentId, { draft, known }: Checking): boolean {
     (named?.boxes !== undefined && compositeIn(draft, named) === undefined);
 }
 
-function checkTargets({ routes }: DraftEntry, path: Path, checking: Checking): void {
-  const { report, ids } = checking;
+function checkTargets(checking: EntryChecking): void {
+  const { entry, path, report, ids } = checking;
+  const { routes } = entry;
   for (const [virtual, targets] of routes) {
     for (const { agent } of targets) {
       if (hasAgent(agent, checking)) continue;
@@ -407,13 +387,9 @@ function checkTargets({ routes }: DraftEntry, path: Path, checking: Checking): v
 }
 
 /** Warns of destinations that the type sends to but the grid does not define; `{}` defines one without agents. */
-function checkRoutes(
-  { routes }: DraftEntry,
-  path: Path,
-  shape: AgentShape,
-  checking: Checking,
-): void {
-  const { draft, warn } = checking;
+function checkRoutes(shape: AgentShape, checking: EntryChecking): void {
+  const { entry, path, draft, warn } = checking;
+  const { routes } = entry;
   const virtuals: readonly string[] = [...routes.keys()];
   for (const route of shape.routes ?? []) {
     if (virtuals.includes(route)) continue;
@@ -430,7 +406,7 @@ function checkRoutes(
 }
 
 /** Warns of a service's questions that no agent of the grid takes. Only its code knows whom it asks. */
-function checkQuestions(path: Path, shape: AgentShape, { draft, options, warn }: Checking): void {
+function checkQuestions(shape: AgentShape, { path, draft, options, warn }: EntryChecking): void {
   if (shape.requests === undefined) return;
   for (const question of Object.keys(shape.asks ?? {})) {
     const mayBeTaken = [...draft.agents.values()].some(({ type = "" }) => {
@@ -443,13 +419,8 @@ function checkQuestions(path: Path, shape: AgentShape, { draft, options, warn }:
   }
 }
 
-function checkTerminal(
-  { id, box }: DraftEntry,
-  path: Path,
-  shape: AgentShape,
-  terminals: Map<BoxId, AgentId>,
-  { warn }: Checking,
-): void {
+function checkTerminal(shape: AgentShape, { entry, path, terminals, warn }: EntryChecking): void {
+  const { id, box } = entry;
   if (box === undefined || !shape.devices?.includes("terminal")) return;
   const first = terminals.get(box);
   if (first === undefined) {
