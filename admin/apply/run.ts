@@ -14,13 +14,19 @@ import type { OvidError } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
-import { type BrokenLink, neededOf } from "./links.ts";
+import {
+  type BrokenLink,
+  changeAfter,
+  type Need,
+  neededOf,
+  needsAfter,
+  type Planned,
+  unmetOf,
+} from "./plan.ts";
 import type { ApplyGridOptions, ApplyStep } from "./options.ts";
-import { changeAfter, type Need, needsAfter, type Planned, unmetOf } from "./plan.ts";
 import { agreedAt, fingerprintAfter, hasReached, type Survey, surveyOf } from "./survey.ts";
 import { ConfigAgentLink } from "./config_agents.ts";
-import { delaysIn } from "./delays.ts";
-import { askStatus } from "../ask_status.ts";
+import { askStatus, type StatusAnswer } from "../ask_status.ts";
 import { type CodeHashes, differingModules } from "../code_hashes.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 
@@ -517,4 +523,23 @@ export class ApplyRun implements AsyncDisposable {
     const cannot = `Cannot apply ${JSON.stringify(this.#options.paths.to)}`;
     return gridError(code, `${cannot}: ${why}${details}`);
   }
+}
+
+/**
+ * Why a change that has begun may not go on: one line for each trouble that needs an operator. Its stage knows only which
+ * tasks are open. A long copy between sound boxes has no trouble.
+ */
+export function delaysIn(answers: readonly StatusAnswer[]): string[] {
+  const running = new Set<string>(answers.flatMap((each) => "status" in each ? each.box : []));
+  return answers.flatMap((answer) => {
+    if ("fault" in answer) return `${answer.box} is down: ${answer.fault}`;
+    const { awaits, disk, links, objections = [], statuses } = answer.status;
+    const isImpaired = disk !== undefined || statuses.some(({ life }) => life === "failed");
+    const unlinked = links.filter(({ up, peer }) => !up && running.has(peer));
+    return [
+      ...objections,
+      ...isImpaired ? awaits.map((awaited) => `waits for ${awaited}`) : [],
+      ...unlinked.map(({ peer }) => `has no link to ${peer}`),
+    ].map((trouble) => `${answer.box} ${trouble}`);
+  });
 }

@@ -20,6 +20,8 @@ export interface VolumeSizes {
   readonly backup: string;
 }
 
+export const sizesDefault: VolumeSizes = { box: "1Gi", backup: "10Gi" };
+
 /** A continuous backup: where it writes, and the flags of `ovid backup` that set its times. */
 export interface BackupPlan {
   readonly folder: string;

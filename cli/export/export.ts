@@ -19,9 +19,7 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
-import { accessWarning } from "./access_warning.ts";
-import { placementWarning } from "./placement_warning.ts";
-import { isGatewayType } from "./network_policy.ts";
+import { clientLabel, isGatewayType } from "./network_policy.ts";
 import { exportAlerts } from "./alerts.ts";
 import { backupFlags, readBackupPlan } from "./backup_plan.ts";
 import { attachFlag, type Deployment, deploymentName } from "./deployment.ts";
@@ -34,13 +32,19 @@ import { type GridFiles, isWithin, readGridFiles } from "./files.ts";
 import { writeFolder } from "./folder.ts";
 import { ownModules, placesOfPackages } from "./packages.ts";
 import { podFiles } from "./pod_files.ts";
-import { chooseVolumes, findRunning, readEarlier, recordVolumes } from "./volume_record.ts";
-import { chooseSizes } from "./volume_sizes.ts";
+import {
+  chooseSizes,
+  chooseVolumes,
+  findRunning,
+  readEarlier,
+  recordVolumes,
+} from "./volume_record.ts";
 import { hasBackup } from "./volumes.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { print, printError } from "../shell/output.ts";
+import type { Draft } from "../../core/config/draft.ts";
 
 const systems = ["compose", "kubernetes", "systemd", "folder", "dockerfile", "alerts"];
 
@@ -182,6 +186,33 @@ function fileWarnings(
   const copies = what === "kubernetes" && out !== undefined ? [out] : [];
   const ofImage = project ? [lockWarning(project.folder), tokenWarning(grid, project, copies)] : [];
   return [envWarning(what, grid.file), ...ofImage].filter((warning) => warning !== undefined);
+}
+
+/**
+ * Warns of shards with `copies`. Ovid spreads those over the hosts that the addresses name, but in Kubernetes the
+ * scheduler decides which boxes share a machine.
+ */
+function placementWarning({ agents }: Draft): string | undefined {
+  const placed = [...agents.values()]
+    .filter(({ boxes = [], shard }) => (shard?.copies ?? Infinity) < boxes.length);
+  if (placed.length === 0) return undefined;
+  const names = placed.map(({ id }) => id).join(", ");
+  return "Kubernetes ignores the hosts in the grid's addresses, so a node with several pods may have most copies of a " +
+    `shard of ${names}. To survive the loss of a node, give the cluster a node for each box`;
+}
+
+/** Says who can control the exported grid; undefined if only its operator can. */
+export function accessWarning(system: string, deployment: Deployment): string | undefined {
+  const { security, file } = deployment.grid;
+  if (security !== undefined || (system === "systemd" && !deployment.isInsecure)) return undefined;
+  const label = `${clientLabel(deploymentName(file))}=true`;
+  const reach = system === "kubernetes"
+    ? `The NetworkPolicy admits only the grid's pods and those with the label ${label}, if the cluster enforces it. `
+    : system === "compose"
+    ? "On Linux, that includes every user of the host. "
+    : "";
+  return "the grid has no certificates, so its boxes run with --insecure: any program that can connect to one can read " +
+    `and change all data. ${reach}Add certificates, as docs/production.md shows`;
 }
 
 function requireFlags(what: string, call: Call): void {

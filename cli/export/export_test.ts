@@ -4,7 +4,7 @@ import { parse } from "@std/yaml";
 import type { StatefulSet } from "kubernetes-types/apps";
 import { parseCall } from "../shell/command.ts";
 import { command } from "./export.ts";
-import { chooseSizes } from "./volume_sizes.ts";
+import { chooseSizes } from "./volume_record.ts";
 import { hasBackup, runningIn, sizesIn, volumesIn } from "./volumes.ts";
 
 /** A folder with the grid `app/g.json`. */

@@ -32,6 +32,7 @@ import {
   placesIn,
   reachFlags,
   shipHint,
+  sizesDefault,
   useOf,
 } from "./deployment.ts";
 import { shellLiteral } from "../../core/config/wording.ts";
@@ -40,7 +41,6 @@ import { envFileOf } from "../grid/env_file.ts";
 import { imageUser } from "./dockerfile.ts";
 import { type Metadata, publishGateways } from "./gateway_services.ts";
 import { clientLabel, networkPolicy } from "./network_policy.ts";
-import { sizesDefault } from "./volume_sizes.ts";
 import { namesByBox, type Volumes } from "./volumes.ts";
 import { isInstalled } from "../../box/plugins/project.ts";
 import { putInImage } from "./pod_files.ts";

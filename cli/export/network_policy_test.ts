@@ -5,7 +5,7 @@ import type { Pod } from "kubernetes-types/core";
 import type { NetworkPolicy } from "kubernetes-types/networking";
 import { parseGrid } from "../../core/config/parse.ts";
 import { deployment as certified } from "../../tests/rigs/deployment.ts";
-import { accessWarning } from "./access_warning.ts";
+import { accessWarning } from "./export.ts";
 import type { Deployment } from "./deployment.ts";
 import { kubernetesManifest } from "./kubernetes.ts";
 import { assignVolumes } from "./volumes.ts";

@@ -10,21 +10,24 @@ import type {
   Fault,
   Input,
   Note,
+  Output,
 } from "../../../core/messages/envelope.ts";
 import { messageOf } from "../../../core/error.ts";
 import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs } from "../../../core/host/host.ts";
 import { withoutStore } from "../../../core/host/store/export.ts";
-import type { BoxId } from "../../../core/id.ts";
+import { type AgentId, type BoxId, isToken } from "../../../core/id.ts";
 import { recheckMs } from "../../../core/host/backpressure.ts";
 import { pause } from "../../../transport/pause.ts";
 import type { Clock } from "../../../transport/clock.ts";
 import { overloadedEvent, OverloadMark } from "../../../core/host/scheduling/caller_queues.ts";
 import { SandboxInputs } from "./inputs.ts";
 import { Sandbox, SandboxDeath } from "./sandbox.ts";
-import { outputsOf, sendsOf } from "./batch.ts";
 import type { SandboxedType, SandboxOptions } from "./type.ts";
-import type { SandboxAnswer, SandboxBatch, StartRequest } from "./protocol.ts";
+import type { SandboxAnswer, SandboxBatch, SandboxOutput, StartRequest } from "./protocol.ts";
+import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { boxItself, isConfigAgent } from "../../../core/grid/change.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 
 export interface SandboxAgentOptions extends SandboxOptions {
   readonly box: BoxId;
@@ -436,4 +439,38 @@ function batchOf(answer: SandboxAnswer, first = false): SandboxBatch {
   const text = "failed" in answer ? answer.failed : "It gave no batch";
   // A start that failed once would fail again.
   throw new AgentFault(text, first);
+}
+
+/** The mail of a batch, always from the agent itself, except what could change the grid. The box finds the receivers. */
+export function sendsOf(agent: AgentId, batch: SandboxBatch): Envelope[] {
+  return batch.sends.flatMap(({ to, message }) =>
+    isToken(to) && !isConfigAgent(to) && to !== boxItself
+      ? [{ from: agent, to: to as AgentId, message: message as AnyMessage }]
+      : []
+  );
+}
+
+/** The outputs of a batch to devices that the agent has declared, and the devices of those that were refused. */
+export function outputsOf(
+  agent: AgentId,
+  batch: SandboxBatch,
+  { devices = [] }: AgentDefinition,
+): { taken: Output[]; refused: string[] } {
+  const taken: Output[] = [];
+  const refused: string[] = [];
+  for (const each of batch.outputs) {
+    const output = devices.includes(each.device) ? inOwnFolder(agent, each) : undefined;
+    if (output === undefined) refused.push(each.device);
+    else taken.push({ agent, output });
+  }
+  return { taken, refused };
+}
+
+// All agents of a box share one folder for files, and a sandboxed agent must not replace the files of others.
+function inOwnFolder(agent: AgentId, output: SandboxOutput): SandboxOutput | undefined {
+  if (output.device !== "file") return output;
+  const steps = output.output.path.split(/[\\/]/);
+  if (steps.includes("..") || steps[0] === "") return undefined;
+  const path = `sandbox/agent_${encodeURIComponent(agent)}/${output.output.path}`;
+  return { ...output, output: { ...output.output, path } };
 }

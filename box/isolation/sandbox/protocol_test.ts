@@ -4,7 +4,7 @@ import { agentId } from "../../../core/id.ts";
 import * as ovid from "../../../mod.ts";
 import * as grid from "../../mod.ts";
 import { pluginApi } from "../../plugins/api.ts";
-import { outputsOf, sendsOf } from "./batch.ts";
+import { outputsOf, sendsOf } from "./agent.ts";
 import { parseAnswer, type SandboxBatch } from "./protocol.ts";
 
 const empty = {

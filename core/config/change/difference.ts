@@ -7,11 +7,10 @@ import type { AgentId } from "../../id.ts";
 import { isPartOf, proxyOn, roleOf } from "../../grid/parts.ts";
 import type { Draft, DraftEntry } from "../draft.ts";
 import { builtInComposites } from "../composite.ts";
-import { planMove, withoutFormer } from "./handover.ts";
+import { planMove, planShards, withoutFormer } from "./handover.ts";
 import { planGobby } from "./gobby.ts";
 import { planMembers } from "./members.ts";
 import type { Migration, Placed, Planner, Refusal } from "./migration.ts";
-import { planShards } from "./shards.ts";
 
 /** A grid without errors, and the entries that it was expanded from. */
 export interface WrittenGrid {

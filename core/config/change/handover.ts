@@ -12,7 +12,7 @@ import { type Handover, taskOfTarget } from "../../grid/handover.ts";
 import type { AgentId } from "../../id.ts";
 import { exporterOf, formerOf, groupOf, importerOf, partType, roleOf } from "../../grid/parts.ts";
 import type { DraftEntry } from "../draft.ts";
-import { plural } from "../wording.ts";
+import { plural, quote } from "../wording.ts";
 import type {
   Migration,
   Phase,
@@ -24,6 +24,38 @@ import type {
 } from "./migration.ts";
 
 const offline = 'Stop the grid, and follow "Move an agent" in docs/backup.md';
+
+const copyByProgram =
+  'Add it under a new name, and copy its data with a program: see "Share the load" ' +
+  "in docs/boxes.md";
+
+/**
+ * Plans a change to, from or of `shard`, also together with other boxes. It is a handover from all old shards to all new
+ * ones, whose groups have other names. So mail that goes by the old map can reach only an old shard, which returns it once
+ * it has closed. ../../host/transfer/division.ts says what each new shard gets.
+ */
+export const planShards: Planner = (relocation) => {
+  const { before: { entry: was }, after: { entry: now }, definition } = relocation;
+  if (was.shard?.into === now.shard?.into && was.shard?.by === now.shard?.by) return undefined;
+  const change = `${now.id} would go from ${shardsOf(was)} to ${shardsOf(now)}`;
+  const { keyedBy } = definition ?? {};
+  if (keyedBy === undefined) {
+    const found = `${change}, but its type has no keyedBy, so its data cannot be divided by keys`;
+    return { found, advice: copyByProgram };
+  }
+  if ([was, now].some(({ shard }) => shard !== undefined && shard.by !== keyedBy)) {
+    return {
+      found: `${change}, but its type is keyed by ${quote(keyedBy)}`,
+      advice: copyByProgram,
+    };
+  }
+  return handoverOf(relocation);
+};
+
+function shardsOf({ shard }: DraftEntry): string {
+  if (shard === undefined) return "no shards";
+  return `${plural(shard.into, "shard")} by ${quote(shard.by)}`;
+}
 
 /** Plans a move to or from a single box, unless the number of shards changes too. */
 export const planMove: Planner = (relocation) => {

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { delaysIn } from "./delays.ts";
+import { delaysIn } from "./run.ts";
 
 const running = (box: string, more: object) => (
   { box, status: { awaits: ["its data"], links: [], statuses: [], ...more } }

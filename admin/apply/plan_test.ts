@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { neededOf } from "./links.ts";
+import { neededOf } from "./plan.ts";
 
 const up = ["a", "b", "c", "new"];
 const needs = [
