@@ -5,7 +5,7 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, fromFileUrl, join, toFileUrl } from "@std/path";
 import { moduleResolve } from "import-meta-resolve";
 import { fieldsOf } from "../../core/data/record.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
 import { exists, foldersAbove, isFolder, textIfThere } from "../if_there.ts";
 import {
   cachedJsrModule,
@@ -168,12 +168,7 @@ export class Resolver {
     if (manifest !== undefined && this.projects.read(manifest)?.type === "module") return false;
     const text = textIfThere(file) ?? "";
     if (!this.isPackaged(file) && !/\b(?:require|exports)\b/.test(text)) return false;
-    try {
-      new Function(text.replace(/^#!/, "//"));
-      return true;
-    } catch {
-      return false;
-    }
+    return unlessThrown(() => new Function(text.replace(/^#!/, "//"))) !== undefined;
   }
 
   #byUrl(url: URL, importer: string): Resolved {

@@ -50,12 +50,8 @@ export function shortcut(specifier: string, importer: string | undefined): strin
 
 /** What the import map makes of `ovid`; undefined in a program that has another one, or does not have it. */
 export function mapped(): string | undefined {
-  try {
-    const url = import.meta.resolve("ovid");
-    return [whole, essentials].find((own) => own === url);
-  } catch {
-    return undefined;
-  }
+  const url = unlessThrown(() => import.meta.resolve("ovid"));
+  return [whole, essentials].find((own) => own === url);
 }
 
 /** The text of a file; undefined if it cannot be read, which the runtime reports with the place of its import. */

@@ -88,6 +88,7 @@ export class PluginSource {
   // The first frame in the plugin's folder: the plugin itself, or a file of its author that it imports.
   #placeIn(stack: string): string | undefined {
     for (const [, url = "", position = ""] of stack.matchAll(/\b(file:\/\/\/.+?)(:\d+:\d+)/g)) {
+      // A plugin can put any text into its stacks, so the URL may be invalid.
       const file = unlessThrown(() => fromFileUrl(url));
       if (!file?.startsWith(`${this.#folder}/`)) continue;
       if (!isInstalled(file.slice(this.#folder.length))) return file + position;
@@ -100,5 +101,3 @@ function readMap(json: string): SourceMap {
   const { SourceMap } = globalThis.process.getBuiltinModule("node:module");
   return new SourceMap(JSON.parse(json));
 }
-
-// A plugin can put any text into its stacks, so the URL may be invalid.

@@ -19,6 +19,7 @@ import {
 } from "./volumes.ts";
 import { printError } from "../shell/output.ts";
 import { sizesDefault, type VolumeSizes } from "./deployment.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 /**
  * The volumes of a grid: by `--from`, by its record, and by the file that `--out` replaces.
@@ -117,12 +118,8 @@ export function recordVolumes(system: System, grid: Grid, volumes: Volumes): voi
 
 /** Empty for a file that is missing, and for a device or a pipe. */
 async function textIfFile(what: string, path: string): Promise<string> {
-  let isFile = false;
-  try {
-    isFile = Deno.statSync(path).isFile;
-  } catch {
-    // Writing it reports what is wrong with the path.
-  }
+  // Writing it reports what is wrong with the path.
+  const isFile = unlessThrown(() => Deno.statSync(path).isFile);
   return isFile ? await readText(what, path) : "";
 }
 

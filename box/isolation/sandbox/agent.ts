@@ -165,10 +165,8 @@ export class SandboxAgent {
           ready.reject(error);
         });
         if (next === undefined) return;
-        const [decided, settled] = [
-          Promise.withResolvers<boolean>(),
-          Promise.withResolvers<void>(),
-        ];
+        const decided = Promise.withResolvers<boolean>();
+        const settled = Promise.withResolvers<void>();
         ready.resolve((take) => (decided.resolve(take), settled.promise));
         const taken = await decided.promise;
         await this.#end(taken ? sandbox : next.sandbox);
@@ -247,29 +245,25 @@ export class SandboxAgent {
     try {
       let batch = batchOf(await this.#start(sandbox, this.#type, image), true);
       if (this.#hasFaulted) this.#options.revived();
-      for (;;) {
-        this.#carryOut(batch);
-        if (batch.ended) {
-          this.#last = await this.#snapshot(sandbox).catch(() => undefined);
-          return;
-        }
+      this.#carryOut(batch);
+      while (!batch.ended) {
         await this.#something(batch, sandbox);
         while (!this.#closed && this.#errands.length === 0 && this.#options.isDiskBehind()) {
           await pause(recheckMs, undefined, this.#options.clock);
         }
         if (this.#closed) return;
         const errand = this.#errands.shift();
-        if (errand === undefined) {
-          batch = await this.#step(sandbox);
-          continue;
-        }
-        const next = await errand.run(sandbox).catch((error) => {
-          this.#errands.unshift(errand);
-          throw error;
-        });
-        batch = { ...batch, ...nothing };
-        if (next !== undefined) ({ sandbox, batch } = next);
+        const next = errand === undefined
+          ? { sandbox, batch: await this.#step(sandbox) }
+          : await errand.run(sandbox).catch((error) => {
+            this.#errands.unshift(errand);
+            throw error;
+          });
+        if (next === undefined) continue;
+        ({ sandbox, batch } = next);
+        this.#carryOut(batch);
       }
+      this.#last = await this.#snapshot(sandbox).catch(() => undefined);
     } finally {
       await this.#end(sandbox);
     }
@@ -420,19 +414,6 @@ function textsOf(image: DurableImage | undefined): DurableImage | undefined {
   const whole = withoutStore(image);
   return whole && { snapshot: whole.snapshot && { ...whole.snapshot }, records: whole.records };
 }
-
-/** Keeps from a carried-out batch what is still needed. */
-const nothing = {
-  appends: [],
-  sends: [],
-  outputs: [],
-  notes: [],
-  said: [],
-  taken: 0,
-  fault: undefined,
-  entityFaults: [],
-  ended: false,
-} satisfies Partial<SandboxBatch>;
 
 function batchOf(answer: SandboxAnswer, first = false): SandboxBatch {
   if ("batch" in answer) return answer.batch;

@@ -40,8 +40,8 @@ function byInSandbox(): never {
 
 /** A definition that describes a type and has no code. */
 export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
-  const { type, version, doc, ports, routes, timers, devices, messages } = shape;
-  const { activities, requests, queries, fromClients, asks, keyedBy, indexed } = shape;
+  const { messages, activities, indexed, stops, judged: _judged, made: _made, ...rest } = shape;
+  const { served, keyChange, unknownOptions, unsendable, ...verbatim } = rest;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options, queue }]) => [
       name,
@@ -54,34 +54,20 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ]);
   const taken = Object.keys(messages).filter((name) => messages[name]?.taken);
   return {
-    type,
-    version,
-    doc,
-    ports,
-    routes,
-    timers,
-    devices,
+    ...verbatim,
     attrs,
-    "~served": shape.served,
+    "~served": served,
     ...declared && { activities: Object.fromEntries(declared) },
-    ...requests && { requests },
-    ...queries && { queries },
-    ...fromClients && { fromClients },
-    ...asks && { asks },
-    ...keyedBy !== undefined && { keyedBy },
     ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
-    ...shape.sortable && { sortable: shape.sortable },
-    ...shape.unique && { unique: shape.unique },
-    ...shape.keyChange !== undefined && { "~keyChange": shape.keyChange },
-    ...shape.unknownFields && { unknownFields: shape.unknownFields },
-    ...shape.unknownOptions && { "~unknownOptions": shape.unknownOptions },
-    ...shape.unsendable && { "~unsendable": shape.unsendable },
-    ...shape.stops ? { onStop: () => undefined } : {},
+    ...keyChange !== undefined && { "~keyChange": keyChange },
+    ...unknownOptions && { "~unknownOptions": unknownOptions },
+    ...unsendable && { "~unsendable": unsendable },
+    ...stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(
       Object.entries(messages).map(([name, { body }]) => [name, schemaOf(body, () => [])]),
     ),
     init() {
-      throw new Error(`Broken belief: ${type} runs in its sandbox`);
+      throw new Error(`Broken belief: ${shape.type} runs in its sandbox`);
     },
     on: Object.fromEntries(taken.map((name) => [name, () => undefined])),
   };

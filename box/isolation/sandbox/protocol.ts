@@ -10,6 +10,7 @@ import type { DurableImage, Input } from "../../../core/messages/envelope.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { oneLine, portMax } from "../../../core/contract/text.ts";
 import type { Compatibility } from "../../../core/contract/compatibility.ts";
+import { unlessThrown } from "../../../core/error.ts";
 
 /** The longest answer of a sandbox, in bytes: everything that its agent asks for in one step. */
 export const answerBytesMax = 16 * 1024 * 1024;
@@ -97,7 +98,6 @@ const issue = z.object({
   values: choices,
 });
 
-/** The options of an activity are null where they are `Infinity`. */
 /** JSON has null for Infinity. */
 const limit = z.number().nullable().transform((value) => value ?? Infinity);
 
@@ -109,7 +109,7 @@ const activity = z.object({
 });
 
 /** A plugin's description, as far as others need it. */
-export const shapeSchema = z.object({
+const shapeSchema = z.object({
   type: name,
   version: z.int().min(1),
   doc: boundedText,
@@ -123,16 +123,16 @@ export const shapeSchema = z.object({
   devices: z.array(z.enum(deviceNames)),
   /** A box refuses an agent that has any, but it can be described and checked. */
   activities: z.record(name, activity).optional(),
-  requests: z.record(name, name).optional(),
-  queries: z.record(name, name).optional(),
-  fromClients: z.array(name).max(10_000).optional(),
-  asks: z.record(name, name).optional(),
-  keyedBy: name.optional(),
+  requests: z.record(name, name).exactOptional(),
+  queries: z.record(name, name).exactOptional(),
+  fromClients: z.array(name).max(10_000).exactOptional(),
+  asks: z.record(name, name).exactOptional(),
+  keyedBy: name.exactOptional(),
   /** Set if it has `index`: the fields of a new entity. */
   indexed: z.array(boundedText).max(1000).optional(),
-  sortable: z.array(boundedText).max(1000).optional(),
-  unique: z.array(boundedText).max(1000).optional(),
-  unknownFields: z.enum(["drop", "keep"]).optional(),
+  sortable: z.array(boundedText).max(1000).exactOptional(),
+  unique: z.array(boundedText).max(1000).exactOptional(),
+  unknownFields: z.enum(["drop", "keep"]).exactOptional(),
   unknownOptions: z.array(boundedText).max(1000).optional(),
   unsendable: z.array(z.object({ path: boundedText, kind: boundedText, isOptional: z.boolean() }))
     .max(1000).optional(),
@@ -231,22 +231,12 @@ export type SandboxAnswer = z.infer<typeof answer>;
 
 /** Parses a sandbox's answer; undefined if it is not valid. */
 export function parseAnswer(line: string): SandboxAnswer | undefined {
-  try {
-    const read = answer.safeParse(parseJson(line));
-    return read.success ? read.data : undefined;
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => answer.parse(parseJson(line)));
 }
 
 /** The devices that a sandboxed agent may use. The others open sockets and run processes. */
 export const sandboxDevices: ReadonlySet<DeviceName> = new Set(["terminal", "console", "file"]);
 
 function isJson(text: string): boolean {
-  try {
-    parseJson(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return unlessThrown(() => parseJson(text)) !== undefined;
 }

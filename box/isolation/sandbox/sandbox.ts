@@ -11,6 +11,7 @@ import {
   type SandboxAnswer,
   type SandboxRequest,
 } from "./protocol.ts";
+import { unlessThrown } from "../../../core/error.ts";
 
 /**
  * Starts the process of a sandbox with piped standard input and output: see `watchSandbox`.
@@ -80,19 +81,15 @@ export class Sandbox {
     await this.#child.status;
   }
 
-  #die(text: string): SandboxDeath {
+  #die(text: string): void {
     if (this.#death === undefined) {
       this.#death = new SandboxDeath(text);
       this.#over.resolve();
-      try {
-        this.#child.kill("SIGKILL");
-      } catch {
-        // Already ended.
-      }
+      // It may have ended already.
+      unlessThrown(() => this.#child.kill("SIGKILL"));
     }
     this.#waiting?.reject(this.#death);
     this.#waiting = undefined;
-    return this.#death;
   }
 
   async #read(): Promise<void> {
@@ -117,11 +114,11 @@ export class Sandbox {
 
   #takeLine(line: string): void {
     const answer = parseAnswer(line);
-    if (answer !== undefined && "dead" in answer) return void this.#die(answer.dead);
-    const waiting = this.#waiting;
+    if (answer !== undefined && "dead" in answer) return this.#die(answer.dead);
+    if (answer === undefined || this.#waiting === undefined) {
+      return this.#die("It sent an unexpected message");
+    }
+    this.#waiting.resolve(answer);
     this.#waiting = undefined;
-    if (answer !== undefined && waiting !== undefined) return waiting.resolve(answer);
-    this.#waiting = waiting;
-    this.#die("It sent an unexpected message");
   }
 }

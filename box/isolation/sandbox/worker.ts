@@ -108,17 +108,13 @@ let blob = "";
 async function load(code: string): Promise<AgentDefinition> {
   blob = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
   const { default: value }: { default?: unknown } = await import(blob);
+  if (isAgentDefinition(value)) return value;
   const found = value === undefined
     ? "it has no default export"
-    : isAgentDefinition(value)
-    ? undefined
     : `its default export is no definition: ${
       validateDefinition((value ?? {}) as AgentDefinition)
     }`;
-  if (found !== undefined || !isAgentDefinition(value)) {
-    throw new TypeError(`${found}, expected \`export default defineAgent({ ... })\``);
-  }
-  return value;
+  throw new TypeError(`${found}, expected \`export default defineAgent({ ... })\``);
 }
 
 function describe(definition: AgentDefinition, { attrs, entries }: DescribeRequest): object {
