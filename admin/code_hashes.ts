@@ -27,15 +27,25 @@ interface Sources {
   readonly imports: ReadonlyMap<string, string>;
 }
 
+interface CodeModule {
+  readonly file: string;
+  /** The definition or the activities that were made of it, if it has been loaded. */
+  readonly code: object | undefined;
+  /** Whether it is a plugin that the runtime has imported, and no bundle. */
+  readonly isImported?: boolean;
+}
+
 /** The code that a box runs. Its files may be replaced, as by `git pull`, so their texts are kept from when it was loaded. */
 export class RunningCode {
   /** By the definition or the activities that were made of them. */
   readonly #sources = new WeakMap<object, Promise<Sources>>();
+  /** By path. The runtime never reads a file again, so a plugin that is imported later gets these texts too. */
+  readonly #imported = new Map<string, string>();
 
   /** Call this once the code of a grid is loaded. */
   async remember(loaded: LoadedGrid, box: BoxId, activities?: ActivitiesByAgent): Promise<void> {
-    for (const { file, code } of modulesOf(loaded, box, activities)) {
-      await this.sourcesOf(file, code);
+    for (const module of modulesOf(loaded, box, activities)) {
+      await this.sourcesOf(module);
     }
   }
 
@@ -46,8 +56,8 @@ export class RunningCode {
     activities?: ActivitiesByAgent,
   ): Promise<CodeHashes> {
     const hashes: CodeHashes = { code: {}, imports: {} };
-    for (const { name, file, code } of modulesOf(loaded, box, activities)) {
-      const { nearby, imports } = await this.sourcesOf(file, code);
+    for (const { name, ...module } of modulesOf(loaded, box, activities)) {
+      const { nearby, imports } = await this.sourcesOf(module);
       const byImport: Hashes = {};
       // Shortened, since those of a whole project must fit into one message.
       for (const [key, text] of imports) byImport[key] = (await hashOf([text])).slice(0, 16);
@@ -58,8 +68,8 @@ export class RunningCode {
   }
 
   /** Reads the sources of `code` the first time, and remembers them. */
-  sourcesOf(file: string, code: object | undefined): Promise<Sources> {
-    const read = () => readSources(file);
+  sourcesOf({ file, code, isImported }: CodeModule): Promise<Sources> {
+    const read = () => readSources(file, isImported ? this.#imported : new Map());
     return code === undefined ? read() : this.#sources.getOrInsertComputed(code, read);
   }
 }
@@ -91,14 +101,14 @@ export async function isWrittenSince(modules: Iterable<string>, at: number): Pro
   });
 }
 
-/** The plugins, and the modules with activities, each with what was made of it, as far as that has been loaded. */
+/** The plugins, and the modules with activities of one box. */
 function modulesOf(
   loaded: LoadedGrid,
   box: BoxId,
   activities: ActivitiesByAgent = {},
-): { name: string; file: string; code: object | undefined }[] {
-  const plugins = [...loaded.types].flatMap(([name, { file, definition: code }]) =>
-    file ? { name, file, code } : []
+): (CodeModule & { name: string })[] {
+  const plugins = [...loaded.types].flatMap(([name, { file, definition: code, plugin }]) =>
+    file ? { name, file, code, isImported: plugin !== undefined && !plugin.bundle } : []
   );
   const modules = activityModules(loaded, box).map(({ file, users: [user] }) => (
     { name: user?.entry.activities ?? file, file, code: activities[user?.name ?? ""] }
@@ -111,19 +121,21 @@ async function filesOf(module: string): Promise<Map<string, OwnFile>> {
   return (await readImports(module)).files;
 }
 
-async function readSources(module: string): Promise<Sources> {
+/** @param known Texts that replace those of the files, by path. It gets the others. */
+async function readSources(module: string, known: Map<string, string>): Promise<Sources> {
   const files = await filesOf(module);
   const folderOf = (file: string) =>
     ifThere(() => Deno.realPathSync(dirname(file))) ?? dirname(file);
   const imports = new Map<string, string>();
   for (const [path, importer] of files) {
+    known.getOrInsert(path, importer.text);
     const folder = relative(folderOf(module), folderOf(path));
     for (const [specifier, target = ""] of importer.imports) {
       const key = specifier.startsWith(".")
         ? `./${join(folder, specifier)}`
         : `${folder}:${specifier}`;
       const file = files.get(target);
-      if (file !== undefined) imports.set(key, file.text);
+      if (file !== undefined) imports.set(key, known.getOrInsert(target, file.text));
     }
   }
   return { nearby: nearbyTexts(module), imports };

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { dirname, join } from "@std/path";
 import { createHash } from "node:crypto";
-import { codeOf, differingModules } from "./code_hashes.ts";
+import { codeOf, differingModules, RunningCode } from "./code_hashes.ts";
 
 type Files = Record<string, string>;
 
@@ -67,4 +67,20 @@ Deno.test("differingModules() compares the hash of a released box", async () => 
     const till = createHash("sha256").update(JSON.stringify([plugin, text, ""])).digest("hex");
     assertEquals(differingModules(ours, { code: { till }, imports: {} }), differing);
   }
+});
+
+Deno.test("RunningCode gives a later plugin the text that the runtime has imported", async () => {
+  const folder = Deno.makeTempDirSync();
+  using _folder = { [Symbol.dispose]: () => Deno.removeSync(folder, { recursive: true }) };
+  const running = new RunningCode();
+  const outdated = async (name: string, price: string, plugin: object) => {
+    const file = join(folder, name);
+    Deno.writeTextFileSync(file, 'import "./price.ts"');
+    Deno.writeTextFileSync(join(folder, "price.ts"), price);
+    const loaded = { types: new Map([[name, { file, plugin }]]), grid: { agents: new Map() } };
+    return differingModules(await running.hashesOf(loaded, ""), await codeOf(loaded, ""));
+  };
+  assertEquals(await outdated("a.ts", "1", {}), []);
+  assertEquals(await outdated("b.ts", "100", {}), ["b.ts"]);
+  assertEquals(await outdated("c.ts", "100", { bundle: {} }), []);
 });

@@ -75,7 +75,9 @@ export class Stages {
     const code = sandboxed ? { sandboxed } : source && { plugin: { definition, source } };
     const loaded = { file: this.#running.get(type)?.file, definition, ...code };
     this.#running.set(type, loaded);
-    if (loaded.file !== undefined) void this.code.sourcesOf(loaded.file, definition);
+    if (loaded.file !== undefined) {
+      void this.code.sourcesOf({ file: loaded.file, code: definition });
+    }
     this.#latest = undefined;
   }
 
