@@ -3,9 +3,10 @@
 
 import { fieldsOf } from "../data/record.ts";
 import { entityKeyOf } from "../definitions/entities.ts";
-import { isRewritten, shapeOf, structureOf } from "../schema/parse.ts";
 import { type Schema, validate } from "../schema/schema.ts";
 import type { AgentShape } from "./shape.ts";
+import type { ObjectNode, SchemaNode } from "../schema/node.ts";
+import { partsOf, zod4NodeOf } from "../schema/node_of.ts";
 
 const samples = [
   " Ann ",
@@ -35,13 +36,19 @@ export function keyChangeOf(
 
 /** Valibot has the fields of an object in `entries`, and zod 3 in `shape`. */
 function schemasOfField(schema: unknown, field: string): Schema<unknown>[] {
-  const def = structureOf(schema);
-  const parts = [def.options, def.innerType, def.left, def.right].flat().filter((part) =>
-    part !== undefined
-  );
-  if (parts.length > 0) return parts.flatMap((part) => schemasOfField(part, field));
-  const found = fieldsOf(shapeOf(def) ?? fieldsOf(schema).entries ?? fieldsOf(schema).shape)[field];
+  const node = zod4NodeOf(schema);
+  if ("options" in node || "inner" in node) {
+    return partsOf(node).flatMap((part) => schemasOfField(part, field));
+  }
+  const { entries, shape } = fieldsOf(schema);
+  const found = objectIn(node)?.fields.get(field)?.schema ?? fieldsOf(entries ?? shape)[field];
   return found === undefined ? [] : [found as Schema<unknown>];
+}
+
+/** The first object of a pipe. */
+function objectIn(node: SchemaNode): ObjectNode | undefined {
+  if ("input" in node) return partsOf(node).map(zod4NodeOf).map(objectIn).find(Boolean);
+  return node.kind === "object" && !node.isRecord ? node : undefined;
 }
 
 function changeBy(schema: Schema<unknown>): string | undefined {
@@ -51,12 +58,12 @@ function changeBy(schema: Schema<unknown>): string | undefined {
     isTried ||= verdict.ok;
     if (!verdict.ok || entityKeyOf(verdict.value) === entityKeyOf(sample)) continue;
     // To coerce a missing key is not to give it a default.
-    if (sample === undefined && structureOf(schema).coerce) continue;
+    if (sample === undefined && zod4NodeOf(schema).coerces) continue;
     if (sample === undefined) return "has a default for the key";
     const [from, to] = [sample, verdict.value].map((key) =>
       JSON.stringify(String(key).slice(0, 40))
     );
     return `would turn the key ${from} into ${to}`;
   }
-  return !isTried && isRewritten(structureOf(schema)) ? "transforms the key" : undefined;
+  return !isTried && zod4NodeOf(schema).rewrites ? "transforms the key" : undefined;
 }

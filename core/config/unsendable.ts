@@ -4,8 +4,9 @@
 import { fieldsOf } from "../data/record.ts";
 import { isSchema } from "../definitions/define.ts";
 import { declaredSchemaOf } from "../schema/schema.ts";
-import { inputOutlineOf } from "./input_outline.ts";
 import type { AgentShape, Unsendable } from "./shape.ts";
+import type { Member, SchemaNode } from "../schema/node.ts";
+import { nodeOf, partsOf, resolved } from "../schema/node_of.ts";
 
 /** How many parts are named for one type of agent, and how many characters of each text. */
 const unsendableMax = { count: 20, length: 300 } as const;
@@ -53,25 +54,65 @@ function search(
     return known.get(part) ?? [];
   }
   known.set(part, []);
-  const { kind, parts = [], branches = [], isOptional = false } = inputOutlineOf(part);
-  const within = (inner: unknown) => search(inner, known, depth + 1);
-  const byBranch = branches.filter((each) => !inputOutlineOf(each).isNothing).map(within);
-  const hasWay = byBranch.length < branches.length ||
-    byBranch.some((all) => all.every((each) => each.isOptional));
-  // A union of a Date and a string works. A Date within one kind of object leaves that kind unusable.
-  const hasOtherForm = byBranch.some((all) => all.every(({ path }) => path !== ""));
-  const found = [
-    ...kind === undefined ? [] : [{ path: "", kind, isOptional }],
-    ...parts.flatMap(([step, inner, mayBeMissing = false]) =>
-      within(inner).map((each) => ({
-        ...each,
-        path: step + each.path,
-        isOptional: isOptional || mayBeMissing || each.isOptional,
-      }))
-    ),
-    ...byBranch.flat().filter(({ path }) => path !== "" || !hasOtherForm)
-      .map((each) => ({ ...each, isOptional: hasWay || each.isOptional })),
-  ].slice(0, unsendableMax.count);
+  const node = nodeOf(part);
+  if (node.coerces) return [];
+  const found = findingsOf(node, (inner) => inner ? search(inner, known, depth + 1) : [])
+    .slice(0, unsendableMax.count);
   known.set(part, found);
   return found;
 }
+
+type Search = (part: unknown) => readonly Unsendable[];
+
+function findingsOf(node: SchemaNode, within: Search): readonly Unsendable[] {
+  const isOptional = node.hasFallback || (node.kind === "wrapper" && node.extras.length > 0);
+  const wanting = (kind: string) => [{ path: "", kind, isOptional }];
+  const below = (step: string, parts: readonly unknown[], mayBeMissing = false) =>
+    parts.flatMap(within).map((each) => ({
+      ...each,
+      path: step + each.path,
+      isOptional: isOptional || mayBeMissing || each.isOptional,
+    }));
+  const inMember = (step: string, { schema, ifMissing }: Member) =>
+    below(step, [schema], ifMissing !== "refuse" && ifMissing !== "parse");
+  switch (node.kind) {
+    case "bigint":
+    case "Date":
+    case "Map":
+    case "Set":
+      return wanting(node.kind);
+    case "special":
+      return wanting(node.name);
+    case "literal":
+      if (isNothing(node)) return [];
+      return node.values.every((each) => typeof each === "bigint") ? wanting("bigint") : [];
+    case "object":
+      return [...node.fields].flatMap(([name, field]) => inMember(`.${String(name)}`, field))
+        .concat(below("[]", node.signatures.map(({ value }) => value)));
+    case "array":
+      return node.items.flatMap((item, at) => inMember(`[${at}]`, item))
+        .concat(below("[]", [node.element, ...node.lastItems ?? []]));
+    case "union":
+      return findingsOfUnion(node.options, within);
+    case "lazy":
+      return below("", [resolved(node.resolve)]);
+    case "opaque":
+      return below("", [node.findInput && resolved(node.findInput)]);
+    default:
+      return below("", "input" in node ? [node.input] : partsOf(node));
+  }
+}
+
+function findingsOfUnion(options: readonly unknown[], within: Search): readonly Unsendable[] {
+  const byOption = options.filter((each) => !isNothing(nodeOf(each))).map(within);
+  const hasWay = byOption.length < options.length ||
+    byOption.some((all) => all.every((each) => each.isOptional));
+  // A union of a Date and a string works. A Date within one kind of object leaves that kind unusable.
+  const hasOtherForm = byOption.some((all) => all.every(({ path }) => path !== ""));
+  return byOption.flat().filter(({ path }) => path !== "" || !hasOtherForm)
+    .map((each) => ({ ...each, isOptional: hasWay || each.isOptional }));
+}
+
+/** Whether a schema takes only null or no value. */
+const isNothing = (node: SchemaNode): boolean =>
+  node.kind === "literal" && node.values.every((each) => each === null || each === undefined);

@@ -9,6 +9,9 @@ export type Parser = (value: unknown) => Validation<unknown>;
 export const parserOf = (schema: unknown): Parser => (value) =>
   validate(schema as Schema<unknown>, value);
 
+export const accepts = (schema: unknown, value: unknown): boolean =>
+  validate(schema as Schema<unknown>, value).ok;
+
 /** A field of an object, or an item of a tuple. */
 export interface Member {
   readonly schema: unknown;
@@ -30,6 +33,8 @@ export interface ObjectNode {
   readonly signatures: readonly IndexSignature[];
   /** What the library does with any other field. */
   readonly rest: "drop" | "keep" | "refuse";
+  /** Set for a record of zod 4, also if it has `fields` because its keys are an enum. */
+  readonly isRecord?: true;
 }
 
 /** An array, or a tuple. */
@@ -87,6 +92,10 @@ export type SchemaNode = Form & {
   readonly coerces?: boolean | undefined;
   /** Whether the schema has a value of its own for a missing or wrong one. */
   readonly hasFallback?: boolean;
+  /** Whether that value replaces any wrong one. Only known for zod 4. */
+  readonly catches?: boolean;
+  /** Whether a function makes the output, so that its parts need not be those of the input. Only known for zod 4. */
+  readonly rewrites?: boolean;
 };
 
 export const wrapperOf = (inner: unknown, ...extras: readonly unknown[]): Form => (

@@ -10,15 +10,28 @@ import { readValibot } from "./read_valibot.ts";
 import { readZod } from "./read_zod.ts";
 import { readZod3 } from "./read_zod_3.ts";
 
+const opaque: SchemaNode = { kind: "opaque" };
+
+// deno-lint-ignore ovid/pure -- Schemas never change, so this cache cannot influence a result.
+const nodes = new WeakMap<object, SchemaNode>();
+
 /** @param ifEarly The result if a getter names a schema that its module has not declared yet. */
-export function nodeOf(schema: unknown, ifEarly: SchemaNode = { kind: "opaque" }): SchemaNode {
+export function nodeOf(schema: unknown, ifEarly: SchemaNode = opaque): SchemaNode {
+  const known = nodes.get(schema as object);
+  if (known !== undefined) return known;
   try {
     const node = read(schema);
-    return partsOf(node).every(hasStandard) ? node : { kind: "opaque" };
+    if (!partsOf(node).every(hasStandard)) return opaque;
+    nodes.set(schema as object, node);
+    return node;
   } catch (error) {
-    return error instanceof ReferenceError ? ifEarly : { kind: "opaque" };
+    return error instanceof ReferenceError ? ifEarly : opaque;
   }
 }
+
+/** For released rules that look only into zod 4. With more libraries, they would treat existing programs differently. */
+export const zod4NodeOf = (schema: unknown): SchemaNode =>
+  fieldsOf(schema)._zod === undefined ? opaque : nodeOf(schema);
 
 /** The schema that a getter gives; one for any value if the getter fails. */
 export function resolved(getter: () => unknown): unknown {
@@ -35,13 +48,14 @@ function read(schema: unknown): SchemaNode {
     case "arktype":
       return readArktype(schema);
     default:
-      return { kind: "opaque" };
+      return opaque;
   }
 }
 
 const hasStandard = (part: unknown): boolean => "~standard" in fieldsOf(part);
 
-function partsOf(node: SchemaNode): readonly unknown[] {
+/** The schemas by which a node reads a value or its parts. */
+export function partsOf(node: SchemaNode): readonly unknown[] {
   switch (node.kind) {
     case "object":
       return [

@@ -5,6 +5,8 @@ import { isPlainObject } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { QuickChecks } from "./quick_check.ts";
 import { type Schema, validate, type Validation } from "./schema.ts";
+import { accepts, type SchemaNode } from "./node.ts";
+import { zod4NodeOf } from "./node_of.ts";
 
 /** Like `validate`, and keeps unnamed fields at every depth. The result may share parts with `value`. */
 export function parseKeeping(
@@ -22,34 +24,38 @@ type Fields = Readonly<Record<string, unknown>>;
 const isObject = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && isPlainObject(value);
 
-/** The structure of a zod schema; empty for any other. Then each field that the output lacks counts as unnamed. */
-export const structureOf = (schema: unknown): Fields =>
-  fieldsOf(fieldsOf(fieldsOf(schema)._zod).def);
-
-/** @param mayDiffer Whether a function may have put other parts in place of those of the input, as by sorting them. */
+/**
+ * Below an opaque schema, each field that the output lacks counts as unnamed.
+ *
+ * @param mayDiffer Whether a function may have put other parts in place of those of the input, as by sorting them.
+ */
 function restored(schema: unknown, input: unknown, output: unknown, mayDiffer: boolean): unknown {
   if (input === output || typeof input !== "object" || input === null) return output;
-  const def = structureOf(schema);
-  const accepts = (each: unknown) => validate(each as Schema<unknown>, input).ok;
-  if (def.type === "catch" && !accepts(def.innerType)) return output;
-  mayDiffer ||= isRewritten(def);
-  const inner = Array.isArray(def.options) ? def.options.find(accepts) : innerOf(def);
+  const node = zod4NodeOf(schema);
+  const inner = innerOf(node, input);
+  if (node.catches && !accepts(inner, input)) return output;
+  mayDiffer ||= node.rewrites === true;
   if (inner !== undefined) return restored(inner, input, output, mayDiffer);
-  if (isObject(input) && isObject(output)) return restoredFields(def, input, output, mayDiffer);
+  if (isObject(input) && isObject(output)) return restoredFields(node, input, output, mayDiffer);
   if (!Array.isArray(input) || !Array.isArray(output) || input.length !== output.length) {
     return output;
   }
-  const isUnsure = (mayDiffer || def.type === undefined) && input.length > 1;
+  const isUnsure = (mayDiffer || node.kind === "opaque") && input.length > 1;
   if (isUnsure && !areInOrder(input, output)) return output;
-  return output.map((each, at) =>
-    restored(def.element ?? fieldsOf(def.items)[at], input[at], each, mayDiffer)
-  );
+  const schemaAt = (at: number): unknown =>
+    node.kind === "array" && (node.items.length > 0 ? node.items[at]?.schema : node.element);
+  return output.map((each, at) => restored(schemaAt(at), input[at], each, mayDiffer));
 }
 
 /** The schema that reads the input for one that only wraps it. */
-function innerOf(def: Fields): unknown {
-  if (typeof def.getter === "function") return def.getter();
-  return def.innerType ?? (structureOf(def.in).type === "transform" ? def.out : def.in);
+function innerOf(node: SchemaNode, input: unknown): unknown {
+  if (node.kind === "union") return node.options.find((option) => accepts(option, input));
+  if (node.kind === "lazy") return node.resolve();
+  if (node.kind === "wrapper") return node.inner;
+  if (!("input" in node)) return undefined;
+  const first = zod4NodeOf(node.input);
+  const isPreprocess = "output" in node && first.kind === "any" && first.rewrites;
+  return isPreprocess ? node.output : node.input;
 }
 
 function areInOrder(input: readonly unknown[], output: readonly unknown[]): boolean {
@@ -70,32 +76,26 @@ function isAlike(sent: unknown, read: unknown): boolean {
   );
 }
 
-/** Whether a function has made the output, so that its parts need not be those of the input. */
-export function isRewritten({ type, checks }: Fields): boolean {
-  return type === "pipe" || type === "transform" ||
-    (Array.isArray(checks) && checks.some((check) => structureOf(check).check === "overwrite"));
+/** Whether a schema has read a field, and so has left it out of its output on purpose. */
+function isNamed(node: SchemaNode, name: string): boolean {
+  if (node.kind !== "object") return node.kind !== "opaque" && node.kind !== "intersection";
+  return node.isRecord || node.fields.has(name);
 }
 
-/** The schemas of an object's fields, before any function rewrites it. */
-export function shapeOf(def: Fields): Fields | undefined {
-  if (def.type !== "pipe") return def.shape as Fields | undefined;
-  return shapeOf(structureOf(def.in)) ?? shapeOf(structureOf(def.out));
-}
-
-function restoredFields(def: Fields, input: Fields, output: Fields, mayDiffer: boolean): Fields {
-  const shape = shapeOf(def);
-  const namesAll = shape === undefined && def.type !== undefined && def.type !== "intersection";
+function restoredFields(
+  node: SchemaNode,
+  input: Fields,
+  output: Fields,
+  mayDiffer: boolean,
+): Fields {
   // In the order in which they were sent.
   const fields = Object.entries(input).flatMap(([name, sent]) => {
-    if (!Object.hasOwn(output, name)) {
-      return namesAll || Object.hasOwn(shape ?? {}, name) ? [] : [[name, sent]];
-    }
-    const schema = shape?.[name] ?? def.valueType ?? def.catchall;
+    if (!Object.hasOwn(output, name)) return isNamed(node, name) ? [] : [[name, sent]];
+    const schema = node.kind === "object" &&
+      (node.fields.get(name)?.schema ?? node.signatures[0]?.value);
     const read = output[name];
-    return [[
-      name,
-      mayDiffer && !isAlike(sent, read) ? read : restored(schema, sent, read, mayDiffer),
-    ]];
+    const isReplaced = mayDiffer && !isAlike(sent, read);
+    return [[name, isReplaced ? read : restored(schema, sent, read, mayDiffer)]];
   });
   const added = Object.entries(output).filter(([name]) => !Object.hasOwn(input, name));
   return Object.fromEntries([...fields, ...added]);

@@ -21,6 +21,11 @@ const cases = {
   "leaves out the old keys of a record": [z.record(z.string().toLowerCase(), z.int()), { A: 1 }, {
     a: 1,
   }],
+  "leaves them out if the keys are an enum": [
+    z.preprocess(({ A }) => ({ a: A }), z.record(z.enum(["a"]), z.int())),
+    { A: 1 },
+    { a: 1 },
+  ],
   "does not mix the elements of a list that was sorted": [
     z.array(line).transform((all) => all.toReversed()),
     [sent, { units: 1 }],

@@ -6,6 +6,7 @@ import {
   lazyOf,
   leafOf,
   type Member,
+  type ObjectNode,
   objectOf,
   type Parser,
   parserOf,
@@ -30,7 +31,7 @@ type Part = "innerType" | "element" | "keyType" | "valueType" | "in" | "out" | "
 /** Each kind of schema has only some of these. */
 interface Definition extends Readonly<Record<Part, Zod>> {
   readonly type: string;
-  readonly checks?: readonly unknown[];
+  readonly checks?: readonly { readonly _zod: { readonly def: { readonly check: string } } }[];
   readonly shape: Readonly<Record<string, Zod>>;
   readonly catchall?: Zod;
   readonly options: readonly Zod[];
@@ -51,7 +52,9 @@ export function readZod(given: unknown): SchemaNode {
     ...form.kind === "transform" ? [parserOf(def.out)] : [],
     ...def.checks?.length ? [checksOf(schema)] : [],
   ];
-  return { ...form, makeRules, coerces: def.coerce };
+  const rewrites = def.type === "pipe" || def.type === "transform" ||
+    (def.checks ?? []).some(({ _zod }) => _zod.def.check === "overwrite");
+  return { ...form, makeRules, coerces: def.coerce, rewrites };
 }
 
 /** Runs the checks of a schema, without parsing the parts of the value. */
@@ -78,7 +81,7 @@ function formOf({ _zod: internals }: Zod): SchemaNode {
     case "default":
     case "prefault":
     case "catch":
-      return { ...wrapperOf(def.innerType), hasFallback: true };
+      return { ...wrapperOf(def.innerType), hasFallback: true, catches: def.type === "catch" };
     case "readonly":
     case "nonoptional":
       return wrapperOf(def.innerType);
@@ -87,7 +90,7 @@ function formOf({ _zod: internals }: Zod): SchemaNode {
         ? objectOf(def.shape, memberOf, "refuse")
         : objectOf(def.shape, memberOf, "drop", def.catchall);
     case "record":
-      return readRecord(def);
+      return { ...readRecord(def), isRecord: true };
     case "array":
       return { kind: "array", items: [], element: def.element };
     case "tuple":
@@ -119,7 +122,7 @@ function memberOf(schema: Zod): Member {
   return { schema, ifMissing: mayBeMissing ? "parse" : "refuse" };
 }
 
-function readRecord({ keyType: key, valueType: value, partial, mode }: Definition): SchemaNode {
+function readRecord({ keyType: key, valueType: value, partial, mode }: Definition): ObjectNode {
   if (mode === "loose") {
     return recordOf({ key, value, isPattern: true }, { key: anything, value: anything });
   }

@@ -15,13 +15,18 @@ import {
   wrapping,
 } from "../schema/schema.ts";
 import { isBounded, sharedChecks, withQuickCheck } from "../schema/quick_check.ts";
-import type { WrappingSchema } from "../schema/fields/outline.ts";
+import {
+  dropByAll,
+  dropFromObject,
+  dropUnknown,
+  type WrappingSchema,
+} from "../schema/fields/unknown.ts";
 import { withoutTags } from "../contract/tags.ts";
 import type { OwnRequest, Returned, Workflow } from "./flow.ts";
 import type { Run, RunStatus, Waiter } from "./run.ts";
 import { isAbsentSignal, nullAsAbsent } from "../schema/absent.ts";
 import { answerBodyFor, dropFromMessage } from "../schema/fields/message.ts";
-import { dropByAll, dropFromObject, dropUnknown } from "../schema/fields/unknown.ts";
+import { objectOf } from "../schema/node.ts";
 
 /** The messages between a parent and its child. They are the same for all workflows, and no client may send them. */
 export const childTypes = {
@@ -112,8 +117,8 @@ function schemaOf(
 
 /** Drops all fields of a message but its type, its key and these, each of which is read by its schema. */
 function keeping(schemas: Protocol): Drop {
-  const outline = { fields: new Map(Object.entries(schemas)), restFor: () => undefined };
-  return (message) => dropFromObject(outline, fieldsOf(message), ["type", "key"]);
+  const node = objectOf(schemas, (schema) => ({ schema, ifMissing: "accept" }), "drop");
+  return (message) => dropFromObject(node, fieldsOf(message), ["type", "key"]);
 }
 
 function issuesBy(schema: Schema<unknown>, value: unknown): Issues {

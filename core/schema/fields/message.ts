@@ -3,10 +3,11 @@
 
 import { fieldsOf } from "../../data/record.ts";
 import type { AnyMessage } from "../../contract/message.ts";
-import { type Schema, stepsOf, validate } from "../schema.ts";
+import { anything, type Schema, stepsOf, validate } from "../schema.ts";
 import { answerField, requestField, shardField, withoutTags } from "../../contract/tags.ts";
-import { outlineOf } from "./outline.ts";
-import { dropFromObject, dropUnknown } from "./unknown.ts";
+import { dropFromObject, dropUnknown, inputNodeOf, restSchemaOf } from "./unknown.ts";
+import type { ObjectNode } from "../node.ts";
+import { nodeOf } from "../node_of.ts";
 
 /** The fields that Ovid may add to any message. */
 export const ownFields: readonly string[] = ["type", requestField, answerField, shardField];
@@ -50,23 +51,23 @@ function findTreatments(schema: Schema<unknown>): Record<"type" | "id", Treatmen
 }
 
 function treatmentOf(field: string, schema: unknown): Treatment {
-  const outline = outlineOf(schema);
-  switch (outline.kind) {
+  const node = inputNodeOf(schema);
+  switch (node.kind) {
     case "object": {
-      const isNamed = outline.fields.has(field);
+      const isNamed = node.fields.has(field);
       // A record may require the field, or may have always been given it.
-      const isRecord = outline.restFor(field) !== undefined;
-      return { isRefused: outline.isStrict && !isNamed, isNamed: isNamed || isRecord };
+      const isRecord = restSchemaOf(node, field) !== undefined;
+      return { isRefused: isStrict(node) && !isNamed, isNamed: isNamed || isRecord };
     }
     case "union":
     case "intersection": {
-      const parts = outline.parts.map((part) => treatmentOf(field, part));
+      const parts = node.options.map((part) => treatmentOf(field, part));
       return {
         isRefused: parts.some(({ isRefused }) => isRefused),
         isNamed: parts.some(({ isNamed }) => isNamed),
       };
     }
-    case "lazy":
+    case "dynamic":
     case "opaque": {
       const probed = schema as Schema<unknown>;
       const sample = { [field]: field === "id" ? 1 : "" };
@@ -76,6 +77,12 @@ function treatmentOf(field: string, schema: unknown): Treatment {
     default:
       return { isRefused: false, isNamed: false };
   }
+}
+
+/** Whether an object may refuse a value for a field that it does not name. */
+function isStrict({ signatures: [first], rest }: ObjectNode): boolean {
+  if (first === undefined) return rest === "refuse";
+  return first.key !== anything || nodeOf(first.value).kind !== "any";
 }
 
 function objectsTo(field: string, schema: Schema<unknown>, value: object): boolean {
@@ -93,9 +100,9 @@ export function dropFromMessage(
   message: AnyMessage,
   spared: readonly string[] = ownFields,
 ): AnyMessage {
-  const outline = outlineOf(schema);
-  if (outline.kind === "object") return dropFromObject(outline, message, spared) as AnyMessage;
-  if (schema === undefined || outline.kind === "any") return message;
+  const node = inputNodeOf(schema);
+  if (node.kind === "object") return dropFromObject(node, message, spared) as AnyMessage;
+  if (schema === undefined || node.kind === "any") return message;
   const known = fieldsOf(dropUnknown(schema, bodyFor(schema, withoutTags(message))));
   const kept: Record<string, unknown> = { ...message };
   let isWhole = true;

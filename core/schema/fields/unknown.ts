@@ -1,12 +1,20 @@
 // Drops the fields of a value that its schema does not name, and changes nothing else. Only the objects and arrays that
-// lead to such a field are copied.
+// lead to such a field are copied. A schema's output will not do: arktype keeps unknown fields, and an answer must leave
+// without being transformed.
 
 import { fieldsOf } from "../../data/record.ts";
 import { parseKeeping } from "../parse.ts";
 import type { QuickChecks } from "../quick_check.ts";
-import { type Schema, validate, type Validation } from "../schema.ts";
-import { type ObjectOutline, outlineOf, type UnionOutline } from "./outline.ts";
-import { isEqual } from "../trim_result.ts";
+import { anything, type Schema, validate, type Validation } from "../schema.ts";
+import { dropping, isEqual } from "../trim_result.ts";
+import {
+  accepts,
+  type ArrayNode,
+  type ObjectNode,
+  type SchemaNode,
+  type UnionNode,
+} from "../node.ts";
+import { nodeOf, resolved } from "../node_of.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -41,52 +49,92 @@ export function validateBy(
   return known === value ? verdict : validate(schema, known);
 }
 
+/** A schema of Ovid's own that wraps those of a user. */
+export interface WrappingSchema extends Schema<unknown> {
+  /** Drops the unknown fields of a value. Returns the value itself if it has none. */
+  readonly "~drop"?: ((value: unknown) => unknown) | undefined;
+}
+
+/** A schema that shows no structure has a function instead. */
+type InputNode =
+  | Exclude<SchemaNode, { kind: "opaque" }>
+  | { readonly kind: "own" | "opaque"; readonly drop: (value: Fields) => unknown };
+
+// deno-lint-ignore ovid/pure -- Schemas never change, so this cache cannot influence a result.
+const inputNodes = new WeakMap<object, InputNode>();
+
+/** The node that names the fields of a schema's input, below its wrappers and pipes. */
+export function inputNodeOf(schema: unknown = anything): InputNode {
+  // Clients run this on Node 20, which lacks `getOrInsert`.
+  let node = inputNodes.get(schema as object);
+  if (node === undefined) inputNodes.set(schema as object, node = unwrap(schema as WrappingSchema));
+  return node;
+}
+
+function unwrap(schema: WrappingSchema): InputNode {
+  if (schema["~standard"]?.vendor === "ovid") {
+    return schema["~drop"] ? { kind: "own", drop: schema["~drop"] } : { kind: "any" };
+  }
+  const node = nodeOf(schema);
+  if (node.kind === "opaque") return opaqueNodeOf(schema);
+  if (node.kind === "lazy") {
+    const inner = resolved(node.resolve);
+    return inner === anything ? opaqueNodeOf(schema) : inputNodeOf(inner);
+  }
+  if (!("inner" in node || "input" in node)) return node;
+  const inner = inputNodeOf("inner" in node ? node.inner : node.input);
+  if ("input" in node && ["any", "opaque"].includes(inner.kind)) return opaqueNodeOf(schema);
+  // The schema around a literal may take other values.
+  return inner.kind === "literal" ? node : inner;
+}
+
+/** Only the output of such a schema shows which fields it names. */
+function opaqueNodeOf(schema: Schema<unknown>): InputNode {
+  const dropper = dropping(schema);
+  return { kind: "opaque", drop: (value) => dropByOutput(dropper, value) };
+}
+
 const hasParts = (value: unknown): value is Fields => typeof value === "object" && value !== null;
 
 /** A value without its unknown fields; the value itself if it has none. It need not be valid. */
 export function dropUnknown(schema: unknown, value: unknown): unknown {
   if (!hasParts(value)) return value;
-  const outline = outlineOf(schema);
-  switch (outline.kind) {
-    case "scalar":
-    case "any":
-      return value;
+  const node = inputNodeOf(schema);
+  switch (node.kind) {
     case "object":
-      return dropFromObject(outline, value);
+      return dropFromObject(node, value);
     case "array":
-      return Array.isArray(value) ? dropFromElements(outline.element, value) : value;
-    case "tuple":
-      if (!Array.isArray(value)) return value;
-      return mapElements(
-        value,
-        (each, at) => dropUnknown(outline.elementAt(at, value.length), each),
-      );
+      return Array.isArray(value) ? dropFromArray(node, value) : value;
     case "union":
-      return dropByAll(optionsFor(outline, value), value);
+      return dropByAll(optionsFor(node, value), value);
     case "intersection":
-      return dropByAll(outline.parts, value);
-    case "lazy":
-      return dropUnknown(outline.schemaFor(value), value);
-    case "own":
-      return outline.drop(value);
-    case "opaque":
-      return dropByOutput(outline.schema, value);
+      return dropByAll(node.options, value);
+    case "dynamic":
+      return dropUnknown(node.schemaFor(value), value);
+    default:
+      return "drop" in node ? node.drop(value) : value;
   }
+}
+
+/** The schema of a field that an object does not name, as in a record; undefined if the field is unknown. */
+export function restSchemaOf({ signatures }: ObjectNode, name: string): unknown {
+  const first = signatures[0];
+  return (first?.isPattern ? signatures.find(({ key }) => accepts(key, name)) : first)?.value;
 }
 
 /** @param spared The fields that stay although the schema does not name them. */
 export function dropFromObject(
-  { fields, restFor }: Pick<ObjectOutline, "fields" | "restFor">,
+  node: ObjectNode,
   value: unknown,
   spared?: readonly string[],
 ): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   let copy: Record<string, unknown> | undefined;
   for (const name in value) {
-    const schema = fields.get(name);
+    const schema = node.fields.get(name)?.schema;
     const part = (value as Fields)[name];
     if (schema === undefined ? spared?.includes(name) : typeof part !== "object") continue;
-    const reader = schema ?? restFor(name);
+    const reader = schema ?? restSchemaOf(node, name);
     const known = reader === undefined ? undefined : dropUnknown(reader, part);
     if (Object.is(known, part)) continue;
     copy ??= { ...value };
@@ -96,14 +144,18 @@ export function dropFromObject(
   return copy ?? value;
 }
 
-function dropFromElements(schema: unknown, elements: readonly unknown[]): readonly unknown[] {
-  const outline = outlineOf(schema);
-  if (outline.kind === "scalar") return elements;
-  if (outline.kind === "object") {
-    return mapElements(elements, (each) => dropFromObject(outline, each));
+function dropFromArray(node: ArrayNode, array: readonly unknown[]): readonly unknown[] {
+  const { items, element, lastItems = [] } = node;
+  if (items.length + lastItems.length === 0) {
+    const shared = inputNodeOf(element);
+    if (shared.kind === "object") return mapElements(array, (each) => dropFromObject(shared, each));
+    if (!kindsWithParts.includes(shared.kind)) return array;
   }
-  return mapElements(elements, (each) => dropUnknown(schema, each));
+  const schemaAt = (at: number) => items[at]?.schema ?? lastItems.at(at - array.length) ?? element;
+  return mapElements(array, (each, at) => dropUnknown(schemaAt(at), each));
 }
+
+const kindsWithParts = ["object", "array", "union", "intersection", "dynamic", "own", "opaque"];
 
 /** Like `map`, but returns the array itself if no element changes. */
 function mapElements(
@@ -119,17 +171,31 @@ function mapElements(
 }
 
 /** A box does not validate answers. One that fits no option still loses the fields that none of them names. */
-function optionsFor({ parts, choose }: UnionOutline, value: Fields): readonly unknown[] {
-  const options = parts.filter((option) => mayDescribe(option, value));
-  const chosen = options.length > 1 ? choose(options, value) : options;
+function optionsFor(union: UnionNode, value: Fields): readonly unknown[] {
+  const options = union.options.filter((option) => mayDescribe(option, value));
+  if (options.length <= 1) return options;
+  const fits = (option: unknown) => accepts(option, value);
+  const chosen = options.filter(union.isUnordered ? fits : (each) => hasTagOf(each, union, value));
+  const first = chosen.length > 1 && !union.isUnordered ? chosen.find(fits) : undefined;
+  if (first !== undefined) return [first];
   return chosen.length > 0 ? chosen : options;
 }
 
+/** The tag of a union, if it has one, mostly tells the option without a validation. */
+function hasTagOf(option: unknown, { tag }: UnionNode, value: Fields): boolean {
+  const node = inputNodeOf(option);
+  if (typeof tag !== "string" || node.kind !== "object") return true;
+  const schema = node.fields.get(tag)?.schema ?? anything;
+  const field = inputNodeOf(schema);
+  const isExact = field.kind === "literal" && !field.hasFallback;
+  return isExact ? field.values.includes(value[tag]) : accepts(schema, value[tag]);
+}
+
 function mayDescribe(schema: unknown, value: Fields): boolean {
-  const outline = outlineOf(schema);
-  if (outline.kind === "union") return outline.parts.some((part) => mayDescribe(part, value));
-  if (outline.kind === "tuple") return Array.isArray(value);
-  return outline.kind !== "scalar" && outline.kind !== (Array.isArray(value) ? "object" : "array");
+  const node = inputNodeOf(schema);
+  if (node.kind === "union") return node.options.some((option) => mayDescribe(option, value));
+  if (node.kind === (Array.isArray(value) ? "object" : "array")) return false;
+  return node.kind === "any" || kindsWithParts.includes(node.kind);
 }
 
 /** Keeps the fields that any of the schemas names. */

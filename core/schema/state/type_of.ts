@@ -4,15 +4,8 @@ import { anything, type Schema } from "../schema.ts";
 import { type Member, type ObjectNode, type Parser, parserOf, type SchemaNode } from "../node.ts";
 import { nodeOf, resolved } from "../node_of.ts";
 import { type QuickCheck, quickCheck } from "../quick_check.ts";
-import {
-  anyType,
-  type Field,
-  fieldOf,
-  orLiteral,
-  plainField,
-  type Shape,
-  type ValueType,
-} from "./value_type.ts";
+import { anyType, type Field, hasSameEncoding, type Shape, type ValueType } from "./value_type.ts";
+import { copyData } from "../../data/data.ts";
 
 /** Gives the type of a schema within the one that is being read. */
 type ReadType = (schema: unknown) => ValueType;
@@ -96,10 +89,11 @@ function shapeOf(
     case "union":
     case "intersection":
       return { kind: node.kind, options: node.options.map(read) };
-    case "wrapper":
-      return node.extras.length > 0
-        ? orLiteral(read(node.inner), ...node.extras)
-        : read(node.inner);
+    case "wrapper": {
+      if (node.extras.length === 0) return read(node.inner);
+      const extras: ValueType = { ...anyType, kind: "literal", values: node.extras };
+      return { kind: "union", options: [read(node.inner), extras] };
+    }
     case "lazy":
       return { kind: "lazy", resolve: () => read(resolved(node.resolve)) };
     case "pipe":
@@ -129,10 +123,22 @@ const hasBranches = (code: unknown): boolean =>
 
 function readField({ schema, ifMissing }: Member, read: ReadType): Field {
   const type = read(schema);
-  if (ifMissing === "parse") return fieldOf(type);
-  if (typeof ifMissing === "string") return plainField(type, ifMissing === "accept");
-  const given = ifMissing.default;
-  return fieldOf(type, () => type.parse(typeof given === "function" ? given() : given));
+  const parseMissing = () => {
+    if (ifMissing === "accept") return anyType.parse(undefined);
+    const given = typeof ifMissing === "object" ? ifMissing.default : undefined;
+    return type.parse(typeof given === "function" ? given() : given);
+  };
+  const first = ifMissing === "refuse" ? undefined : parseMissing();
+  const isOptional = first?.ok === true && first.value === undefined;
+  if (!first?.ok || isOptional) return { type, isOptional, parseMissing, makeDefault: undefined };
+  let isConstant = true;
+  // A default that reads the clock differs only after some time, so each use compares it again.
+  const makeDefault = (): unknown => {
+    const again = parseMissing();
+    isConstant &&= again.ok && hasSameEncoding(again.value, first.value);
+    return isConstant ? copyData(first.value) : undefined;
+  };
+  return { type, isOptional, parseMissing, makeDefault };
 }
 
 function objectOf(

@@ -1,6 +1,6 @@
 // The type of the values that a schema gives, apart from its rules: `z.int().max(9)` is a number.
 
-import { copyData, encodeData, isPlainObject } from "../../data/data.ts";
+import { encodeData, isPlainObject } from "../../data/data.ts";
 import type { Validation } from "../schema.ts";
 import type { Parser } from "../node.ts";
 
@@ -75,31 +75,3 @@ export const anyType: ValueType = {
   parse: (value) => ({ ok: true, value }),
   rules: [],
 };
-
-/** A type that also has these values, such as null. */
-export function orLiteral(type: ValueType, ...values: readonly unknown[]): Shape {
-  return { kind: "union", options: [type, { ...anyType, kind: "literal", values }] };
-}
-
-export function fieldOf(
-  type: ValueType,
-  parseMissing: Field["parseMissing"] = () => type.parse(undefined),
-): Field {
-  const first = parseMissing();
-  const isOptional = first.ok && first.value === undefined;
-  if (!first.ok || isOptional) return { type, isOptional, parseMissing, makeDefault: undefined };
-  let isConstant = true;
-  // A default that reads the clock differs only after some time, so each use compares it again.
-  const makeDefault = (): unknown => {
-    const again = parseMissing();
-    isConstant &&= again.ok && hasSameEncoding(again.value, first.value);
-    return isConstant ? copyData(first.value) : undefined;
-  };
-  return { type, isOptional, parseMissing, makeDefault };
-}
-
-/** A field without a default. */
-export function plainField(type: ValueType, isOptional: boolean): Field {
-  const parseMissing = () => (isOptional ? anyType : type).parse(undefined);
-  return { type, isOptional, parseMissing, makeDefault: undefined };
-}
