@@ -4,7 +4,7 @@ import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/a
 import { z } from "zod";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
-import { formatRequest } from "../../sim/workload/mail.ts";
+import { formatRequest } from "../../sim/workload/asker.ts";
 import { boxes, ChangingCode } from "../../tests/rigs/changing_code.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 

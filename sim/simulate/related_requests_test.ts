@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
 import { defineAgent, defineWorkflow } from "../../mod.ts";
-import { effectMark } from "../workload/effects.ts";
+import { effectMark } from "../workload/generated.ts";
 import { simulate, SimulationError } from "../mod.ts";
 
 const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];

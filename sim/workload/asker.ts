@@ -6,6 +6,7 @@ import { readJson } from "../../core/data/json.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { answerField, requestField, withoutTags } from "../../core/contract/tags.ts";
+import type { World } from "../world/world.ts";
 
 /** The number of a request, at the end of a line. */
 const numberPattern = / #(\d+)$/;
@@ -27,6 +28,15 @@ export function formatRequest(to: string, message: AnyMessage, number?: number):
 export function parseMessage(line: string): AnyMessage {
   const [, type = "", body = ""] = /^(\S+) (.*)$/s.exec(line.replace(numberPattern, "")) ?? [];
   return { ...json.parse(readJson(body)), type };
+}
+
+/** Calls `take` with each line that an agent prints. Those of an asker are its replies. */
+export function observeLines(world: World, take: (agent: string, line: string) => void): void {
+  world.observe((event) => {
+    if (event.kind !== "output") return;
+    const { agent, output: { output } } = event.output;
+    if (output.type === "print") take(agent, output.text);
+  });
 }
 
 const json = z.record(z.string(), z.json());

@@ -13,7 +13,6 @@ import { askerType } from "../world/plain_grid.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import { makeAsker } from "./asker.ts";
-import { effectMark } from "./effects.ts";
 import { GeneratedClient, type GeneratedSizes, type Run } from "./generated_client.ts";
 import { OpenRequests } from "./open_requests.ts";
 import { askerOn } from "./request_sender.ts";
@@ -31,6 +30,9 @@ interface Version {
   /** Only those of the last version run. */
   readonly scriptedClients?: readonly ScriptedClient[];
 }
+
+/** The mark of the requests of a type to an agent that have had an effect. */
+export const effectMark = (agent: string, type: string): string => `effect.${agent}.${type}`;
 
 /** What clients may send to all of these versions of a grid. */
 export function offersIn({ to }: GeneratedSettings, versions: readonly Version[]): Offer[] {
@@ -97,9 +99,6 @@ export function generatedWorkload(
       const { clients: length } = stage.sizes;
       const asking = Array.from({ length }, (_, index) => new GeneratedClient(index + 1, run));
       run.rivals.clients.push(...asking);
-      stage.world.observe((event) => {
-        for (const client of asking) client.see(event);
-      });
       const visit: Play["visit"] = (aim, inMs) => asking.forEach((each) => each.visit(aim, inMs));
       const play = { ...playOf(asking), ...run.requests.isDeep && length > 0 && { visit } };
       // A run without any answer is fine here: all of its requests may rightly wait.

@@ -5,7 +5,6 @@ import type { Aim } from "./generated/knowledge.ts";
 import type { Offer } from "./generated/offers.ts";
 import type { GeneratedRequest } from "./generated/composer.ts";
 import type { Stage } from "../search/scenario.ts";
-import type { WorldEvent } from "../world/event.ts";
 import { isPresent } from "./open_requests.ts";
 import { RequestSender, type Sending } from "./request_sender.ts";
 import type { Rival } from "./rivals.ts";
@@ -113,10 +112,6 @@ export class GeneratedClient implements Client, Rival {
     this.#left = Math.max(1, this.#left);
     this.#endsAt = this.#run.stage.world.now + afterFaultsMs;
     if (this.#sender.isFree) this.#plan();
-  }
-
-  see(event: WorldEvent): void {
-    this.#sender.see(event);
   }
 
   /** Lets a client that has made all its requests make some more. */

@@ -5,7 +5,7 @@ import { holesIn, idFieldOf, type MailSettings } from "../../core/config/simulat
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { randomInteger } from "../../core/random.ts";
+import { pick } from "../../core/random.ts";
 import { anyResult } from "../checker/history.ts";
 import { equalJson } from "../checker/model.ts";
 import { askerType, type PlainAgent } from "../world/plain_grid.ts";
@@ -28,13 +28,11 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
-import { formatRequest, makeAsker, numberIn, parseMessage } from "./asker.ts";
+import { formatRequest, makeAsker, numberIn, observeLines, parseMessage } from "./asker.ts";
 import { isPresent, OpenRequests, retryMsDefault, withheld } from "./open_requests.ts";
 import type { Aim } from "./generated/knowledge.ts";
 import { type Rival, Rivals } from "./rivals.ts";
 import { groupsIn, hasShards } from "./replicated.ts";
-
-export { formatRequest, makeAsker, parseMessage };
 
 type MailSizes = "clients" | "requests" | "keys";
 
@@ -176,9 +174,6 @@ export function mailWorkload(
         { length: stage.sizes.clients },
         (_, index) => new MailClient(index + 1, settings, repertoire, stage, shared),
       );
-      stage.world.observe((event) => {
-        for (const client of asking) client.see(event);
-      });
       shared.rivals?.clients.push(...asking);
       return open.awaitedBy(playOf(asking));
     },
@@ -352,6 +347,11 @@ class MailClient implements Client, Rival {
     // An upgrade and a change need requests that come after their groups have settled.
     this.#willHurry = oldBoxes === 0 && !stage.world.staging &&
       groupsIn(stage.world.grid) !== undefined;
+    stage.world.observe((event) => this.#onEvent(event));
+    observeLines(stage.world, (agent, line) => {
+      if (agent !== this.#sent?.asker || numberIn(line) !== this.#sent.number) return;
+      this.#onReply(this.#sent, parseMessage(line));
+    });
     this.#plan();
   }
 
@@ -389,19 +389,12 @@ class MailClient implements Client, Rival {
     if (this.#sent === undefined) this.#plan();
   }
 
-  see(event: WorldEvent): void {
-    if (this.#sent === undefined) return;
-    if (event.kind === "note" && event.note.event === withheld) {
-      const { from, message, isFinal } = fieldsOf(event.note.detail);
-      const isOwn = from === this.#sent.asker &&
-        equalJson(message as Json, this.#sent.message as Json);
-      if (isOwn && isFinal) this.#withdraw(this.#sent);
-    }
-    if (event.kind !== "output") return;
-    const { agent, output: { output } } = event.output;
-    if (agent !== this.#sent.asker || output.type !== "print") return;
-    if (numberIn(output.text) !== this.#sent.number) return;
-    this.#onReply(this.#sent, parseMessage(output.text));
+  #onEvent(event: WorldEvent): void {
+    if (event.kind !== "note" || event.note.event !== withheld || this.#sent === undefined) return;
+    const { from, message, isFinal } = fieldsOf(event.note.detail);
+    const isOwn = from === this.#sent.asker &&
+      equalJson(message as Json, this.#sent.message as Json);
+    if (isOwn && isFinal) this.#withdraw(this.#sent);
   }
 
   #plan(afterMs = this.#think() % (this.#hurries ? healedThinkMsMax : Infinity)): void {
@@ -426,7 +419,7 @@ class MailClient implements Client, Rival {
     const { before, during, after, all, isOver } = this.#repertoire;
     const { length: oldBoxes } = world.oldBoxes;
     const among = isOver(world) ? after : oldBoxes < this.#eagerBelow ? during : before;
-    const request = among[randomInteger(random, 0, among.length - 1)];
+    const request = pick(random, among);
     if (request === undefined) return;
     this.#asked++;
     const holes = drawHoles(random, sizes.keys, ++this.#shared.values, key).set("id", this.#asked);
@@ -441,16 +434,8 @@ class MailClient implements Client, Rival {
     const asker = askerOf(this.#number, haveIds(all) ? 1 : this.#asked);
     const { duplicated } = world.mail;
     const number = request.isDeclared ? this.#asked : undefined;
-    const sent: Sent = {
-      asker,
-      request,
-      message,
-      holes,
-      call,
-      number,
-      isEarly: oldBoxes > 0,
-      duplicated,
-    };
+    const isEarly = oldBoxes > 0;
+    const sent: Sent = { asker, request, message, holes, call, number, isEarly, duplicated };
     this.#sent = sent;
     this.#send(sent);
     if (this.#mayGiveUp()) this.#later(this.#settings.patienceMs, () => this.#leaveOpen(sent));
@@ -462,7 +447,7 @@ class MailClient implements Client, Rival {
   /** Goes on to the next request. A declared one must still be answered. */
   #leaveOpen(sent: Sent): void {
     if (sent !== this.#sent) return;
-    this.#giveUp(sent);
+    this.#giveUp();
     const { asker, number, message, target = [] } = sent;
     if (number === undefined) return;
     const { retryMs, to } = this.#settings;
@@ -489,7 +474,7 @@ class MailClient implements Client, Rival {
     const { retryMs } = this.#settings;
     const targets = this.#targets();
     if (targets.length === 0) return;
-    const target = only ?? targets[randomInteger(random, 0, targets.length - 1)] ?? "";
+    const target = only ?? pick(random, targets) ?? "";
     sent.target = target;
     world.line(sent.asker, formatRequest(target, sent.message, sent.number));
     if (retryMs !== undefined) this.#later(retryMs, () => this.#send(sent));
@@ -520,7 +505,6 @@ class MailClient implements Client, Rival {
 
   /** A handler has thrown for the request, which had no effect. Another copy of it may have one. */
   #takeFailure(sent: Sent, { why, code, field, isLater }: AnyMessage): void {
-    if (unknownOutcomes.includes(code)) return this.#giveUp(sent);
     const { violated, history, count } = this.#stage;
     // A refusal for a unique field is an ordinary outcome.
     if (field === undefined && !sent.request.answers.has(failureType)) {
@@ -533,15 +517,10 @@ class MailClient implements Client, Rival {
     const isRemembered = code === "taken" && sent.request.isDeclared;
     if (isLater || !(isRemembered || this.#isOnlyCopy(sent))) this.#lives++;
     else if (sent.call !== undefined) history.fail(sent.call);
-    this.#sent = undefined;
-    this.committed++;
-    this.#owed = false;
     count(sent.request.mark);
-    this.#plan();
   }
 
-  #giveUp(sent: Sent): void {
-    if (sent !== this.#sent) return;
+  #giveUp(): void {
     this.#sent = undefined;
     this.#lives++;
     this.#stage.count("requests given up");
@@ -549,8 +528,10 @@ class MailClient implements Client, Rival {
   }
 
   #onReply(sent: Sent, reply: AnyMessage): void {
-    if (reply.type === failureType) return this.#takeFailure(sent, reply);
-    if (!this.#record(sent, reply)) return;
+    if (reply.type === failureType) {
+      if (unknownOutcomes.includes(reply.code)) return this.#giveUp();
+      this.#takeFailure(sent, reply);
+    } else if (!this.#record(sent, reply)) return;
     this.#sent = undefined;
     this.committed++;
     this.#owed = false;

@@ -11,7 +11,7 @@ import { proxyOn, roleOf } from "../../core/grid/parts.ts";
 import type { Play, Stage } from "../search/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 import type { World } from "../world/world.ts";
-import { formatRequest, numberIn, parseMessage } from "./asker.ts";
+import { formatRequest, numberIn, observeLines, parseMessage } from "./asker.ts";
 
 /** The note of a request that was kept from old code, which would not understand it. */
 export const withheld = "upgrade.withheld";
@@ -55,6 +55,12 @@ export class OpenRequests {
     this.#stage = stage;
     this.#mayWait = mayWait;
     stage.world.observe((event) => this.#see(event));
+    observeLines(stage.world, (agent, line) => {
+      const name = `${agent} ${numberIn(line)}`;
+      const request = this.#open.get(name);
+      this.#open.delete(name);
+      request?.onReply(parseMessage(line));
+    });
   }
 
   add(request: OpenRequest): void {
@@ -85,13 +91,6 @@ export class OpenRequests {
     else if (event.kind === "note" && event.note.event === withheld) {
       const { from, message } = fieldsOf(event.note.detail);
       this.#withheld.add(`${from} ${fieldsOf(message).type}`);
-    } else if (event.kind === "output" && this.#open.size > 0) {
-      const { agent, output: { output } } = event.output;
-      if (output.type !== "print") return;
-      const name = `${agent} ${numberIn(output.text)}`;
-      const request = this.#open.get(name);
-      this.#open.delete(name);
-      request?.onReply(parseMessage(output.text));
     }
   }
 

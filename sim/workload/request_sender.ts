@@ -11,9 +11,8 @@ import { anyResult } from "../checker/history.ts";
 import type { Aim } from "./generated/knowledge.ts";
 import type { GeneratedRequests } from "./generated/requests.ts";
 import type { Stage } from "../search/scenario.ts";
-import type { WorldEvent } from "../world/event.ts";
 import { describeThrown, type StackOf } from "../world/thrown.ts";
-import { formatRequest, numberIn, parseMessage } from "./asker.ts";
+import { formatRequest, numberIn, observeLines, parseMessage } from "./asker.ts";
 import { isPresent, type OpenRequest, type OpenRequests, retryMsDefault } from "./open_requests.ts";
 import type { Rivals } from "./rivals.ts";
 
@@ -70,6 +69,11 @@ export class RequestSender {
     this.#box = box;
     this.#run = run;
     this.#hooks = hooks;
+    observeLines(run.stage.world, (agent, line) => {
+      if (agent !== this.#sent?.asker || numberIn(line) !== this.#sent.number) return;
+      this.#sent.onReply(parseMessage(line));
+      this.#free();
+    });
   }
 
   get isFree(): boolean {
@@ -78,15 +82,6 @@ export class RequestSender {
 
   get waitsFor(): string | undefined {
     return this.#sent && `${this.#box} has no answer to ${JSON.stringify(this.#sent.message)}`;
-  }
-
-  /** Call it for every event. */
-  see(event: WorldEvent): void {
-    if (event.kind !== "output" || event.output.agent !== this.#sent?.asker) return;
-    const { output } = event.output.output;
-    if (output.type !== "print" || numberIn(output.text) !== this.#sent.number) return;
-    this.#sent.onReply(parseMessage(output.text));
-    this.#free();
   }
 
   send(drawn: Drawn): void {

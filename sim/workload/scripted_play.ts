@@ -90,9 +90,6 @@ export function withScripted(others: Play, scripted: Scripted, sending: Sending)
       new ScriptedPlayer(definition, box, run, firstMs + random() * spreadMs)
     )
   );
-  world.observe((event) => {
-    for (const player of players) player.see(event);
-  });
   const own = playOf(players);
   const all = open.awaitedBy({
     ...others,

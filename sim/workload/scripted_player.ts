@@ -5,7 +5,6 @@ import { messageOf } from "../../core/error.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { AmbientError, StepError } from "../world/ambient.ts";
-import type { WorldEvent } from "../world/event.ts";
 import { isPresent, retryMsDefault } from "./open_requests.ts";
 import { RequestSender, type Sending } from "./request_sender.ts";
 import type { ScriptedClient } from "./scripted_client.ts";
@@ -106,10 +105,6 @@ export class ScriptedPlayer implements Client {
 
   heal(): void {
     this.#healedAt = this.#run.stage.world.now;
-  }
-
-  see(event: WorldEvent): void {
-    this.#sender.see(event);
   }
 
   #resume(reply?: AnyMessage): void {

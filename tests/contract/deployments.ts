@@ -13,7 +13,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/mail.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { probe, requests } from "./probe.ts";

@@ -11,7 +11,7 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { consensusNames } from "../../core/config/form.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/mail.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import { quorumIn } from "../../sim/workload/replicated.ts";
 import { World } from "../../sim/world/world.ts";
 

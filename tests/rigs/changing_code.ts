@@ -12,7 +12,7 @@ import type { Note } from "../../core/messages/envelope.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/mail.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import type { NetworkOptions } from "../../sim/world/network.ts";
 import { World } from "../../sim/world/world.ts";
 

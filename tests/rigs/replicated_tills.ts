@@ -7,7 +7,7 @@ import { ownOf } from "../../core/host/records/ledger.ts";
 import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import { wholeOf } from "../../core/host/store/view.ts";
 import { storeError } from "../../core/store.ts";
-import { formatRequest, parseMessage } from "../../sim/workload/mail.ts";
+import { formatRequest, parseMessage } from "../../sim/workload/asker.ts";
 import { boxes, ChangingCode } from "./changing_code.ts";
 
 const key = z.string();

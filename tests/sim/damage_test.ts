@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { damageNamedRow } from "../../sim/faults/store_damage.ts";
-import { formatRequest } from "../../sim/workload/mail.ts";
+import { formatRequest } from "../../sim/workload/asker.ts";
 import { boxes } from "../rigs/changing_code.ts";
 import { Tills } from "../rigs/replicated_tills.ts";
 

@@ -8,7 +8,7 @@ import { asNew } from "../../agents/new_group.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/mail.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
 
 /** Keeps all numbers in the order in which they came. Throws at -1, and gives up at -2. */

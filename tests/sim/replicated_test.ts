@@ -15,7 +15,7 @@ import { text } from "../../core/contract/text.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { defineInvariant, InvariantWatch } from "../../sim/checks/invariant.ts";
 import { runScenario } from "../../sim/search/run.ts";
-import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/mail.ts";
+import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { slow } from "../rigs/slow.ts";

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../../core/definitions/define.ts";
 import { validateShape } from "../../../core/host/records/stored_state.ts";
-import { formatRequest } from "../../../sim/workload/mail.ts";
+import { formatRequest } from "../../../sim/workload/asker.ts";
 import { boxes, ChangingCode } from "../../../tests/rigs/changing_code.ts";
 import { journalOf } from "./journal.ts";
 

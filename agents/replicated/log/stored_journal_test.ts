@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { randomInteger, seededRandom } from "../../../core/random.ts";
-import { formatRequest } from "../../../sim/workload/mail.ts";
+import { formatRequest } from "../../../sim/workload/asker.ts";
 import { boxes } from "../../../tests/rigs/changing_code.ts";
 import { tillOf, Tills } from "../../../tests/rigs/replicated_tills.ts";
 import { searchSize } from "../../../tests/rigs/search_size.ts";
