@@ -3,6 +3,7 @@
 import { perhaps } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
+import type { WorldOptions } from "./options.ts";
 
 /** The types of the agents of a grid, as their definitions call them. One that lives on several boxes has its own. */
 export function typesIn(
@@ -15,10 +16,7 @@ export function typesIn(
 
 /** @throws {TypeError} if the grid has an agent whose type is not defined. */
 export function definitionsOf(
-  { definitions, grid }: {
-    readonly definitions: readonly AgentDefinition[] | ReadonlyMap<string, AgentDefinition>;
-    readonly grid: Grid;
-  },
+  { definitions, grid }: Pick<WorldOptions, "definitions" | "grid">,
 ): ReadonlyMap<string, AgentDefinition> {
   const byType = "get" in definitions
     ? definitions

@@ -2,7 +2,6 @@
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import type { BoxId } from "../../core/id.ts";
 import { seedMax } from "../../core/random.ts";
 import { requireProbability } from "./chance.ts";
 import type { DiskOptions } from "./disk/disk.ts";
@@ -100,26 +99,4 @@ export function requireRanges({ seed, loss = 0 }: WorldOptions): void {
     throw new RangeError(`Cannot simulate: seed is ${seed}, expected 0 to ${seedMax}`);
   }
   requireProbability(loss, "loss");
-}
-
-/** What a box takes from the options of its world, with the defaults. */
-export function optionsOfBox(box: BoxId, options: WorldOptions) {
-  const { grid, laterGrid = grid, seed, checks = true, loss = 0, disk = {} } = options;
-  const old = options.old?.boxes.includes(box) ? options.old : undefined;
-  const { sendBeforeSync = false, holdsWork, monitor } = options;
-  return {
-    box,
-    grid,
-    laterGrid,
-    old,
-    seed,
-    checks,
-    loss,
-    disk,
-    diskBytes: options.diskBytes,
-    ignoresRoom: options.ignoresRoom ?? false,
-    sendBeforeSync,
-    holdsWork,
-    monitor,
-  };
 }

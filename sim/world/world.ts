@@ -21,7 +21,7 @@ import { Handlers } from "./handlers.ts";
 import type { Load } from "./load.ts";
 import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
 import { Operator } from "./operator.ts";
-import { optionsOfBox, requireRanges, type RunUntilOptions, type WorldOptions } from "./options.ts";
+import { requireRanges, type RunUntilOptions, type WorldOptions } from "./options.ts";
 import { SimulatedBox } from "./box/simulated_box.ts";
 import { Staging } from "./staging.ts";
 import type { StackOf } from "./thrown.ts";
@@ -143,7 +143,9 @@ export class World {
 
   #makeBox(box: BoxId, options: WorldOptions): SimulatedBox {
     return new SimulatedBox({
-      ...optionsOfBox(box, options),
+      ...options,
+      box,
+      laterGrid: options.laterGrid ?? options.grid,
       definitions: this.#definitions,
       staging: this.staging,
       operator: this.operator,

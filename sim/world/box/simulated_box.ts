@@ -12,7 +12,7 @@ import type {
   MailInput,
   Output,
 } from "../../../core/messages/envelope.ts";
-import { agentsOf, byPresentNames, type Grid } from "../../../core/grid/grid.ts";
+import { agentsOf, byPresentNames } from "../../../core/grid/grid.ts";
 import { needsOwnClock } from "../../../core/grid/grid_clock.ts";
 import { discarding } from "../../../core/host/records/discard.ts";
 import { Host, type HostOptions } from "../../../core/host/host.ts";
@@ -22,14 +22,13 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../../core/random.ts";
 import { Capacity } from "../disk/capacity.ts";
 import { Clock, firstWallMs, skewUsMax, standstillPpm } from "../clock.ts";
-import { compactBytesDefault, Disk, type DiskOptions } from "../disk/disk.ts";
+import { compactBytesDefault, Disk } from "../disk/disk.ts";
 import { drive, type Happening } from "./driver.ts";
 import type { Handlers } from "../handlers.ts";
 import { Inbox } from "./inbox.ts";
 import { operatorName } from "../inspections.ts";
 import type { Operator } from "../operator.ts";
 import type { Load } from "../load.ts";
-import { keepBudget } from "./simulated_budget.ts";
 import type { Network } from "../network.ts";
 import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
 import { enteredNote } from "../service_words.ts";
@@ -38,7 +37,9 @@ import { TimeOfDay } from "./time_of_day.ts";
 import type { Timeline } from "../timeline.ts";
 import type { BoxEvent, WorldEvent } from "../event.ts";
 import { type Code, isNewerData, refusal, requireSameStates } from "../upgrade.ts";
-import type { Monitor } from "../../../core/definitions/monitor.ts";
+import { Budget } from "../../../core/host/budget.ts";
+import type { WorldOptions } from "../options.ts";
+import type { SimulatedActivities } from "../devices/activities.ts";
 
 /** An event that a box has scheduled for itself. */
 export interface BoxWakeUp {
@@ -55,23 +56,12 @@ export interface BoxWakeUp {
 type SimulatedTime = Pick<Timeline<BoxWakeUp>, "nowUs" | "schedule">;
 
 /** The parts of a simulated box, and the world around it. */
-export interface SimulatedBoxOptions
-  extends Pick<HostOptions, "box" | "grid" | "definitions" | "seed" | "checks"> {
-  /** The grid for every start but the first. */
-  readonly laterGrid: Grid;
-  /** What it runs until it is upgraded; undefined if it has the code above from the beginning. */
-  readonly old: Code | undefined;
+export interface SimulatedBoxOptions extends Code, Omit<WorldOptions, keyof Code | "network"> {
+  readonly box: BoxId;
   /** Decides what it runs, if the grid changes in this run. */
   readonly staging: Staging | undefined;
-  readonly monitor: Monitor | undefined;
-  readonly holdsWork: ((box: string) => boolean) | undefined;
   readonly operator: Pick<Operator, "take" | "onResult">;
   readonly handlers: Handlers;
-  readonly loss: number;
-  readonly disk: DiskOptions;
-  readonly diskBytes: ((box: string) => number) | undefined;
-  readonly ignoresRoom: boolean;
-  readonly sendBeforeSync: boolean;
   readonly timeline: SimulatedTime;
   readonly network: Network;
   readonly output: (output: Output) => void;
@@ -80,11 +70,7 @@ export interface SimulatedBoxOptions
   readonly crashed: () => void;
 }
 
-/** What a box that stops needs of `SimulatedActivities`. */
-interface StoppingActivities {
-  admitOnly(box: BoxId, agents: readonly AgentId[]): void;
-  runOn(box: BoxId): boolean;
-}
+type StoppingActivities = Pick<SimulatedActivities, "admitOnly" | "runOn">;
 
 /** What a box has from a start until it goes down. */
 interface Life {
@@ -101,6 +87,9 @@ const placesMax = 3;
 
 /** How soon a box tries again to enter a stage. */
 const busyUs = 500;
+
+/** How long a real box takes to look at its sockets. */
+const renewalUs = 1000;
 
 /** Caches of one to four entities, flushes after a few changes, and short logs. */
 function drawStoreLimits(seed: bigint): StoreLimits {
@@ -153,9 +142,9 @@ export class SimulatedBox {
     this.#options = options;
     this.#time = options.timeline;
     this.id = options.box;
-    this.#old = options.old;
+    this.#old = options.old?.boxes.includes(this.id) ? options.old : undefined;
     const random = seededRandom(deriveSeed(options.seed, `${options.box} disk`));
-    this.disk = new Disk(random, options.disk);
+    this.disk = new Disk(random, options.disk ?? {});
     const skewRandom = seededRandom(deriveSeed(options.seed, `${options.box} skew`));
     const skewUs = randomInteger(skewRandom, -skewUsMax, skewUsMax);
     this.#clock = new Clock(random, 0, 0, firstWallMs + skewUs / 1000);
@@ -204,7 +193,7 @@ export class SimulatedBox {
   }
 
   /** Starts the box with what its disk holds; `loss` applies to this life. */
-  start(loss = this.#options.loss): void {
+  start(loss = this.#options.loss ?? 0): void {
     const { box, seed, staging } = this.#options;
     const atUs = this.#time.nowUs;
     const { images, records, tornBytes } = this.disk.open();
@@ -222,13 +211,14 @@ export class SimulatedBox {
     // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
     // numbers, which the seeds in tests/sim/canaries.json rely on.
     const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
-    const { diskBytes, ignoresRoom } = this.#options;
+    const { diskBytes, ignoresRoom, checks = true } = this.#options;
     const capacity = this.#capacity = diskBytes && new Capacity(this.disk, () => diskBytes(box));
     const host = new Host({
       ...this.#options,
       grid,
       definitions,
       loss,
+      checks,
       seed: lifeSeed,
       reuseBatch: true,
       room: capacity && (() => ignoresRoom ? "enough" : capacity.room),
@@ -270,13 +260,25 @@ export class SimulatedBox {
     if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
   }
 
+  /** Gives a host a budget of time, if its handlers have a cost. Call the result after each step. */
   #limit(host: Host): (() => void) | undefined {
     if (!this.inbox.takesBatches && this.load?.spentUs === undefined) return undefined;
-    return keepBudget(host, {
+    const budget = new Budget({
       now: () => this.#now + (this.inbox.spentUs + (this.load?.spentUs?.() ?? 0)) / 1000,
-      after: (us, act) => this.#at(this.#time.nowUs + us, act),
-      step: () => this.inbox.take([]),
     });
+    host.limitBy(budget);
+    let isRenewing = false;
+    const renew = () => {
+      isRenewing = false;
+      budget.renew();
+      if (host.queued > 0) this.inbox.take([]);
+    };
+    return () => {
+      if (isRenewing || !budget.needsRenewal) return;
+      isRenewing = true;
+      // The first wait ends with the step. The second lets in what has arrived during it.
+      this.#at(this.#time.nowUs, () => this.#at(this.#time.nowUs + renewalUs, renew));
+    };
   }
 
   #hooks(): Pick<HostOptions, "wallNow" | "acting"> {
@@ -499,7 +501,7 @@ export class SimulatedBox {
   }
 
   get #storeRules(): StoreRules {
-    return { ...storeRules, ...this.#options.disk.storeRules };
+    return { ...storeRules, ...this.#options.disk?.storeRules };
   }
 
   get #now(): number {
@@ -516,7 +518,7 @@ export class SimulatedBox {
 
   #drive(host: Host): CommitPath {
     const { sendBeforeSync, network, staging, operator } = this.#options;
-    const { compactBytes = compactBytesDefault } = this.#options.disk;
+    const { compactBytes = compactBytesDefault } = this.#options.disk ?? {};
     return drive({
       host,
       clock: this.#clock,
