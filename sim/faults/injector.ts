@@ -13,11 +13,12 @@ import {
   type WrongFile,
 } from "./schedule.ts";
 import { type DamageAct, damageSomeRow, isDamageElsewhere } from "./store_damage.ts";
-import { setHanging } from "./hung_disk.ts";
 import { Stragglers } from "./stragglers.ts";
-import { WrongClocks } from "./wrong_clocks.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
+import { heartbeatMs } from "../../core/messages/membership.ts";
+import { formatOffset } from "../../core/text/span.ts";
+import { remarkOn } from "../world/transcript.ts";
 
 /** A set of boxes, of which this many must be up and connected. */
 export interface Quorum {
@@ -96,7 +97,9 @@ export class Injector {
   #over = false;
   readonly #play: InjectedPlay;
   readonly #stragglers: Stragglers | undefined;
-  readonly #clocks: WrongClocks;
+  /** The boxes that compare their clocks, once one of those has been wrong. */
+  readonly #ownBoxes: readonly string[];
+  #comparesClocks = false;
 
   /** @param victims The boxes that may fail on their own. */
   constructor(
@@ -115,13 +118,9 @@ export class Injector {
     this.#victims = new Set(victims);
     this.#count = count;
     this.#stragglers = groups && new Stragglers(world, groups, count, play.lead?.bind(play));
-    const isCut = (from: string, to: string) => !this.#over && !!this.#cuts.get(`${from} ${to}`);
-    this.#clocks = new WrongClocks(world, ownBoxes, isCut);
+    this.#ownBoxes = ownBoxes;
     world.observe((event) => this.#onEvent(event));
-    if (quorum !== undefined) {
-      const watch = new QuorumWatch(quorum, () => count("quorum.gone"));
-      world.observe((event) => watch.see(event));
-    }
+    if (quorum !== undefined) watchQuorum(world, quorum, () => count("quorum.gone"));
   }
 
   /** Schedules the beginning and end of each step. Skips steps for boxes that the world does not have. */
@@ -192,8 +191,8 @@ export class Injector {
         return this.#world.jumpClock(act.box, act.byUs / 1000);
       case "wrongClock":
         this.#count("fault.wrongClock");
-        this.#clocks.set(act.boxes, act.aheadMs);
-        return this.#end(step, () => this.#clocks.set(act.boxes, 0));
+        this.#setClocks(act.boxes, act.aheadMs);
+        return this.#end(step, () => this.#setClocks(act.boxes, 0));
       case "snapshot":
         if (this.#world.replaceBySnapshot(act.box) > 0) this.#count("fault.snapshot");
         return;
@@ -228,6 +227,34 @@ export class Injector {
     if (!setHanging(this.#world, box, true)) return;
     this.#count("fault.hungDisk");
     this.#end(step, () => setHanging(this.#world, box, false));
+  }
+
+  /** Sets the clocks of some boxes this far ahead of the true time; 0 sets them right. */
+  #setClocks(boxes: readonly string[], aheadMs: number): void {
+    for (const box of this.#world.grid.boxes.filter((each) => boxes.includes(each))) {
+      const time = this.#world.timeOfDay(box);
+      if (time.aheadMs === aheadMs) continue;
+      if (!this.#comparesClocks) this.#compareClocks();
+      time.aheadMs = aheadMs;
+      const setting = aheadMs === 0 ? "right" : formatOffset(aheadMs);
+      remarkOn(this.#world, box, `its clock is set ${setting}`);
+    }
+  }
+
+  /** The boxes tell each other their time with each heartbeat. That takes no messages, so it changes nothing else in a run. */
+  #compareClocks(): void {
+    this.#comparesClocks = true;
+    const world = this.#world;
+    const boxes = world.grid.boxes.filter((box) => this.#ownBoxes.includes(box));
+    const runs = (box: string) => world.isUp(box) && !world.isPaused(box);
+    for (const box of boxes.filter(runs)) {
+      const isCut = (peer: string) => !this.#over && !!this.#cuts.get(`${peer} ${box}`);
+      const timeOf = (peer: string) =>
+        runs(peer) && !isCut(peer) ? world.timeOfDay(peer).own : undefined;
+      const peers = boxes.filter((peer) => peer !== box);
+      world.timeOfDay(box).hear(new Map(peers.map((peer) => [peer, timeOf(peer)])));
+    }
+    world.at(world.now + heartbeatMs.busy, () => this.#compareClocks());
   }
 
   #aim(step: FaultStep, act: AimedAct): void {
@@ -383,7 +410,7 @@ export class Injector {
     this.#play.aiming?.heal();
     const world = this.#world;
     world.activities.faults = {};
-    this.#clocks.set(world.grid.boxes, 0);
+    this.#setClocks(world.grid.boxes, 0);
     for (const a of core) {
       for (const b of core) {
         if (a === b) continue;
@@ -418,55 +445,30 @@ export function drawCore(
   return boxes.filter((box) => !spared.includes(box));
 }
 
-/** Tracks which boxes are up, and which links are cut. */
-class QuorumWatch {
-  readonly #boxes: readonly string[];
-  readonly #size: number;
-  readonly #lost: () => void;
-  readonly #absent = new Set<string>();
-  readonly #cut = new Set<string>();
-  #has = true;
+/** Calls `lost` whenever the last quorum is gone. */
+function watchQuorum(world: World, { boxes, size }: Quorum, lost: () => void): void {
+  const absent = new Set<string>();
+  const cut = new Set<string>();
+  const areLinked = (a: string, b: string) => !cut.has(`${a} ${b}`) && !cut.has(`${b} ${a}`);
+  let hasQuorum = true;
+  world.observe((event) => {
+    if (event.kind === "crash" || event.kind === "pause") absent.add(event.box);
+    else if (event.kind === "start" || event.kind === "resume") absent.delete(event.box);
+    else if (event.kind === "cut") cut.add(`${event.from} ${event.to}`);
+    else if (event.kind === "heal") cut.delete(`${event.from} ${event.to}`);
+    else return;
+    const hadQuorum = hasQuorum;
+    const present = boxes.filter((box) => !absent.has(box));
+    hasQuorum = present.some((a) => present.filter((b) => areLinked(a, b)).length >= size);
+    if (hadQuorum && !hasQuorum) lost();
+  });
+}
 
-  /** @param lost Called whenever the last quorum is gone. */
-  constructor(
-    { boxes, size }: Quorum,
-    lost: () => void,
-  ) {
-    this.#boxes = boxes;
-    this.#size = size;
-    this.#lost = lost;
-  }
-
-  see(event: WorldEvent): void {
-    switch (event.kind) {
-      case "crash":
-      case "pause":
-        this.#absent.add(event.box);
-        break;
-      case "start":
-      case "resume":
-        this.#absent.delete(event.box);
-        break;
-      case "cut":
-        this.#cut.add(`${event.from} ${event.to}`);
-        break;
-      case "heal":
-        this.#cut.delete(`${event.from} ${event.to}`);
-        break;
-      default:
-        return;
-    }
-    const had = this.#has;
-    this.#has = this.#boxes.some((box) => this.#reaches(box) >= this.#size);
-    if (had && !this.#has) this.#lost();
-  }
-
-  /** How many voters a box can reach in both directions, itself included. */
-  #reaches(box: string): number {
-    if (this.#absent.has(box)) return 0;
-    const connected = (other: string) =>
-      other === box || !(this.#absent.has(other) || this.#cut.has(`${box} ${other}`) ||
-        this.#cut.has(`${other} ${box}`));
-    return this.#boxes.filter(connected).length;
-  }
+/** Lets a disk finish no write, while its box goes on running. Returns whether that has changed anything. */
+export function setHanging(world: World, box: string, hangs: boolean): boolean {
+  const { delay } = world.dataOn(box);
+  if (delay.hangs === hangs) return false;
+  remarkOn(world, box, hangs ? "its disk hangs" : "its disk works again");
+  delay.set(hangs ? Infinity : 0);
+  return true;
 }

@@ -315,34 +315,30 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
     const some = pickSome(random, boxes);
     return some && { kind: "oneWay", boxes: some, way: random() < 0.5 ? "in" : "out" };
   },
-  pause: (random, scene) =>
-    at(random, scene, (box) => ({
-      kind: "pause",
-      box,
-      ...scene.suspends ? { isSuspended: true } : {},
-    })),
-  slow: (random, scene) =>
-    at(random, scene, (box) => ({
-      kind: "slow",
-      box,
-      stepUs: drawDelay(random, { minUs: 100, maxUs: 20_000, heavyTail: true }),
-      diskSlowness: randomInteger(random, 1, 50),
-    })),
-  kill: (random, scene) => at(random, scene, (box) => ({ kind: "kill", box })),
-  stop: (random, scene) => at(random, scene, (box) => ({ kind: "stop", box })),
-  powerCut: (random, scene) => at(random, scene, (box) => ({ kind: "powerCut", box })),
-  fullDisk: (random, scene) =>
-    at(random, scene, (box) => ({
-      kind: "fullDisk",
-      box,
-      roomBytes: random() < 0.5 ? 0 : randomInteger(random, 1, 1000),
-    })),
-  jump: (random, scene) =>
-    at(random, scene, (box) => ({
-      kind: "jump",
-      box,
-      byUs: drawDelay(random, { minUs: 1_000, maxUs: 10_000_000, heavyTail: true }),
-    })),
+  pause: onVictim((box, _random, { suspends }) => ({
+    kind: "pause",
+    box,
+    ...suspends && { isSuspended: true },
+  })),
+  slow: onVictim((box, random) => ({
+    kind: "slow",
+    box,
+    stepUs: drawDelay(random, { minUs: 100, maxUs: 20_000, heavyTail: true }),
+    diskSlowness: randomInteger(random, 1, 50),
+  })),
+  kill: onVictim((box) => ({ kind: "kill", box })),
+  stop: onVictim((box) => ({ kind: "stop", box })),
+  powerCut: onVictim((box) => ({ kind: "powerCut", box })),
+  fullDisk: onVictim((box, random) => ({
+    kind: "fullDisk",
+    box,
+    roomBytes: random() < 0.5 ? 0 : randomInteger(random, 1, 1000),
+  })),
+  jump: onVictim((box, random) => ({
+    kind: "jump",
+    box,
+    byUs: drawDelay(random, { minUs: 1_000, maxUs: 10_000_000, heavyTail: true }),
+  })),
   wrongClock(random, { victims }) {
     const one = pick(random, victims);
     if (one === undefined) return undefined;
@@ -351,20 +347,17 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
     // A wrong time server misleads all boxes.
     return { kind: "wrongClock", boxes: random() < 0.5 ? victims : [one], aheadMs };
   },
-  editedFile: (random, scene) => at(random, scene, (box) => ({ kind: "editedFile", box })),
-  editedFileNoDisk: (random, scene) =>
-    at(random, scene, (box) => ({ kind: "editedFileNoDisk", box })),
-  olderFile: (random, scene) => at(random, scene, (box) => ({ kind: "olderFile", box })),
-  olderFileNoDisk: (random, scene) =>
-    at(random, scene, (box) => ({ kind: "olderFileNoDisk", box })),
-  snapshot: (random, scene) => at(random, scene, (box) => ({ kind: "snapshot", box })),
-  damagedStore: (random, scene) =>
-    at(
-      random,
-      scene,
-      (box) => ({ kind: "damagedStore", box, seed: randomInteger(random, 0, 1e9) }),
-    ),
-  hungDisk: (random, scene) => at(random, scene, (box) => ({ kind: "hungDisk", box })),
+  editedFile: onVictim((box) => ({ kind: "editedFile", box })),
+  editedFileNoDisk: onVictim((box) => ({ kind: "editedFileNoDisk", box })),
+  olderFile: onVictim((box) => ({ kind: "olderFile", box })),
+  olderFileNoDisk: onVictim((box) => ({ kind: "olderFileNoDisk", box })),
+  snapshot: onVictim((box) => ({ kind: "snapshot", box })),
+  damagedStore: onVictim((box, random) => ({
+    kind: "damagedStore",
+    box,
+    seed: randomInteger(random, 0, 1e9),
+  })),
+  hungDisk: onVictim((box) => ({ kind: "hungDisk", box })),
   idle: (random) => ({ kind: "idle", beforeUs: randomInteger(random, 0, 100_000) }),
   retryWork: () => ({ kind: "retryWork" }),
   holdWork: () => ({ kind: "holdWork" }),
@@ -496,13 +489,11 @@ function drawLosses(random: Random, { disks }: FaultScene): string[] {
   return disks.max > 0 ? drawSome(random, disks.boxes, randomInteger(random, 1, disks.max)) : [];
 }
 
-function at(
-  random: Random,
-  { victims }: FaultScene,
-  act: (box: string) => FaultAct,
-): FaultAct | undefined {
-  const box = pick(random, victims);
-  return box === undefined ? undefined : act(box);
+function onVictim(act: (box: string, random: Random, scene: FaultScene) => FaultAct): Draw {
+  return (random, scene) => {
+    const box = pick(random, scene.victims);
+    return box === undefined ? undefined : act(box, random, scene);
+  };
 }
 
 /** Some but not all of the boxes; each number of them is equally likely. */

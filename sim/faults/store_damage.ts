@@ -7,9 +7,9 @@ import type { BoxId } from "../../core/id.ts";
 import { pick, type Random, seededRandom } from "../../core/random.ts";
 import { rowKeyOf, type Table, tables } from "../../core/store.ts";
 import { isInHandlers } from "../world/ambient.ts";
-import { remarkNote } from "../world/service_words.ts";
 import { damageKinds, type RowDamage, SimulatedStore } from "../world/disk/simulated_store.ts";
 import type { World } from "../world/world.ts";
+import { remarkOn } from "../world/transcript.ts";
 
 /** @internal */
 export interface DamageAct {
@@ -92,10 +92,9 @@ function oneOf<T extends string>(word: string | undefined, known: readonly T[]):
 
 function strike(world: World, box: string, target: Target): void {
   const { store, how, table, key, isOfChecksum } = target;
-  const { transcript, handlers, nowUs: atUs } = world;
+  const { transcript, handlers } = world;
   store.damage(target, () => isInHandlers() && !transcript.isNotifying && !handlers.isNotifying);
   const detail = `a store ${how}s the row ${JSON.stringify(key)} of table ${table}` +
     (isOfChecksum ? "_checksums" : "");
-  const note = { agent: undefined, event: remarkNote, detail };
-  transcript.record({ kind: "note", atUs, box: box as BoxId, note });
+  remarkOn(world, box, detail);
 }

@@ -1,7 +1,7 @@
 // The commands of a golden transcript, carried out in a simulated world. Only the waits that agents draw are random:
 // every message takes the same time, every sync too, and a power cut loses what was not synced.
 
-import { setHanging } from "../faults/hung_disk.ts";
+import { setHanging } from "../faults/injector.ts";
 import { damageNamedRow } from "../faults/store_damage.ts";
 import { oneOf, quote } from "../../core/config/wording.ts";
 import { parseSeed } from "../../core/random.ts";

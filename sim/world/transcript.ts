@@ -2,6 +2,8 @@
 
 import { RunningHash } from "./running_hash.ts";
 import { formatEvent, hashEvent, type WorldEvent } from "./event.ts";
+import type { BoxId } from "../../core/id.ts";
+import { remarkNote } from "./service_words.ts";
 
 /** How many events a transcript keeps by default. */
 export const transcriptLinesDefault = 1000;
@@ -91,4 +93,14 @@ export class Transcript {
     }
     return events;
   }
+}
+
+/** Adds a sentence about a box to the story of a run. */
+export function remarkOn(
+  { transcript, nowUs: atUs }: { readonly transcript: Transcript; readonly nowUs: number },
+  box: string,
+  detail: string,
+): void {
+  const note = { agent: undefined, event: remarkNote, detail };
+  transcript.record({ kind: "note", atUs, box: box as BoxId, note });
 }
