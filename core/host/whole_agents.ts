@@ -85,6 +85,8 @@ interface ExecutorState {
   readonly phase?: { readonly status: string; readonly host?: Host };
   readonly term?: number;
   readonly committing?: unknown;
+  /** Whether it gathers steps for one commit, which is not under way yet. */
+  readonly gathers?: boolean;
 }
 
 /**
@@ -99,7 +101,7 @@ export function agentIn(state: ExecutorState) {
   if (id === undefined || inspected?.status !== "running") return undefined;
   // Checks ask after most events, and a spread is slow.
   const { status: life, state: own, definition, tainted } = inspected;
-  const isCommitted = committing === undefined;
+  const isCommitted = committing === undefined && !state.gathers;
   return { id, term, host, status: life, state: own, definition, tainted, isCommitted };
 }
 

@@ -9,7 +9,6 @@ import { messageOf } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import { ignoredMark, looksLikeFailure } from "./ignored_results.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
 import { ReadOnly } from "./read_only.ts";
@@ -508,10 +507,8 @@ export class InvariantWatch {
       const since = this.sinceOf(entry);
       const shard = `${groupOf(executor)} ${since}`;
       if ((this.#terms.get(shard) ?? 0) > running.term) continue;
-      const { id, term, definition, isCommitted, state: life } = running;
+      const { id, term, definition, isCommitted: synced, state: life } = running;
       const shown = this.shown(definition, life);
-      // While an executor gathers steps for one commit, none is under way.
-      const synced = isCommitted && !fieldsOf(state).gathers;
       this.#terms.set(shard, term);
       if (shown === undefined) {
         views.delete(shard);

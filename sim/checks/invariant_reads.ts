@@ -3,6 +3,7 @@
 import type { InvariantReads, Lapse } from "../report/narrative/focus.ts";
 import type { World } from "../world/world.ts";
 import type { NamedInvariant, View } from "./invariant.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 type Read = InvariantReads["entities"][number];
 
@@ -15,42 +16,36 @@ export function withReads(
   return invariants.map(({ name, invariant }) => {
     // By how many agents ran: with some of them down, it may have held only because it saw nothing.
     const lapses = new Map<number, Lapse>();
-    const look = <T>(view: View, check: (view: View) => T): T => {
-      const entities: Read[] = [];
-      try {
-        const found = check(observed(view, entities));
-        if (found === false || typeof found === "string") {
-          Object.assign(reads, { entities, lapse: lapses.get(ownAgentsIn(view)) });
+    const look =
+      <T>(check: (view: View, memory: unknown) => T) => (view: View, memory: unknown): T => {
+        const entities: Read[] = [];
+        try {
+          const found = check.call(invariant, observed(view, entities), memory);
+          if (found === false || typeof found === "string") {
+            Object.assign(reads, { entities, lapse: lapses.get(ownAgentsIn(view)) });
+          }
+          return found;
+        } catch (error) {
+          Object.assign(reads, { entities, lapse: undefined });
+          throw error;
         }
-        return found;
-      } catch (error) {
-        Object.assign(reads, { entities, lapse: undefined });
-        throw error;
-      }
-    };
+      };
     const { always, eventually, atEnd } = invariant;
     return {
       name,
       invariant: {
         ...invariant,
-        ...always &&
-          { always: (view, memory) => look(view, (view) => always.call(invariant, view, memory)) },
-        ...atEnd &&
-          { atEnd: (view, memory) => look(view, (view) => atEnd.call(invariant, view, memory)) },
-        ...eventually &&
-          {
-            eventually: (view, memory) =>
-              look(view, (view) => eventually.call(invariant, view, memory)),
-          },
+        ...always && { always: look(always) },
+        ...atEnd && { atEnd: look(atEnd) },
+        ...eventually && { eventually: look(eventually) },
         // With a memory, an early look could change what it says later.
         ...eventually && reads.looksEarly && invariant.memory === undefined && {
           always(view, memory) {
-            const [said, agents] = [
-              tried(() => eventually.call(invariant, view, memory)),
-              ownAgentsIn(view),
-            ];
+            // `eventually` is written for the end of a run, and may throw before.
+            const said = unlessThrown(() => eventually.call(invariant, view, memory)) ?? false;
+            const agents = ownAgentsIn(view);
             lapses.set(agents, lapseAfter(lapses.get(agents), said, world.nowUs));
-            return look(view, (view) => always?.call(invariant, view, memory));
+            return always && look(always)(view, memory);
           },
         },
       },
@@ -67,15 +62,6 @@ function lapseAfter(lapse: Lapse | undefined, said: Lapse["said"], atUs: number)
   if (said !== lapse.said) lapse.changedAtUs.push(atUs);
   lapse.said = said;
   return lapse;
-}
-
-/** `eventually` is written for the end of a run, and may throw before. */
-function tried(eventually: () => boolean | string): boolean | string {
-  try {
-    return eventually();
-  } catch {
-    return false;
-  }
 }
 
 /** A view that lists what is read. A loop that goes on to the next entity has found nothing wrong with the one before. */

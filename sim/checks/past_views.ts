@@ -3,6 +3,7 @@
 
 import { isPlainObject } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { ownState } from "../../core/host/whole_agents.ts";
 
 /** An agent or a shard at one moment. */
 export interface Sighting {
@@ -86,7 +87,7 @@ export class PastViews<W> {
     let version = open.at(-1);
     if (hasStarted) this.#undo(open, fieldsOf(agent.state).durable);
     if (version === undefined || hasStarted || hasActed) {
-      const state = copyOf(ownFieldsOf(agent.state), version?.state);
+      const state = copyOf({ ...ownState(agent.state) }, version?.state);
       if (state !== version?.state) open.push(version = { state });
     }
     track.life = life;
@@ -104,12 +105,6 @@ export class PastViews<W> {
     for (const version of undone) version.state = last.state;
     this.revision++;
   }
-}
-
-/** Unlike `ownState`, it does not read the ledger, which may be in a store. */
-function ownFieldsOf(state: object): object {
-  const fields = Object.keys(state).filter((field) => !field.startsWith("ovid."));
-  return Object.fromEntries(fields.map((field) => [field, Reflect.get(state, field)]));
 }
 
 /** A copy that shares all equal parts with an earlier one. Circles, and objects of other classes, stay as they are. */

@@ -43,11 +43,7 @@ export class ReadOnly {
   show<T>(data: T): DeepReadonly<T>;
   show(data: unknown): unknown {
     if (!isObject(data)) return data;
-    const known = this.#shown.get(data);
-    if (known !== undefined) return known;
-    const proxy = new Proxy(thawed(data), this.#traps);
-    this.#shown.set(data, proxy);
-    return proxy;
+    return this.#shown.getOrInsertComputed(data, () => new Proxy(thawed(data), this.#traps));
   }
 
   #get(target: object, key: PropertyKey): unknown {

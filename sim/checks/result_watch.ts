@@ -1,7 +1,6 @@
 // Checks that the result of each activity reaches `onResult` once, whatever an operator and the attempts do. A handler
 // may run again only if a crash has taken back its step.
 
-import { fieldsOf } from "../../core/data/record.ts";
 import type { Note } from "../../core/messages/envelope.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
@@ -105,11 +104,7 @@ export class ResultWatch {
     const entry = world.grid.agents.get(agent);
     const state = entry?.box === box ? world.stateOf(agent) : undefined;
     if (state === undefined) return undefined;
-    if (roleOf(entry?.type ?? "") === "executor") {
-      const running = agentIn(state);
-      return running &&
-        { ...running, isCommitted: running.isCommitted && !fieldsOf(state).gathers };
-    }
+    if (roleOf(entry?.type ?? "") === "executor") return agentIn(state);
     return { state, term: 0, isCommitted: !this.#unsynced.get(box) };
   }
 

@@ -1,7 +1,6 @@
 // Counts what may have changed the states of a user's agents. Most events of a run on several boxes are heartbeats,
 // votes and lost messages, and a check that has seen the states need not look again after those.
 
-import { fieldsOf } from "../../core/data/record.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -81,7 +80,7 @@ export class StateChanges {
     const own = this.#world.inspect(executor)?.state;
     const running = own && agentIn(own);
     if (execution.state !== running?.state || execution.term !== running?.term) this.#states++;
-    const isSynced = running?.isCommitted === true && !fieldsOf(own).gathers;
+    const isSynced = running?.isCommitted === true;
     if (execution.isSynced !== isSynced) this.#syncs++;
     execution.state = running?.state;
     execution.term = running?.term;

@@ -128,10 +128,8 @@ export class RetryWatch {
       const now = world.clock(runner.box).now(world.nowUs);
       for (const [id, work] of activitiesOf(runner)) {
         const key = `${runner.box} ${runner.term} ${id} ${work.at}`;
-        const [leftMs, limitMs] = [
-          work.at - world.timeOfDay(runner.box).agreed,
-          limitOf(runner, work),
-        ];
+        const leftMs = work.at - world.timeOfDay(runner.box).agreed;
+        const limitMs = limitOf(runner, work);
         if (isQueued(work)) continue;
         if (work.isHeld || (!before.has(key) && leftMs <= limitMs + graceMs)) continue;
         const wait = before.get(key) ?? { endsAt: now + limitMs };

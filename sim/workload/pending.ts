@@ -348,9 +348,7 @@ export class PendingWatch {
 
 function actingIn(executor: object): Omit<Runner, "agent" | "name" | "box"> | undefined {
   const agent = agentIn(executor);
-  const { gathers } = fieldsOf(executor);
-  return agent &&
-    { ...agent, isCommitted: agent.isCommitted && !gathers, timers: () => agent.host.timers };
+  return agent && { ...agent, timers: () => agent.host.timers };
 }
 
 /** A run may end with an alarm that is set, but not with one whose handler throws. */
