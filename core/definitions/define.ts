@@ -22,12 +22,12 @@ import { QuickChecks } from "../schema/quick_check.ts";
 import { readsAttrs } from "./reads_attrs.ts";
 import { noFields, type Schema } from "../schema/schema.ts";
 import { portMax } from "../contract/text.ts";
-import type { IndexedFields } from "../contract/index_fields.ts";
+import { type IndexedFields, indexLimits } from "../contract/index_fields.ts";
 import type { Indexed, ScalarField } from "../contract/index_types.ts";
-import { validateIndexOptions } from "./index_options.ts";
 import { monitoredParts } from "./monitor.ts";
 import { validateDefaults } from "../schema/updates/state_schema.ts";
 import { updateParts } from "../schema/updates/updates.ts";
+import { literalFieldsOf } from "./index_code.ts";
 
 export type { AgentDefinition };
 
@@ -165,7 +165,8 @@ export function validateDefinition(definition: AgentDefinition): string | undefi
   return validateTimers(definition) ?? validateDevices(definition) ??
     validateDurable(definition) ?? validateAsks(definition) ?? validateRequests(definition) ??
     validateActivities(definition) ?? validateEntities(definition) ??
-    validateIndexOptions(definition) ?? findStray(definition);
+    validateIndexOption(definition, "sortable") ?? validateIndexOption(definition, "unique") ??
+    findStray(definition);
 }
 
 function validateAsks({ asks = {}, protocol }: AgentDefinition): string | undefined {
@@ -251,6 +252,35 @@ function validateEntities(definition: AgentDefinition): string | undefined {
   if (whole !== undefined) {
     return `${whole} cannot be used with keyedBy, since it belongs to no key`;
   }
+}
+
+const fieldsMax = { sortable: indexLimits.sortable, unique: indexLimits.fields };
+
+/** Checks an option that names fields of the index. */
+function validateIndexOption(
+  { index, ...definition }: AgentDefinition,
+  option: keyof typeof fieldsMax,
+): string | undefined {
+  const fields = definition[option];
+  if (fields === undefined) return undefined;
+  if (!Array.isArray(fields) || [...fields].some((field) => typeof field !== "string")) {
+    return `${option} is not an array of field names, such as ["name"]`;
+  }
+  if (index === undefined) return `${option} needs index and keyedBy`;
+  if (fields.length > fieldsMax[option]) {
+    return `${option} has ${fields.length} fields, expected at most ${fieldsMax[option]}`;
+  }
+  const repeated = fields.find((field, at) => fields.indexOf(field) < at);
+  if (repeated !== undefined) return `${option} names ${JSON.stringify(repeated)} twice`;
+  const source = String(index);
+  const known = literalFieldsOf(source);
+  // A regular expression or a template can hide a field from the tokenizer, and an escape can respell it.
+  if (known === undefined || source.includes("\\u") || source.includes("\\x")) return undefined;
+  const mayBeHidden = (field: string) => /[/`]/.test(source) && source.includes(field);
+  const unknown = fields.find((field) => !known.includes(field) && !mayBeHidden(field));
+  if (unknown === undefined) return undefined;
+  const expected = known.length === 0 ? "" : `, expected one of ${known.join(", ")}`;
+  return `${option} names ${JSON.stringify(unknown)}, which index does not return${expected}`;
 }
 
 function validateTimers(

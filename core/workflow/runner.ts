@@ -16,7 +16,6 @@ import { type Ending, isOpen, type Parsed, type Run, type RunEvent } from "./run
 import { stopStep, takeSteps } from "./steps.ts";
 import { StuckError } from "./stuck.ts";
 import { inputSource, parseOnce } from "./values.ts";
-import { beginRunTrace, endRunTrace, enterRunTrace } from "./run_trace.ts";
 
 /** The note of a run that has become stuck. It has `key` and `error`. */
 export const stuckNote = "workflow.stuck";
@@ -47,7 +46,7 @@ export class Runner {
   start(run: Run, ctx: RunContext, input: Json | undefined): void {
     if (run.history.length > 0) ctx.clearAlarm("delete");
     this.#begin(run, ctx, input, []);
-    beginRunTrace(run, ctx);
+    if (ctx.tracing.spans) ctx.tracing.beginWork(ctx.self, traceIdOf(run, ctx));
     this.#advance(run, ctx);
   }
 
@@ -101,7 +100,7 @@ export class Runner {
 
   /** Ends a run without any more of its code. */
   end(run: Run, ctx: RunContext, ending: Ending): void {
-    endRunTrace(run, ctx);
+    if (ctx.tracing.spans) ctx.tracing.endWork(ctx.self, traceIdOf(run, ctx));
     this.#executions.set(run, undefined);
     if (run.status === "stuck") ctx.clearAlarm("resume");
     for (const step of run.steps.keys()) stopStep(run, ctx, step);
@@ -139,9 +138,12 @@ export class Runner {
   }
 
   #advance(run: Run, ctx: RunContext, restarts = 0): void {
-    const previous = enterRunTrace(run, ctx);
+    // All steps of a run stay in the trace of its start, whichever signal or alarm lets it go on.
+    const { tracing, self } = ctx;
+    const trace = tracing.spans && tracing.ofWork(self, traceIdOf(run, ctx), "workflow run");
+    const previous = tracing.enter(trace);
     this.#execute(run, ctx, restarts);
-    ctx.tracing.enter(previous);
+    tracing.enter(previous);
   }
 
   #execute(run: Run, ctx: RunContext, restarts: number): void {
@@ -170,7 +172,7 @@ export class Runner {
     else if (execution.isOver && execution.restart !== undefined) {
       for (const step of run.steps.keys()) stopStep(run, ctx, step);
       cancelChildren(run.steps, ctx);
-      endRunTrace(run, ctx);
+      if (ctx.tracing.spans) ctx.tracing.endWork(ctx.self, traceIdOf(run, ctx));
       this.#begin(run, ctx, execution.restart.input, execution.inbox.taken);
       // Each restart goes through all kept signals.
       if (restarts < atOnce.restarts && run.history.length <= atOnce.steps) {
@@ -231,3 +233,6 @@ export class Runner {
 function digestsOf(input: Json | undefined, parsed: Parsed | undefined): number[] {
   return [input ?? null, ...parsed || []].map((each) => digestOf(each));
 }
+
+/** Each `flow.restart` draws another seed, so an endless run does not make an endless trace. */
+const traceIdOf = (run: Run, { key }: RunContext): string => `run ${run.beginning?.seed} ${key}`;

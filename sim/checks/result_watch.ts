@@ -11,6 +11,8 @@ import type { WorldEvent } from "../world/event.ts";
 import { shortId } from "../world/service_words.ts";
 import { pendingIn, type Runner } from "./work_checks.ts";
 import { brokenPromise } from "../world/failure.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { unusableNote } from "../../core/host/work/unusable_result.ts";
 
 /** A step that has taken a result, in this state and term of its agent. */
 interface Delivery {
@@ -111,4 +113,18 @@ export class ResultWatch {
   #fail(id: string, name: string, what: string): never {
     throw brokenPromise(`activity ${name} ${shortId(id)} ${what}`);
   }
+}
+
+/** Fails a run in which the result of an activity waits for repair. No simulated operator could repair it. */
+export function requireUsableResults(stage: Stage<string>): void {
+  stage.world.observe((event) => {
+    if (event.kind !== "note" || event.note.event !== unusableNote) return;
+    // The upgrade may bring the schema that accepts the result.
+    if (stage.world.oldBoxes.includes(event.box)) return;
+    const { name, error } = fieldsOf(event.note.detail);
+    stage.violated(
+      `Activity ${name} of ${event.note.agent} waits for repair: ${error}\n` +
+        "Change its `output`, or what its stand-in returns.",
+    );
+  });
 }

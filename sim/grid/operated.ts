@@ -8,17 +8,17 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Play, Stage } from "../search/scenario.ts";
 import type { StandIns } from "../world/devices/stand_in.ts";
-import { enableBatches } from "./batching.ts";
 import { LateRounds } from "../workload/late_rounds.ts";
 import { ListWatch } from "../checks/list_watch.ts";
 import type { PendingWatch } from "../workload/pending.ts";
-import { ResultWatch } from "../checks/result_watch.ts";
+import { requireUsableResults, ResultWatch } from "../checks/result_watch.ts";
 import { RevivalWatch } from "../checks/revivals.ts";
 import { checkQueues } from "../checks/work_checks.ts";
 import { WorkAims } from "./work_aims.ts";
 import { WorkFaults } from "./work_faults.ts";
 import { StuckWatch } from "../checks/workflow_checks.ts";
-import { requireUsableResults } from "../checks/usable_results.ts";
+import { priorityOf } from "../../core/host/scheduling/priority.ts";
+import type { World } from "../world/world.ts";
 
 /** The agents that a grid file names, with their definitions. */
 type OwnAgents = Iterable<readonly [name: string, definition: AgentDefinition]>;
@@ -135,4 +135,24 @@ export function operated(
       play.conclude?.();
     },
   };
+}
+
+/**
+ * Gives batches to all boxes of a service, and to any other box whose agents can send each other mail. A protocol with one
+ * agent on each box gains little by them, and its stories are easier to read without.
+ */
+export function enableBatches(
+  world: World,
+  agents: readonly (readonly [string, AgentDefinition])[],
+): void {
+  const isService = agents.some(([, { requests, queries, activities }]) =>
+    requests ?? queries ?? activities
+  );
+  const plain = [...world.grid.agents.values()].filter(({ id }) =>
+    agents.some(([name, definition]) => name === id && priorityOf(id, definition) === "agent")
+  );
+  for (const box of world.grid.boxes) {
+    world.inboxOf(box).takesBatches = isService ||
+      plain.filter((each) => each.box === box).length > 1;
+  }
 }

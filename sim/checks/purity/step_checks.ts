@@ -18,7 +18,6 @@ import { ownState } from "../../../core/host/whole_agents.ts";
 import type { HandlerCall, Monitor } from "../../../core/definitions/monitor.ts";
 import { AmbientError, inHandlers, muted, StepError, takeRefusal } from "../../world/ambient.ts";
 import { differenceOf } from "../../world/difference.ts";
-import { noOwner, SharedObjects } from "./shared_objects.ts";
 import {
   type Code,
   durableAfter,
@@ -31,6 +30,7 @@ import {
 import { fieldsOf } from "../../../core/data/record.ts";
 import { nameOfStep } from "../../../core/workflow/execution.ts";
 import type { RunRecord } from "../../../core/workflow/run.ts";
+import { digestOf } from "../../../core/data/digest.ts";
 
 /** How many steps of each handler a run repeats. */
 const repeatedMax = 8;
@@ -64,6 +64,38 @@ interface Recorded {
 /** Undefined for what is not plain data. */
 function textOf(data: unknown): string | undefined {
   return unlessThrown(() => encodePart(data, 0, new Sharing()));
+}
+
+/** The owner of what is in no running state, such as a new initial one. */
+const noOwner = "";
+
+/** Notices a change of an object that is in more than one state. A constant that nothing changes may be shared. */
+class SharedObjects {
+  /** Null for an object that has had several. */
+  readonly #owners = new WeakMap<object, string | null>();
+
+  /** Notes whose objects these are. The result gives the place of a shared one that has changed since. */
+  claim(state: object, owner: string): () => string | undefined {
+    const places = new Map<object, string>([[state, ""]]);
+    const shared: [object, number][] = [];
+    for (const [object, place] of places) {
+      if (this.#owners.getOrInsert(object, owner) !== owner) {
+        this.#owners.set(object, null);
+        shared.push([object, digestOf(object)]);
+      }
+      if (ArrayBuffer.isView(object)) continue;
+      const parts = object instanceof Map
+        ? object
+        : Object.entries(object instanceof Set ? [...object] : object);
+      for (const [name, part] of parts) {
+        if (typeof part === "object" && part !== null) places.getOrInsert(part, `${place}.${name}`);
+      }
+    }
+    return () => {
+      const [changed] = shared.find(([object, digest]) => digestOf(object) !== digest) ?? [];
+      return changed && places.get(changed)?.slice(1);
+    };
+  }
 }
 
 /** The checks of one run. */

@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../../core/definitions/define.ts";
 import { agentId } from "../../../core/id.ts";
-import { enableBatches } from "../../grid/batching.ts";
+import { enableBatches } from "../../grid/operated.ts";
 import { plainGrid } from "../plain_grid.ts";
 import { World } from "../world.ts";
 
