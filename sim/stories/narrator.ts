@@ -6,12 +6,11 @@
 
 import { isLedgerRecord } from "../../core/host/records/ledger.ts";
 import { describeRecord } from "../world/service_words.ts";
-import { plural } from "../../core/config/wording.ts";
+import { count, plural } from "../../core/config/wording.ts";
 import type { Append, Output } from "../../core/messages/envelope.ts";
-import { count } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { type Cast, formatFields, formatKind, formatValue } from "./cast.ts";
-import type { BoxEvent, Mail, WorldEvent } from "../world/event.ts";
+import { type BoxEvent, isLink, type Mail, type WorldEvent } from "../world/event.ts";
 
 /** A pause of at least this length gets a line. */
 const pauseUsMin = 5000;
@@ -83,17 +82,9 @@ export class Narrator {
   }
 
   see(event: WorldEvent): void {
-    switch (event.kind) {
-      case "mail":
-        return this.#seeMail(event);
-      // The commands already say these.
-      case "cut":
-      case "heal":
-      case "clog":
-        return;
-      default:
-        return this.#seeBox(event);
-    }
+    if (event.kind === "mail") this.#seeMail(event);
+    // The commands already say what happens to links.
+    else if (!isLink(event)) this.#seeBox(event);
   }
 
   #seeMail({ envelope: { from, to, message }, fate, atUs }: Mail): void {
@@ -136,7 +127,7 @@ export class Narrator {
         const { agent, event: name, detail } = event.note;
         const said = detail === undefined
           ? ""
-          : this.#cast.note?.(detail) ?? withoutSystemCalls(detail, formatFields);
+          : this.#cast.note?.(detail) ?? formatBy(detail, formatFields);
         return this.add(atUs, agent ?? box, "*", `${name} ${said}`.trimEnd());
       }
       case "fault": {
@@ -158,13 +149,13 @@ export class Narrator {
     const value = JSON.parse(record);
     const text = isLedgerRecord(record)
       ? describeRecord(record)
-      : this.#cast.record?.(value) ?? withoutSystemCalls(value, formatKind);
+      : this.#cast.record?.(value) ?? formatBy(value, formatKind);
     this.#add({ atUs, from: [agent], sign, to: ["journal"], text: text + end });
   }
 
   #addOutput(atUs: number, { agent, output: { device, output } }: Output): void {
     if (device === "process" || device === "http") {
-      this.add(atUs, agent, ">", withoutSystemCalls({ ...output }, formatKind));
+      this.add(atUs, agent, ">", formatBy({ ...output }, formatKind));
     } else if (device === "file") {
       const text = output.type === "write" ? plural(output.lines.length, "line") : output.text;
       this.add(atUs, agent, ">", `${output.path}: ${oneLine(text)}`);
@@ -205,7 +196,7 @@ function formatLine({ from, sign, to, text }: Line): string {
   return `${from.join(" ").padEnd(columnWidth)} ${sign.padEnd(2)} ${column}${text}`.trimEnd();
 }
 
-function withoutSystemCalls(value: unknown, ofObject: (value: object) => string): string {
+function formatBy(value: unknown, ofObject: (value: object) => string): string {
   return typeof value === "object" && value !== null ? ofObject(value) : formatValue(value);
 }
 

@@ -68,37 +68,38 @@ const timer = "ctx.setTimer()";
 const mail = "messages to a program outside the grid";
 const file = "attrs or the file device";
 
-/** The guarded functions by their owner, and what to use instead. `rest` stands for all that are not listed before. */
-const forbidden:
-  readonly (readonly [owner: string, names: readonly string[] | "rest", instead: string])[] = [
-    ["Math", ["random"], chance],
-    ["crypto", ["getRandomValues", "randomUUID"], chance],
-    ["Date", ["now"], timeOfDay],
-    ["performance", ["now"], clock],
-    ["process", ["hrtime", "uptime"], clock],
-    ["Temporal.Now", "rest", timeOfDay],
-    ["AbortSignal", ["timeout"], timer],
-    ["", ["setTimeout", "setInterval", "setImmediate", "queueMicrotask"], timer],
-    ["process", ["nextTick"], timer],
-    ["", ["fetch", "WebSocket", "EventSource", "Worker", "BroadcastChannel"], mail],
-    ["Deno", ["connect", "connectTls", "listen", "serve", "resolveDns", "Command"], mail],
-    // Files, and what differs between machines.
-    ["Deno.env", "rest", file],
-    ["Deno", "rest", file],
-  ];
+/** `rest` stands for all functions of an owner that are not listed before. */
+type Names = readonly string[] | "rest";
+
+/** The guarded functions by their owner, and what to use instead. */
+const forbidden: readonly (readonly [owner: string, names: Names, instead: string])[] = [
+  ["Math", ["random"], chance],
+  ["crypto", ["getRandomValues", "randomUUID"], chance],
+  ["Date", ["now"], timeOfDay],
+  ["performance", ["now"], clock],
+  ["process", ["hrtime", "uptime"], clock],
+  ["Temporal.Now", "rest", timeOfDay],
+  ["AbortSignal", ["timeout"], timer],
+  ["", ["setTimeout", "setInterval", "setImmediate", "queueMicrotask"], timer],
+  ["process", ["nextTick"], timer],
+  ["", ["fetch", "WebSocket", "EventSource", "Worker", "BroadcastChannel"], mail],
+  ["Deno", ["connect", "connectTls", "listen", "serve", "resolveDns", "Command"], mail],
+  // Files, and what differs between machines.
+  ["Deno.env", "rest", file],
+  ["Deno", "rest", file],
+];
 
 const formats = ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"];
 
 /** Functions that take the machine's language unless the argument with this index names a locale. */
-const localized:
-  readonly (readonly [owner: string, names: readonly string[] | "rest", index: number])[] = [
-    ["String.prototype", ["localeCompare"], 1],
-    ["String.prototype", ["toLocaleLowerCase", "toLocaleUpperCase"], 0],
-    ["Number.prototype", formats, 0],
-    ["BigInt.prototype", formats, 0],
-    ["Date.prototype", formats, 0],
-    ["Intl", "rest", 0],
-  ];
+const localized: readonly (readonly [owner: string, names: Names, index: number])[] = [
+  ["String.prototype", ["localeCompare"], 1],
+  ["String.prototype", ["toLocaleLowerCase", "toLocaleUpperCase"], 0],
+  ["Number.prototype", formats, 0],
+  ["BigInt.prototype", formats, 0],
+  ["Date.prototype", formats, 0],
+  ["Intl", "rest", 0],
+];
 
 // deno-lint-ignore ovid/virtual -- what is replaced here is what the rule forbids
 const surroundings: object = globalThis;
@@ -124,32 +125,24 @@ export function guardHandlers(): () => void {
 
 function putUpGuards(): void {
   for (const [path, names, instead] of forbidden) {
-    const owner = ownerOf(path);
-    if (owner === undefined) continue;
-    for (const name of names === "rest" ? restOf(owner, path) : names) {
-      const what = path === "" ? `${name}()` : `${path}.${name}()`;
-      replace(owner, name, refusing(what, instead));
-    }
+    replaceAll(path, names, (name) => refusing(`${path && `${path}.`}${name}()`, instead));
   }
   for (const [path, names, index] of localized) {
-    const owner = ownerOf(path);
-    if (owner === undefined) continue;
-    for (const name of names === "rest" ? restOf(owner, path) : names) {
+    replaceAll(path, names, (name) => {
       const what = `${path === "Intl" ? "Intl." : ""}${name}() without one`;
-      const trap = refusing(what, 'a locale such as "en"', (args) => args[index] !== undefined);
-      replace(owner, name, trap);
-    }
+      return refusing(what, 'a locale such as "en"', (args) => args[index] !== undefined);
+    });
   }
   // A date made from a given time is deterministic.
   const isGiven = (args: readonly unknown[], isNew: boolean) => isNew && args.length > 0;
   const trap = refusing("Date()", timeOfDay, isGiven);
   replace(surroundings, "Date", trap);
   // Node's console, and that of a test runner, use timers and clocks.
-  const outside: ProxyHandler<AnyFunction> = {
+  const outside: Trap = {
     apply: (target, self, args) =>
       isMuted ? undefined : handling(false, () => Reflect.apply(target, self, args)),
   };
-  for (const name of restOf(console, "console")) replace(console, name, outside);
+  replaceAll("console", "rest", () => outside);
 }
 
 /** The functions of `owner` that are not listed under `path`. Only `Deno.inspect` needs nothing but its arguments. */
@@ -162,18 +155,20 @@ function restOf(owner: object, path: string): string[] {
     .flatMap(([name, { value }]) => typeof value === "function" && !others.has(name) ? name : []);
 }
 
-function ownerOf(path: string): object | undefined {
-  let owner: unknown = surroundings;
-  for (const part of path.split(".")) if (part !== "") owner = fieldsOf(owner)[part];
-  const isOwner = (typeof owner === "object" && owner !== null) || typeof owner === "function";
-  return isOwner ? owner as object : undefined;
+/** Replaces functions of the global object at `path`, if this runtime has it. */
+function replaceAll(path: string, names: Names, trapOf: (name: string) => Trap): void {
+  let owner = fieldsOf(surroundings);
+  for (const part of path.split(".")) if (part !== "") owner = fieldsOf(owner[part]);
+  const all = names === "rest" ? restOf(owner, path) : names;
+  for (const name of all) replace(owner, name, trapOf(name));
 }
 
 // deno-lint-ignore ban-types -- a proxy stands for any function
 type AnyFunction = Function;
+type Trap = ProxyHandler<AnyFunction>;
 
 /** Skips functions that this runtime lacks or does not let us replace. */
-function replace(owner: object, name: string, trap: ProxyHandler<AnyFunction>): void {
+function replace(owner: object, name: string, trap: Trap): void {
   const found: unknown = Reflect.get(owner, name);
   if (typeof found !== "function") return;
   const original = originals.get(found) ?? found;
@@ -195,7 +190,7 @@ function refusing(
   what: string,
   instead: string,
   isFine: (args: readonly unknown[], isNew: boolean) => boolean = () => false,
-): ProxyHandler<AnyFunction> {
+): Trap {
   const refuse = (call: string) => {
     const error = new AmbientError(`a handler must use ${instead} instead of ${call}`);
     refusal ??= error;

@@ -254,16 +254,8 @@ export function formatEvent(event: WorldEvent): string {
 
 /** The same without its time. */
 export function describeEvent(event: WorldEvent): string {
-  switch (event.kind) {
-    case "mail":
-      return describeMail(event);
-    case "cut":
-    case "heal":
-    case "clog":
-      return `${event.from} -> ${event.to}  ${describeLink(event)}`;
-    default:
-      return describeBoxEvent(event);
-  }
+  if (isLink(event)) return `${event.from} -> ${event.to}  ${describeLink(event)}`;
+  return event.kind === "mail" ? describeMail(event) : describeBoxEvent(event);
 }
 
 function describeLink(event: LinkEvent): string {

@@ -133,9 +133,7 @@ export class Network {
   load: Load | undefined;
   readonly #options: Required<NetworkOptions>;
   #seed: bigint;
-  readonly #addressee: NetworkSurroundings["addressee"];
-  readonly #timeline: NetworkSurroundings["timeline"];
-  readonly #transcript: NetworkSurroundings["transcript"];
+  readonly #world: NetworkSurroundings;
   /** By the boxes that they lead from and to. */
   readonly #links = new Map<BoxId, Map<BoxId, Link>>();
 
@@ -150,15 +148,13 @@ export class Network {
     requireDelay(late, "network.late");
     requireProbability(late.share, "network.late.share");
     this.#seed = seed;
-    this.#addressee = surroundings.addressee;
-    this.#timeline = surroundings.timeline;
-    this.#transcript = surroundings.transcript;
+    this.#world = surroundings;
   }
 
   #linkOf(from: BoxId, to: BoxId): Link {
     const known = this.#links.get(from)?.get(to);
     if (known !== undefined) return known;
-    const link = new Link(from, to, this.#addressee(to), this.#seed);
+    const link = new Link(from, to, this.#world.addressee(to), this.#seed);
     this.#links.getOrInsertComputed(from, () => new Map()).set(to, link);
     return link;
   }
@@ -166,32 +162,21 @@ export class Network {
   send(nowUs: number, from: BoxId, to: BoxId, envelope: Envelope): void {
     const link = this.#linkOf(from, to);
     const { duplicate, loss } = link.calm ? calmOptions : this.#options;
-    // Draw only for what can happen: an option that is off costs nothing.
-    if (duplicate > 0 && link.random() < duplicate) this.#duplicate(nowUs, link, envelope);
-    const lost = loss > 0 && link.random() < loss;
-    this.#post(nowUs, link, envelope, lost || isDoomed(link, envelope));
-  }
-
-  #duplicate(nowUs: number, link: Link, envelope: Envelope): void {
-    this.counters.duplicated++;
-    // Like bytes on a wire, the copy shares nothing with the original.
-    const copy = { ...envelope, message: copyJson(envelope.message) };
-    this.#post(nowUs, link, copy, false);
+    if (happens(link.random, duplicate)) {
+      this.counters.duplicated++;
+      // Like bytes on a wire, the copy shares nothing with the original.
+      this.#post(nowUs, link, { ...envelope, message: copyJson(envelope.message) }, false);
+    }
+    this.#post(nowUs, link, envelope, happens(link.random, loss) || isDoomed(link, envelope));
   }
 
   /** Decides whether a packet that is due reaches its box, which is `up` or not. */
   arrive(nowUs: number, packet: Packet, up: boolean): boolean {
     // It was taken back when the sender crashed.
     if (packet.fate !== "flying") return false;
-    if (packet.link.cut || !up) {
-      this.#meet(nowUs, packet, packet.link.cut ? "cut" : "down");
-      return false;
-    }
-    packet.atUs = nowUs;
-    packet.fate = "delivered";
-    this.counters.delivered++;
-    this.#transcript.record(packet);
-    return true;
+    const fate = packet.link.cut ? "cut" : up ? "delivered" : "down";
+    this.#meet(nowUs, packet, fate);
+    return fate === "delivered";
   }
 
   /**
@@ -213,14 +198,14 @@ export class Network {
     const link = this.#linkOf(from, to);
     if (link.cut) return;
     link.cut = true;
-    this.#transcript.record({ kind: "cut", atUs: nowUs, from, to });
+    this.#world.transcript.record({ kind: "cut", atUs: nowUs, from, to });
   }
 
   heal(nowUs: number, from: BoxId, to: BoxId): void {
     const link = this.#linkOf(from, to);
     if (!link.cut) return;
     link.cut = false;
-    this.#transcript.record({ kind: "heal", atUs: nowUs, from, to });
+    this.#world.transcript.record({ kind: "heal", atUs: nowUs, from, to });
   }
 
   /** See `World.intercept`. */
@@ -250,7 +235,7 @@ export class Network {
     const link = this.#linkOf(from, to);
     if (link.intervalUs === intervalUs) return;
     link.intervalUs = intervalUs;
-    this.#transcript.record({ kind: "clog", atUs: nowUs, from, to, intervalUs });
+    this.#world.transcript.record({ kind: "clog", atUs: nowUs, from, to, intervalUs });
   }
 
   /** From now on mail from one box to another is quick, in order, and not lost. */
@@ -278,50 +263,38 @@ export class Network {
     const leftUs = this.load === undefined ? nowUs : transmit(nowUs, link, envelope, this.load);
     if (leftUs === undefined) return this.#meet(nowUs, packet, "lost");
     packet.atUs = this.#arrival(leftUs, link);
-    this.#timeline.schedule(packet.atUs, packet);
+    this.#world.timeline.schedule(packet.atUs, packet);
   }
 
   #release(packet: Packet): void {
-    packet.atUs = this.#timeline.nowUs;
-    this.#timeline.schedule(packet.atUs, packet);
+    packet.atUs = this.#world.timeline.nowUs;
+    this.#world.timeline.schedule(packet.atUs, packet);
   }
 
   #arrival(nowUs: number, link: Link): number {
-    const options = link.calm ? calmOptions : this.#options;
-    let arrivalUs = nowUs + drawDelay(link.random, options.latency);
-    if (link.intervalUs > 0) arrivalUs += this.#wait(nowUs, link);
-    if (options.reorder > 0 || options.late.share > 0) {
-      const overtaking = this.#overtake(arrivalUs, link, options);
-      if (overtaking !== undefined) return overtaking;
+    const { latency, reorder, late } = link.calm ? calmOptions : this.#options;
+    const { random, intervalUs } = link;
+    // On a clogged link, a message waits for the earlier ones.
+    if (intervalUs > 0) link.takenUntilUs = Math.max(link.takenUntilUs, nowUs) + intervalUs;
+    const arrivalUs = (intervalUs > 0 ? link.takenUntilUs : nowUs) + drawDelay(random, latency);
+    const overtakes = happens(random, reorder);
+    if (!overtakes && !happens(random, late.share)) {
+      return link.lastArrivalUs = Math.max(link.lastArrivalUs, arrivalUs);
     }
-    if (arrivalUs > link.lastArrivalUs) link.lastArrivalUs = arrivalUs;
-    return link.lastArrivalUs;
-  }
-
-  /** How long a message waits for earlier ones on a clogged link. */
-  #wait(nowUs: number, link: Link): number {
-    link.takenUntilUs = Math.max(link.takenUntilUs, nowUs) + link.intervalUs;
-    return link.takenUntilUs - nowUs;
-  }
-
-  /** The arrival time of a message that is out of order; undefined for one that is in order. */
-  #overtake(arrivalUs: number, { random }: Link, { reorder, late }: Required<NetworkOptions>) {
-    if (reorder > 0 && random() < reorder) {
-      this.counters.reordered++;
-      return arrivalUs;
-    }
-    if (late.share === 0 || random() >= late.share) return undefined;
     this.counters.reordered++;
-    return arrivalUs + drawDelay(random, late);
+    return overtakes ? arrivalUs : arrivalUs + drawDelay(random, late);
   }
 
   #meet(nowUs: number, packet: Packet, fate: Exclude<Fate, "flying">): void {
     packet.atUs = nowUs;
     packet.fate = fate;
     this.counters[fate]++;
-    this.#transcript.record(packet);
+    this.#world.transcript.record(packet);
   }
 }
+
+/** Draws only for what can happen: an option that is off costs nothing. */
+const happens = (random: Random, chance: number): boolean => chance > 0 && random() < chance;
 
 /** When a message has left a link under load, behind the earlier ones; undefined if the queue has no room for it. */
 function transmit(nowUs: number, link: Link, envelope: Envelope, load: Load): number | undefined {

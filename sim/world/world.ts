@@ -15,7 +15,7 @@ import { AmbientError, inHandlers } from "./ambient.ts";
 import { Boxes, type OneWay } from "./box/boxes.ts";
 import { type Clock, driftPpmMax, firstWallMs } from "./clock.ts";
 import { definitionsOf, requireMessageType, typesIn } from "./definitions.ts";
-import { Devices, Processes } from "./devices/devices.ts";
+import { Devices, runProcesses } from "./devices/devices.ts";
 import type { DiskCounters } from "./disk/disk.ts";
 import { Handlers } from "./handlers.ts";
 import type { Load } from "./load.ts";
@@ -134,7 +134,7 @@ export class World {
     this.activities = this.#activities = new SimulatedActivities(this, options.standIns ?? {});
     const types = new Set(Array.from(all.agents.values(), ({ type }) => type));
     if ([...types].some((type) => this.#definitions.get(type)?.devices?.includes("process"))) {
-      new Processes(this, {
+      runProcesses(this, {
         start: (box, loss) => inHandlers(() => this.#boxes.get("start", box).start(loss)),
         end: (box) => this.#boxes.up("end", box).crash("an agent ends it", "written"),
       });

@@ -190,14 +190,8 @@ export class SimulatedActivities {
       const entry = this.#world.grid.agents.get(agent);
       const standIn = entry && this.#standIns[ownNameOf(entry)];
       const emitter = entry && this.#world.hostOf?.(agent)?.declaredBy(agent);
-      const attempt = {
-        box,
-        emitter,
-        agent,
-        life: this.#lifeOf({ box, agent }),
-        standIn,
-        start: output,
-      };
+      const life = this.#lifeOf({ box, agent });
+      const attempt = { box, emitter, agent, life, standIn, start: output };
       if (this.#admitted.get(box)?.includes(agent) ?? true) return this.#begin(attempt);
       return this.#after(
         usual,

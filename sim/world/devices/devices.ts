@@ -4,7 +4,7 @@
 import type { Output } from "../../../core/messages/envelope.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { formatMs } from "../event.ts";
-import type { ProcessEvent } from "../../../core/contract/devices.ts";
+import type { ProcessEvent, ProcessOutput } from "../../../core/contract/devices.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import type { HttpWorld } from "./http.ts";
 
@@ -63,58 +63,41 @@ interface ProcessActs {
  * The device `process`: agents start and kill boxes of the world. Boxes that an agent has started go down with its box,
  * as child processes do with their parent.
  */
-export class Processes {
-  readonly #world: ProcessWorld;
-  readonly #acts: ProcessActs;
+export function runProcesses(world: ProcessWorld, acts: ProcessActs): void {
   /** By box that runs: the agent that has started it, and the box of that agent. */
-  readonly #parents = new Map<BoxId, { readonly agent: AgentId; readonly box: BoxId }>();
+  const parents = new Map<BoxId, { readonly agent: AgentId; readonly box: BoxId }>();
+  const tell = (agent: AgentId, event: ProcessEvent) =>
+    world.tell(agent, { device: "process", event });
+  // Both happen when the current step is over.
+  world.observe((event) => {
+    if (event.kind === "crash") world.at(world.now, () => onCrash(event.box));
+    if (event.kind !== "output") return;
+    const { agent, output: { device, output } } = event.output;
+    if (device === "process") world.at(world.now, () => onOutput(event.box, agent, output));
+  });
 
-  constructor(world: ProcessWorld, acts: ProcessActs) {
-    this.#world = world;
-    this.#acts = acts;
-    // When the current step is over.
-    const soon = (act: () => void) => world.at(world.now, act);
-    world.observe((event) => {
-      if (event.kind === "crash") soon(() => this.#crashed(event.box));
-      else if (event.kind === "output" && event.output.output.device === "process") {
-        soon(() => this.#onOutput(event.box, event.output));
-      }
-    });
-  }
-
-  #deliverEvent(agent: AgentId, event: ProcessEvent): void {
-    this.#world.tell(agent, { device: "process", event });
-  }
-
-  #onOutput(from: BoxId, { agent, output: { device, output } }: Output): void {
-    if (device !== "process") return;
-    const world = this.#world;
-    const { boxes } = world.grid;
-    if (output.type === "end") return world.isUp(from) ? this.#acts.end(from) : undefined;
-    const box = boxes.find((each) => each === output.box);
-    const fail = (reason: string) =>
-      this.#deliverEvent(agent, { type: "failed", box: output.box, reason });
-    if (box === undefined) return fail(`expected one of ${boxes.join(", ")}`);
+  function onOutput(from: BoxId, agent: AgentId, output: ProcessOutput): void {
+    if (output.type === "end") return world.isUp(from) ? acts.end(from) : undefined;
+    const box = world.grid.boxes.find((each) => each === output.box);
+    const fail = (reason: string) => tell(agent, { type: "failed", box: output.box, reason });
+    if (box === undefined) return fail(`expected one of ${world.grid.boxes.join(", ")}`);
     if (output.type !== "start") {
-      if (!this.#parents.has(box)) return fail("it was not started from here, or has ended");
+      if (!parents.has(box)) return fail("it was not started from here, or has ended");
       return world.crash(box);
     }
     if (world.isUp(box)) return fail("it runs already");
     // Its parent went down before the start was carried out.
     if (!world.isUp(from)) return;
-    this.#parents.set(box, { agent, box: from });
-    this.#acts.start(box, output.loss);
-    this.#deliverEvent(agent, { type: "started", box });
+    parents.set(box, { agent, box: from });
+    acts.start(box, output.loss);
+    tell(agent, { type: "started", box });
   }
 
-  #crashed(ended: BoxId): void {
-    const world = this.#world;
-    const parent = this.#parents.get(ended);
-    this.#parents.delete(ended);
-    if (parent !== undefined) {
-      this.#deliverEvent(parent.agent, { type: "exited", box: ended, code: null });
-    }
-    for (const [box, { box: home }] of this.#parents) {
+  function onCrash(ended: BoxId): void {
+    const parent = parents.get(ended);
+    parents.delete(ended);
+    if (parent !== undefined) tell(parent.agent, { type: "exited", box: ended, code: null });
+    for (const [box, { box: home }] of parents) {
       if (home === ended && world.isUp(box)) world.crash(box);
     }
   }
