@@ -4,6 +4,7 @@
 import { type drawnHoles, holePattern, holesIn } from "../../core/config/simulation.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { fieldsOf, mapValues } from "../../core/data/record.ts";
 
 /** What fills the holes of a template, by their names. */
 export type Holes = ReadonlyMap<string, Json>;
@@ -50,9 +51,7 @@ export function fill(template: unknown, holes: Holes): Json {
     case "object":
       if (template === null) return null;
       if (Array.isArray(template)) return template.map((part) => fill(part, holes));
-      return Object.fromEntries(
-        Object.entries(template).map(([key, part]) => [key, fill(part, holes)]),
-      );
+      return mapValues(fieldsOf(template), (part) => fill(part, holes));
     default:
       throw new TypeError(`Cannot fill a ${typeof template}, expected JSON`);
   }

@@ -3,13 +3,11 @@
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { entityKeyOf } from "../../../core/definitions/entities.ts";
-import { type Random, randomInteger } from "../../../core/random.ts";
+import { randomInteger } from "../../../core/random.ts";
 import type { Field, Scalar, Supply } from "../values/scalars.ts";
-import type { Aim, Entity, Knowledge } from "./knowledge.ts";
+import type { Aim, Entity } from "./knowledge.ts";
 import { isStart, type Offer } from "./offers.ts";
-import { type Anchor, Recall } from "./recall.ts";
-import type { Scores } from "./scores.ts";
-import type { Habits } from "./habits.ts";
+import { type Anchor, Recall, type RequestSources } from "./recall.ts";
 
 export interface GeneratedRequest extends Aim {
   readonly offer: Offer;
@@ -34,25 +32,14 @@ export interface Outline {
   readonly anchor?: Anchor | undefined;
 }
 
-export interface ComposerOptions {
-  readonly random: Random;
-  /** How many keys of an agent are in use at a time. */
-  readonly keys: number;
-  /** The fields by which agents are keyed. */
-  readonly keyFields: ReadonlySet<string>;
-  readonly habits: Habits;
-  readonly knowledge: Knowledge;
-  readonly scores: Scores;
-}
-
 export class Composer {
-  readonly #options: ComposerOptions;
+  readonly #options: RequestSources;
   /** For each agent, the number of the key for its next entity. */
   readonly #newKeys = new Map<string, number>();
   /** The number of the latest key that was drawn as unused. */
   #unused: number;
 
-  constructor(options: ComposerOptions) {
+  constructor(options: RequestSources) {
     this.#options = options;
     this.#unused = Math.max(100, options.keys);
   }
@@ -73,22 +60,9 @@ export class Composer {
 
   /** `isNumbered` tells whether the request has the key for the agent's next entity. */
   #draw(outline: Outline, wallNow: number): { request?: GeneratedRequest; isNumbered: boolean } {
-    const { offer, offer: { agent, type, keyedBy }, entity, fixed, anchor } = outline;
-    const { random, keys, keyFields, habits, knowledge, scores } = this.#options;
-    const meritOf = (source: string) => {
-      const { tries, effects } = scores.of(offer, source);
-      return (1 + Math.min(3, 2 * effects)) * (effects + 1) / (tries + 1);
-    };
-    const recall = new Recall({
-      random,
-      habits,
-      knowledge,
-      keyFields,
-      offer,
-      receiver: entity,
-      anchor,
-      meritOf,
-    });
+    const { offer, offer: { agent, type, keyedBy }, fixed } = outline;
+    const { random, keys, keyFields, habits } = this.#options;
+    const recall = new Recall({ ...this.#options, ...outline });
     let isNumbered = false;
     let isKey = false;
     const supply: Supply = {

@@ -18,10 +18,12 @@ export interface Habits {
   readonly trueShare: number;
   /** The share of requests that repeat an earlier one. */
   readonly repeatShare: number;
-  /** The weights of the entity that has changed last, of the request that is declared next, and of a lead. */
-  readonly focus: number;
-  readonly order: number;
-  readonly lead: number;
+  /** How strongly clients prefer the entity that changed last. */
+  readonly recentEntityWeight: number;
+  /** How strongly they prefer the request that is declared after an entity's latest. */
+  readonly nextRequestWeight: number;
+  /** How strongly they follow up a value that a service has given out. */
+  readonly leadWeight: number;
   /** The weight of a value that fits a field by its form alone, and of one that the request has already. */
   readonly otherName: number;
   readonly sameValue: number;
@@ -41,9 +43,9 @@ export function drawHabits(random: Random, offers: readonly Offer[]): Habits {
     wideShare: among(0.05, 0.25, 0.6),
     trueShare: among(0.5, 0.7, 0.9),
     repeatShare: among(0.03, 0.1, 0.2),
-    focus: among(1, 3, 6),
-    order: among(1, 4, 10),
-    lead: among(1, 3, 10),
+    recentEntityWeight: among(1, 3, 6),
+    nextRequestWeight: among(1, 4, 10),
+    leadWeight: among(1, 3, 10),
     otherName: among(0.5, 1, 3),
     sameValue: among(0.03, 0.1, 0.5),
     turnover: among(0.02, 0.1, 0.3),

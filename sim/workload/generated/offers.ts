@@ -12,7 +12,6 @@ export interface Offer {
   readonly type: string;
   /** Its place among the requests and then the queries that its agent declares. */
   readonly order: number;
-  readonly answers: readonly string[];
   /** Whether it is meant to change nothing. */
   readonly isRead: boolean;
   readonly isOfWorkflow: boolean;
@@ -43,9 +42,6 @@ export function offersOf(agent: string, versions: readonly AgentDefinition[]): O
       agent,
       type,
       order,
-      answers: versions.flatMap(({ requests, queries }) =>
-        ({ ...requests, ...queries })[type] ?? []
-      ),
       isRead: Object.hasOwn(first.queries ?? {}, type) ||
         (isOfWorkflow && type === "result"),
       isOfWorkflow,

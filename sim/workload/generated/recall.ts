@@ -9,6 +9,7 @@ import type { Fact } from "./facts.ts";
 import type { Habits } from "./habits.ts";
 import type { Entity, Knowledge } from "./knowledge.ts";
 import type { Offer } from "./offers.ts";
+import type { Scores } from "./scores.ts";
 
 /** A fact, and the entity that it is about. */
 export interface Anchor {
@@ -33,16 +34,25 @@ const novelties = {
 /** Each kind of new value has at least this share of the weight of the known values that clients have made up. */
 const novelShare = 0.1;
 
-export interface RecallOptions {
+/** What all requests of a run are made from. */
+export interface RequestSources {
   readonly random: Random;
-  readonly knowledge: Knowledge;
+  /** How many keys of an agent are in use at a time. */
+  readonly keys: number;
+  /** The fields by which agents are keyed. */
   readonly keyFields: ReadonlySet<string>;
+  /** All that clients may send at some time. */
+  readonly offers: readonly Offer[];
   readonly habits: Habits;
+  readonly knowledge: Knowledge;
+  readonly scores: Scores;
+}
+
+interface RecallOptions extends RequestSources {
   readonly offer: Offer;
-  readonly receiver: Entity | undefined;
+  /** The receiver. */
+  readonly entity: Entity | undefined;
   readonly anchor?: Anchor | undefined;
-  /** How well a source has served so far, as `Recall.sources` names it; 1 if it is untried. */
-  meritOf(source: string): number;
 }
 
 /** A value that a field could get; without one, it would get a new one. */
@@ -65,7 +75,7 @@ export class Recall {
   constructor(options: RecallOptions) {
     this.#options = options;
     this.#anchors = options.anchor ? [options.anchor] : [];
-    this.#named = new Set(options.receiver?.state.flat().map(({ value }) => String(value)));
+    this.#named = new Set(options.entity?.state.flat().map(({ value }) => String(value)));
   }
 
   /** For each field so far, its name and that of its source. */
@@ -75,7 +85,7 @@ export class Recall {
 
   /** Undefined if the field is to get a new value. */
   valueFor(field: Field): Scalar | undefined {
-    const { random, offer, keyFields, knowledge, meritOf } = this.#options;
+    const { random, offer, keyFields, knowledge } = this.#options;
     const want = wantOf(field, offer, keyFields);
     const isReferring = want.kind === "key" || want.kind === "reference";
     const known = this.#optionsFor(want);
@@ -85,7 +95,7 @@ export class Recall {
     const novel = Object.entries(novelties[isReferring ? "reference" : "other"])
       .map(([source, least]): Option => ({
         source,
-        weight: Math.max(least, guessable * novelShare) * meritOf(`${field.name} from ${source}`),
+        weight: Math.max(least, guessable * novelShare) * this.#meritOf(field, source),
       }));
     const { source = "few", found } =
       pickWeighted(random, [...known, ...novel], ({ weight }) => weight) ?? {};
@@ -99,11 +109,20 @@ export class Recall {
     return found.value;
   }
 
+  /** How well a source has served a field so far; 1 if it is untried. */
+  #meritOf({ name }: Field, source: string): number {
+    const { tries, effects } = this.#options.scores.of(
+      this.#options.offer,
+      `${name} from ${source}`,
+    );
+    return (1 + Math.min(3, 2 * effects)) * (effects + 1) / (tries + 1);
+  }
+
   /** Each value once, from its best source. The values of a source share some of its weight, and the latest has most. */
   #optionsFor(want: Want): Option[] {
     const best = new Map<Scalar | undefined, Option>();
     for (const [source, all] of Map.groupBy(this.#findAll(want), (each) => each.source)) {
-      const merit = this.#options.meritOf(`${want.field.name} from ${source}`);
+      const merit = this.#meritOf(want.field, source);
       const count = new Set(all.map(({ found }) => found?.value)).size;
       for (const each of all) {
         const weight = each.weight * merit / (each === all.at(-1) ? Math.sqrt(count) : count);
@@ -115,7 +134,7 @@ export class Recall {
   }
 
   #findAll(want: Want): Option[] {
-    const { knowledge, receiver, habits, offer } = this.#options;
+    const { knowledge, entity: receiver, habits, offer } = this.#options;
     const used = new Set(
       this.#chosen.entries().filter(([name]) => name !== want.field.name).map(([, { value }]) =>
         value
@@ -153,7 +172,7 @@ export class Recall {
   }
 
   #placeOf(entity: Entity): Place {
-    if (entity === this.#options.receiver) return "receiver";
+    if (entity === this.#options.entity) return "receiver";
     if (this.#anchors.some((each) => each.entity === entity)) return "anchor";
     return this.#named.has(entity.key) ? "named" : "other";
   }

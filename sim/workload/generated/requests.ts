@@ -3,16 +3,16 @@
 // up the values that a service gives out. They learn within one run only, so that a seed repeats its run by itself.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
-import { pick, pickWeighted, type Random } from "../../../core/random.ts";
+import { pick, pickWeighted } from "../../../core/random.ts";
 import type { StepObserver } from "../../checks/purity/step_checks.ts";
 import { Composer, type Fields, type GeneratedRequest } from "./composer.ts";
-import { Depth } from "./depth.ts";
 import { drawHabits, type Habits, weightOfType } from "./habits.ts";
 import { type Aim, type Entity, Knowledge, type Observation } from "./knowledge.ts";
 import { type Lead, Leads } from "./leads.ts";
 import { isStart, type Offer } from "./offers.ts";
 import { awaitsSignal, isOpenPhase } from "./phase.ts";
 import { Scores } from "./scores.ts";
+import type { RequestSources } from "./recall.ts";
 
 /** A request that could be next. Without an entity, it is for a key that has none yet. */
 interface Choice {
@@ -34,14 +34,7 @@ const waitedMax = 40;
 /** The factor for the weight of a request that a deep run avoids. */
 const avoided = 0.002;
 
-export interface RequestsOptions {
-  readonly random: Random;
-  /** How many keys of an agent are in use at a time. */
-  readonly keys: number;
-  /** All that clients may send at some time. */
-  readonly offers: readonly Offer[];
-  /** The fields by which agents are keyed. */
-  readonly keyFields: ReadonlySet<string>;
+export interface RequestsOptions extends Omit<RequestSources, "habits" | "knowledge" | "scores"> {
   /** A request of this type has changed something. */
   onEffect(offer: Offer): void;
 }
@@ -72,14 +65,10 @@ export class GeneratedRequests {
   constructor(options: RequestsOptions) {
     const { random, offers, keyFields } = this.#options = options;
     const habits = this.#habits = drawHabits(random, offers);
-    if (habits.isDeep) this.#depth = new Depth({ ...options, scores: this.#scores });
+    const shared = { ...options, habits, knowledge: this.#knowledge, scores: this.#scores };
+    if (habits.isDeep) this.#depth = new Depth(shared);
     this.#leads = new Leads(offers, keyFields);
-    this.#composer = new Composer({
-      ...options,
-      habits,
-      knowledge: this.#knowledge,
-      scores: this.#scores,
-    });
+    this.#composer = new Composer(shared);
   }
 
   get isDeep(): boolean {
@@ -183,7 +172,7 @@ export class GeneratedRequests {
       const entities = this.#knowledge.entitiesOf(offer.agent).toReversed();
       for (const [index, entity] of entities.entries()) {
         const share = index < this.#options.keys ? 1 / (1 + index) : 0.1 / index;
-        const focus = entity === this.#changed ? this.#habits.focus : 1;
+        const focus = entity === this.#changed ? this.#habits.recentEntityWeight : 1;
         choices.push({ offer, entity, weight: share * focus * this.#weightOf(offer, entity) });
       }
       const weight = this.#shareOfNew(offer, entities) * this.#weightOf(offer, undefined);
@@ -192,7 +181,7 @@ export class GeneratedRequests {
     for (const lead of this.#leads.among(offers)) {
       const { offer, uses, isOfKey } = lead;
       const entity = offer.agent === lead.entity.agent && !isStart(offer) ? lead.entity : undefined;
-      const habit = weightOfType(this.#habits, offer) * (isOfKey ? 0.5 : this.#habits.lead);
+      const habit = weightOfType(this.#habits, offer) * (isOfKey ? 0.5 : this.#habits.leadWeight);
       const weight = habit * (offer.isRead ? 0.1 : 1) * this.#rarityOf(offer) /
         (1 + 30 * uses * uses * uses);
       choices.push({ offer, entity, lead, weight });
@@ -253,7 +242,8 @@ export class GeneratedRequests {
       : (effects + 0.25) / (tries + 0.25);
     // Authors tend to declare requests in the order of their use.
     const isNext = offer.order === ((entity && this.#latest.get(entity)?.order) ?? -1) + 1;
-    return habit * promise * rarity * (isNext ? this.#habits.order * (entity ? 1 : 3) : 1);
+    return habit * promise * rarity *
+      (isNext ? this.#habits.nextRequestWeight * (entity ? 1 : 3) : 1);
   }
 
   #learn(observation: Observation): void {
@@ -299,4 +289,53 @@ function weightInRun(offer: Offer, phase: string | undefined, rarity: number): n
   if (!isOpenPhase(phase)) return 0.01;
   if (offer.type === "cancel") return 0.3 * rarity;
   return awaitsSignal(phase, offer.type) ? Math.max(1, 6 * rarity) : 0.1;
+}
+
+/** An agent gets room for one more entity after this many requests. */
+const requestsPerEntity = 30;
+
+/** The share of entities that are spared a type of request that cuts a life short. */
+const sparedShare = 0.7;
+
+/**
+ * Keeps the clients of a deep run to few entities, and keeps those alive. Clients that try every request would cancel each
+ * entity long before its first deadline.
+ */
+class Depth {
+  readonly #options: RequestSources;
+  /** For each type of request, its latest effect on an entity that existed. */
+  readonly #effects = new Map<Offer, { readonly phase: string; readonly endsWait: boolean }>();
+  readonly #spared = new Map<Entity, Map<Offer, boolean>>();
+
+  constructor(options: RequestSources) {
+    this.#options = options;
+  }
+
+  /** Call it for each request that has had an effect. */
+  learn(offer: Offer, { entity: { phase }, isNew, endsWait }: Observation): void {
+    if (!isNew) this.#effects.set(offer, { phase, endsWait });
+  }
+
+  /** Whether these entities of an agent are enough, after so many requests. It takes two to compete for something. */
+  areEnough(entities: readonly Entity[], requests: number): boolean {
+    const room = Math.max(2, this.#options.keys) + Math.floor(requests / requestsPerEntity);
+    return entities.filter(({ agent, phase }) => !this.#isFinal(agent, phase)).length >= room;
+  }
+
+  /** Whether several requests were tried in a phase, and none has had an effect. */
+  #isFinal(agent: string, phase: string): boolean {
+    const { offers, scores } = this.#options;
+    const all = offers.filter((offer) => offer.agent === agent && !offer.isRead)
+      .map((offer) => scores.of(offer, `in ${phase}`));
+    return all.every(({ effects }) => effects === 0) &&
+      all.filter(({ tries }) => tries > 0).length > all.length / 2;
+  }
+
+  /** Whether an entity is to get this type of request only around its deadlines. */
+  spares(entity: Entity, offer: Offer): boolean {
+    const effect = this.#effects.get(offer);
+    const cutsShort = effect && (effect.endsWait || this.#isFinal(offer.agent, effect.phase));
+    return cutsShort === true && this.#spared.getOrInsertComputed(entity, () => new Map())
+      .getOrInsertComputed(offer, () => this.#options.random() < sparedShare);
+  }
 }
