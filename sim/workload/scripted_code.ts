@@ -55,15 +55,6 @@ interface Made {
   isBegun: boolean;
 }
 
-/** What a scripted client has in place of the advice for handlers. */
-const replacements = [
-  ["a handler must", "a scripted client must"],
-  ["ctx.random()", "client.random() or client.uuid()"],
-  [/ctx\.(?:wallNow|now)/, "client.wallNow"],
-  ["ctx.setTimer()", "client.sleep()"],
-  [/messages to a program outside the grid|attrs or the file device/, "a stand-in"],
-] as const;
-
 export class ScriptedCode {
   readonly #options: CodeOptions;
   readonly #begin: () => Generator<unknown, unknown, unknown>;
@@ -108,8 +99,7 @@ export class ScriptedCode {
   #foundMistake(): Error | undefined {
     const refusal = takeRefusal();
     if (refusal === undefined) return this.#mistake ?? this.#unbegun();
-    const text = replacements.reduce((all, [from, to]) => all.replace(from, to), refusal.message);
-    return Object.assign(new AmbientError(text), { stack: refusal.stack ?? "" });
+    return Object.assign(new AmbientError(refusal.forClient), { stack: refusal.stack ?? "" });
   }
 
   /** The mistake of a step that was made and dropped. */

@@ -10,6 +10,8 @@ export class StepError extends TypeError {}
 /** Thrown when a handler uses something that the seed does not control. */
 export class AmbientError extends StepError {
   override readonly name = "AmbientError";
+  /** The message if a scripted client has made the call. @internal */
+  declare forClient?: string;
 }
 
 /** Whether a handler may be running. Outside handlers these functions work as usual. */
@@ -61,18 +63,22 @@ function handling<T>(value: boolean, act: () => T): T {
   }
 }
 
-const chance = "ctx.random()";
-const clock = "ctx.now";
-const timeOfDay = "ctx.wallNow";
-const timer = "ctx.setTimer()";
-const mail = "messages to a program outside the grid";
-const file = "attrs or the file device";
+/** What to use in place of a forbidden call. */
+type Advice = { readonly handler: string; readonly client: string };
+
+const chance = { handler: "ctx.random()", client: "client.random() or client.uuid()" };
+const clock = { handler: "ctx.now", client: "client.wallNow" };
+const timeOfDay = { handler: "ctx.wallNow", client: "client.wallNow" };
+const timer = { handler: "ctx.setTimer()", client: "client.sleep()" };
+const mail = { handler: "messages to a program outside the grid", client: "a stand-in" };
+const file = { handler: "attrs or the file device", client: "a stand-in" };
+const locale = { handler: 'a locale such as "en"', client: 'a locale such as "en"' };
 
 /** `rest` stands for all functions of an owner that are not listed before. */
 type Names = readonly string[] | "rest";
 
 /** The guarded functions by their owner, and what to use instead. */
-const forbidden: readonly (readonly [owner: string, names: Names, instead: string])[] = [
+const forbidden: readonly (readonly [owner: string, names: Names, instead: Advice])[] = [
   ["Math", ["random"], chance],
   ["crypto", ["getRandomValues", "randomUUID"], chance],
   ["Date", ["now"], timeOfDay],
@@ -130,7 +136,7 @@ function putUpGuards(): void {
   for (const [path, names, index] of localized) {
     replaceAll(path, names, (name) => {
       const what = `${path === "Intl" ? "Intl." : ""}${name}() without one`;
-      return refusing(what, 'a locale such as "en"', (args) => args[index] !== undefined);
+      return refusing(what, locale, (args) => args[index] !== undefined);
     });
   }
   // A date made from a given time is deterministic.
@@ -188,11 +194,12 @@ function replace(owner: object, name: string, trap: Trap): void {
 /** @param isFine Whether a call with these arguments is deterministic. */
 function refusing(
   what: string,
-  instead: string,
+  instead: Advice,
   isFine: (args: readonly unknown[], isNew: boolean) => boolean = () => false,
 ): Trap {
   const refuse = (call: string) => {
-    const error = new AmbientError(`a handler must use ${instead} instead of ${call}`);
+    const error = new AmbientError(`a handler must use ${instead.handler} instead of ${call}`);
+    error.forClient = `a scripted client must use ${instead.client} instead of ${call}`;
     refusal ??= error;
     throw error;
   };
