@@ -350,8 +350,5 @@ function validateDurable({ durable, apply, record }: AgentDefinition): string | 
 }
 
 export function isSchema(value: unknown): value is Schema<unknown> {
-  if (value === null || (typeof value !== "object" && typeof value !== "function")) return false;
-  const standard: unknown = Reflect.get(value, "~standard");
-  return typeof standard === "object" && standard !== null &&
-    typeof Reflect.get(standard, "validate") === "function";
+  return typeof fieldsOf(fieldsOf(value)["~standard"]).validate === "function";
 }

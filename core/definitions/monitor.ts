@@ -1,6 +1,7 @@
 // Lets the simulator watch each call of a service's handlers, as their author has written them.
 
 import type { AgentDefinition } from "../contract/definition.ts";
+import { mapValues } from "../data/record.ts";
 
 /** @internal */
 export interface HandlerCall {
@@ -36,18 +37,13 @@ export function monitoredParts(definition: AgentDefinition): Partial<AgentDefini
   if ((keyedBy ?? requests ?? queries ?? activities) === undefined || isDefined !== undefined) {
     return {};
   }
-  return Object.fromEntries(
-    Object.entries(contextPlaces).flatMap(([part, contextAt]) => {
-      const handlers = Reflect.get(definition, part) as
-        | Record<string, HandlerCall["handler"]>
-        | undefined;
-      if (handlers === undefined) return [];
-      const entries = Object.entries(handlers).map((
-        [name, handler],
-      ) => [name, monitored(`${part}.${name}`, handler, contextAt)]);
-      return [[part, Object.fromEntries(entries)]];
-    }),
-  );
+  const parts: Record<string, unknown> = {};
+  for (const [part, at] of Object.entries(contextPlaces)) {
+    const handlers: Record<string, HandlerCall["handler"]> = Reflect.get(definition, part);
+    if (handlers === undefined) continue;
+    parts[part] = mapValues(handlers, (each, name) => monitored(`${part}.${name}`, each, at));
+  }
+  return parts;
 }
 
 function monitored(

@@ -63,6 +63,7 @@ import { RigAttempts, type StartOf } from "./rig_attempts.ts";
 import { ownBox, peerBox, peersIn, rigGrid } from "./rig_grid.ts";
 import type { RigOptions, RigPage, RigRequest } from "./rig_types.ts";
 import { addEffects, type Effects, noEffects, type Sent, type Written } from "./rig_effects.ts";
+import { ownState } from "../../core/host/whole_agents.ts";
 
 export type { Effects, RigOptions, RigRequest, Sent, Written };
 
@@ -472,8 +473,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
 
   /** Its state, with the durable part under `durable`; read-only. */
   get state(): Readonly<Record<string, unknown>> {
-    const fields = Object.entries(this.#host.inspect(this.#id)?.state ?? {});
-    return Object.fromEntries(fields.filter(([field]) => !field.startsWith("ovid.")));
+    return { ...ownState(this.#host.inspect(this.#id)?.state ?? {}) };
   }
 
   /** Whether it has ended, gracefully or by `ctx.fail`. */

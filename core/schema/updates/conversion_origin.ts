@@ -103,10 +103,8 @@ export class Converter {
   close(state: Fields, { isOpen, sampling, ...origin }: Origin): Origin {
     if (origin.problem !== undefined) throw new Error(origin.problem);
     if (!isOpen || !origin.isApplied) return origin;
-    const [before, convert] = [
-      this.#conversionOf(state, origin),
-      this.#convertFrom(origin.version),
-    ];
+    const before = this.#conversionOf(state, origin);
+    const convert = this.#convertFrom(origin.version);
     const exact = sampling === undefined ? before.state : endSampling(before, sampling, convert);
     const after = withApplied({ ...before, state: exact }, convert);
     this.#states.replace(state, after.state);

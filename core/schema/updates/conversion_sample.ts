@@ -7,6 +7,8 @@ import { afterUpdate, changedFields, type Conversion, type Convert, merge } from
 import { copyData } from "../../data/data.ts";
 import { type Fields, isFields, ownField } from "../state/value_type.ts";
 import { filterFields } from "./state_schema.ts";
+import { unlessThrown } from "../../error.ts";
+import { mapValues } from "../../data/record.ts";
 
 const sampleLength = 16;
 
@@ -40,12 +42,8 @@ export function sampledChanges(
   const update = onSample(convert);
   // With one more element, a long collection still differs from any sample.
   const state = sampleOf(whole, sampleLength + 1) as Fields;
-  let next: Fields;
-  try {
-    next = afterUpdate({ old, state }, fields, { old: update, update });
-  } catch {
-    return undefined;
-  }
+  const next = unlessThrown(() => afterUpdate({ old, state }, fields, { old: update, update }));
+  if (next === undefined) return undefined;
   const names = Object.keys({ ...state, ...next }).filter((name) =>
     !Object.is(state[name], next[name])
   );
@@ -81,7 +79,5 @@ function sampleOf(value: unknown, length: number): unknown {
   if (Array.isArray(value)) return value.slice(0, length);
   if (value instanceof Map) return new Map(value.entries().take(length));
   if (value instanceof Set) return new Set(value.values().take(length));
-  return Object.fromEntries(
-    Object.entries(value as Fields).map(([name, part]) => [name, sampleOf(part, length)]),
-  );
+  return mapValues(value as Fields, (part) => sampleOf(part, length));
 }
