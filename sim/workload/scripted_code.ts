@@ -115,9 +115,7 @@ export class ScriptedCode {
   }
 
   #placeOf(error: unknown): string | undefined {
-    const stack = String(this.#options.stackOf?.("", error) ?? fieldsOf(error).stack);
-    const outer = stack.split("\n").filter((frame) => !frame.includes("/grid/scripted_code.ts:"));
-    return placeOfThrow(undefined, outer.join("\n"));
+    return placeOfThrow(error, this.#options.stackOf?.("", error));
   }
 
   #refuse(why: string): never {

@@ -6,15 +6,13 @@ import { messageOf } from "../../core/error.ts";
 /** The stack of an error when it was thrown, with frames in files that a person can open. */
 export type StackOf = (type: string, error: unknown) => string | undefined;
 
-const here = pathOf(import.meta.url);
-const core = pathOf(new URL("../../core/", import.meta.url).href);
-const purity = pathOf(new URL("../checks/purity/", import.meta.url).href);
-const checks = `${purity}step_checks.ts`;
+const pathTo = (relative: string): string => pathOf(new URL(relative, import.meta.url).href);
+const checks = pathTo("../checks/purity/step_checks.ts");
 // What a handler calls: its context, the traps of this folder, and packages. In the executable the whole program lies
 // in one folder.
-const called = here.endsWith(".ts")
-  ? [core, purity, pathOf(new URL("ambient.ts", import.meta.url).href)]
-  : [pathOf(new URL(".", import.meta.url).href)];
+const called = pathOf(import.meta.url).endsWith(".ts")
+  ? ["../../core/", "../checks/purity/", "./ambient.ts", "../workload/scripted_code.ts"].map(pathTo)
+  : [pathTo(".")];
 const packages = /\/(?:node_modules|npm)\//;
 
 /** The message of an error, and where it was thrown if its stack says so: `boom at /own/counter.ts:3:7`. */
