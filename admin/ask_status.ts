@@ -1,11 +1,9 @@
 // Asks one running box for its status.
 
 import { type BoxStatus, makeStatusSchema } from "../box/operator/status.ts";
-import { ClientLink } from "../client/link.ts";
-import { agentId, type BoxId } from "../core/id.ts";
-import { startTimer, stopTimer } from "../transport/timer.ts";
+import type { BoxId } from "../core/id.ts";
 import type { Transport } from "../transport/transport.ts";
-import { nothingHeard } from "./nothing_heard.ts";
+import { OperatorLink } from "./operator_link.ts";
 
 /** How long a box may take to answer. */
 export const answerMsMax = 3000;
@@ -31,30 +29,17 @@ export async function askStatus(
   address: string,
   { ms = answerMsMax, withAgents = false, asWitness = false }: AskStatusOptions = {},
 ): Promise<StatusAnswer> {
-  const answered = Promise.withResolvers<StatusAnswer>();
   let problem = "it does not answer";
-  const link = new ClientLink({
+  const link = new OperatorLink("status", {
     transport,
     address,
-    client: agentId(`status-${crypto.randomUUID()}`),
     hello: { status: true, ...withAgents && { agents: true }, ...asWitness && { witness: true } },
-    random: Math.random,
-    receive({ message }) {
-      const { data } = makeStatusSchema().safeParse(message);
-      if (data !== undefined) answered.resolve({ box, status: data });
-    },
+    // A box that is starting is asked again.
+    outlasts: ["unreachable", "lost"],
     up: () => problem = "it answers, but does not tell its status: it may be an older version",
-    down(reason) {
-      problem = reason;
-      // Nothing listens there; a box that is starting will be asked again.
-      if (/refused/i.test(reason) || reason === nothingHeard) {
-        answered.resolve({ box, fault: problem });
-      }
-    },
+    down: (reason) => problem = reason,
   });
-  const timer = startTimer(ms, () => answered.resolve({ box, fault: problem }));
-  const answer = await answered.promise;
-  stopTimer(timer);
-  await link.close();
-  return answer;
+  return await link.answer(ms, (message) => makeStatusSchema().safeParse(message).data)
+    .then((status) => ({ box, status }), () => ({ box, fault: problem }))
+    .finally(() => link.close());
 }

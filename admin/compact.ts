@@ -3,9 +3,8 @@
 // A box closes the link of a client that it has not heard for two seconds, which happens under load. The compaction then
 // begins again with its first phase, since the box may also have restarted, and lost the work of the earlier ones.
 
-import { ClientLink } from "../client/link.ts";
 import { compactionPhases } from "../core/contract/compaction.ts";
-import { type AgentId, agentId, type BoxId } from "../core/id.ts";
+import type { BoxId } from "../core/id.ts";
 import type { Transport } from "../transport/transport.ts";
 import {
   type CompactionRequest,
@@ -13,6 +12,8 @@ import {
   type PhaseReport,
 } from "../box/operator/compaction/protocol.ts";
 import type { OnProgress } from "./progress.ts";
+import { OperatorLink } from "./operator_link.ts";
+import { Deadline } from "../transport/deadline.ts";
 
 /** How long a box may be silent. */
 const silenceMs = 30_000;
@@ -99,81 +100,64 @@ class BoxLink implements CompactedBox, AsyncDisposable {
   running: readonly BoxId[] = [];
   /** Whether the link was up, and has ended before the box was done. */
   isBroken = false;
-  readonly #client: AgentId = agentId(`compact-${crypto.randomUUID()}`);
-  readonly #link: ClientLink;
-  #answer = Promise.withResolvers<PhaseReport | undefined>();
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #link: OperatorLink;
+  readonly #schema = makeAnswerSchema();
+  readonly #silence = new Deadline(() =>
+    this.#fail(`it has not answered for ${silenceMs / 1000} s`)
+  );
   #isOver = false;
 
   constructor(box: BoxId, { transport, addressOf, onProgress }: CompactOptions) {
     this.box = box;
-    this.linked = this.#answer.promise;
-    this.#expectAnswer();
-    const schema = makeAnswerSchema();
     let shown = "";
-    this.#link = new ClientLink({
+    this.#link = new OperatorLink("compact", {
       transport,
       address: addressOf(box),
-      client: this.#client,
       hello: { compact: true },
       silenceMs,
-      random: Math.random,
-      receive: ({ message }) => {
-        const { data } = schema.safeParse(message);
-        if (data === undefined || this.#isOver) return;
-        if (data.type === "compact_done") return this.#resolve(data);
-        this.#expectAnswer();
+      receive: (message) => {
+        const { data } = this.#schema.safeParse(message);
+        if (data?.type !== "compact_progress" || this.#isOver) return;
+        this.#silence.set(silenceMs);
         if (data.text !== shown) onProgress?.(`${box}: ${shown = data.text}`);
-      },
-      up: (_name, { compacts }) => {
-        if (!Array.isArray(compacts)) {
-          return this.#fail("its Ovid is too old to compact; upgrade it");
-        }
-        this.running = compacts as BoxId[];
-        this.#resolve(undefined);
       },
       down: (reason) => {
         this.isBroken ||= !this.#isOver && this.running.length > 0;
         this.#fail(reason);
       },
     });
+    this.linked = this.#unlessSilent(this.#link.hello(Infinity)).then((hello) => {
+      if (Array.isArray(hello?.compacts)) this.running = hello.compacts as BoxId[];
+      else this.#fail("its Ovid is too old to compact; upgrade it");
+    });
   }
 
   /** Resolves to undefined if the box cannot be reached. */
-  async ask(message: CompactionRequest): Promise<PhaseReport | undefined> {
-    if (this.#isOver) return undefined;
-    this.#answer = Promise.withResolvers();
-    this.#expectAnswer();
-    this.#link.send({ from: this.#client, to: agentId(this.box), message });
-    const report = await this.#answer.promise;
+  async ask(request: CompactionRequest): Promise<PhaseReport | undefined> {
+    const report = await this.#unlessSilent(this.#link.call(request, Infinity, (message) => {
+      const { data } = this.#schema.safeParse(message);
+      return data?.type === "compact_done" ? data : undefined;
+    }));
     for (const text of report?.missed ?? []) this.missed.add(text);
     this.bytes = report?.bytes;
-    this.#isOver ||= message.phase === "rewrite";
+    this.#isOver ||= request.phase === "rewrite";
     return report;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  [Symbol.asyncDispose](): Promise<void> {
     this.#isOver = true;
-    clearTimeout(this.#timer);
-    await this.#link.close();
+    return this.#link.close();
   }
 
-  #expectAnswer(): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(
-      () => this.#fail(`it has not answered for ${silenceMs / 1000} s`),
-      silenceMs,
-    );
-  }
-
-  #resolve(report: PhaseReport | undefined): void {
-    clearTimeout(this.#timer);
-    this.#answer.resolve(report);
+  /** Resolves to undefined if the link has failed; `missed` has the reason then. */
+  #unlessSilent<T>(answer: Promise<T>): Promise<T | undefined> {
+    this.#silence.set(silenceMs);
+    return answer.catch(() => undefined).finally(() => this.#silence.close());
   }
 
   #fail(why: string): void {
     if (!this.#isOver) this.missed.add(why);
     this.#isOver = true;
-    this.#resolve(undefined);
+    this.#link.fail(why);
   }
 }

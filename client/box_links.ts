@@ -40,6 +40,8 @@ export interface BoxLink {
 
 export interface BoxLinksOptions {
   readonly addresses: readonly string[];
+  /** The addresses of boxes by their names. They go before those that boxes tell. */
+  readonly known?: ReadonlyMap<string, string>;
   readonly transport: Transport;
   /** Default: real time. */
   readonly clock?: Clock | undefined;
@@ -53,8 +55,8 @@ export interface BoxLinksOptions {
   readonly receive: (envelope: Envelope, through: BoxLink) => void;
   /** A link can be used, or its box has entered another stage. */
   readonly up: (link: BoxLink, welcome: Welcome) => void;
-  /** A link cannot be used. */
-  readonly down: (link: BoxLink) => void;
+  /** A link cannot be used. It has a `reason` if it has no connection. */
+  readonly down: (link: BoxLink, reason?: string) => void;
   /** A box has told of a later stage or of a restore, or a place has another link. All places have links by now. */
   readonly moved?: (moves: Moves) => void;
 }
@@ -155,7 +157,7 @@ export class BoxLinks {
         if (own.link === undefined) return;
         own.problem = describe(address, reason);
         own.welcome = undefined;
-        down(own);
+        down(own, reason);
         this.#update(own, undefined);
       },
     });
@@ -211,7 +213,7 @@ export class BoxLinks {
     own.problem = moves?.isHere === false ? `${own.address} does not have ${wanted}` : undefined;
     if (typeof welcome.lacks === "string") own.problem = welcome.lacks;
     // The places of an earlier stage count too, since a box of release 0.2.0 does not tell of its restore.
-    for (const place of moves?.places ?? []) this.#reach(place);
+    for (const place of moves?.places ?? []) this.reach(place);
     if (moves !== undefined && order > 0) moved?.(moves);
     if (own.problem === undefined) up(own, welcome);
     else down(own);
@@ -219,7 +221,9 @@ export class BoxLinks {
     for (const place of moves?.places ?? []) this.#wake(place);
   }
 
-  #reach({ box, address }: Place): void {
+  /** Links to the box of a place, unless it has a link. */
+  reach({ box, address: told }: Place): void {
+    const address = this.#options.known?.get(box) ?? told;
     if (this.to(box) !== undefined) return;
     const given = this.#all.find((each) =>
       each.link !== undefined && each.box === undefined && [box, address].includes(each.address)

@@ -15,6 +15,8 @@ import { Link } from "../transport/mesh/link.ts";
 import { pause } from "../transport/pause.ts";
 import type { Connection, Transport } from "../transport/transport.ts";
 import { formatFrame, FrameReader, wireVersion } from "../transport/wire.ts";
+import { messageOf } from "../core/error.ts";
+import { isRefused } from "../transport/address.ts";
 
 const limits = { lineBytesMax, queueCharactersMax: 16 << 20 };
 
@@ -39,6 +41,16 @@ const refusedMs = 5000;
 /** A box closes a connection on which nothing is said before this time is over. */
 const unusedMs = 2000;
 
+/**
+ * Why a link is down.
+ *
+ * - `absent`: no program listens at the address.
+ * - `unreachable`: the dial has failed otherwise.
+ * - `refused`: the box does not admit this client.
+ * - `lost`: the connection has ended, or the box is silent.
+ */
+export type DownKind = "absent" | "unreachable" | "refused" | "lost";
+
 /** The options of a link. */
 export interface ClientLinkOptions {
   readonly transport: Transport;
@@ -49,8 +61,6 @@ export interface ClientLinkOptions {
   readonly client: AgentId;
   /** Further contents of its hello. */
   readonly hello?: { readonly [key: string]: Json };
-  /** How many earlier attempts timed out before the box greeted. They lengthen the first wait. Default: 0. */
-  readonly missedGreetings?: number;
   /** How long the box may be silent before the link is closed. Default: 1400 ms. */
   readonly silenceMs?: number;
   readonly random: Random;
@@ -59,8 +69,8 @@ export interface ClientLinkOptions {
   readonly receive: (envelope: Envelope) => void;
   /** The link is up, and the box has greeted with this name and this hello. */
   readonly up: (box: Json | undefined, hello: { readonly [key: string]: Json | undefined }) => void;
-  /** The link is down, or dialling failed, for this reason. With `isRefused`, it is the box's own. */
-  readonly down: (reason: string, isRefused?: boolean) => void;
+  /** The link is down, or dialling failed, for this reason. */
+  readonly down: (reason: string, kind: DownKind) => void;
 }
 
 /** The reason why a link is down, with its address in it once. */
@@ -76,11 +86,10 @@ export class ClientLink {
   #link: Link | undefined;
   /** Whether the box answers pings. One that does not may stay silent when it has nothing to send. */
   #answersPings = false;
-  #missedGreetings: number;
+  #missedGreetings = 0;
 
   constructor(options: ClientLinkOptions) {
     this.#options = options;
-    this.#missedGreetings = options.missedGreetings ?? 0;
     const { transport, address, boxes = [], random, down, clock = systemClock } = options;
     // A box may be known by another name of this machine.
     const ports = Array.from(boxes, (box) => box.slice(box.lastIndexOf(":")));
@@ -92,7 +101,7 @@ export class ClientLink {
             void pause(unusedMs, this.#end.signal, clock).then(() => connection.close()),
         }),
       use: (connection) => this.#use(connection),
-      failed: (reason) => down(reason),
+      failed: (error) => down(messageOf(error), isRefused(error) ? "absent" : "unreachable"),
       random,
       clock,
       dialMs: 1000,
@@ -122,7 +131,7 @@ export class ClientLink {
     const ping = formatFrame({ kind: "ping", box: client }, "grid");
     const frames = new FrameReader("grid");
     let wasGreeted = false;
-    let isRefused = false;
+    let wasRefused = false;
     let unanswered = 0;
     let timer: ClockTimer | undefined;
     const pings = Math.ceil((this.#options.silenceMs ?? pingsMax * pingMs) / pingMs);
@@ -148,7 +157,7 @@ export class ClientLink {
           const frame = frames.read(line);
           if (frame.kind === "hello") {
             const { refused } = frame.hello;
-            isRefused = typeof refused === "string";
+            wasRefused = typeof refused === "string";
             if (typeof refused === "string") return link.close(refused);
             wasGreeted = true;
             this.#missedGreetings = 0;
@@ -160,7 +169,7 @@ export class ClientLink {
           }
         }
       },
-      closed: (reason) => down(reason, isRefused),
+      closed: (reason) => down(reason, wasRefused ? "refused" : "lost"),
     }, clock);
     this.#link = link;
     link.send(
@@ -171,6 +180,6 @@ export class ClientLink {
     await link.run();
     timer.stop();
     this.#link = undefined;
-    if (isRefused) await pause(refusedMs * (0.5 + random() / 2), this.#end.signal, clock);
+    if (wasRefused) await pause(refusedMs * (0.5 + random() / 2), this.#end.signal, clock);
   }
 }

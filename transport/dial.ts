@@ -12,7 +12,7 @@ export interface DialOptions {
   /** Uses an open connection; resolves when it is closed and cleaned up. */
   use(connection: Connection): Promise<void>;
   /** Called for the first failure after each success. */
-  failed(reason: string): void;
+  failed(error: unknown): void;
   readonly random: Random;
   readonly clock: Clock;
   /** How long one attempt may take. */
@@ -90,9 +90,7 @@ async function attempt(
   try {
     return await options.dial(limit.signal);
   } catch (error) {
-    if (first && !signal.aborted) {
-      options.failed(error instanceof Error ? error.message : String(error));
-    }
+    if (first && !signal.aborted) options.failed(error);
     return undefined;
   } finally {
     timer.stop();

@@ -42,7 +42,7 @@ Deno.test("keepDialling(): goes on after failures, and tells the first of them",
       if (++attempts === 5) end.abort();
       return options.dial(signal);
     },
-    failed: (reason) => told.push(reason),
+    failed: ({ message: reason }) => told.push(reason),
   }, end.signal));
   assertEquals(attempts, 5);
   assertEquals(told, ["Cannot dial a: connection refused"]);
@@ -80,7 +80,7 @@ Deno.test("keepDialling(): gives up an attempt that takes too long", async () =>
       new Promise<Connection>((_, reject) => {
         signal.addEventListener("abort", () => reject(signal.reason));
       }),
-    failed: (reason) => {
+    failed: ({ message: reason }) => {
       reasons.push(reason);
       end.abort();
     },
@@ -98,7 +98,7 @@ Deno.test("keepDialling(): stops at once while it dials, and while it pauses", a
       new Promise<Connection>((_, reject) => {
         signal.addEventListener("abort", () => reject(signal.reason));
       }),
-    failed: (reason) => assertMatch(reason, /never told/),
+    failed: ({ message: reason }) => assertMatch(reason, /never told/),
   }, end.signal);
   end.abort();
   await dialling;

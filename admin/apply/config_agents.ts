@@ -1,7 +1,6 @@
 // The links over which `applyGrid` talks to the boxes of both grids, and what it has heard from each.
 
 import { configAgentProtocol, type Report } from "../../agents/config_agent/protocol.ts";
-import { ClientLink } from "../../client/link.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { configAgentOn } from "../../core/grid/change.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
@@ -9,6 +8,7 @@ import { validate } from "../../core/schema/schema.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { agreedAt } from "./survey.ts";
 import type { Prepared } from "../change/prepare_for.ts";
+import { OperatorLink } from "../operator_link.ts";
 
 /** How long to wait for a box's answer before asking again. */
 const askAgainMs = 1000;
@@ -38,8 +38,7 @@ export class ConfigAgentLink {
   /** Where it listens, as other boxes would dial it. Undefined until it has answered; a box from before 0.1.0 never says it. */
   at: string | undefined;
   reach: Reach | undefined;
-  readonly #client: AgentId = agentId(`apply-${crypto.randomUUID()}`);
-  readonly #link: ClientLink;
+  readonly #link: OperatorLink;
   /** When each type of message was last sent without an answer so far. */
   readonly #askedAt = new Map<string, number>();
   #isGreeted = false;
@@ -47,14 +46,13 @@ export class ConfigAgentLink {
   /** @param boxes The addresses of all boxes. */
   constructor(transport: Transport, box: BoxId, address: string, boxes: readonly string[]) {
     this.box = box;
-    this.#link = new ClientLink({
+    this.#link = new OperatorLink("apply", {
       transport,
       address,
       boxes,
-      client: this.#client,
       hello: { steward: true },
-      random: Math.random,
-      receive: ({ message }) => this.#receive(message),
+      recovers: true,
+      receive: (message) => this.#receive(message),
       up: (name, { at }) => {
         this.at = typeof at === "string" ? at : undefined;
         this.refusal = name !== box
@@ -66,8 +64,8 @@ export class ConfigAgentLink {
         this.#askedAt.clear();
         this.askConfigAgent({ type: "ovid.inquire" });
       },
-      down: (reason, isRefused) => {
-        if (isRefused) this.refusal = reason;
+      down: (reason, kind) => {
+        if (kind === "refused") this.refusal = reason;
         this.problem = reason;
         this.isSettled = !this.#isGreeted;
         this.#isGreeted = false;
@@ -100,7 +98,7 @@ export class ConfigAgentLink {
     const askedAt = this.#askedAt.get(message.type) ?? -Infinity;
     if (!this.#isGreeted || now < askedAt + askAgainMs) return;
     this.#askedAt.set(message.type, now);
-    this.#link.send({ from: this.#client, to, message });
+    this.#link.send(message, to);
   }
 
   #receive(message: AnyMessage): void {

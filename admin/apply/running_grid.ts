@@ -12,7 +12,7 @@ import { answerMsMax, askStatus } from "../ask_status.ts";
 import { namesIn } from "../change/testimony.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 import { gridFolder } from "../folders.ts";
-import { greet } from "../greet.ts";
+import { greet, type LinkError } from "../operator_link.ts";
 import { recordsIn } from "../offline/journals.ts";
 import type { CheckedGrid } from "../load.ts";
 import { withGridSecret } from "../keys/secret.ts";
@@ -77,17 +77,14 @@ export async function findRunningGrid(
   }
   const { box, grid: { path: told = "", version: number } } = member;
   const path = !isOf(stored, member) && isOf(recordOf(told), member) ? told : file.path;
-  const answer = await greet({
+  const { running, addresses: theirs } = await greet(answerMsMax, {
     transport: useSecret ? withGridSecret(transport, { ...file.grid, file: path }) : transport,
     address: addressOf(box),
     hello: { steward: true, describes: true },
-    ms: answerMsMax,
+  }).catch(({ kind, message }: LinkError) => {
+    const code = kind === "refused" ? "apply.forbidden" : "apply.unreachable";
+    throw refuse(file, code, `box ${box} does not tell it: ${message}`);
   });
-  if ("problem" in answer) {
-    const code = answer.isRefused ? "apply.forbidden" : "apply.unreachable";
-    throw refuse(file, code, `box ${box} does not tell it: ${answer.problem}`);
-  }
-  const { running, addresses: theirs } = answer.hello;
   if (running === undefined) {
     const why = `box ${box} does not tell it, since its file is too long for a change`;
     throw refuse(file, "apply.unsupported", why);

@@ -1,9 +1,7 @@
 // A backup's link to one box. A call fails when the link is lost, and the link is then dialled again.
 
-import { ClientLink } from "../../client/link.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import { OvidError } from "../../core/error.ts";
-import { agentId, type BoxId } from "../../core/id.ts";
+import type { BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import {
   type CallName,
@@ -11,6 +9,7 @@ import {
   makeCallSchemas,
   type ResultOf,
 } from "../../box/operator/backup/protocol.ts";
+import { type LinkError, OperatorLink } from "../operator_link.ts";
 
 /** How long a box may take for a call, while it answers pings. */
 const callMsMax = 20_000;
@@ -35,71 +34,45 @@ export class Unavailable extends OvidError {
 export class BoxLink implements AsyncDisposable {
   readonly box: BoxId;
   /** Resolves when the first dial has succeeded or failed. */
-  readonly dialled: Promise<void>;
-  readonly #client = agentId(`backup-${crypto.randomUUID()}`);
+  readonly dialled: Promise<unknown>;
+  readonly #address: string;
   readonly #schemas = makeCallSchemas();
-  readonly #link: ClientLink;
-  readonly #calls = new Map<unknown, PromiseWithResolvers<unknown>>();
+  readonly #link: OperatorLink;
   #count = 0;
-  /** Undefined while the link is up. */
-  #problem: Unavailable | undefined;
 
-  constructor(transport: Transport, box: BoxId, address: string, all: Iterable<string>) {
-    const dialled = Promise.withResolvers<void>();
+  constructor(transport: Transport, box: BoxId, address: string, boxes: Iterable<string>) {
+    const hello = { backsUp: true };
     this.box = box;
-    this.dialled = dialled.promise;
-    this.#problem = new Unavailable(box, "it does not answer");
-    this.#link = new ClientLink({
-      transport,
-      address,
-      boxes: all,
-      client: this.#client,
-      hello: { backsUp: true },
-      random: Math.random,
-      receive: ({ message }) => this.#receive(message),
-      up: (name, { backsUp }) => {
-        this.#problem = backsUp !== true
-          ? new Unavailable(box, "it runs an earlier release of Ovid; upgrade it", "outdated")
-          : name !== box
-          ? new Unavailable(box, `the box at ${address} is ${JSON.stringify(name)}`, "lasting")
-          : undefined;
-        dialled.resolve();
-      },
-      down: (reason, isRefused) => {
-        this.#problem = new Unavailable(box, reason, isRefused ? "refused" : "passing");
-        for (const call of this.#calls.values()) call.reject(this.#problem);
-        dialled.resolve();
-      },
-    });
+    this.#address = address;
+    this.#link = new OperatorLink("backup", { transport, address, boxes, hello, recovers: true });
+    this.dialled = Promise.allSettled([this.#link.hello(Infinity)]);
   }
 
   /** @throws {Unavailable} */
   async call<Name extends CallName>(call: Name, input: InputOf<Name>): Promise<ResultOf<Name>> {
-    if (this.#problem !== undefined) throw this.#problem;
-    const [id, answer] = [++this.#count, Promise.withResolvers<unknown>()];
-    const late = () => new Unavailable(this.box, `it has not answered in ${callMsMax} ms`);
-    const timer = setTimeout(() => answer.reject(late()), callMsMax);
-    this.#calls.set(id, answer);
-    const message = { type: "backup_call", id, call, input };
-    this.#link.send({ from: this.#client, to: agentId(this.box), message });
-    try {
-      return this.#schemas[call][1].parse(await answer.promise) as ResultOf<Name>;
-    } finally {
-      clearTimeout(timer);
-      this.#calls.delete(id);
+    const { box: name, backsUp } = await this.#link.hello(0).catch((error) => this.#fail(error));
+    if (backsUp !== true) {
+      throw new Unavailable(this.box, "it runs an earlier release of Ovid; upgrade it", "outdated");
     }
+    if (name !== this.box) {
+      const why = `the box at ${this.#address} is ${JSON.stringify(name)}`;
+      throw new Unavailable(this.box, why, "lasting");
+    }
+    const request = { type: "backup_call", id: ++this.#count, call, input };
+    const { result, error, kind } = await this.#link
+      .call(request, callMsMax, (answer) => answer.id === request.id ? answer : undefined)
+      .catch((error) => this.#fail(error));
+    if (error === undefined) return this.#schemas[call][1].parse(result) as ResultOf<Name>;
+    const known = kind === "damage" || kind === "salvage" ? kind : "passing";
+    throw new Unavailable(this.box, String(error), known);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#link.close();
   }
 
-  #receive(message: unknown): void {
-    const { id, result, error, kind } = fieldsOf(message);
-    const call = this.#calls.get(id);
-    if (error === undefined) return call?.resolve(result);
-    const known = kind === "damage" || kind === "salvage" ? kind : "passing";
-    call?.reject(new Unavailable(this.box, String(error), known));
+  #fail({ kind, message }: LinkError): never {
+    throw new Unavailable(this.box, message, kind === "refused" ? kind : "passing");
   }
 }
 

@@ -5,7 +5,6 @@ import type { BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { AddressBook } from "../address_book.ts";
 import { type Testimony, testimonyOf } from "./testimony.ts";
-import { greet } from "../greet.ts";
 
 /** How long another box may take to answer. Mostly it answers at once, or nothing listens there. */
 const answerMsMax = 1000;
@@ -40,10 +39,14 @@ export async function askBox(
   // Boxes of a release know `expects` as `isChanged`.
   const hello = { starts: self, at: addressOf(self), fingerprint, isChanged: expects };
   const taken = [self, ...boxes].map(addressOf);
+  // Most starts of a box ask no other box.
+  const { greet } = await import("../operator_link.ts");
   for (const address of book?.candidatesFor(box, told) ?? [box]) {
-    const answer = await greet({ transport, address, boxes: taken, hello, ms: answerMsMax });
-    if (!("hello" in answer) || answer.hello.box !== box) continue;
+    const answer = await greet(answerMsMax, { transport, address, boxes: taken, hello }).catch(() =>
+      undefined
+    );
+    if (answer?.box !== box) continue;
     book?.found(box, address);
-    return testimonyOf(box, answer.hello);
+    return testimonyOf(box, answer);
   }
 }

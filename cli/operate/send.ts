@@ -1,22 +1,16 @@
 // `ovid send`: sends one message to an agent of a running grid, and prints the answer.
 
-import { ClientLink } from "../../client/link.ts";
-import { kindOf } from "../../client/question.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { isRepair } from "../../core/contract/is_workflow.ts";
 import { show } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
-import { failureSender, readFailure } from "../../core/messages/failure.ts";
-import { type AgentId, agentId, type BoxId, isToken } from "../../core/id.ts";
+import { type AgentId, agentId, isToken } from "../../core/id.ts";
 import { readJsonInput, validateWrittenKey } from "../../core/json_input.ts";
-import { readMoves } from "../../core/messages/moves.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
 import { describeMismatch } from "../../core/schema/schema.ts";
-import { readServed } from "../../core/messages/served.ts";
 import { validateIdempotencyKey } from "../../core/contract/tags.ts";
-import type { Transport } from "../../transport/transport.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { provingSecret } from "../grid/secret.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
@@ -25,14 +19,11 @@ import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
 import { openClientTransport } from "../grid/security.ts";
 import { print, printError } from "../shell/output.ts";
-import { askRepeatedly } from "./send_repeated.ts";
+import { exchange, type Question } from "./send_exchange.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { bodyFor } from "../../core/schema/fields/message.ts";
 
 const timeoutMsDefault = 5000;
-
-/** A box that is not running refuses a connection sooner than this. One that takes longer may only be busy. */
-const slowMs = 900;
 
 export const command: Command = {
   name: "send",
@@ -92,32 +83,20 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
       (isClosed && isRepair(definition, message.type)) || new WholeAgents(agents).isPart(name)
         ? provingSecret(plain, grid, call)
         : plain;
-    const question = { id: agentId(name), client, transport, message, timeoutMs, key };
-    const places = new Map([first, ...others].map(({ box }) => [box, addresses.get(box) ?? box]));
-    const learn = (box: BoxId, address: string) =>
-      places.set(box, places.get(box) ?? addresses.get(box) ?? address);
-    let endsAt = 0;
-    const lookAround = async () => {
-      const rest = [...addresses].filter(([box]) => !places.has(box));
-      await Promise.all(rest.map(([, address]) => askWhere({ ...question, address, learn })));
-    };
-    const outcome = await repeatWhileSlow(
-      timeoutMs,
-      (limitMs, missedGreetings) =>
-        askAny(places, path, (box, address) => {
-          endsAt = performance.now() + limitMs;
-          return ask({ ...question, box, address, learn }, limitMs, missedGreetings);
-        }, lookAround),
-    );
-    const answer = typeof outcome !== "string" ? outcome : await askRepeatedly({
-      ...question,
-      kind: outcome,
-      refusal,
-      addresses: [...places.values()],
+    const answer = await exchange({
+      id: agentId(name),
+      path,
+      client,
+      transport,
+      homes: [first, ...others].map(({ box }) => box),
+      addresses,
+      message,
+      key,
       isById: key === undefined && call.value("as") !== undefined &&
         Number.isSafeInteger(message.id) &&
         definition?.keyedBy !== "id",
-      endsAt,
+      refusal,
+      timeoutMs,
     });
     const { type, ...fields } = answer;
     print(
@@ -192,156 +171,4 @@ function checkMessage(
   const error = new UsageError(refusal + problem);
   if (key !== undefined && Object.hasOwn(requests, message.type)) return error;
   throw error;
-}
-
-/** The message has not left this program, so that it can be sent to another box. */
-class NotSentError extends Error {}
-
-/** The answer to a message; or, if that must be repeated and so was not sent, what it is. */
-type Outcome = AnyMessage | "request" | "query";
-
-/**
- * Tries again while boxes are slow to greet and there is time for another round.
- *
- * @param round Gets the time that is left, and how many rounds have timed out so far.
- */
-async function repeatWhileSlow(
-  timeoutMs: number,
-  round: (limitMs: number, missedGreetings: number) => Promise<Outcome>,
-): Promise<Outcome> {
-  for (let leftMs = timeoutMs, missedGreetings = 0;; missedGreetings++) {
-    const startMs = performance.now();
-    try {
-      return await round(leftMs, missedGreetings);
-    } catch (error) {
-      const tookMs = performance.now() - startMs;
-      leftMs -= tookMs;
-      if (!(error instanceof NotSentError) || tookMs < slowMs || leftMs < 2 * tookMs) throw error;
-    }
-  }
-}
-
-/**
- * Asks the first box that can be reached, and has the agent. `places` grows when a box tells that the agent has moved.
- *
- * @param lookAround Asks the other boxes of the grid file `grid` where the agent is.
- */
-async function askAny(
-  places: ReadonlyMap<BoxId, string>,
-  grid: string,
-  askAt: (box: BoxId, address: string) => Promise<Outcome>,
-  lookAround: () => Promise<void>,
-): Promise<Outcome> {
-  const reasons: string[] = [];
-  let hasLooked = false;
-  for (const [box, address] of places) {
-    try {
-      return await askAt(box, address);
-    } catch (error) {
-      if (!(error instanceof NotSentError)) throw error;
-      reasons.push(error.message);
-    }
-    if (hasLooked || reasons.length < places.size) continue;
-    hasLooked = true;
-    await lookAround();
-  }
-  throw new NotSentError([...reasons, `To start the grid: ovid box ${grid}`].join("\n"));
-}
-
-interface Question {
-  readonly id: AgentId;
-  readonly client: AgentId;
-  readonly box: BoxId;
-  readonly transport: Transport;
-  readonly address: string;
-  readonly message: AnyMessage;
-  readonly timeoutMs: number;
-  readonly key: string | undefined;
-  /** Gets each box that has the agent, if the grid has been changed. */
-  readonly learn: (box: BoxId, address: string) => void;
-}
-
-/** Learns from the hello of a box where the agent is. */
-async function askWhere({ id, client, transport, address, learn }: Omit<Question, "box">) {
-  const done = Promise.withResolvers<void>();
-  const link = new ClientLink({
-    transport,
-    address,
-    client,
-    hello: { follows: id },
-    random: Math.random,
-    receive() {},
-    up: (_box, { moves }) => {
-      for (const { box, address } of readMoves(moves)?.places ?? []) learn(box as BoxId, address);
-      done.resolve();
-    },
-    down: () => done.resolve(),
-  });
-  await done.promise;
-  await link.close();
-}
-
-function describeFailure(id: AgentId, type: string, failure: AnyMessage): string {
-  const { certain, why, code } = readFailure(id, { type, kind: "plain", sent: 1 }, failure);
-  const what = code === undefined ? `${id} threw ${JSON.stringify(failure.why)}` : printable(why);
-  return `Agent ${what}. The message ${certain ? "had no" : "may have had an"} effect`;
-}
-
-/** Sends the message once, since the agent may not expect duplicates from a person. */
-async function ask(
-  { id, client, box, transport, address, message, timeoutMs, key, learn }: Question,
-  limitMs: number,
-  missedGreetings: number,
-): Promise<Outcome> {
-  const perhapsDone =
-    `The message may have had an effect; to repeat it as the same client, use --as ${client}`;
-  const answer = Promise.withResolvers<Outcome>();
-  let isSent = false;
-  const link = new ClientLink({
-    transport,
-    address,
-    client,
-    hello: { follows: id },
-    missedGreetings,
-    random: Math.random,
-    receive: (envelope) => {
-      if (envelope.to !== client) return;
-      if (envelope.from === id) answer.resolve(envelope.message);
-      if (envelope.from !== failureSender(id)) return;
-      answer.reject(new Error(describeFailure(id, message.type, envelope.message)));
-    },
-    up: (_box, { serves, moves, lacks }) => {
-      const { isHere = true, places = [] } = readMoves(moves) ?? {};
-      for (const place of places) learn(place.box as BoxId, place.address);
-      if (!isHere || lacks) {
-        return answer.reject(new NotSentError(`Box ${box} does not have agent ${id}`));
-      }
-      const kind = kindOf(message.type, readServed(serves));
-      if (key !== undefined && kind !== "request") {
-        const why = `agent ${id} does not declare it in requests`;
-        return answer.reject(new UsageError(`Cannot use --key for ${message.type}: ${why}`));
-      }
-      if (kind !== "plain") return answer.resolve(kind);
-      if (!isSent) link.send({ from: client, to: id, message });
-      isSent = true;
-    },
-    down: (reason) =>
-      answer.reject(
-        isSent
-          ? new Error(`Lost box ${box} before agent ${id} answered: ${reason}. ${perhapsDone}`)
-          : new NotSentError(`Cannot reach box ${box} of agent ${id}: ${reason}`),
-      ),
-  });
-  const timer = setTimeout(() => {
-    const effect = isSent
-      ? `${perhapsDone}. If the agent dropped it, the log of its box says why`
-      : "The message was not sent";
-    answer.reject(new Error(`No answer from agent ${id} within ${timeoutMs} ms. ${effect}`));
-  }, limitMs);
-  try {
-    return await answer.promise;
-  } finally {
-    clearTimeout(timer);
-    await link.close();
-  }
 }

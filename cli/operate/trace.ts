@@ -2,12 +2,11 @@
 
 import { cyan, dim } from "@std/fmt/colors";
 import { type TraceFilter, type TraceMessage, traceQueueMax } from "../../box/telemetry/tracing.ts";
-import { ClientLink, type ClientLinkOptions } from "../../client/link.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { printable } from "../../core/text/escape.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { isInternalType, WholeAgents } from "../../core/host/whole_agents.ts";
-import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import { clientFlags, readAddresses } from "../grid/addresses.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";
@@ -18,6 +17,7 @@ import { openClientTransport } from "../grid/security.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { printRawOn } from "../shell/terminal.ts";
 import { printError } from "../shell/output.ts";
+import { OperatorLink } from "../../admin/operator_link.ts";
 
 const queueKiB = traceQueueMax >> 10;
 
@@ -108,7 +108,11 @@ async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<
       if (text !== state) printError(`ovid: ${text}`);
       state = text;
     };
-    return traceBox({ transport, address, boxes: addresses.values() }, hello, {
+    return new OperatorLink("trace", {
+      transport,
+      address,
+      boxes: addresses.values(),
+      hello,
       receive: (message) => printTraced(box, message),
       up: () => say(`traces ${box}`),
       down: (reason) => isOver || say(`does not trace ${box} now: ${reason}`),
@@ -118,25 +122,6 @@ async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<
   isOver = true;
   await Promise.all(links.map((link) => link.close()));
   return code;
-}
-
-/** Joins a box as a tracer. The link reconnects until it is closed. */
-export function traceBox(
-  place: Pick<ClientLinkOptions, "transport" | "address" | "boxes">,
-  hello: NonNullable<ClientLinkOptions["hello"]>,
-  { receive, up, down }: Pick<ClientLinkOptions, "up" | "down"> & {
-    readonly receive: (message: AnyMessage) => void;
-  },
-): ClientLink {
-  return new ClientLink({
-    ...place,
-    client: agentId(`trace-${crypto.randomUUID()}`),
-    hello,
-    random: Math.random,
-    receive: ({ message }) => receive(message),
-    up,
-    down,
-  });
 }
 
 /** What a box has told a tracer. */

@@ -4,8 +4,9 @@ import { processSpace } from "../../box/telemetry/tracing.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Told } from "../../web/viewer/live.ts";
 import type { Transport } from "../../transport/transport.ts";
-import { readTraced, traceBox } from "./trace.ts";
+import { readTraced } from "./trace.ts";
 import type { BoxSupervisor } from "./watch_supervisor.ts";
+import { OperatorLink } from "../../admin/operator_link.ts";
 
 /** How much may wait for a page, in bytes. A page that reads too slowly is disconnected, and begins anew. */
 const waitingBytesMax = 16 << 20;
@@ -31,10 +32,11 @@ export function follow(
     };
     closing.use(supervisor.follow(tell));
     for (const [box, address] of addresses) {
-      const link = traceBox({ transport, address, boxes: addresses.values() }, {
-        trace: {},
-        states: true,
-      }, {
+      const link = new OperatorLink("trace", {
+        transport,
+        address,
+        boxes: addresses.values(),
+        hello: { trace: {}, states: true },
         up: () => tell({ kind: "up", box, at: Date.now() }),
         down(why) {
           // The page is gone, not the box, which other pages may still control.
@@ -54,7 +56,7 @@ export function follow(
           tell({ kind: "state", box, at: Date.now(), agent, ...states });
         },
       });
-      closing.defer(() => link.close());
+      closing.use(link);
     }
   };
   return new ReadableStream({

@@ -4,7 +4,7 @@
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
-import { assert } from "../../core/error.ts";
+import { assert, messageOf } from "../../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { Backlog } from "./backlog.ts";
 import { type Clock, systemClock } from "../clock.ts";
@@ -366,7 +366,7 @@ export class Mesh {
         throw new Error(problem);
       },
       use: (connection) => this.#open(connection, peer),
-      failed: (reason) => this.#note("dial.failed", peer.box, { reason }),
+      failed: (error) => this.#note("dial.failed", peer.box, { reason: messageOf(error) }),
       random,
       clock: this.#clock,
       dialMs,

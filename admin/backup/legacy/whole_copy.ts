@@ -2,9 +2,8 @@
 // all must be up, and no link may be lost.
 
 import { join } from "@std/path";
-import { ClientLink } from "../../../client/link.ts";
 import { OvidError } from "../../../core/error.ts";
-import { type AgentId, agentId, type BoxId } from "../../../core/id.ts";
+import type { BoxId } from "../../../core/id.ts";
 import type { Transport } from "../../../transport/transport.ts";
 import { makeBackupSchema } from "../../../box/operator/backup/legacy/whole_copies.ts";
 import { StoreCopy } from "../../../box/store/copy.ts";
@@ -14,9 +13,13 @@ import { describeFileError } from "../../files.ts";
 import { fileNameOf } from "../../folders.ts";
 import type { Reach } from "../boxes.ts";
 import { ownerOnly } from "../../../box/owner_only.ts";
+import { OperatorLink } from "../../operator_link.ts";
 
 /** How long the boxes may take to answer. */
 const answerMsMax = 10_000;
+
+/** Lets a box go on: first it stops writing, then it sends one part of its files each time. */
+const next = { type: "backup_next" };
 
 /** Gives `folder` a folder with the journal of each box. */
 export async function copyWhole(
@@ -62,128 +65,72 @@ async function receiveAll(
 ): Promise<void> {
   signal?.throwIfAborted();
   await using links = new AsyncDisposableStack();
-  const copies = Array.from(
-    journals,
-    ([box, into]) => links.use(new Copy(transport, box, addresses, into, received)),
-  );
-  const giveUp = () => copies.forEach((copy) => copy.fail());
+  const copies = Array.from(journals, ([box, into]) => (
+    { box, into, link: links.use(linkTo(transport, addresses.get(box) ?? box)) }
+  ));
+  const giveUp = () => copies.forEach(({ link }) => link.fail("the backup was stopped"));
   signal?.addEventListener("abort", giveUp);
   links.defer(() => signal?.removeEventListener("abort", giveUp));
-  const timer = setTimeout(giveUp, answerMsMax);
-  try {
-    // All are linked before the first one stops writing.
-    await Promise.all(copies.map((copy) => copy.done));
-    const latest = Math.max(...copies.map(({ changes }) => changes));
-    for (const copy of copies.filter(({ changes }) => changes < latest)) {
-      copy.fail(`it does not run version ${latest} of the grid yet; try again`);
+  const onAll = <T>(step: (copy: typeof copies[number]) => Promise<T>) =>
+    Promise.all(copies.map((copy) =>
+      step(copy).catch((error) => {
+        if (error instanceof OtherBoxes) throw error;
+        throw gridError("backup.failed", `Cannot back up ${copy.box}: ${describeFileError(error)}`);
+      })
+    ));
+  // All are linked before the first one stops writing.
+  const versions = await onAll(async ({ box, link }) => {
+    const { boxes, changes = 0 } = await link.hello(answerMsMax);
+    const running = Array.isArray(boxes) ? boxes as BoxId[] : [...addresses.keys()];
+    if (running.length !== addresses.size || !running.every((each) => addresses.has(each))) {
+      throw new OtherBoxes(box, running);
     }
-    // Each box writes nothing from here until it is asked for more, which is after all have stopped.
-    await Promise.all(copies.map((copy) => copy.goOn()));
-  } finally {
-    clearTimeout(timer);
+    return { link, version: Number(changes) };
+  });
+  const latest = Math.max(...versions.map(({ version }) => version));
+  for (const { link, version } of versions) {
+    if (version < latest) link.fail(`it does not run version ${latest} of the grid yet; try again`);
   }
-  await Promise.all(copies.map((copy) => copy.goOn()));
+  // Each box writes nothing from here until it is asked for more, which is after all have stopped.
+  await onAll(({ link }) => link.call(next, answerMsMax, (held) => held));
+  await onAll(({ link, into }) => receiveFiles(link, into, received));
+}
+
+/** The link does not recover, since a box that has lost it would begin again without the others. */
+function linkTo(transport: Transport, address: string): OperatorLink {
+  const link: OperatorLink = new OperatorLink("backup", {
+    transport,
+    address,
+    hello: { backup: true, withGrid: true, withStores: true },
+    // A box that is starting is dialled again. One that has refused this client would do so again.
+    outlasts: ["absent", "unreachable"],
+    receive({ type, why }) {
+      if (type === "backup_failed") link.fail(String(why));
+    },
+  });
+  return link;
 }
 
 /** Receives the journal of one box. */
-class Copy implements AsyncDisposable {
-  /** The number of the version of the grid that the box runs. */
-  changes = 0;
-  readonly #box: BoxId;
-  readonly #into: string;
-  readonly #received: (length: number) => void;
-  readonly #stores = new Map<string, StoreCopy>();
-  readonly #client: AgentId = agentId(`backup-${crypto.randomUUID()}`);
-  readonly #schema = makeBackupSchema();
-  readonly #link: ClientLink;
-  #problem = "it does not answer; an older version cannot be backed up";
-  #isLinked = false;
-  #failure: Error | undefined;
-  #done = Promise.withResolvers<void>();
-
-  constructor(
-    transport: Transport,
-    box: BoxId,
-    addresses: ReadonlyMap<BoxId, string>,
-    into: string,
-    received: (length: number) => void,
-  ) {
-    this.#received = received;
-    this.#box = box;
-    this.#into = into;
-    this.#link = new ClientLink({
-      transport,
-      address: addresses.get(box) ?? box,
-      client: this.#client,
-      hello: { backup: true, withGrid: true, withStores: true },
-      random: Math.random,
-      receive: ({ message }) => this.#receive(message),
-      up: (_name, { boxes, changes = 0 }) => {
-        this.#isLinked = true;
-        this.changes = Number(changes);
-        const running = Array.isArray(boxes) ? boxes as BoxId[] : [...addresses.keys()];
-        if (running.length !== addresses.size || !running.every((each) => addresses.has(each))) {
-          this.#failure ??= new OtherBoxes(box, running);
-          return this.fail();
-        }
-        this.#done.resolve();
-      },
-      down: (reason, isRefused) => {
-        this.#problem = reason;
-        // A box that is starting is dialled again. One that has refused this client would do so again.
-        if (this.#isLinked || isRefused) this.fail();
-      },
-    });
+async function receiveFiles(
+  link: OperatorLink,
+  into: string,
+  received: (length: number) => void,
+): Promise<void> {
+  using open = new DisposableStack();
+  const stores = new Map<string, StoreCopy>();
+  const create = (file: string) => open.adopt(new StoreCopy(into, file), (copy) => copy.close());
+  const schema = makeBackupSchema();
+  link.send(next);
+  while (true) {
+    const part = await link.answer(Infinity, (message) => schema.safeParse(message).data);
+    if (part.type !== "backup_part") break;
+    const { file, text } = part;
+    // The box reads on meanwhile.
+    link.send(next);
+    received(text.length);
+    if (storePattern.test(file)) stores.getOrInsertComputed(file, create).write(text);
+    else Deno.writeTextFileSync(join(into, file), text, { append: true });
   }
-
-  /** Resolves when the box is linked, and then when it has done what {@linkcode goOn} asked for. */
-  get done(): Promise<void> {
-    return this.#done.promise;
-  }
-
-  /** Lets the box go on: first it stops writing, then it sends its files. */
-  goOn(): Promise<void> {
-    this.#done = Promise.withResolvers();
-    // A box that has lost the link would begin again, without the others.
-    if (this.#failure === undefined) this.#askForMore();
-    else this.#done.reject(this.#failure);
-    return this.done;
-  }
-
-  fail(why = this.#problem): void {
-    this.#failure ??= gridError("backup.failed", `Cannot back up ${this.#box}: ${why}`);
-    this.#done.reject(this.#failure);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#link.close();
-    for (const copy of this.#stores.values()) copy[Symbol.dispose]();
-  }
-
-  #askForMore(): void {
-    const message = { type: "backup_next" };
-    this.#link.send({ from: this.#client, to: agentId(this.#box), message });
-  }
-
-  #receive(message: unknown): void {
-    const { data } = this.#schema.safeParse(message);
-    if (data === undefined || this.#failure !== undefined) return;
-    if (data.type === "backup_failed") return this.fail(data.why);
-    try {
-      if (data.type !== "backup_part") {
-        for (const copy of this.#stores.values()) copy.finish();
-        return this.#done.resolve();
-      }
-      const { file, text } = data;
-      // The box reads on meanwhile.
-      this.#askForMore();
-      this.#received(text.length);
-      if (!storePattern.test(file)) {
-        return Deno.writeTextFileSync(join(this.#into, file), text, { append: true });
-      }
-      this.#stores.getOrInsertComputed(file, () => new StoreCopy(this.#into, file)).write(text);
-    } catch (error) {
-      this.fail(describeFileError(error));
-    }
-  }
+  for (const copy of stores.values()) copy.finish();
 }
