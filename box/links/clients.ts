@@ -12,11 +12,11 @@ import type { Clock } from "../../transport/clock.ts";
 import { validateBox, validateOperator } from "../../transport/identity.ts";
 import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { ClientCaller } from "../../transport/mesh/mesh_options.ts";
-import { Backups } from "../operator/backup/backups.ts";
-import { WholeCopies } from "../operator/backup/legacy/whole_copies.ts";
+import { backupService } from "../operator/backup/backups.ts";
+import { wholeCopyService } from "../operator/backup/legacy/whole_copies.ts";
 import { LastPoint } from "../operator/backup/last_point.ts";
 import type { BoxOptions } from "../box_options.ts";
-import { Compactions } from "../operator/compaction/compactions.ts";
+import { compactionService } from "../operator/compaction/compactions.ts";
 import type { Driver } from "../driver.ts";
 import { Follower, welcomeFollower } from "./followers.ts";
 import { withAgents } from "../operator/grid_status.ts";
@@ -24,6 +24,7 @@ import type { ClientTable } from "./client_table.ts";
 import { wholeGridOf } from "../regrid.ts";
 import type { BoxStatus } from "../operator/status.ts";
 import { Tracing } from "../telemetry/tracing.ts";
+import { openSession, type OperatorService, type OperatorSession } from "../operator/service.ts";
 
 /** How long a status waits for the round trips to other boxes. */
 const roundTripMsMax = 200;
@@ -51,9 +52,9 @@ export class Clients {
   readonly lastPoint: LastPoint;
   readonly #parts: ClientsParts;
   readonly #tracing: Tracing;
-  readonly #backups: Backups;
-  readonly #wholeCopies: WholeCopies;
-  readonly #compactions: Compactions;
+  /** By the flag in the hello that asks for each. */
+  readonly #services: { readonly [flag: string]: OperatorService };
+  readonly #sessions = new Map<AgentId, OperatorSession>();
   readonly #followers = new Map<AgentId, Follower>();
   /** Those that may apply changes. */
   readonly #appliers = new Set<AgentId>();
@@ -62,22 +63,23 @@ export class Clients {
 
   constructor(parts: ClientsParts) {
     const { options, host, mesh, clock } = parts;
-    const { telemetry, journal, grid, stageDriver } = options();
-    const send = (to: AgentId, message: AnyMessage) => this.#tell(to, message);
+    const { telemetry, journal, grid } = options();
     this.#parts = parts;
     this.lastPoint = new LastPoint(journal?.folder, clock);
     this.#tracing = new Tracing({
       queued: (tracer) => mesh.queuedForClient(tracer),
-      send,
+      send: (to, message) => this.#tell(to, message),
       date: () => clock.wallNow(),
       host,
       always: telemetry && ((envelope) => telemetry.mail(envelope)),
       grid,
       watch: (saw) => host.observer = saw,
     });
-    this.#compactions = new Compactions(parts, send);
-    this.#backups = new Backups({ ...parts, lastPoint: this.lastPoint }, send);
-    this.#wholeCopies = new WholeCopies(journal, send, { stageDriver, clock });
+    this.#services = {
+      backsUp: backupService({ ...parts, lastPoint: this.lastPoint }),
+      backup: wholeCopyService(options()),
+      compact: compactionService(parts),
+    };
   }
 
   /** Lets a client in, and answers it if its hello asks for the status. Returns the reason if it must be refused. */
@@ -90,13 +92,13 @@ export class Clients {
       mesh.sendToClient(to, { from, to, message });
     }, caller);
     if (taken !== undefined) return taken;
-    const problem = this.#admitApplier(to, caller) ?? this.#tracing.admit(to, caller) ??
-      this.#backups.admit(to, caller) ?? this.#wholeCopies.admit(to, caller) ??
-      this.#compactions.admit(to, caller);
-    if (problem !== undefined) {
+    const admission = this.#admitApplier(to, caller) ?? this.#tracing.admit(to, caller) ??
+      openSession(this.#services, tell, caller);
+    if (typeof admission === "string") {
       this.leave(to);
-      return problem;
+      return admission;
     }
+    if (admission !== undefined) this.#sessions.set(to, admission);
     this.#followers.set(to, follower);
     const { starts, status: wantsStatus, agents } = fieldsOf(caller.hello);
     if (typeof starts === "string" && validateBox(caller, starts) === undefined) {
@@ -147,8 +149,8 @@ export class Clients {
   }
 
   hear(client: AgentId, envelope: Envelope): void {
-    if (this.#backups.hear(client, envelope.message)) return;
-    if (this.#wholeCopies.hear(client) || this.#compactions.hear(client, envelope.message)) return;
+    const session = this.#sessions.get(client);
+    if (session !== undefined) return session.hear(envelope.message);
     const { options, clientTable, deliver } = this.#parts;
     if (!this.#appliers.has(client)) return clientTable.hear(envelope);
     const { box, stageDriver } = options();
@@ -164,9 +166,8 @@ export class Clients {
     this.#appliers.delete(client);
     this.#boxes.delete(client);
     this.#tracing.remove(client);
-    this.#backups.remove(client);
-    this.#wholeCopies.remove(client);
-    this.#compactions.remove(client);
+    this.#sessions.get(client)?.close();
+    this.#sessions.delete(client);
   }
 
   /** The box runs another grid now. */
@@ -188,9 +189,8 @@ export class Clients {
   }
 
   close(): void {
-    this.#backups.close();
-    this.#wholeCopies.close();
-    this.#compactions.close();
+    for (const session of this.#sessions.values()) session.close();
+    this.#sessions.clear();
   }
 
   /** Sends a message of the box itself to a client. */

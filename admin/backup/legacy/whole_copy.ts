@@ -119,7 +119,7 @@ async function receiveFiles(
 ): Promise<void> {
   using open = new DisposableStack();
   const stores = new Map<string, StoreCopy>();
-  const create = (file: string) => open.adopt(new StoreCopy(into, file), (copy) => copy.close());
+  const create = (file: string) => open.use(new StoreCopy(into, file));
   const schema = makeBackupSchema();
   link.send(next);
   while (true) {

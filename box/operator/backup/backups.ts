@@ -1,14 +1,10 @@
 // Admits the clients that back up a box, and passes their calls to their sessions.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
-import { fieldsOf } from "../../../core/data/record.ts";
 import { messageOf, OvidError } from "../../../core/error.ts";
 import type { Host } from "../../../core/host/host.ts";
-import type { AgentId } from "../../../core/id.ts";
 import { isStoreError } from "../../../core/store.ts";
 import type { Clock } from "../../../transport/clock.ts";
-import { validateOperator } from "../../../transport/identity.ts";
-import type { ClientCaller } from "../../../transport/mesh/mesh_options.ts";
 import type { BoxOptions } from "../../box_options.ts";
 import type { Driver } from "../../driver.ts";
 import { realFiles } from "../../journal/files.ts";
@@ -25,6 +21,7 @@ import {
 import { Hold } from "./hold.ts";
 import { type CallName, type CallSchemas, makeCallSchemas } from "./protocol.ts";
 import { type Handlers, Salvaging, Session, type Source } from "./session.ts";
+import type { OperatorService } from "../service.ts";
 
 /** The parts of a box that a backup reads. */
 export interface BackupsParts extends Pick<Source, "lastPoint"> {
@@ -34,56 +31,28 @@ export interface BackupsParts extends Pick<Source, "lastPoint"> {
   readonly clock: Clock;
 }
 
-export class Backups {
-  readonly #parts: BackupsParts;
-  readonly #send: (client: AgentId, message: AnyMessage) => void;
-  readonly #sessions = new Map<AgentId, Session>();
-  #source: Source | undefined;
-  #schemas: CallSchemas | undefined;
-
-  constructor(parts: BackupsParts, send: (client: AgentId, message: AnyMessage) => void) {
-    this.#parts = parts;
-    this.#send = send;
-  }
-
-  /** Begins a session if a client's hello says `backsUp`. Returns the reason if the client must be refused. */
-  admit(id: AgentId, caller: ClientCaller): string | undefined {
-    if (fieldsOf(caller.hello).backsUp !== true) return undefined;
-    const problem = validateOperator(caller);
-    if (problem !== undefined) return problem;
-    this.#source ??= sourceOf(this.#parts);
-    if (this.#source === undefined) return "this box keeps its data in memory";
-    this.#sessions.set(id, new Session(this.#source));
-  }
-
-  /** Takes mail of a client. Returns whether that client is a backup. */
-  hear(client: AgentId, message: AnyMessage): boolean {
-    const session = this.#sessions.get(client);
-    if (session === undefined) return false;
-    const { id, call, input } = fieldsOf(message);
-    void this.#run(session, String(call), input).then(
-      (result) => ({ result }),
-      (error) => ({ error: messageOf(error), kind: kindOf(error) }),
-    ).then((outcome) =>
-      this.#send(client, { type: "backup_answer", id, ...outcome } as AnyMessage)
-    );
-    return true;
-  }
-
-  remove(client: AgentId): void {
-    this.#sessions.get(client)?.close();
-    this.#sessions.delete(client);
-  }
-
-  close(): void {
-    for (const client of this.#sessions.keys()) this.remove(client);
-  }
-
-  async #run(session: Handlers, call: string, input: unknown): Promise<object> {
-    const schemas = this.#schemas ??= makeCallSchemas();
+export function backupService(parts: BackupsParts): OperatorService {
+  let source: Source | undefined;
+  let schemas: CallSchemas | undefined;
+  async function run(session: Handlers, call: string, input: unknown): Promise<object> {
+    schemas ??= makeCallSchemas();
     if (!Object.hasOwn(schemas, call)) throw new Error(`it does not know ${JSON.stringify(call)}`);
     return await session[call as CallName](schemas[call as CallName][0].parse(input) as never);
   }
+  return (send) => {
+    source ??= sourceOf(parts);
+    if (source === undefined) return "this box keeps its data in memory";
+    const session = new Session(source);
+    return {
+      hear({ id, call, input }) {
+        void run(session, String(call), input).then(
+          (result) => ({ result }),
+          (error) => ({ error: messageOf(error), kind: kindOf(error) }),
+        ).then((outcome) => send({ type: "backup_answer", id, ...outcome } as AnyMessage));
+      },
+      close: () => session.close(),
+    };
+  };
 }
 
 function kindOf(error: unknown): "salvage" | "damage" | undefined {

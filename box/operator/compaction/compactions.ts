@@ -1,73 +1,34 @@
 // Serves the clients that compact a box. Several may run at once, and the work of one ends when it leaves.
 
-import { fieldsOf } from "../../../core/data/record.ts";
 import { messageOf } from "../../../core/error.ts";
-import type { AgentId } from "../../../core/id.ts";
-import { validateOperator } from "../../../transport/identity.ts";
-import type { ClientCaller } from "../../../transport/mesh/mesh_options.ts";
 import { type CompactedBox, type Job, rewriteFiles, runPasses } from "./phases.ts";
-import { type CompactionAnswer, type CompactionRequest, makeRequestSchema } from "./protocol.ts";
+import {
+  type CompactionAnswer,
+  type CompactionRequest,
+  makeRequestSchema,
+  type PhaseReport,
+} from "./protocol.ts";
+import { type OperatorService, type OperatorSession, validateSettled } from "../service.ts";
 
 const progressMs = 1000;
 
-export class Compactions {
-  readonly #box: CompactedBox;
-  readonly #send: (client: AgentId, answer: CompactionAnswer) => void;
-  /** By client: what stops its running phase, if it has one. */
-  readonly #clients = new Map<AgentId, { stop?: AbortController }>();
+export function compactionService(box: CompactedBox): OperatorService {
+  return (send) => validateSettled(box.options().stageDriver) ?? sessionOf(box, send);
+}
 
-  constructor(box: CompactedBox, send: (client: AgentId, answer: CompactionAnswer) => void) {
-    this.#box = box;
-    this.#send = send;
-  }
+function sessionOf(box: CompactedBox, send: (answer: CompactionAnswer) => void): OperatorSession {
+  const id = crypto.randomUUID();
+  const closed = new AbortController();
+  const { signal } = closed;
+  let isRunning = false;
 
-  /** Takes a client whose hello says `compact`. Returns the reason if it must be refused. */
-  admit(id: AgentId, caller: ClientCaller): string | undefined {
-    if (fieldsOf(caller.hello).compact !== true) return undefined;
-    const problem = validateOperator(caller) ?? this.#objection();
-    if (problem === undefined) this.#clients.set(id, {});
-    return problem;
-  }
-
-  /** Takes mail of a client. Returns whether that client compacts. */
-  hear(id: AgentId, message: unknown): boolean {
-    const client = this.#clients.get(id);
-    if (client === undefined) return false;
-    const { data: request } = makeRequestSchema().safeParse(message);
-    if (request === undefined || client.stop !== undefined) return true;
-    const { signal } = client.stop = new AbortController();
-    void this.#run(id, request, signal).catch((error) => ({ missed: [messageOf(error)], kept: [] }))
-      .then((report) => {
-        delete client.stop;
-        if (!signal.aborted) this.#send(id, { type: "compact_done", ...report });
-      });
-    return true;
-  }
-
-  remove(id: AgentId): void {
-    this.#clients.get(id)?.stop?.abort();
-    this.#clients.delete(id);
-  }
-
-  close(): void {
-    for (const id of this.#clients.keys()) this.remove(id);
-  }
-
-  /** During a change, data are on their way to files that the compaction may have passed. */
-  #objection(): string | undefined {
-    const { stageDriver } = this.#box.options();
-    if (stageDriver?.standsBy) return "it stands by, and is not a part of the grid yet";
-    if (!stageDriver?.isChanging) return undefined;
-    return "a change of the grid is under way; try again when it is finished";
-  }
-
-  async #run(id: AgentId, { phase, at, positions }: CompactionRequest, signal: AbortSignal) {
-    const objection = this.#objection();
+  async function run({ phase, at, positions }: CompactionRequest): Promise<PhaseReport> {
+    const objection = validateSettled(box.options().stageDriver);
     if (objection !== undefined) throw new Error(objection);
-    const job: Job = { ...this.#box, signal, progress: "waiting for its agents" };
+    const job: Job = { ...box, signal, progress: "waiting for its agents" };
     const tell = () => {
       if (signal.aborted) return;
-      this.#send(id, { type: "compact_progress", text: job.progress });
+      send({ type: "compact_progress", text: job.progress });
       timer = job.clock.startTimer(progressMs, tell);
     };
     let timer = job.clock.startTimer(progressMs, tell);
@@ -78,4 +39,19 @@ export class Compactions {
       timer.stop();
     }
   }
+
+  return {
+    async hear(message) {
+      const { data: request } = makeRequestSchema().safeParse(message);
+      if (request === undefined || isRunning) return;
+      isRunning = true;
+      const report = await run(request).catch((error) => ({
+        missed: [messageOf(error)],
+        kept: [],
+      }));
+      isRunning = false;
+      if (!signal.aborted) send({ type: "compact_done", ...report });
+    },
+    close: () => closed.abort(),
+  };
 }

@@ -1,15 +1,15 @@
 import { assertEquals } from "@std/assert";
-import { agentId } from "../../../core/id.ts";
-import { Compactions } from "./compactions.ts";
+import { openSession } from "../service.ts";
+import { compactionService } from "./compactions.ts";
 import type { CompactedBox } from "./phases.ts";
 
 Deno.test("only a client with the secret and the right to control compacts a box", () => {
-  const client = agentId("c");
   /** The refusal, and whether the client's mail then counts as that of a compaction. */
   const attempt = (proof: object) => {
-    const compactions = new Compactions({ options: () => ({}) } as CompactedBox, () => {});
+    const compact = compactionService({ options: () => ({}) } as CompactedBox);
     const caller = { hello: { compact: true }, remote: "127.0.0.1:4000", ...proof };
-    return [compactions.admit(client, caller), compactions.hear(client, {})];
+    const opened = openSession({ compact }, () => {}, caller);
+    return typeof opened === "object" ? [undefined, true] : [opened, false];
   };
   const as = (role: string) => ({ identity: { role, name: "ann" } });
   assertEquals(attempt(as("control")), [undefined, true]);
