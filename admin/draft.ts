@@ -2,6 +2,7 @@
 
 import { gridError } from "./error.ts";
 import { describeFileError } from "./files.ts";
+import { ifThere } from "../box/if_there.ts";
 
 /** Where a draft is made. */
 export interface DraftPlace {
@@ -26,14 +27,8 @@ export async function inDraft<T>(
       `Cannot write to ${JSON.stringify(dir)}: ${describeFileError(error, "folder")}`,
     );
   });
-  const remove = () => {
-    try {
-      Deno.removeSync(draft, { recursive: true });
-    } catch (error) {
-      // It has got its place.
-      if (!(error instanceof Deno.errors.NotFound)) throw error;
-    }
-  };
+  // It is gone if it has got its place.
+  const remove = () => ifThere(() => Deno.removeSync(draft, { recursive: true }));
   signal?.addEventListener("abort", remove);
   try {
     signal?.throwIfAborted();

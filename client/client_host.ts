@@ -15,6 +15,7 @@ import { describeMismatch } from "../core/schema/schema.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type BoxLink, BoxLinks } from "./box_links.ts";
+import { Deadline } from "../transport/deadline.ts";
 
 export interface ClientHostOptions {
   /** What its name begins with, for people; default `client`. */
@@ -71,16 +72,14 @@ export class ClientHost {
   /** When the first message was sent that no peer has answered since. */
   #silentSince: number | undefined;
   #silence: ClockTimer | undefined;
-  #timer: ClockTimer | undefined;
-  /** When the host needs its next step; infinite if it only waits for mail. */
-  #dueAt = Infinity;
-  /** When `#timer` goes off; infinite while it is not set. */
-  #timerAt = Infinity;
+  /** When the host needs its next step. Each answer puts that off. */
+  readonly #due: Deadline;
   #closed = false;
 
   constructor(options: ClientHostOptions) {
     const { name = "client", definition, peers, transport, clock } = this.#options = options;
     this.#clock = clock;
+    this.#due = new Deadline(() => this.#step(), clock);
     this.id = agentId(`${name}-${crypto.randomUUID()}`);
     const seed = crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n;
     this.#host = new Host({
@@ -153,7 +152,7 @@ export class ClientHost {
   /** Ends the agent and its links. */
   async close(): Promise<void> {
     this.#closed = true;
-    this.#timer?.stop();
+    this.#due.close();
     this.#silence?.stop();
     await this.#links.close();
   }
@@ -195,7 +194,8 @@ export class ClientHost {
   // Nothing here is durable: a program that crashes comes back as another client.
   #carryOut(batch: Batch): void {
     const [fault] = batch.faults;
-    this.#dueAt = batch.busy ? 0 : batch.wakeAt ?? Infinity;
+    const dueAt = batch.busy ? 0 : batch.wakeAt ?? Infinity;
+    this.#due.set(Math.ceil(Math.max(0, dueAt - this.#clock.now())));
     for (const outgoing of batch.sends) {
       if (outgoing.box === here) this.#options.receive(outgoing.message);
       else this.#send(outgoing.box, outgoing);
@@ -203,11 +203,10 @@ export class ClientHost {
     // If the agent fails, so does the client: anything requested may have happened.
     if (fault !== undefined) {
       this.#closed = true;
-      this.#timer?.stop();
+      this.#due.close();
       this.#silence?.stop();
       return this.#options.broken(messageOf(fault.error));
     }
-    this.#arm();
   }
 
   #send(address: string, envelope: Envelope): void {
@@ -231,20 +230,6 @@ export class ClientHost {
       const problems = this.#problemsOfPeers();
       if (problems.length === this.peers.length) silent(problems.join("; "));
       else this.#listen(silentMs);
-    });
-  }
-
-  // Each answer puts off what is due. One timer that now and then goes off too early costs less than resetting it each
-  // time.
-  #arm(): void {
-    if (this.#closed || this.#dueAt >= this.#timerAt) return;
-    this.#timer?.stop();
-    this.#timerAt = this.#dueAt;
-    const ms = Math.ceil(Math.max(0, this.#dueAt - this.#clock.now()));
-    this.#timer = this.#clock.startTimer(ms, () => {
-      this.#timerAt = Infinity;
-      if (this.#clock.now() < this.#dueAt) this.#arm();
-      else this.#step();
     });
   }
 }

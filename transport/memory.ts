@@ -3,6 +3,7 @@
 
 import { addressError, refusedError } from "./address.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
+import { QueueListener } from "./queue_listener.ts";
 
 /** Limits of a memory network. */
 export interface MemoryNetworkOptions {
@@ -27,7 +28,7 @@ export interface MemoryNetworkOptions {
  */
 export class MemoryNetwork implements Transport {
   readonly #limits: Required<MemoryNetworkOptions>;
-  readonly #listeners = new Map<string, MemoryListener>();
+  readonly #listeners = new Map<string, QueueListener>();
   #nextPort = 49152;
   #dials = 0;
 
@@ -43,7 +44,7 @@ export class MemoryNetwork implements Transport {
     if (this.#listeners.has(exact)) {
       throw new Error(`Cannot listen on ${exact}: the address is in use`);
     }
-    const listener = new MemoryListener(exact, () => this.#listeners.delete(exact));
+    const listener = new QueueListener(exact, () => this.#listeners.delete(exact));
     this.#listeners.set(exact, listener);
     return listener;
   }
@@ -63,35 +64,6 @@ export class MemoryNetwork implements Transport {
     const back = new Pipe(this.#limits);
     listener.offer(new MemoryConnection(`memory:${++this.#dials}`, there, back));
     return new MemoryConnection(address, back, there);
-  }
-}
-
-class MemoryListener implements Listener {
-  readonly waiting: Connection[] = [];
-  #accepting: ((connection: Connection | undefined) => void) | undefined;
-  #closed = false;
-
-  constructor(readonly address: string, readonly onClose: () => void) {}
-
-  offer(connection: Connection): void {
-    const accepting = this.#accepting;
-    this.#accepting = undefined;
-    if (accepting === undefined) this.waiting.push(connection);
-    else accepting(connection);
-  }
-
-  accept(): Promise<Connection | undefined> {
-    const first = this.waiting.shift();
-    if (first !== undefined || this.#closed) return Promise.resolve(first);
-    return new Promise((resolve) => this.#accepting = resolve);
-  }
-
-  close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.onClose();
-    for (const connection of this.waiting.splice(0)) connection.close();
-    this.#accepting?.(undefined);
   }
 }
 

@@ -1,11 +1,12 @@
 // TCP by node:net, for programs that run on Node as well as on Deno. It behaves like tcp.ts, a little slower.
 
 import type { Buffer } from "node:buffer";
-import { createServer, type Server, Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { addressError, formatAddress, parseAddress, refusedError } from "./address.ts";
 import type { Identity } from "./identity.ts";
-import type { Connection, Listener, Transport } from "./transport.ts";
+import type { Connection, Transport } from "./transport.ts";
+import { QueueListener } from "./queue_listener.ts";
 
 /** How much is read ahead. Pausing a socket after each piece would cost more than the rest of a read. */
 const arrivedBytesMax = 1 << 16;
@@ -15,7 +16,7 @@ export const nodeTcp: Transport = {
   async listen(address) {
     const server = createServer({ pauseOnConnect: true });
     const listener = await listenWith(server, address);
-    server.on("connection", (socket) => listener.take(new NodeConnection(socket)));
+    server.on("connection", (socket) => listener.offer(new NodeConnection(socket)));
     return listener;
   },
   async dial(address, signal) {
@@ -24,7 +25,7 @@ export const nodeTcp: Transport = {
 };
 
 /** Makes a server listen at `address`. The caller gives the listener its connections. */
-export async function listenWith(server: Server, address: string): Promise<NodeListener> {
+export async function listenWith(server: Server, address: string): Promise<QueueListener> {
   const { hostname, port } = parseAddress(address);
   try {
     await new Promise<void>((done, fail) => {
@@ -35,44 +36,9 @@ export async function listenWith(server: Server, address: string): Promise<NodeL
   } catch (error) {
     throw addressError("listen on", address, error);
   }
-  return new NodeListener(server);
-}
-
-class NodeListener implements Listener {
-  readonly address: string;
-  readonly #server: Server;
-  readonly #arrived: NodeConnection[] = [];
-  #waiting: ((connection: Connection | undefined) => void) | undefined;
-  #closed = false;
-
-  constructor(server: Server) {
-    this.#server = server;
-    const bound = server.address();
-    this.address = typeof bound === "object" && bound !== null
-      ? formatAddress({ hostname: bound.address, port: bound.port })
-      : "";
-  }
-
-  take(connection: NodeConnection): void {
-    if (this.#closed) return connection.close();
-    if (this.#waiting === undefined) this.#arrived.push(connection);
-    else this.#waiting(connection);
-    this.#waiting = undefined;
-  }
-
-  accept(): Promise<Connection | undefined> {
-    const connection = this.#arrived.shift();
-    if (connection !== undefined || this.#closed) return Promise.resolve(connection);
-    return new Promise((done) => this.#waiting = done);
-  }
-
-  close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.#server.close();
-    for (const connection of this.#arrived.splice(0)) connection.close();
-    this.#waiting?.(undefined);
-  }
+  const bound = server.address() as AddressInfo;
+  const exact = formatAddress({ hostname: bound.address, port: bound.port });
+  return new QueueListener(exact, () => server.close());
 }
 
 /** Connects a socket to `address`; it is paused. */

@@ -153,7 +153,7 @@ async function listen(
   greeter.on("secureConnection", (socket) => {
     strangers.delete(remoteOf(socket));
     try {
-      listener.take(new NodeConnection(socket, keyring.identify(socket)));
+      listener.offer(new NodeConnection(socket, keyring.identify(socket)));
     } catch (error) {
       socket.destroy();
       refused(messageOf(error));

@@ -67,20 +67,6 @@ export interface Start extends DeployOptions, Partial<Pick<StageDriverOptions, "
   readonly claimData?: boolean | string | undefined;
 }
 
-/** @param own What the box runs by its own grid file. */
-export async function firstDeployment(
-  file: LoadedGrid,
-  own: Deployment,
-  start: Start,
-): Promise<Deployment & Pick<BoxOptions, "stageDriver">> {
-  const loaded = await withOwnPlacement(file, start);
-  return await deployFirst(
-    loaded,
-    loaded === file ? own : await deploy(loaded, start.box, start),
-    start,
-  );
-}
-
 /** A file leaves its shards where the box's last version has them. An older file is not run, so it stays as it is. */
 async function withOwnPlacement(
   file: LoadedGrid,
@@ -93,12 +79,15 @@ async function withOwnPlacement(
   return last?.source === undefined || isOlder ? file : await loadPlacedAfter(last.text, file);
 }
 
-async function deployFirst(
-  loaded: LoadedGrid,
+/** @param own What the box runs by its own grid file. */
+export async function firstDeployment(
+  file: LoadedGrid,
   own: Deployment,
   start: Start,
 ): Promise<Deployment & Pick<BoxOptions, "stageDriver">> {
   const { box, journal, record, asker, log = silent, onNews } = start;
+  const loaded = await withOwnPlacement(file, start);
+  if (loaded !== file) own = await deploy(loaded, box, start);
   // An agent may have had such a name before there were config agents.
   const isFixed = loaded.grid.agents.keys().some((id) => id === boxItself || isConfigAgent(id));
   if (isFixed || loaded.written === undefined) return await startFromFile(loaded, own, start);
