@@ -84,7 +84,7 @@ export function makeStatusSchema() {
     founders: z.array(z.string()).readonly().optional(),
     /** What needs an operator, in words, though the box may be ready. */
     objections: z.array(z.string()).readonly().optional(),
-    /** What an operator should know, though all is well. */
+    /** What an operator should know, though all is well. If `room` is "low", the first one describes that. */
     remarks: z.array(z.string()).readonly().optional(),
     /** Set if its clock differs much from the others': by how much, and the same in words. */
     clock: z.object({ aheadMs: z.number(), trouble: z.string() }).optional(),

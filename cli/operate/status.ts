@@ -120,7 +120,7 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
       // A script that restarts one box after another may be rolling out the fix.
       const excusesThrows = waitMs > 0 && !call.has("strict");
       const isFine = ({ answers, grid }: Look) =>
-        troublesOf(answers, grid).length === (excusesThrows ? throwingIn(answers).length : 0) &&
+        troublesOf(answers, grid).every(({ kind }) => excusesThrows && kind === "throwing") &&
         (!call.has("strict") || warningsOf(answers, grid, lineOf).length === 0);
       const seen = await lookUntil(isFine, waitMs, look);
       print(show(seen));
@@ -257,7 +257,7 @@ export function asText(
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
   ].map((remark) => whole.reword(remark)).concat(
     warningsOf(answers, grid, lineOf).map(({ text }) => `warning: ${text}`),
-    troublesOf(answers, shownGrid).map((trouble) => `! ${trouble}`),
+    troublesOf(answers, shownGrid).map(({ text }) => `! ${text}`),
   );
   const names = new WholeAgents(grid.agents.values());
   const pending = [

@@ -23,12 +23,25 @@ export function lacksAt(answer: StatusAnswer): string[] {
   return [`${answer.box} needs more boxes before it can serve ${lacks.join(", ")}`];
 }
 
+export interface Trouble {
+  /** `box`: one is down, cut off or objects. `group`: one has no member. `throwing`: a handler fails for every request. */
+  readonly kind: "box" | "group" | "throwing";
+  readonly text: string;
+}
+
 /** All troubles, with the parts of agents named in the terms of `grid`. */
-export function troublesOf(answers: readonly StatusAnswer[], grid: Pick<Grid, "agents">): string[] {
+export function troublesOf(
+  answers: readonly StatusAnswer[],
+  grid: Pick<Grid, "agents">,
+): Trouble[] {
   const down = new Set<string>(answers.filter((answer) => "fault" in answer).map(({ box }) => box));
   const whole = new WholeStatus(grid, answers, []);
-  const ofBoxes = [...answers.flatMap((answer) => troublesAt(answer, down)), ...unbornIn(answers)];
-  return [...ofBoxes.map((trouble) => whole.reword(trouble)), ...throwingIn(answers)];
+  const ofBoxes = answers.flatMap((answer) => troublesAt(answer, down));
+  return [
+    ...ofBoxes.map((text): Trouble => ({ kind: "box", text: whole.reword(text) })),
+    ...unbornIn(answers).map((text): Trouble => ({ kind: "group", text: whole.reword(text) })),
+    ...throwingIn(answers).map((text): Trouble => ({ kind: "throwing", text })),
+  ];
 }
 
 /** Names the groups whose replicas all wait to be taken in. */

@@ -143,11 +143,9 @@ function warnOfReplicas({ replicas = [] }: BoxStatus): Warning[] {
   });
 }
 
-/** The remark in which a box says that its disk is nearly full. It is shown as a warning instead. */
+/** The remark in which a box says that its disk is nearly full, which is its first. It is shown as a warning instead. */
 export function lowDiskRemarkOf({ room, remarks }: BoxStatus): string | undefined {
-  return room === "low"
-    ? remarks?.find((remark) => remark.startsWith("has a disk that"))
-    : undefined;
+  return room === "low" ? remarks?.[0] : undefined;
 }
 
 /** A full disk is a trouble, which its box objects to. */

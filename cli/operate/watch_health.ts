@@ -47,7 +47,7 @@ export function healthOf(look: Look, lineOf: LineOf): Health {
       entriesByAgent(look),
       ([agent, entries]) => healthOfAgent(agent, entries, up),
     ),
-    troubles: troublesOf(answers, grid),
+    troubles: troublesOf(answers, grid).map(({ text }) => text),
     throwing: [...requestsByAgent(answers)].filter(([, all]) =>
       all.some(({ throwing }) => throwing.length > 0)
     ).map(([agent]) => agent),
