@@ -12,10 +12,12 @@ import type { BoxLog, BoxOptions, Deployment } from "../box/box_options.ts";
 import type { ActivitiesByAgent } from "../box/devices/activities.ts";
 import type { SandboxedType } from "../box/isolation/sandbox/type.ts";
 import { loadActivities, type RemoteLoader } from "./activities.ts";
-import { withGatewayHost } from "./gateway_host.ts";
 import { withTokens } from "./gateway_tokens.ts";
 import { type LoadedGrid, sourcesOf } from "./load.ts";
 import { withLegacyRules } from "./legacy/format4_agents.ts";
+import { isGateway } from "../core/grid/gateway.ts";
+import { validateAddress } from "./addresses.ts";
+import { gridError } from "./error.ts";
 
 /** What a program adds to each grid of its box. */
 export interface DeployOptions {
@@ -83,4 +85,33 @@ function sandboxesOf({ types, sandbox }: LoadedGrid): Pick<BoxOptions, "sandboxe
   if (sandboxed.size === 0) return {};
   assert(sandbox !== undefined, "a grid with sandboxed types was loaded with a way to start them");
   return { sandboxes: { ...sandbox, types: sandboxed } };
+}
+
+/**
+ * The grid with gateways that listen on `host`. Each still accepts the names that it has accepted. In a container, a
+ * port on loopback cannot be published.
+ *
+ * @throws {OvidError} `option.invalid` unless a box could have that address, too.
+ */
+export function withGatewayHost(
+  { grid, definitions, insecure, nameOption }: LoadedGrid,
+  host: string | undefined,
+): Grid {
+  if (host === undefined) return grid;
+  const address = `${host.includes(":") ? `[${host}]` : host}:1`;
+  const wanted = /^[0-9a-z.:-]{1,253}$/.test(host) && !/^[^:]*:\d+$/.test(host)
+    ? validateAddress(address, insecure || grid.security !== undefined, nameOption)
+    : "a name or an IP address in small letters, without a port";
+  if (wanted !== undefined) {
+    const cannot = `Cannot use ${JSON.stringify(host)} for ${nameOption("gatewayHost")}`;
+    throw gridError("option.invalid", `${cannot}, expected ${wanted}`);
+  }
+  const agents = new Map(grid.agents);
+  for (const entry of grid.agents.values()) {
+    if (!isGateway(definitions.get(entry.type) ?? {})) continue;
+    const { hostname = [], hosts = [] } = entry.attrs;
+    const moved = { hostname: host, public: true, hosts: [hosts, hostname].flat() };
+    agents.set(entry.id, { ...entry, attrs: { ...entry.attrs, ...moved } });
+  }
+  return { ...grid, agents };
 }

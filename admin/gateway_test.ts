@@ -5,7 +5,7 @@ import { z } from "zod";
 import { describeProblem } from "../core/config/problem.ts";
 import { defineAgent } from "../core/definitions/define.ts";
 import type { AgentId } from "../core/id.ts";
-import { withGatewayHost } from "./gateway_host.ts";
+import { withGatewayHost } from "./deploy.ts";
 import { inspectGrid } from "./grid_file.ts";
 import { loadGrid } from "./load.ts";
 

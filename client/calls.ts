@@ -3,7 +3,6 @@
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { copyJson } from "../core/data/data.ts";
-import { failureCodeOf } from "./failure_code.ts";
 import type { ClientHost } from "./client_host.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 
@@ -119,3 +118,14 @@ export class Calls<Done extends { readonly kind: string }> {
 
 const isFailed = (outcome: { readonly kind: string }): outcome is Failed =>
   outcome.kind === "failed";
+
+/** The whole reason, since one that only quotes these words, such as a machine's refusal, is no timeout. */
+const timeout = /^(?:no answer within \S+ ms|there was no answer in time)$/;
+
+/**
+ * Gives a failed outcome of `vr_client` or `gobby_client` its code, if it has one. These outcomes are also messages within a
+ * grid, whose form the releases have fixed, so they carry a reason and no code. No other code may read that reason.
+ */
+export function failureCodeOf(why: string): OperationError["code"] {
+  return timeout.test(why) ? "timeout" : undefined;
+}

@@ -7,10 +7,10 @@ import type { BoxId } from "../../core/id.ts";
 import { EarlyListener } from "../../transport/mesh/early_listener.ts";
 import { validateBox } from "../../transport/identity.ts";
 import { startTimer, stopTimer } from "../../transport/timer.ts";
-import type { Listener } from "../../transport/transport.ts";
-import { sayNothingHeard } from "../nothing_heard.ts";
+import type { Connection, Listener } from "../../transport/transport.ts";
 import { pollMs } from "./lookout.ts";
 import type { Testimony } from "./testimony.ts";
+import { formatFrame, wireVersion } from "../../transport/wire.ts";
 
 /** How long it listens. Every first start of a grid with data takes this much longer. */
 export const listenMs = 5 * pollMs;
@@ -64,4 +64,19 @@ export function awaitFirstContact(
     return heard;
   }
   return { listener, heard: wait() };
+}
+
+/**
+ * The answer to ../start/lost_disk.ts of a box that starts with an empty disk. Without it, the boxes of a new grid would all wait
+ * for each other's status.
+ */
+export const nothingHeard = "it starts with an empty disk";
+
+function sayNothingHeard(to: Connection): void {
+  const line = formatFrame(
+    { kind: "hello", hello: { ovid: wireVersion, refused: nothingHeard } },
+    "grid",
+  );
+  const close = () => to.close();
+  to.write(new TextEncoder().encode(`${line}\n`)).then(close, close);
 }

@@ -1,8 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { askStatus } from "../ask_status.ts";
-import { nothingHeard } from "../nothing_heard.ts";
-import { awaitFirstContact } from "./first_contact.ts";
+import { awaitFirstContact, nothingHeard } from "./first_contact.ts";
 
 /** What the box has heard if it stops listening before any timer is due, or else "listens". */
 async function heardAtOnce(answers) {

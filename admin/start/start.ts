@@ -1,7 +1,7 @@
 // Starts one box of a grid safely: with its own data, its certificates and its links, and with no replica that has
 // forgotten what it promised.
 
-import { join } from "@std/path";
+import { basename, dirname, join } from "@std/path";
 import { boxesOfChange } from "../../core/grid/change.ts";
 import { readBox } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";
@@ -13,7 +13,7 @@ import { readFounders } from "../../box/journal/founders.ts";
 import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { readHeard } from "../../box/journal/heard.ts";
 import { type OpenedJournal, openJournal } from "../../box/journal/journal.ts";
-import { exists } from "../../box/if_there.ts";
+import { exists, isFolder } from "../../box/if_there.ts";
 import { Reserve } from "../../box/journal/reserve.ts";
 import { readEntered } from "../../box/journal/version.ts";
 import { silent } from "../../box/telemetry/logger.ts";
@@ -31,8 +31,10 @@ import { awaitFirstContact } from "../change/first_contact.ts";
 import { testimoniesIn } from "../change/starting_point.ts";
 import type { GridNews } from "../change/stage_driver.ts";
 import { openTelemetry } from "./telemetry.ts";
-import { restrictData } from "./restrict_data.ts";
 import { findLegacyAgents } from "../legacy/format4_agents.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { restrictToOwner } from "../../box/owner_only.ts";
+import { foldersIn } from "../offline/journals.ts";
 
 /** How to start a box. Those options that {@linkcode BoxOptions} has as well go to the box as they are. */
 export interface StartBoxOptions extends
@@ -277,4 +279,25 @@ async function openData(folder: string, log: BoxLog): Promise<OpenedJournal> {
     log.warn(`put a wrong bit right in ${place}: the disk may be failing`);
   }
   return { ...journal, reserve };
+}
+
+/** Ovid's folders in the data folder of a box. That one may be the user's own, or the root of a volume. */
+const ownFoldersIn = (folder: string) =>
+  ["journal", "files", "set-aside"].map((name) => join(folder, name)).filter(isFolder);
+
+/**
+ * Sets the box's data folders to mode 700, which an earlier release or a copy by hand may have left open. Below `.ovid`,
+ * it also does so for the grid's other boxes, which may never start again.
+ */
+function restrictData(folder: string, log: BoxLog): void {
+  for (const own of ownFoldersIn(folder)) {
+    if (restrictToOwner(own)) continue;
+    log.warn(
+      `other users may read ${own}, since this box cannot change its mode; give it to the box's user, with mode 700`,
+    );
+  }
+  const home = dirname(dirname(folder));
+  if (basename(home) !== ".ovid") return;
+  const boxes = unlessThrown(() => foldersIn(dirname(folder))) ?? [];
+  for (const each of [...boxes.flatMap(ownFoldersIn), join(home, ".unused")]) restrictToOwner(each);
 }

@@ -7,14 +7,15 @@ import {
   refusalOf,
 } from "../../core/activities/attempt_outcome.ts";
 import type { Emitter } from "../../core/activities/emitted.ts";
-import type { ActivityReply } from "../../core/contract/activity.ts";
+import type { ActivityReply, ActivityStart } from "../../core/contract/activity.ts";
 import type { ActivityContextOf } from "../../core/contract/activity_types.ts";
 import { type ActivityCode, hasActivity, type RunningAttempt } from "./attempt.ts";
 import { AttemptChannel, type AttemptChannelOptions } from "./attempt_channel.ts";
 import { type Catcher, catchingStrays, outsideActivities } from "./strays.ts";
-import { unlessThrown } from "../../core/error.ts";
+import { errorLengthMax, unlessThrown } from "../../core/error.ts";
 import { redact, withoutSecrets } from "../../transport/redaction.ts";
-import { AttemptSpan } from "../telemetry/spans/attempt_span.ts";
+import type { Span } from "@opentelemetry/api";
+import { errorStatus, startSpan, withSpan } from "../telemetry/spans/runtime.ts";
 
 export interface LocalAttemptOptions extends AttemptChannelOptions {
   /** Gets what the code throws where nothing awaits it. */
@@ -97,5 +98,32 @@ export class LocalAttempt implements RunningAttempt {
     });
     if (this.#isOver) this.#channel.abort("the attempt has ended");
     return this.#channel;
+  }
+}
+
+/** The span of one attempt of an activity. It is active while the code runs, so `fetch` passes its trace on. */
+class AttemptSpan {
+  readonly #span: Span;
+  #hasEnded = false;
+
+  constructor({ id, name, attempt, trace }: ActivityStart) {
+    const attributes = { "ovid.activity.id": id, "ovid.attempt": attempt };
+    this.#span = startSpan(`activity ${name}`, { attributes }, trace);
+  }
+
+  async run(code: () => Promise<Outcome>): Promise<Outcome> {
+    const outcome = await withSpan(this.#span, code);
+    this.end(outcome.type === "failed" ? outcome.error : outcome.unstorable);
+    return outcome;
+  }
+
+  /** Only the first call counts: code may return after its attempt was given up. */
+  end(error: string | undefined): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    if (error !== undefined) {
+      this.#span.setStatus({ code: errorStatus, message: error.slice(0, errorLengthMax) });
+    }
+    this.#span.end();
   }
 }

@@ -14,7 +14,7 @@ import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { ClientTable } from "./client_table.ts";
 import type { Lineage } from "./lineage.ts";
-import { isUrgent } from "./urgent_mail.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 
 /** How many early messages wait; further ones push out the oldest. */
 export const earlyMailMax = 256;
@@ -129,4 +129,23 @@ export class Post {
   #fits(peer: BoxId, { from, to }: Envelope): boolean {
     return this.#grid.agents.get(from)?.box === peer && isOn(this.#parts.box, to, this.#grid);
   }
+}
+
+/** The types of agents, beside replicas, that hold leases. */
+const leaseTypes: ReadonlySet<string> = new Set(["lease_node", "gobby_server"]);
+
+/**
+ * Whether mail is between two members of a group, or tells a proxy that its agent runs. The mail from one member to another
+ * is all urgent, and so keeps its order. It overtakes the rest on a congested link, since its delay would cause an election.
+ *
+ * @param sender The definition of the sender, if it is an agent of this box.
+ * @param isToSameType Whether the receiver has the sender's type.
+ */
+function isUrgent(
+  { message: { type } }: Envelope,
+  sender: AgentDefinition | undefined,
+  isToSameType: boolean,
+): boolean {
+  if (!isToSameType) return type === "ovid.who" || type === "ovid.acting" || type === "ovid.busy";
+  return sender !== undefined && (sender.replica !== undefined || leaseTypes.has(sender.type));
 }

@@ -18,7 +18,6 @@ import { gridStatusOf, makeGridSchema } from "./grid_status.ts";
 import { leadingField, storeFaultField } from "../../core/host/status.ts";
 import type { Journal } from "../journal/journal.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";
-import { makeReplicaSchema, type ReplicaStatus, replicaStatusOf } from "./replica_status.ts";
 import { describeOffset } from "../time_of_day.ts";
 import { rulesOf } from "../../core/contract/compatibility.ts";
 
@@ -243,5 +242,33 @@ export function statusOf(
     links: links.map(({ peer, up, roundTripMs = null, queuedCharacters }) => (
       { peer, up, roundTripMs, queuedCharacters }
     )),
+  };
+}
+
+/** Makes the schema of an entry in the field `replicas` of a status. */
+function makeReplicaSchema() {
+  return z.object({
+    agent: z.string(),
+    /** For replicas that the grid file names by hand, the first member. */
+    group: z.string(),
+    hasLeader: z.boolean(),
+    differs: z.boolean(),
+    /** Only from the leader: how many members it has and hears, and how far the slowest of those is behind. */
+    leading: z.object({ members: z.int(), up: z.int(), lag: z.int() }).optional(),
+  });
+}
+
+type ReplicaStatus = z.infer<ReturnType<typeof makeReplicaSchema>>;
+
+/** Undefined for a replica that is no member. */
+function replicaStatusOf(agent: string, says: AgentStatus): ReplicaStatus | undefined {
+  const { members, leader, differsFrom, [leadingField]: leading } = says;
+  if (!Array.isArray(members)) return undefined;
+  return {
+    agent,
+    group: groupOf(agent) || String(members[0]),
+    hasLeader: typeof leader === "string",
+    differs: differsFrom !== undefined,
+    ...leading !== undefined && { leading: leading as ReplicaStatus["leading"] },
   };
 }

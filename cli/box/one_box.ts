@@ -11,7 +11,7 @@ import type { BoxEnd, BoxLog, BoxOptions } from "../../box/box_options.ts";
 import { standardOutput } from "../../box/devices/devices.ts";
 import { onActivityCode } from "../../box/devices/strays.ts";
 import { masterPortMin } from "../../box/links/master_port.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import { mayStartProcesses, RemoteModules } from "./remote_modules.ts";
@@ -24,7 +24,6 @@ import { openLog, readLogFormat } from "../shell/log.ts";
 import { version } from "../shell/self.ts";
 import { hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
 import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
-import { provideSecret } from "./box_secret.ts";
 import { starterOf, tellParent, tellParentOfDrain } from "./child_box.ts";
 import { makeCollector } from "./collector.ts";
 import { readMetricsAddress } from "./metrics_flag.ts";
@@ -32,6 +31,11 @@ import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
 import { reapFormerChildren, startLimiter } from "./time_limit.ts";
 import { logStrayFailures, surviveActivities } from "./uncaught.ts";
+import { findSecret } from "../../admin/keys/secret.ts";
+import { watchForSecret } from "../../admin/keys/secret_watch.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { startTimer, stopTimer } from "../../transport/timer.ts";
+import { usesSecret } from "../grid/secret.ts";
 
 /** The numeric flags that `ovid box` and `ovid chatroom` share. */
 export function readBoxFlags(call: Call): { masterPort?: number; seed: bigint; loss?: number } {
@@ -309,4 +313,42 @@ export function chooseTerminal(candidates: readonly AgentId[], call: Call): Agen
     );
   }
   return candidates[0];
+}
+
+/** How long the other boxes may take to start before the warning. */
+const warningMs = 10_000;
+
+/** Any box of a grid with only these types may be GoOvid's, which knows no secret. */
+const goOvidType = /^(chat|dummy|kvs_(client|replica|tty)|paxos_(client|controller|replica))$/;
+
+/**
+ * Creates the secret only with `--secret`, since released scripts may reach a box from any folder. Dispose of the result
+ * when the box ends.
+ *
+ * @param grid That of the file. The box may run another version.
+ */
+function provideSecret(
+  grid: Grid,
+  box: BoxId,
+  call: Call,
+  log: BoxLog,
+): Disposable | undefined {
+  const isAsked = call.has("secret");
+  // The parent of a supervised box has created the secret, if it wants one.
+  const isExempt = call.has("supervised") ||
+    grid.agents.values().every(({ type }) => goOvidType.test(type));
+  if (!usesSecret(call) || (isExempt && !isAsked)) return undefined;
+  const held = new DisposableStack();
+  const { obstacle } = held.use(watchForSecret(grid, box, isAsked));
+  // A box that joins gets the secret of the running grid.
+  if (obstacle === undefined || call.has("join")) return held;
+  const warn = () => {
+    if (unlessThrown(() => findSecret(grid)) !== undefined) return;
+    log.warn(
+      `the grid has no secret, so every user of this machine can control it: ${obstacle}. ` +
+        "Start all boxes from one grid file, with --secret",
+    );
+  };
+  held.adopt(startTimer(warningMs, warn), stopTimer);
+  return held;
 }

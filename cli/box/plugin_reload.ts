@@ -12,12 +12,14 @@ import { importBundle, loadBundle } from "../../box/plugins/load.ts";
 import { PluginWatch } from "../../box/plugins/watch.ts";
 import { bundleConfined, describeConfined } from "../../box/isolation/sandbox/type.ts";
 import { messageOf } from "../../core/error.ts";
-import { partType, roleOf } from "../../core/grid/parts.ts";
+import { entryOfData, partType, roleOf } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
-import { unreadableEntities } from "./unreadable_entities.ts";
 import { readSandbox } from "../grid/sandbox.ts";
 import type { Call } from "../shell/command.ts";
+import type { Host } from "../../core/host/host.ts";
+import { type EntityCache, entityKeysIn } from "../../core/host/store/entity_cache.ts";
+import { pause } from "../../transport/pause.ts";
 
 /** A module with activities, as it was when its box started. */
 export interface BundledActivities extends ActivityModule {
@@ -137,4 +139,41 @@ export function watchPlugins(
   return {
     [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose]().then(() => scan.abort()),
   };
+}
+
+/** How many entities are read before the box gets a turn. */
+const entitiesAtOnce = 100;
+
+/**
+ * Yields a warning for each store with entities that its present code cannot read.
+ *
+ * `--watch` tries new code on all stored entities. Otherwise only a request for an entity would show that it is unreadable.
+ */
+async function* unreadableEntities(host: Host, signal: AbortSignal): AsyncGenerator<string> {
+  for (const [data, agent] of host.stored) {
+    let count = 0;
+    let failures = 0;
+    let first = "";
+    for (const key of entityKeysIn(data.entities)) {
+      const problem = problemOf(data.entities, key);
+      if (problem !== undefined && failures++ === 0) first = `${JSON.stringify(key)}: ${problem}`;
+      if (++count % entitiesAtOnce === 0) await pause(0);
+      if (signal.aborted) return;
+      if (!host.stored.has(data)) break;
+    }
+    if (failures === 0) continue;
+    yield `${
+      entryOfData(agent)
+    } cannot read ${failures} of ${count} stored entities, such as ${first}. ` +
+      "Undo the edit, or raise version and convert them in upgrade()";
+  }
+}
+
+function problemOf(entities: EntityCache, key: string): string | undefined {
+  try {
+    const state = entities.peek(key);
+    return entities.code.definition["~updates"]?.findMisfit(state);
+  } catch (error) {
+    return messageOf(error);
+  }
 }

@@ -6,7 +6,8 @@ import type { AgentStatus } from "../../core/contract/agent.ts";
 import { inColumns, plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { pendingField } from "../../core/host/status.ts";
-import { withPlainIssues } from "./plain_issues.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { describeIssues } from "../../core/schema/schema.ts";
 
 /** Writes another command for the same grid, for the user to paste. */
 export type LineOf = (command: string, ...operands: string[]) => string;
@@ -129,4 +130,29 @@ export function pointToWork(
 /** A duration, without its milliseconds. */
 export function inSeconds(ms: number): string {
   return formatDuration(ms - ms % 1000, { ignoreZero: true }) || "0s";
+}
+
+const issuesSchema = z.array(
+  z.object({ message: z.string(), path: z.array(z.union([z.string(), z.number()])) }),
+);
+
+/** How many characters of JSON are searched for the end of an issue. */
+const searchedLengthMax = 2000;
+
+/**
+ * An error's text with `path: message` for each issue. Stored errors are cut, so the last issue may be incomplete.
+ *
+ * The message of a ZodError is its issues as JSON, in which the words come last. A table has room only for the words.
+ */
+function withPlainIssues(error: string): string {
+  const start = error.search(/\[\s*\{/);
+  if (start < 0) return error;
+  const json = error.slice(start, start + searchedLengthMax);
+  for (const { index } of [...json.matchAll(/\}/g)].reverse()) {
+    const issues = unlessThrown(() => issuesSchema.parse(JSON.parse(`${json.slice(0, index)}}]`)));
+    if (issues === undefined) continue;
+    const [, rest = "; ..."] = /^\}\s*\](.*)/s.exec(error.slice(start + index)) ?? [];
+    return error.slice(0, start) + describeIssues(issues) + rest;
+  }
+  return error;
 }

@@ -27,7 +27,6 @@ import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
 import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
-import { askReadiness } from "./ask_readiness.ts";
 import { describeBackup, lastBackupIn } from "./last_backup.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { type Reported, WholeStatus } from "./whole_status.ts";
@@ -337,4 +336,30 @@ function slowest(links: BoxStatus["links"]): number | null {
 
 function inMs(ms: number | null): string {
   return ms === null ? "-" : `${ms.toFixed(1)} ms`;
+}
+
+/** Short, since the exported probes have 5 s in all, and must pass while the peers are down. */
+const peerMs = 1500;
+
+/**
+ * The status of `box`. If its groups lack boxes, it also awaits its links to those of `boxes` that run.
+ *
+ * Asks a box for `ovid status --ready`. A box takes each peer without a link for down, and passes if its groups need
+ * those. But a peer may only be slow to link, and a rolling deploy would then stop it too early. So the peers are asked.
+ */
+export async function askReadiness(
+  box: BoxId,
+  boxes: readonly BoxId[],
+  ask: (box: BoxId, options?: AskStatusOptions) => Promise<StatusAnswer>,
+): Promise<StatusAnswer> {
+  const answer = await ask(box);
+  if ("fault" in answer || !answer.status.lacks?.length) return answer;
+  const { status } = answer;
+  const unlinked = boxes.filter((id) => status.links.some(({ peer, up }) => peer === id && !up));
+  const peers = await Promise.all(unlinked.map((peer) => ask(peer, { ms: peerMs })));
+  // A peer whose grid does not have this box, as before a join, will not link to it.
+  const links = peers
+    .filter((each) => "status" in each && each.status.links.some(({ peer }) => peer === box))
+    .map((each) => `its link to ${each.box}`);
+  return { box, status: { ...status, awaits: [...status.awaits, ...links] } };
 }

@@ -1,14 +1,14 @@
 // `ovid entity`: shows the state and the pending work of one entity of a running agent.
 
-import { quote } from "../../core/config/wording.ts";
+import { inColumns, quote } from "../../core/config/wording.ts";
 import { printable } from "../../core/text/escape.ts";
-import type { EntityView } from "../../core/messages/inspection.ts";
+import type { EntityView, NumberedEntry, TimelineView } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
 import { exampleShop, type Inspector, inspectorFlags, openInspector } from "./inspector.ts";
-import { describeTimeline } from "./timeline_text.ts";
-import { describeWork } from "./work_text.ts";
+import { describeWork, timeOf } from "./work_text.ts";
+import { formatSpan } from "../../core/text/span.ts";
 
 /** How much of the state is shown beside a timeline. */
 const stateLengthMax = 70;
@@ -78,4 +78,36 @@ function describeState({ exists, state, excerpt, problem, timeline = [] }: Entit
     `state  ${isCut ? `${text.slice(0, stateLengthMax)}... (more with --json)` : text}`,
     ...warning,
   ];
+}
+
+/** How many of the waiting steps are repeated below the table. */
+const waitsMax = 5;
+
+/** The timeline as a table of steps, and then where the entity waits. */
+function describeTimeline(
+  { timeline = [], timelineWaiting = 0 }: TimelineView,
+  now: number,
+): string[] {
+  const hasDetails = timeline.some(({ detail }) => detail !== undefined);
+  const rows = timeline.flatMap(({ number, name, status, since, endedAt, detail = "" }, at) => {
+    const omitted = number - 1 - (timeline[at - 1]?.number ?? 0);
+    const took = endedAt === undefined ? "-" : formatSpan(Math.max(0, endedAt - since));
+    const row = [`${number}`, name, status, timeOf(since), took, detail];
+    return omitted === 0 ? [row] : [["", `(${omitted} not shown)`], row];
+  });
+  const waits = timeline.filter(({ endedAt }) => endedAt === undefined).slice(0, waitsMax);
+  return [
+    ...inColumns([["#", "STEP", "STATUS", "BEGAN", "TOOK", hasDetails ? "DETAIL" : ""], ...rows]),
+    ...waits.length === 0 ? [] : ["", ...waits.map((each) => describeWait(each, now))],
+    ...timelineWaiting > waits.length
+      ? [`       and at ${timelineWaiting - waits.length} more`]
+      : [],
+  ];
+}
+
+function describeWait({ number, name, status, since, dueAt }: NumberedEntry, now: number): string {
+  const age = formatSpan(Math.max(0, now - since));
+  if (status === "stuck") return `stuck  for ${age} so far`;
+  const limit = dueAt === undefined ? "" : `, until ${timeOf(dueAt)}`;
+  return `waits  at step ${number}, ${printable(name)}, for ${age} so far${limit}`;
 }

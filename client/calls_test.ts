@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { MemoryNetwork } from "../transport/memory.ts";
-import { failureCodeOf } from "./failure_code.ts";
+import { failureCodeOf } from "./calls.ts";
 import { AgentClient, GobbyClient, GroupClient, OperationError } from "./mod.ts";
 
 Deno.test("every client gives the code timeout if no answer comes in time", async () => {

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxId } from "../../core/id.ts";
-import { askReadiness } from "./ask_readiness.ts";
+import { askReadiness } from "./status.ts";
 
 /** What the box `a` awaits. `running` has the peers of each box that answers; no link is up. */
 async function awaited(running: Record<string, string[]>, lacks = ["till"]) {
