@@ -11,25 +11,31 @@ import { type FieldReport, FieldTally } from "../core/schema/field_check/tally.t
 import { storedStateOf, unconverted } from "../core/schema/field_check/unconverted.ts";
 import type { AgentEntry, Grid } from "../core/grid/grid.ts";
 import { AgentInstance } from "../core/host/handlers/instance.ts";
-import { entityKeysIn } from "../core/host/store/entity_cache.ts";
-import type { StoreLimits } from "../core/host/store/rules.ts";
+import { type EntityCache, entityKeysIn } from "../core/host/store/entity_cache.ts";
 import type { Storage } from "../core/host/store/storage.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core/grid/parts.ts";
 import { isFields } from "../core/schema/state/value_type.ts";
 import { replayLog, requireRunnable } from "./replay_log.ts";
 import { withParts } from "./replicated/definitions.ts";
 import { isLater, survivorOf } from "./stored_replica.ts";
+import { MapStore } from "../core/host/rows/map_store.ts";
+import type { Stores } from "../core/store.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 
 /** Nothing is flushed. The records of a journal fit in memory, since a snapshot replaces them when they are many. */
-export const readOnlyLimits: StoreLimits = {
-  entities: Infinity,
-  rows: Infinity,
-  recordsLength: Infinity,
-};
+export function readOnlyStorage(stores: Pick<Stores, "open" | "view">): Storage {
+  return {
+    stores: {
+      create: (agent) => new MapStore(agent),
+      open: (name) => stores.open(name),
+      view: (name) => stores.view(name),
+    },
+    limits: { entities: Infinity, rows: Infinity, recordsLength: Infinity },
+  };
+}
 
-/** The data of an agent or a replica. The storage has `readOnlyLimits`. */
+/** The data of an agent or a replica. Its storage is a `readOnlyStorage`. */
 export interface StoredData {
   readonly image: DurableImage;
   readonly storage: Storage;
@@ -45,10 +51,19 @@ interface Counted {
   readonly tally: FieldTally;
 }
 
-interface States {
+/** The stored states of an agent, by their keys. A Map is one. */
+export interface States<Key = string> {
   readonly size: number;
-  keys(): Iterable<string>;
-  get(key: string): unknown;
+  keys(): Iterable<Key>;
+  get(key: Key): unknown;
+}
+
+export type Entities = Pick<EntityCache, "size" | "keys" | "peek">;
+
+/** Decodes one entity at a time, and keeps none. */
+export function statesIn(entities: Entities): States {
+  const { size } = entities;
+  return { size, keys: () => entityKeysIn(entities), get: (key) => entities.peek(key) };
 }
 
 export class FieldCheck {
@@ -157,8 +172,7 @@ function loadStates(
   const logged = application && requireRunnable(agent, application);
   const entities = instance.stores[0]?.entities;
   if (agent.keyedBy !== undefined && logged === undefined && entities !== undefined) {
-    const { size } = entities;
-    return { size, keys: () => entityKeysIn(entities), get: (key) => entities.peek(key) };
+    return statesIn(entities);
   }
   const whole = application === undefined ? fieldsOf(instance.state).durable : logged;
   if (whole instanceof Map) return whole;

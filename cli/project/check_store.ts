@@ -1,6 +1,6 @@
 // `ovid check --data` for an agent with `keyedBy`, or a replica of one: it tries each entity, in bounded memory, and writes nothing.
 
-import { readOnlyLimits } from "../../agents/field_check.ts";
+import { readOnlyStorage } from "../../agents/field_check.ts";
 import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
@@ -17,7 +17,6 @@ import type { AgentInstance } from "../../core/host/handlers/instance.ts";
 import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
 import { listLost, lossesIn } from "../../core/host/store/lost_rows.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
-import { MapStore } from "../../core/host/rows/map_store.ts";
 import type { Storage } from "../../core/host/store/storage.ts";
 import { findNaN, misread } from "../../core/host/records/stored_state.ts";
 import { indexFieldsOf } from "../../core/contract/index_fields.ts";
@@ -51,12 +50,10 @@ export function storageToCheck(
   const refuse = (): never => {
     throw new Error("Broken belief: a check writes to no store");
   };
-  const stores = {
-    create: (agent: string) => new MapStore(agent),
-    open: (name: string) => Object.assign(viewOf(name), { name, commit: refuse }),
+  const storage = readOnlyStorage({
+    open: (name) => Object.assign(viewOf(name), { name, commit: refuse }),
     view: refuse,
-  };
-  const storage = { stores, limits: readOnlyLimits };
+  });
   // A replica chooses among its stores, and skips the records that they have.
   if (checkpoint === undefined || isReplica) return { storage, image };
   const view = viewOf(checkpoint.name);

@@ -7,7 +7,7 @@ import { describeGroup } from "../../../core/grid/parts.ts";
 import { type OnProgress, sometimes } from "../../progress.ts";
 import type { DumpedAgent } from "./agent.ts";
 import type { Place, Places } from "./places.ts";
-import { type States, statesInGroup, statesOnBox } from "./states.ts";
+import { type DumpedStates, statesInGroup, statesOnBox } from "./states.ts";
 
 export interface DumpOptions {
   /** Is told of each entity or shard that the dump lacks. */
@@ -33,18 +33,20 @@ export function* dumpLines(
     using open = new DisposableStack();
     let count = 0;
     try {
-      const { size, entries } = openStates(agent, {
+      const states = openStates(agent, {
         group,
         single: groups.length > 1 ? undefined : single,
       }, open);
-      const progress = () => `dumped ${count} of ${size} entities of ${name}`;
-      for (const [key, load] of entries) {
-        yield lineOf(agent, key, load, options);
+      const progress = () => `dumped ${count} of ${states.size} entities of ${name}`;
+      for (const key of states.keys()) {
+        yield lineOf(agent, key, states, options);
         count++;
         tell(progress);
       }
       if (hasTold) options.onProgress?.(progress());
-      if (count !== size) throw new Error(`its store has ${count} entities, expected ${size}`);
+      if (count !== states.size) {
+        throw new Error(`its store has ${count} entities, expected ${states.size}`);
+      }
     } catch (error) {
       options.onMissing(
         `Cannot read ${count > 0 ? "the rest of " : ""}${name}: ${messageOf(error)}`,
@@ -58,7 +60,7 @@ function openStates(
   agent: DumpedAgent,
   { group, single }: Readonly<Record<"group" | "single", Place | undefined>>,
   open: DisposableStack,
-): States {
+): DumpedStates {
   const committed = group && statesInGroup(agent, group, open);
   if (committed !== undefined) return committed;
   if (single === undefined && agent.hasFormer) {
@@ -70,13 +72,13 @@ function openStates(
 function lineOf(
   { definition }: DumpedAgent,
   key: string | null,
-  load: () => unknown,
+  states: DumpedStates,
   { onMissing, onMisfit }: DumpOptions,
 ): string | undefined {
   const quoted = JSON.stringify(key);
   const what = key === null ? "the state" : `entity ${quoted}`;
   try {
-    const state = load();
+    const state = states.get(key);
     if (state === undefined) throw new Error("its store lists it, but has no state for it");
     const misfit = definition["~updates"]?.findMisfit(state);
     if (misfit !== undefined) onMisfit(`${what} does not fit its schema: ${misfit}`);

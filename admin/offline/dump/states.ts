@@ -20,34 +20,29 @@ import { assert, messageOf, OvidError } from "../../../core/error.ts";
 import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { describeGroup, executorName, partType, replicaPartOf } from "../../../core/grid/parts.ts";
 import { AgentInstance } from "../../../core/host/handlers/instance.ts";
-import { type EntityCache, entityKeysIn } from "../../../core/host/store/entity_cache.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import type { DurableImage } from "../../../core/messages/envelope.ts";
 import { isStoreError, storeError } from "../../../core/store.ts";
 import { drawSeed } from "../../seed.ts";
 import type { DumpedAgent } from "./agent.ts";
 import { mixedVersions, type Place, requireVersion } from "./places.ts";
+import { type Entities, type States, statesIn } from "../../../agents/field_check.ts";
 
-export interface States {
-  readonly size: number;
-  /** Each key, and a function that loads its state or throws. The key is null for an agent without `keyedBy`. */
-  readonly entries: Iterable<readonly [key: string | null, load: () => unknown]>;
-}
-
-type Entities = Pick<EntityCache, "size" | "keys" | "peek">;
+/** The key is null for an agent without `keyedBy`. */
+export type DumpedStates = States<string | null>;
 
 /** The states of an agent on a single box. They can be read until `open` is disposed. */
 export function statesOnBox(
   agent: DumpedAgent,
   image: DurableImage | undefined,
   open: DisposableStack,
-): States {
+): DumpedStates {
   const stores = open.use(new DraftStores(image?.stores));
   const instance = new AgentInstance(agent.entry, agent.definition, () => 0, { stores });
   finish(instance.rebuild(image));
   const [data] = instance.stores;
   return data?.hasEntities
-    ? inStore(data.entities)
+    ? statesIn(data.entities)
     : inMemory(agent, fieldsOf(instance.state).durable);
 }
 
@@ -56,7 +51,7 @@ export function statesInGroup(
   agent: DumpedAgent,
   place: Place,
   open: DisposableStack,
-): States | undefined {
+): DumpedStates | undefined {
   const group = offlineGroupOf(agent, place);
   const { replicas, definitions } = group;
   const isUnborn = !replicas.some((entry) => hasTakenPart(entry, definitions, group.images));
@@ -84,31 +79,21 @@ export function statesInGroup(
       `no replica of ${describeGroup(place.name)} has a store with its latest changes`,
     );
   }
-  return inStore(fromAnyReplica(donors, (entry) => {
+  return statesIn(fromAnyReplica(donors, (entry) => {
     const image = images.get(entry.id);
     const stores = open.use(new DraftStores(image?.stores));
     return entitiesOf(survivorOf(entry, definitions, image, { stores, until }));
   }));
 }
 
-function inStore(entities: Entities): States {
-  return {
-    size: entities.size,
-    entries: entityKeysIn(entities).map((key) => [key, () => entities.peek(key)]),
-  };
-}
-
 /** The replicas of early releases have their entities in a Map. */
-function inMemory({ definition }: DumpedAgent, whole: unknown): States {
+function inMemory({ definition }: DumpedAgent, whole: unknown): DumpedStates {
   if (whole === undefined) {
     throw new Error('its schema "attrs" refuses the attrs that its data were written with');
   }
-  if (definition.keyedBy === undefined) return { size: 1, entries: [[null, () => whole]] };
+  if (definition.keyedBy === undefined) return new Map([[null, whole]]);
   if (!(whole instanceof Map)) throw new Error("its data were written without keyedBy");
-  return {
-    size: whole.size,
-    entries: [...whole.keys()].sort().map((key) => [key, () => whole.get(key)]),
-  };
+  return new Map([...whole.keys()].sort().map((key) => [key, whole.get(key)]));
 }
 
 function offlineGroupOf({ entry, definition }: DumpedAgent, place: Place): OfflineOptions {

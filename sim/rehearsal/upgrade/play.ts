@@ -15,9 +15,7 @@ import { consensusOf, refusal, sameVersionAdvice } from "../../world/upgrade.ts"
 import type { World } from "../../world/world.ts";
 import { groupsIn, hasVersion } from "./groups.ts";
 import type { Program } from "./mismatch.ts";
-import { FieldCheck, readOnlyLimits } from "../../../agents/field_check.ts";
-import { MapStore } from "../../../core/host/rows/map_store.ts";
-import type { Stores } from "../../../core/store.ts";
+import { FieldCheck, readOnlyStorage } from "../../../agents/field_check.ts";
 
 /** How long replicas may differ once all have the new code: one of them has yet to hand its state to the others. */
 const settleMs = 3000;
@@ -93,12 +91,7 @@ export function checkFields(
   for (const box of boxes) {
     const disk = world.dataOn(box);
     const images = byPresentNames(disk.images(), next.grid);
-    const stores: Stores = {
-      create: (agent) => new MapStore(agent),
-      open: (name) => disk.stores.open(name),
-      view: (name) => disk.stores.view(name),
-    };
-    const storage = { stores, limits: readOnlyLimits };
+    const storage = readOnlyStorage(disk.stores);
     for (const entry of agentsOf(next.grid, box)) {
       const image = images.get(entry.id);
       if (image !== undefined) check.add(entry, { image, storage });
