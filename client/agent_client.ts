@@ -272,7 +272,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   ): Promise<Results[T]> {
     const question = { ...fields, type } as AnyMessage;
     const problem = validateInspection(question);
-    if (problem !== undefined) throw new OperationError(true, problem, "invalid");
+    if (problem !== undefined) throw new OperationError(true, problem.why, "invalid");
     const { type: _, ...result } = await new Promise<AnyMessage>((answer, fail) =>
       this.#open(question, options, answer, fail)
     );

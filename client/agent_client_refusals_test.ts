@@ -19,7 +19,7 @@ const payout = defineWorkflow({
   fromClients: ["approve"],
   input: z.null(),
   output: z.unknown(),
-  signals: { approve: z.object({ cents: z.int() }) },
+  signals: { approve: z.object({ cents: z.int(), "paid by": z.string().optional() }) },
   run: (flow) => flow.signal("approve"),
 });
 
@@ -64,6 +64,8 @@ for (const place of [{ box: boxes[0] }, { boxes }, { boxes, shard: { by: "key", 
     const approve = { type: "approve", key: "a", cents: 1 };
     await payouts.ask(approve);
     assertEquals(await refusal(payouts.ask({ ...approve, cents: "1" })), "certain invalid cents");
+    const spaced = payouts.ask({ ...approve, "paid by": 1 });
+    assertEquals(await refusal(spaced), "certain invalid paid by");
     for (const type of ["start", "cancel", "status", "workflow.rewind", "aprove"]) {
       assertEquals(await refusal(payouts.ask({ type, key: "a" })), "certain forbidden");
     }

@@ -23,7 +23,7 @@ export async function fillPage<Query extends ListQuery, Item>(
   report?: (count: number) => void,
 ): Promise<Page<Item>> {
   const problem = validateInspection({ ...query, type: "ovid.list" });
-  if (problem !== undefined) throw new OperationError(true, problem, "invalid");
+  if (problem !== undefined) throw new OperationError(true, problem.why, "invalid");
   const progress = beginList<Query, Item>(query);
   while (progress.question !== undefined) {
     advanceList(progress, await ask(progress.question));

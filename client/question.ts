@@ -2,7 +2,7 @@
 // The box through which a question first goes decides which, and all later copies keep to that.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
-import { invalidFieldIn, readFailure } from "../core/messages/failure.ts";
+import { readFailure } from "../core/messages/failure.ts";
 import { wholeMs } from "../core/messages/deadline.ts";
 import { readJson } from "../core/data/json.ts";
 import { validateMessageBytes } from "../core/data/lengths.ts";
@@ -115,8 +115,7 @@ export function errorOfTimeout(
   return new OperationError(hadNoEffect(question), why, "timeout");
 }
 
-export const listError: ErrorOf = (why, code) =>
-  new OperationError(true, why, code, invalidFieldIn(why));
+export const listError: ErrorOf = (why, code, field) => new OperationError(true, why, code, field);
 
 /** The error for the failure (core/messages/failure.ts) of a question to `agent`. */
 export function errorOfFailure(

@@ -24,6 +24,7 @@ import { refuseEncoding } from "../http/encoding.ts";
 import { beginListing, nextMessageOf } from "./listing.ts";
 import { notFound, pathOf, type Question, type Target, targetOf } from "./routes.ts";
 import type { GatewayContext } from "./state.ts";
+import { type Invalid, invalidAt } from "../../core/messages/failure.ts";
 
 /** The part of the path after the agent. */
 export const listName = "entities";
@@ -170,12 +171,12 @@ function questionOfOptions(
   source: "query" | "body",
 ): Question | GatewayAnswer {
   if (operation === "countBy" && typeof options.field !== "string") {
-    return invalid(source, "field: expected the name of a field of the index");
+    return invalid(source, "field: expected the name of a field of the index", "field");
   }
   const type = operation === "list" ? "ovid.list" : "ovid.count";
   const problem = validateInspection({ ...options, type }) ?? validateForm(options) ??
     validateAsk(options.ask as AnyMessage | undefined, definition);
-  if (problem !== undefined) return invalid(source, problem);
+  if (problem !== undefined) return invalid(source, problem.why, problem.field);
   const listing = beginListing(type, options);
   const exposed = { type, kind: "query", answer: resultType } as const;
   return {
@@ -188,30 +189,36 @@ function questionOfOptions(
   };
 }
 
-function validateForm(options: Options): string | undefined {
+function validateForm(options: Options): Invalid | undefined {
   try {
-    return validateSize(copyJson(options), lengths.part);
+    const why = validateSize(copyJson(options), lengths.part);
+    return why === undefined ? undefined : { why };
   } catch (error) {
     // JSON.parse reads 1e999 as Infinity, and takes __proto__ for a name.
-    return messageOf(error);
+    return { why: messageOf(error) };
   }
 }
 
 /** A query that is closed to clients gets the same error as one that does not exist. */
-function validateAsk(ask: AnyMessage | undefined, definition: AgentDefinition): string | undefined {
+function validateAsk(
+  ask: AnyMessage | undefined,
+  definition: AgentDefinition,
+): Invalid | undefined {
   if (ask === undefined) return undefined;
   const known = askableIn(definition).map(({ type }) => type);
-  if (known.length === 0) return "ask: the agent has no query for clients";
+  if (known.length === 0) return invalidAt("ask", "the agent has no query for clients");
   if (!known.includes(ask.type)) {
-    return `ask: the query is ${quote(ask.type)}, expected one of ${known.join(", ")}`;
+    return invalidAt("ask", `the query is ${quote(ask.type)}, expected one of ${known.join(", ")}`);
   }
   const reserved = Object.keys(ask).find((field) => field.startsWith("ovid."));
-  return reserved &&
-    `ask: it has ${quote(reserved)}, but names that begin with "ovid." are reserved`;
+  if (reserved === undefined) return undefined;
+  return invalidAt(
+    "ask",
+    `it has ${quote(reserved)}, but names that begin with "ovid." are reserved`,
+  );
 }
 
-function invalid(source: "query" | "body", problem: string): GatewayAnswer {
-  const field = /^(\w+): /.exec(problem)?.[1];
+function invalid(source: "query" | "body", problem: string, field?: string): GatewayAnswer {
   return errorAnswer(400, `The ${source} is invalid: ${problem.slice(0, 1000)}`, true, {
     code: "invalid",
     field,

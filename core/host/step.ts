@@ -21,6 +21,7 @@ import type { Room } from "./disk/room.ts";
 import type { AgentData } from "./store/overlay.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import type { Rules } from "../contract/compatibility.ts";
+import type { Invalid } from "../messages/failure.ts";
 
 /** A handler of any kind. Its arguments after the state depend on the kind, and are named as for mail. */
 export type Handler = (state: object, message: unknown, ctx: unknown) => unknown;
@@ -31,7 +32,7 @@ export interface Intake {
   readonly handler: Handler;
   readonly quick: QuickCheck;
   /** For any other message: its handler, or what is wrong with it. */
-  readonly read: (message: AnyMessage) => Handler | string;
+  readonly read: (message: AnyMessage) => Handler | Invalid;
 }
 
 /** What a step needs if it may be refused: see unique.ts and new_data.ts. */

@@ -11,7 +11,7 @@ import { plainSchema, type Schema } from "../schema/schema.ts";
 export const failureType = "ovid.failed";
 
 /** How much of an error's message a sender gets. */
-const whyLengthMax = 1000;
+export const whyLengthMax = 1000;
 
 /** The failure of the message with this id. It has no `id`, so that no client takes it for an answer. */
 export function failureOf(id: unknown, error: unknown): AnyMessage {
@@ -20,6 +20,14 @@ export function failureOf(id: unknown, error: unknown): AnyMessage {
     ? { type: failureType, asked: id, why }
     : { type: failureType, why };
 }
+
+/** What is wrong with a message, and the path of the first wrong field, if there is one. */
+export type Invalid = { readonly why: string; readonly field?: string | undefined };
+
+export const invalidAt = (field: string, problem: string): Invalid => ({
+  why: `${field}: ${problem}`,
+  field,
+});
 
 /** The failure of a question. */
 export interface Failure {
@@ -31,7 +39,7 @@ export interface Failure {
    * handler has thrown in a later step), `tooLarge` (the answer is) or `deleted` (its entity was).
    */
   readonly code?: string;
-  /** With the codes `taken` and `indexing`: the unique field for which a step was refused. */
+  /** With the codes `taken` and `indexing`: the unique field for which a step was refused. With `invalid`: the wrong one. */
   readonly field?: string;
   /** Set if that step was not the request's first, which has taken effect. */
   readonly isLater?: boolean;
@@ -43,7 +51,9 @@ export interface Failure {
 export function causeOfFailure(
   { code, field }: Failure,
 ): { code: string; field?: string } | undefined {
-  return code === undefined ? undefined : { code, ...field !== undefined && { field } };
+  return code === undefined
+    ? undefined
+    : { code, ...field !== undefined && code !== "invalid" && { field } };
 }
 
 /**
@@ -95,13 +105,16 @@ export function readFailure(
   const isWithoutEffect = ((copies === "all" || isFinal === true) && kind !== "plain") ||
     ((copies === "all" || copies === "this") && sent - refused === 1);
   const certain = kind === "query" || (isLater !== true && isWithoutEffect);
-  const field = code === "invalid" ? invalidFieldIn(String(why)) : sentField;
+  const field = sentField ?? (code === "invalid" ? invalidFieldIn(String(why)) : undefined);
   const text = `${agent} ${verbOf(given)} ${type}: ${why}`;
   return { certain, why: text, code, ...typeof field === "string" && { field } };
 }
 
-/** Boxes of all releases begin the reason for `invalid` with the path of the field, as `describeIssues` writes it. */
-export const invalidFieldIn = (why: string): string | undefined => /^(\S+): /.exec(why)?.[1];
+/**
+ * Released boxes send no `field`, but begin the reason for `invalid` with it. So do the verdicts on a filter, which pass
+ * between shards as text.
+ */
+const invalidFieldIn = (why: string): string | undefined => /^(\S+): /.exec(why)?.[1];
 
 function verbOf(code: unknown): string {
   if (code === undefined || code === "later") return "threw an error for";

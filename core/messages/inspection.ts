@@ -10,6 +10,7 @@ import { fieldsOf } from "../data/record.ts";
 import { parseCursor } from "./cursor.ts";
 import { type Filter, type Ordering, validateQuery } from "./list_query.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
+import { type Invalid, invalidAt } from "./failure.ts";
 
 /** Whether each is a request or a query. All but the first two need the right to control. */
 export const inspections = {
@@ -223,31 +224,30 @@ export type Relay = {
 /** What is wrong with one value of a filter; true if a shard has found it right, and null if none can tell. */
 export type FilterVerdict = string | true | null;
 
-/** What is wrong with such a question, beginning with the field; undefined if nothing is. */
-export function validateInspection(message: AnyMessage): string | undefined {
+/** What is wrong with such a question; undefined if nothing is. */
+export function validateInspection(message: AnyMessage): Invalid | undefined {
   const { type, limit = 1, after, orderBy, resume, action } = message;
   if (!Number.isInteger(limit) || Number(limit) < 1 || Number(limit) > pageLimits.most) {
-    return `limit: expected a whole number from 1 to ${pageLimits.most}`;
+    return invalidAt("limit", `expected a whole number from 1 to ${pageLimits.most}`);
   }
   const problem = validateQuery(message);
   if (problem !== undefined) return problem;
   if (after !== undefined && parseCursor(after, orderBy as Ordering | undefined) === undefined) {
     const isOrdered = orderBy !== undefined || (typeof after === "string" && /^o\w+\./.test(after));
-    return `after: expected the "next" of an earlier page${
-      isOrdered ? " with the same order" : ""
-    }`;
+    const order = isOrdered ? " with the same order" : "";
+    return invalidAt("after", `expected the "next" of an earlier page${order}`);
   }
   if (resume !== undefined && !isCountPlace(resume)) {
-    return "resume: expected that of an earlier result";
+    return invalidAt("resume", "expected that of an earlier result");
   }
   const needed = type === "ovid.entity" ? "key" : type === "ovid.work" ? "work" : undefined;
   const wrong = ["key", "work", "prefix", "name", "by"]
     .find((field) =>
       typeof message[field] !== "string" && (message[field] !== undefined || field === needed)
     );
-  if (wrong !== undefined) return `${wrong}: expected a string`;
+  if (wrong !== undefined) return invalidAt(wrong, `expected a string`);
   if (type !== "ovid.work" || workActions.some((each) => each === action)) return undefined;
-  return `action: expected one of ${workActions.join(", ")}`;
+  return invalidAt("action", `expected one of ${workActions.join(", ")}`);
 }
 
 function isCountPlace(place: unknown): boolean {

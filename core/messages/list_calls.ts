@@ -19,7 +19,7 @@ import {
 export type ListCall<Result> = Generator<AnyMessage, Result, unknown>;
 
 /** Makes the error that a call throws. */
-export type ErrorOf = (why: string, code: "invalid" | "tooLarge") => Error;
+export type ErrorOf = (why: string, code: "invalid" | "tooLarge", field?: string) => Error;
 
 type Listed = { entities: readonly unknown[]; failed?: readonly FailedEntity[]; next?: string };
 
@@ -59,7 +59,9 @@ export function* countByCall(
   options: object,
   errorOf: ErrorOf,
 ): ListCall<ValueCount[]> {
-  if (typeof by !== "string") throw errorOf("countBy: expected the name of a field", "invalid");
+  if (typeof by !== "string") {
+    throw errorOf("countBy: expected the name of a field", "invalid", "countBy");
+  }
   refuseUnknown(options, ["where", "limit"], errorOf);
   const given = fieldsOf(options);
   const { limit, ...filter } = checked({ where: given.where, limit: given.limit }, errorOf);
@@ -95,7 +97,7 @@ function checked(options: Record<string, unknown>, errorOf: ErrorOf): ListQuery 
     [];
   const problem = missing === undefined
     ? validateInspection({ ...options, type: "ovid.list" })
-    : `where ${missing} is undefined, expected a value`;
-  if (problem !== undefined) throw errorOf(problem, "invalid");
+    : { why: `where ${missing} is undefined, expected a value` };
+  if (problem !== undefined) throw errorOf(problem.why, "invalid", problem.field);
   return copyJson(options);
 }

@@ -3,6 +3,7 @@
 import type { AnyMessage } from "../contract/agent.ts";
 import { indexLimits, type IndexValue, validateIndexValue } from "../contract/index_fields.ts";
 import { isPlainObject } from "../data/data.ts";
+import { type Invalid, invalidAt } from "./failure.ts";
 
 /** The most values of `in`, the largest offset, and the most distinct values that `countBy` compares. */
 export const queryLimits = { in: 1000, offset: 10_000, distinct: 100_000 } as const;
@@ -35,22 +36,27 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
 const quote = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 /** What is wrong with the options of a list or a count, beginning with the option; undefined if nothing is. */
-export function validateQuery(question: AnyMessage): string | undefined {
+export function validateQuery(question: AnyMessage): Invalid | undefined {
   const { where = {}, orderBy, offset = 0, after, ask, unknownOptions = [] } = question;
   const problem = validateWhere(where);
-  if (problem !== undefined) return `where: ${problem}`;
+  if (problem !== undefined) return invalidAt("where", problem);
   if (orderBy !== undefined && !isOrdering(orderBy)) {
-    return 'orderBy: expected one field with "asc" or "desc", such as { at: "desc" }';
+    return invalidAt("orderBy", 'expected one field with "asc" or "desc", such as { at: "desc" }');
   }
   if (!Number.isInteger(offset) || Number(offset) < 0 || Number(offset) > queryLimits.offset) {
-    return `offset: expected a whole number from 0 to ${queryLimits.offset}; use "after" to go further`;
+    return invalidAt(
+      "offset",
+      `expected a whole number from 0 to ${queryLimits.offset}; use "after" to go further`,
+    );
   }
-  if (offset !== 0 && after !== undefined) return 'offset: give either "offset" or "after"';
+  if (offset !== 0 && after !== undefined) {
+    return invalidAt("offset", 'give either "offset" or "after"');
+  }
   if (!Array.isArray(unknownOptions) || unknownOptions.some((name) => typeof name !== "string")) {
-    return "unknownOptions: expected an array of names";
+    return invalidAt("unknownOptions", "expected an array of names");
   }
   if (ask === undefined || (isObject(ask) && typeof ask.type === "string")) return undefined;
-  return 'ask: expected a query without its key, such as { type: "get" }';
+  return invalidAt("ask", 'expected a query without its key, such as { type: "get" }');
 }
 
 function isOrdering(orderBy: unknown): boolean {

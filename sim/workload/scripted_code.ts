@@ -7,7 +7,7 @@ import { copyJson } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { resultType } from "../../core/messages/inspection.ts";
-import { failureType, invalidFieldIn, readFailure } from "../../core/messages/failure.ts";
+import { failureType, readFailure } from "../../core/messages/failure.ts";
 import {
   countCall,
   type ErrorOf,
@@ -216,8 +216,8 @@ export class ScriptedCode {
   *#inspect<T>(agent: string, begin: (errorOf: ErrorOf) => ListCall<T>): Steps<T> {
     const problem = this.#options.targets.validateList(agent);
     if (problem !== undefined) this.#refuse(problem);
-    const call = begin((why, code) =>
-      new OperationError(true, `Cannot list ${agent}: ${why}`, code, invalidFieldIn(why))
+    const call = begin((why, code, field) =>
+      new OperationError(true, `Cannot list ${agent}: ${why}`, code, field)
     );
     let step = call.next();
     while (!step.done) {

@@ -35,7 +35,7 @@ function resultOf<T extends InspectionType>(
 ): Results[T] {
   const message = question as AnyMessage;
   const problem = validateInspection(message);
-  if (problem !== undefined) throw new TypeError(`Cannot ${act}: ${problem}`);
+  if (problem !== undefined) throw new TypeError(`Cannot ${act}: ${problem.why}`);
   const { type, ...result } = withoutTags(exchange(message));
   if (type !== resultType) throw new TypeError(`Cannot ${act}: ${result.why}`);
   return result as Results[T];

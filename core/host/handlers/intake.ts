@@ -6,11 +6,11 @@ import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { entityKeyOf, validateEntityKey } from "../../definitions/entities.ts";
 import { eventProtocol, subscribeType } from "../../messages/events.ts";
-import { failureSchema, failureType } from "../../messages/failure.ts";
+import { failureSchema, failureType, type Invalid } from "../../messages/failure.ts";
 import type { Intake, Step } from "../step.ts";
 import { roleOf, wholeType } from "../../grid/parts.ts";
 import { isBounded, type QuickCheck, type QuickChecks } from "../../schema/quick_check.ts";
-import { anything, describeIssues, type Schema } from "../../schema/schema.ts";
+import { anything, describeIssues, issuePath, type Schema } from "../../schema/schema.ts";
 import {
   optionsOf,
   receiptType,
@@ -89,10 +89,10 @@ export class Intakes {
       return guarded(definition, type, warns ? noting(admitted, spared) : admitted);
     };
     const handler = guard(own);
-    const read = (message: AnyMessage): Handler | string => {
+    const read = (message: AnyMessage): Handler | Invalid => {
       const isTagged = message[requestField] !== undefined;
       if (isTagged && requestTagOf(message) === undefined) {
-        return `${requestField} is not the identity of a request`;
+        return { why: `${requestField} is not the identity of a request` };
       }
       // Only the agent knows whether it has answered this request before, under another schema.
       if (isProxy && isTagged) return handler;
@@ -101,9 +101,13 @@ export class Intakes {
       const isPaired = (isAnswer || isProxy) && body === message;
       const shown = isPaired ? answerBodyFor(schema, body) : bodyFor(schema, body);
       const verdict = parseBy(rules, schema, shown);
-      if (!verdict.ok) return describeIssues(verdict.issues);
+      if (!verdict.ok) {
+        const [first] = verdict.issues;
+        return { why: describeIssues(verdict.issues), field: first && issuePath(first) };
+      }
       const problem = keyedBy === undefined ? undefined : validateEntityKey(body, keyedBy);
-      if (problem !== undefined || isProxy || verdict.value === shown) return problem ?? handler;
+      if (problem !== undefined) return { why: problem, field: keyedBy };
+      if (isProxy || verdict.value === shown) return handler;
       const output = isPaired && body.id !== undefined
         ? { id: body.id, ...fieldsOf(verdict.value) }
         : verdict.value;
@@ -130,7 +134,7 @@ export class Intakes {
     const [role, whole] = [roleOf(type), wholeType(type)];
     if (timeLimits() === undefined || (role ?? "proxy") !== "proxy") return intake;
     const limitOf = () => timeLimits()?.ofAgent(instance.entry.id) ?? timeLimits()?.ofType(whole);
-    const read = (message: AnyMessage): Handler | string => {
+    const read = (message: AnyMessage): Handler | Invalid => {
       const limit = limitOf();
       // A proxy passes a request on without its schema.
       const isPassed = role === "proxy" && message[requestField] !== undefined;
@@ -145,7 +149,7 @@ export class Intakes {
         );
       } catch (error) {
         if (!(error instanceof Interruption)) throw error;
-        return error.isFinal ? error.message : () => {};
+        return error.isFinal ? { why: error.message } : () => {};
       }
     };
     return {

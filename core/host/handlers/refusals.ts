@@ -2,7 +2,7 @@
 
 import type { Json } from "../../data/data.ts";
 import type { Envelope } from "../../messages/envelope.ts";
-import { failureType } from "../../messages/failure.ts";
+import { failureType, type Invalid, whyLengthMax } from "../../messages/failure.ts";
 import type { AgentId } from "../../id.ts";
 import { optionsOf, receiptType, requestTagOf } from "../../contract/tags.ts";
 import type { Effects, HostCounters } from "./effects.ts";
@@ -25,7 +25,7 @@ export class Refusals {
   /** The handler for a message that the quick check did not accept; undefined if it is refused. */
   handlerOf(instance: AgentInstance, intake: Intake, envelope: Envelope): Handler | undefined {
     const read = intake.read(envelope.message);
-    if (typeof read !== "string") return read;
+    if (typeof read === "function") return read;
     const { type } = envelope.message;
     if (!Object.hasOwn(instance.definition.requests ?? {}, type)) {
       return void this.#invalid(instance, envelope, read);
@@ -38,11 +38,11 @@ export class Refusals {
     };
   }
 
-  #invalid(instance: AgentInstance, envelope: Envelope, why: string): void {
+  #invalid(instance: AgentInstance, envelope: Envelope, problem: Invalid): void {
     const { from, to, message } = envelope;
-    this.#refuse(to, "mail.invalid", { from, type: message.type, why });
+    this.#refuse(to, "mail.invalid", { from, type: message.type, why: problem.why });
     if (requestTagOf(message) || this.#effects.options.isClient?.(from)) {
-      this.#tell(instance, envelope, why);
+      this.#tell(instance, envelope, problem);
     }
   }
 
@@ -53,14 +53,17 @@ export class Refusals {
     const want = Object.keys(instance.definition.on);
     this.#refuse(instance.entry.id, "mail.refused", { from, type, want });
     if (requestTagOf(envelope.message) || !this.#effects.options.isClient?.(from)) return;
-    this.#tell(instance, envelope, "it has no handler for that type of message");
+    this.#tell(instance, envelope, { why: "it has no handler for that type of message" });
   }
 
-  #tell(instance: AgentInstance, { from, message }: Envelope, why: string): void {
+  #tell(instance: AgentInstance, { from, message }: Envelope, { why, field }: Invalid): void {
     const tag = requestTagOf(message);
     const id = typeof message.id === "number" ? message.id : undefined;
     const caller = { number: tag?.[0], shard: optionsOf(tag)?.shard, id };
-    const failure = failureTo(caller, why, { code: "invalid" });
+    const failure = failureTo(caller, why, {
+      code: "invalid",
+      ...field && { field: field.slice(0, whyLengthMax) },
+    });
     this.#effects.mail(instance.entry.id, from, failure, undefined);
   }
 

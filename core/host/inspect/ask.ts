@@ -16,7 +16,7 @@ import { assert } from "../../error.ts";
 import { bodyFor } from "../../schema/fields/message.ts";
 import { parseBy } from "../../schema/fields/unknown.ts";
 import { exposedBy, findExposed } from "../../grid/gateway.ts";
-import { failureOf } from "../../messages/failure.ts";
+import { failureOf, type Invalid } from "../../messages/failure.ts";
 import type { Asked } from "../../messages/inspection.ts";
 import { anything, describeIssues, issuePath } from "../../schema/schema.ts";
 import type { Handler, Intake, Scope, Step } from "../step.ts";
@@ -49,7 +49,7 @@ export function askerOf(step: Step, ask: AnyMessage): (key: string) => Outcome {
     const rollBack = step.savepoint();
     try {
       const [handler, message] = addressed(intake, isFlat ? query : copyJson(query), keyedBy, key);
-      if (typeof handler === "string") return failed("invalid", handler);
+      if (typeof handler !== "function") return failed("invalid", handler.why);
       // The guards also pass on what a schema has transformed, and put a number `id` into the caller.
       const isPlain = handler === intake.handler && typeof message.id !== "number";
       const shared = isPlain ? admitted : undefined;
@@ -137,7 +137,7 @@ function addressed(
   query: AnyMessage,
   keyedBy: string,
   key: string,
-): readonly [Handler | string, AnyMessage] {
+): readonly [Handler | Invalid, AnyMessage] {
   // A plain spread is faster than one with a computed name.
   const byText: { type: string; [field: string]: Json | undefined } = { ...query };
   byText[keyedBy] = key;
@@ -146,7 +146,7 @@ function addressed(
   const byNumber = { ...query, [keyedBy]: Number(key) };
   if (intake.quick(byNumber)) return [intake.handler, byNumber];
   const read = intake.read(byText);
-  return typeof read === "string" ? [intake.read(byNumber), byNumber] : [read, byText];
+  return typeof read !== "function" ? [intake.read(byNumber), byNumber] : [read, byText];
 }
 
 /** To the time limit all lists are copies of one request, so each skips a query that has just been interrupted. */

@@ -347,7 +347,7 @@ function addWaiter(step: Step, slot: Slot, caller: Caller): void {
 export function failureTo(
   { number, shard, id }: { readonly [K in "number" | "shard" | "id"]?: number | undefined },
   error: unknown,
-  more?: { readonly code: string },
+  more?: Pick<Failure, "code" | "field">,
 ): AnyMessage {
   const failure = { ...failureOf(number ?? id, error), ...more };
   return number === undefined ? failure : withAnswerTag(failure, number, shard);
