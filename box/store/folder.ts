@@ -97,7 +97,7 @@ export class FileStore implements Store {
   /** For {@linkcode commit}. */
   #database: Database | undefined;
 
-  /** @throws {OvidError} `store.corrupt` */
+  /** @throws {OvidError} `store.corrupt` unless the name is that of a store. */
   constructor(folder: string, name: string) {
     this.name = name;
     this.path = pathOf(folder, name);

@@ -252,8 +252,7 @@ export class SqliteReader implements StoreView {
 
   /** Lets SQLite check the structure of the whole file. */
   verify(): void {
-    const row = this.#reading(() => this.#database.prepare("pragma integrity_check(1)").get());
-    const [verdict] = Object.values(row ?? {});
+    const [verdict] = this.unchecked("pragma integrity_check(1)").flat();
     if (verdict !== "ok") throw storeError(this.#path, String(verdict).replaceAll("\n", " "));
   }
 
