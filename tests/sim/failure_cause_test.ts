@@ -38,15 +38,16 @@ Deno.test("causeOf() has the outer name and the first code, of any thrown value"
 });
 
 /** What `onResult` gets after two failed attempts. */
-function resultWith(protocol: object): unknown {
+function resultWith(requests: object): unknown {
   const payer = defineAgent({
     type: "payer",
-    protocol: { pay: z.object({}), ...protocol },
+    protocol: { pay: z.object({}), [childTypes.start]: z.object({}), ok: z.object({}) },
+    requests,
     activities: { charge: { input: z.null(), output: z.null(), attempts: 2 } },
     record: z.string(),
     durable: () => ({ result: "" }),
     apply: (durable, result) => void (durable.result = result),
-    on: { pay: (_state, _message, ctx) => void ctx.run("charge", null) },
+    on: { pay: (_state, _message, ctx) => void ctx.run("charge", null), [childTypes.start]() {} },
     onResult: { charge: (_state, result, ctx) => ctx.append(JSON.stringify(result)) },
   });
   const agent = rig(payer, { peers: ["ann"] });
@@ -57,8 +58,8 @@ function resultWith(protocol: object): unknown {
   return JSON.parse(agent.state.durable.result);
 }
 
-Deno.test("a failed result has the last attempt's cause, but only with the protocol of a workflow", () => {
+Deno.test("a failed result has the last attempt's cause, but only with the requests of a workflow", () => {
   const [result, cause] = [{ ok: false, error: "no" }, { name: "RangeError", code: "last" }];
   assertEquals(resultWith({}), result);
-  assertEquals(resultWith({ [childTypes.start]: z.object({}) }), { ...result, cause });
+  assertEquals(resultWith({ [childTypes.start]: "ok" }), { ...result, cause });
 });

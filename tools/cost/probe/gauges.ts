@@ -74,9 +74,9 @@ function countNativeWork(count: (name: string, amount: number) => void): void {
   for (const name of ["syncData", "syncDataSync"]) {
     spy(Deno.FsFile.prototype, name, () => count("syncs", 1));
   }
-  // Rows are counted in the messages that box/store/writer.ts posts to its thread.
+  // Rows are counted in the messages that box/store/writer.ts posts to its thread. A part has three values for each.
   spy(Worker.prototype, "postMessage", (message?: { changes?: unknown[]; part?: unknown[] }) => {
-    count("rows", (message?.changes ?? message?.part)?.length ?? 0);
+    count("rows", message?.changes?.length ?? (message?.part?.length ?? 0) / 3);
   });
 }
 
