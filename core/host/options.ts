@@ -151,7 +151,11 @@ export interface Acting {
   inner?(): Acting;
 }
 
-/** The points at which a box measures its mail. A host reads no clock, so it only reports them. @internal */
+/**
+ * The points at which a box measures its mail. A host reads no clock, so it only reports them.
+ *
+ * @internal
+ */
 export interface MailMeter {
   /** Mail begins to wait for an agent of the box. */
   queued(envelope: Envelope): void;

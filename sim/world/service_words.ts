@@ -25,7 +25,11 @@ export const skipNote = "time.skipped";
 /** A note that only a story has. Its detail is the sentence. */
 export const remarkNote = "story.remark";
 
-/** The parts of a remark about an agent. They do not count for the hash of a run. */
+/**
+ * The parts of a remark about an agent. They do not count for the hash of a run.
+ *
+ * @internal
+ */
 export interface AgentRemark {
   readonly agent: string;
   readonly words: string;

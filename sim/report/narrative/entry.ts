@@ -5,7 +5,11 @@ import { fieldsOf } from "../../../core/data/record.ts";
 import { childTypes } from "../../../core/workflow/protocol.ts";
 import { stringCut } from "./abbreviations.ts";
 
-/** An entity, or an agent without `keyedBy`. A run has one object for each. */
+/**
+ * An entity, or an agent without `keyedBy`. A run has one object for each.
+ *
+ * @internal
+ */
 export interface Entity {
   readonly agent: string;
   readonly key: string | undefined;
