@@ -33,3 +33,15 @@ Deno.test("every relative link of a page leads somewhere", async () => {
   assertEquals(broken, []);
   assertEquals(links > 50, true);
 });
+
+Deno.test("every path that a map of the sources names exists", async () => {
+  const files = await projectFiles(ROOT);
+  const tops = "admin|agents|box|cli|client|core|entry|master|sim|tools|transport|web";
+  const isMap = new RegExp(`^(docs/ARCHITECTURE|CONTRIBUTING|(${tops})/.*README)\\.md$`);
+  const named = files.filter((page) => isMap.test(page)).flatMap((page) =>
+    Deno.readTextFileSync(join(ROOT, page))
+      .match(new RegExp(`(?<![\\w/])(${tops})/[a-z_/]*(\\.ts|/)`, "g")) ?? []
+  );
+  assertEquals(named.filter((path) => !files.some((file) => file.startsWith(path))), []);
+  assertEquals(named.length > 100, true);
+});
