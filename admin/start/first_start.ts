@@ -54,11 +54,11 @@ export async function requireBegun(
 /**
  * Whether a grid whose boxes are all on this machine has gained an agent with replicas, which may then start as new.
  *
- * @param mayLackFolders Whether a box without a folder counts as new. Otherwise it may have lost the agent's data.
+ * @param mayLackFolders Whether a box without a journal counts as new. Otherwise it may have lost the agent's data.
  */
 export async function hasAddedGroup(loaded: LoadedGrid, mayLackFolders: boolean): Promise<boolean> {
   const members = strangersIn(loaded.grid, loaded.definitions);
-  if (!mayLackFolders && !members.every(({ box }) => exists(journalOf(loaded, box)))) return false;
+  if (!mayLackFolders && !members.every(({ box }) => hasJournal(loaded, box))) return false;
   for (const name of new Set(members.map(({ id }) => groupOf(id)))) {
     if (name !== "" && !await hasBegun(loaded, name, members)) return true;
   }
@@ -84,6 +84,12 @@ async function hasBegun(
 
 const journalOf = ({ path }: LoadedGrid, box: BoxId): string =>
   join(dataFolder(path, box), "journal");
+
+/** A folder whose files are gone is a lost disk too. */
+function hasJournal(loaded: LoadedGrid, box: BoxId): boolean {
+  const folder = journalOf(loaded, box);
+  return exists(folder) && [...Deno.readDirSync(folder)].some(({ isFile }) => isFile);
+}
 
 /** A box reports itself what is wrong with its journal. */
 async function dataOf(loaded: LoadedGrid, box: BoxId): Promise<Images> {
