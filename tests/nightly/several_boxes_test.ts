@@ -5,7 +5,8 @@
 import { existsSync } from "node:fs";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { dirname, toFileUrl } from "@std/path";
-import { type Consensus, consensusNames } from "../../core/config/form.ts";
+import { consensusNames } from "../../core/config/form.ts";
+import type { Consensus } from "../../core/grid/parts.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { ovid, projectPath, Workspace } from "../e2e/support.ts";
 

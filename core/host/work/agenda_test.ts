@@ -3,7 +3,7 @@ import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { storeError } from "../../store.ts";
 import { requestTagOf } from "../../contract/tags.ts";
 import { timedQuestionsMax } from "./agenda.ts";
-import type { PendingStatus } from "./pending.ts";
+import type { PendingStatus } from "./pending_status.ts";
 
 const pendingOf = (agent: Accounts) => agent.status?.["ovid.pending"] as PendingStatus | undefined;
 
