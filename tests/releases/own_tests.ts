@@ -15,6 +15,7 @@ const moved: Readonly<Record<string, string>> = {
   "core/schema.ts": "core/schema/schema.ts",
   "core/schemas/schema.ts": "core/schema/schema.ts",
   "sim/grid/asker.ts": "sim/workload/asker.ts",
+  "sim/grid/mail.ts": "sim/workload/asker.ts",
 };
 
 const rulesPath = "core/contract/compatibility.ts";
