@@ -314,9 +314,11 @@ export class Effects {
     const trace = this.tracing.current;
     const outgoing = trace === undefined ? plain : { ...plain, trace };
     if (box === here && !client && !this.options.leavesBox?.(copy)) host.deliver(outgoing);
-    else {this.#batch.sends.push(
+    else {
+      this.#batch.sends.push(
         early?.includes(message.type) ? { ...outgoing, early: true } : outgoing,
-      );}
+      );
+    }
   }
 
   /** See `HostingContext.sendAfterSync`. */

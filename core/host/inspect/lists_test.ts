@@ -81,9 +81,11 @@ Deno.test("a list has what a filter of all entities has, through flushes, throws
         else if (endFlush !== undefined) endFlush = endFlush();
         else if (kind === "flush") endFlush = agent.beginFlush();
         else if (kind === "checkpoint") agent.checkpoint();
-        else {agent.restart(
+        else {
+          agent.restart(
             accountOf({ index: indexes[version = kind === "recode" ? 1 - version : version] }),
-          );}
+          );
+        }
       }
     }),
     { seed: 1, numRuns: 60 },

@@ -123,8 +123,13 @@ export function* replay(
     try {
       if (isAttrsRecord(record)) attrs = attrsInRecord(definition, record, given, present);
       else if (sink && isLedgerRecord(record) && !isEntityRow(record)) sink.apply(record);
-      else {durable = withinLimit(definition, call, () =>
-          applyStored(definition, quick, durable, record, attrs));}
+      else {
+        durable = withinLimit(
+          definition,
+          call,
+          () => applyStored(definition, quick, durable, record, attrs),
+        );
+      }
     } catch (error) {
       throw isStoreError(error) ? error : recordError(index, countRecords(image), error);
     }

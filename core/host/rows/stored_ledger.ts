@@ -211,9 +211,11 @@ export class StoredLedger {
       case "rotate":
         if (record[1] === "keys") {
           [this.#revision, this.#hasOlder] = [this.#revision + 1, undefined];
-        } else {for (const name of answers.sessions.older.keys()) {
+        } else {
+          for (const name of answers.sessions.older.keys()) {
             this.#sessions?.changed.sessions.add(name);
-          }}
+          }
+        }
         this.#generations[record[1]]++;
         return applyToAnswers(answers, record);
       case "session":

@@ -62,9 +62,11 @@ export class ReplicaStore {
     const usable = copy?.isStopped ? undefined : copy;
     if (usable?.bookmark !== undefined) this.#incoming = usable;
     if (usable !== undefined && usable !== this.#incoming) this.#data = usable;
-    else {this.#data = checkpoint === undefined
+    else {
+      this.#data = checkpoint === undefined
         ? this.#create(blankMeta(1))
-        : this.#open(checkpoint.name);}
+        : this.#open(checkpoint.name);
+    }
   }
 
   /** Lets {@linkcode replicaStoreOf} find this store, by a property that snapshots omit. */
