@@ -76,7 +76,8 @@ export class Stages {
     const loaded = { file: this.#running.get(type)?.file, definition, ...code };
     this.#running.set(type, loaded);
     if (loaded.file !== undefined) {
-      void this.code.sourcesOf({ file: loaded.file, code: definition });
+      // The promise is remembered, so `ovid apply` gets an error when it asks for the hashes.
+      this.code.sourcesOf({ file: loaded.file, code: definition }).catch(() => {});
     }
     this.#latest = undefined;
   }

@@ -60,9 +60,20 @@ export async function hasAddedGroup(loaded: LoadedGrid, mayLackFolders: boolean)
   const members = strangersIn(loaded.grid, loaded.definitions);
   if (!mayLackFolders && !members.every(({ box }) => hasJournal(loaded, box))) return false;
   for (const name of new Set(members.map(({ id }) => groupOf(id)))) {
-    if (name !== "" && !await hasBegun(loaded, name, members)) return true;
+    if (name === "" || await hasBegun(loaded, name, members)) continue;
+    const replicas = members.filter(({ id }) => groupOf(id) === name);
+    if (mayLackFolders || await haveNeverRun(loaded, replicas)) return true;
   }
   return false;
+}
+
+/** A replica that has already waited for its group may have lost its disk before, and an unreadable journal proves nothing. */
+async function haveNeverRun(loaded: LoadedGrid, replicas: readonly AgentEntry[]): Promise<boolean> {
+  for (const { id, box } of replicas) {
+    const images = await readData(realFiles, journalOf(loaded, box)).catch(() => undefined);
+    if (images === undefined || byPresentNames(images, loaded.grid).has(id)) return false;
+  }
+  return true;
 }
 
 /** Whether the folders of this machine show that a replica of the agent `name` has taken part in its group. */

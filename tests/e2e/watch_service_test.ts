@@ -103,5 +103,20 @@ Deno.test("--watch follows a service from one box to three, with its data and th
     await using later = new Running(["box", workspace.file("grid.json")]);
     await eventually("all boxes", () => later.stderr.split(/ up, seed|listens at/).length > 5);
     assertEquals([await post("fourth/add", 9), await post("meter/get")], [9, 2004]);
+    later.kill("SIGINT");
+    await later.end();
+  });
+  await test.step("replicas that have all lost their data wait, also at their second start", async () => {
+    const data = workspace.file(".ovid/grid");
+    for (const { name } of [...Deno.readDirSync(data)].filter(({ name }) => /_\d+$/.test(name))) {
+      Deno.removeSync(`${data}/${name}`, { recursive: true });
+      Deno.mkdirSync(`${data}/${name}`);
+    }
+    for (const start of ["first", "second"]) {
+      await using lost = new Running(["box", workspace.file("grid.json")]);
+      await eventually(`a warning at the ${start} start`, () => lost.stderr.includes("--new"));
+      lost.kill("SIGINT");
+      await lost.end();
+    }
   });
 });
