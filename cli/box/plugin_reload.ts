@@ -111,8 +111,9 @@ export function watchPlugins(
   const tryEntities = async () => {
     scan.abort();
     const { signal } = scan = new AbortController();
-    await box.linked;
     try {
+      // A replica's store gets the latest writes only once its group has a leader again.
+      while (!signal.aborted && !isServing(box)) await pause(readinessPollMs, signal);
       if (signal.aborted) return;
       for await (const warning of unreadableEntities(box.host, signal)) log.warn(warning);
     } catch (error) {
@@ -139,6 +140,15 @@ export function watchPlugins(
   return {
     [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose]().then(() => scan.abort()),
   };
+}
+
+const readinessPollMs = 200;
+
+/** Whether the groups of a box have begun to serve. An agent that has failed is not worth waiting for. */
+function isServing(box: Box): boolean {
+  return box.status().agents.every(({ life, needs }) =>
+    life === "failed" || life !== "idle" && needs === undefined
+  );
 }
 
 /** How many entities are read before the box gets a turn. */
