@@ -146,7 +146,7 @@ const readinessPollMs = 200;
 
 /** Whether the groups of a box have begun to serve. An agent that has failed is not worth waiting for. */
 function isServing(box: Box): boolean {
-  return box.status().agents.every(({ life, needs }) =>
+  return box.status().statuses.every(({ life, needs }) =>
     life === "failed" || life !== "idle" && needs === undefined
   );
 }
