@@ -3,22 +3,26 @@
 /** Takes the bytes that one end has sent; they are valid until it has returned. */
 export type Pass = (bytes: Uint8Array) => Promise<void>;
 
+/** `run` takes work that the proxy must wait for when it closes. */
+type Intercept = (pass: Pass, run: (task: Promise<void>) => void) => Pass;
+
 export interface ProxyOptions {
   /** The port to listen at; default: a free one. */
   readonly port?: number;
   /** Called for each direction of each connection. What it returns gets the bytes in place of the other end. */
-  readonly intercept?: (pass: Pass) => Pass;
+  readonly intercept?: Intercept;
 }
 
 /** Delays all bytes by `ms`, without limiting the rate. */
-export function delayedBy(ms: number): (pass: Pass) => Pass {
-  return (pass) => {
-    let last: Promise<unknown> = Promise.resolve();
+export function delayedBy(ms: number): Intercept {
+  return (pass, run) => {
+    let last: Promise<void> = Promise.resolve();
     return (bytes) => {
       const copy = bytes.slice();
       const due = new Promise((resolve) => setTimeout(resolve, ms));
       // Bytes for a connection that has been closed are lost.
       last = Promise.all([last, due]).then(() => pass(copy)).catch(() => {});
+      run(last);
       return Promise.resolve();
     };
   };
@@ -32,7 +36,7 @@ export class Proxy implements AsyncDisposable {
   /** How many connections were cut. */
   cuts = 0;
   readonly #target: number;
-  readonly #intercept: (pass: Pass) => Pass;
+  readonly #intercept: Intercept;
   readonly #listener: Deno.TcpListener;
   readonly #ends = new Set<Deno.TcpConn>();
   readonly #tasks = new Set<Promise<void>>();
@@ -98,7 +102,7 @@ export class Proxy implements AsyncDisposable {
     const buffer = new Uint8Array(1 << 16);
     const pass = this.#intercept(async (bytes) => {
       for (let done = 0; done < bytes.length;) done += await to.write(bytes.subarray(done));
-    });
+    }, (task) => this.#run(task));
     try {
       to.setNoDelay(true);
       while (true) {
