@@ -111,6 +111,7 @@ export function watchPlugins(
   const tryEntities = async () => {
     scan.abort();
     const { signal } = scan = new AbortController();
+    await box.linked;
     try {
       // A replica's store gets the latest writes only once its group has a leader again.
       while (!signal.aborted && !isServing(box)) await pause(readinessPollMs, signal);

@@ -10,7 +10,7 @@ Deno.test("--watch names a plugin that it cannot reload", async () => {
   const types = new Map([["votes.ts", { plugin: { bundle } }]]);
   const log = { ...silent, warn: (text: string) => void warned.push(text) };
   await using _watch = watchPlugins(
-    { host: { stored: new Map() } } as never,
+    { host: { stored: new Map() }, status: () => ({ statuses: [] }) } as never,
     { grid, types } as never,
     { has: () => false } as never,
     log,
