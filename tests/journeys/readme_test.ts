@@ -1,5 +1,5 @@
 // Runs the README and docs/start.md as a new user would: in a shell, in a copy of the project. Only the ports
-// differ, `npx` stands for the Deno that runs this test, and the executable is not built again if OVID_BINARY names one.
+// differ, `npx deno` stands for the Deno that runs this test, and the executable is not built again if OVID_BINARY names one.
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { dirname, join } from "@std/path";
@@ -84,6 +84,7 @@ async function openClone(home: string): Promise<Terminal> {
   moveToFreePorts(join(clone, "examples/kvs/grid.json"));
   Deno.mkdirSync(join(home, "bin"));
   const npx = `#!/bin/sh
+    [ "$1" = ovid ] && shift && exec node_modules/.bin/ovid "$@"
     shift 2
     [ "$*" = "task compile" ] && [ -n "$OVID_BINARY" ] && mkdir dist && exec cp "$OVID_BINARY" dist
     exec '${Deno.execPath()}' "$@"`;
@@ -132,6 +133,12 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   await first.run(next("npm install"));
   await first.run(next("npm test"));
   await using boxes = first.start(next("npm run dev").line);
+  // Killing npm would leave the boxes running, and a failed test would wait for their output.
+  await using stopping = new AsyncDisposableStack();
+  stopping.defer(async () => {
+    boxes.kill("SIGINT");
+    await boxes.end();
+  });
   const logged = (what: RegExp) =>
     eventually(`the log has ${what}`, () => what.exec(boxes.stdout + boxes.stderr)?.[1]);
   await logged(/listens at (http)/);
@@ -149,8 +156,7 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   const pid = await logged(new RegExp(`^${meter.boxes[0]} \\| .* process (\\d+)`, "m"));
   Deno.kill(Number(pid), "SIGKILL");
   for (let count = 0; count < 3; count++) await curl();
-  boxes.kill("SIGINT");
-  await boxes.end();
+  await stopping.disposeAsync();
 
   await second.run(next(`${npx} box`));
   // The tests cannot run themselves. CI runs this very line.
