@@ -39,7 +39,7 @@ export interface Question {
   readonly transport: Transport;
   /** The boxes on which that file has the agent. */
   readonly homes: readonly BoxId[];
-  /** Those of all its boxes. */
+  /** The address of each box of the grid. */
   readonly addresses: ReadonlyMap<BoxId, string>;
   readonly message: AnyMessage;
   /** The idempotency key of a request; default: a new one. */

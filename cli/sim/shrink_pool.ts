@@ -18,7 +18,7 @@ type Screener = WorkerProcess<readonly Candidate[], boolean[]>;
 export class ShrinkPool implements Screen, AsyncDisposable {
   readonly #batch: Batch;
   readonly #processes: Screener[] = [];
-  /** Those that have loaded the scenario. */
+  /** The processes that have loaded the scenario. */
   readonly #ready: Screener[] = [];
   readonly #startedAt = performance.now();
   #share = 1;

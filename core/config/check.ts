@@ -120,7 +120,7 @@ interface Checking {
   readonly terminals: Map<BoxId, AgentId>;
 }
 
-/** The same for the checks of one entry. */
+/** What the checks of one entry share. */
 interface EntryChecking extends Checking {
   readonly entry: DraftEntry;
   readonly path: Path;

@@ -162,7 +162,7 @@ export interface Step {
   validateLength(agent: AgentId, message: AnyMessage, length?: number): string | undefined;
   /** Sends a message of the agent's protocol, which waits for all records so far even if its type is `early`. */
   sendChecked(agent: AgentId, message: AnyMessage): void;
-  /** The same for a message that is in no protocol. With `copiedLength`, it gives away a result of `copyJsonAt`. */
+  /** Like `sendChecked`, for a message in no protocol. With `copiedLength`, it gives away a result of `copyJsonAt`. */
   sendUnchecked(agent: AgentId, message: AnyMessage, copiedLength?: number): void;
   /** Sets a timer of the host's own, or one that belongs to no entity. */
   armTimer(timer: string, ms: number | readonly [number, number], key?: string): void;

@@ -69,7 +69,7 @@ export interface Result {
   readonly counters: { readonly [mark: string]: number };
   /** What was wrong, in a line or a few; undefined if the run was fine. */
   readonly failure?: string;
-  /** The same as data; undefined also if the failure is that two runs differ. */
+  /** The failure as data; undefined if the run was fine, or if two runs differ. */
   readonly finding?: Finding | undefined;
   /**
    * For a wrong answer, an invariant, and whatever never finished: what should have happened, in words that complete

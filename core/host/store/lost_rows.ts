@@ -48,7 +48,7 @@ function notedIn(store: StoreReader): LostRow[] {
 export const lostRowsIn = (store: StoreReader): LostRow[] =>
   notedIn(store).filter((row) => valueUnlessLost(store, ...row) === null);
 
-/** The same for a store that may be the backup of a replica, which box/store/copy.ts describes. */
+/** The lost rows of a store that may be the backup of a replica, which box/store/copy.ts describes. */
 export function lossesIn(store: StoreReader): LostRow[] {
   const isReplica = store.get("meta", sumKey) !== undefined;
   if (!isReplica) return lostRowsIn(store);
