@@ -16,7 +16,7 @@ export const standingBy = (isNew: string): ReadonlyMap<string, string> =>
   new Map(
     standingByNotes.map((note) => [
       note,
-      'it waits to be taken in, as spares do; a group that runs does that, see "A lost disk" in docs/recovery.md. ' +
+      'it waits to be taken in, as spares do; a group that runs does that, see "A lost disk" in docs/reference/recovery.md. ' +
       `Only if its group has never run, stop its boxes and start them with ${isNew}, which keeps all data`,
     ]),
   );

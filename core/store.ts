@@ -4,7 +4,7 @@
 import { OvidError } from "./error.ts";
 import type { AgentId } from "./id.ts";
 
-/** docs/formats.md says what each table has. */
+/** docs/reference/formats.md says what each table has. */
 export const tables = ["meta", "entity", "answer", "session", "work", "queue", "indexed"] as const;
 
 /** @internal */
@@ -73,7 +73,7 @@ export interface Stores {
 
 /** The error for a store that cannot be read. */
 export function storeError(place: string, why: string, cause?: unknown): OvidError {
-  const advice = 'Read "A damaged store" in docs/recovery.md';
+  const advice = 'Read "A damaged store" in docs/reference/recovery.md';
   return new OvidError("store.corrupt", `Cannot read the store "${place}": ${why}. ${advice}`, {
     cause,
   });

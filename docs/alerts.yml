@@ -14,7 +14,7 @@ groups:
           severity: critical
         annotations:
           summary: "Most {{ $labels.type }} requests to {{ $labels.agent }} throw"
-          description: 'Read the error in the log, and fix the handler or go back to the previous code. See upgrades.md#go-back in Ovid''s manual.'
+          description: 'Read the error in the log, and fix the handler or go back to the previous code. See changes/schemas_and_code.md#go-back in Ovid''s manual.'
       - alert: OvidHandlerErrors
         expr: |-
           sum by (job, namespace, agent) (increase(ovid_handler_errors_total[5m])) > 0
@@ -24,7 +24,7 @@ groups:
           severity: warning
         annotations:
           summary: "Handlers of {{ $labels.agent }} throw again and again"
-          description: 'Read the errors in the log, and fix the handlers. See monitoring.md#logs in Ovid''s manual.'
+          description: 'Read the errors in the log, and fix the handlers. See operations/monitor.md#logs in Ovid''s manual.'
       - alert: OvidOverloaded
         expr: |-
           max by (job, namespace, agent) (max_over_time(ovid_agent_overloaded[2m])) > 0
@@ -34,7 +34,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.agent }} gets more calls than it can answer"
-          description: 'Move computation to activities, or add shards. See overload.md#what-to-do in Ovid''s manual.'
+          description: 'Move computation to activities, or add shards. See reference/overload.md#what-to-do in Ovid''s manual.'
       - alert: OvidRequestsRefused
         expr: 'sum by (job, namespace, agent) (increase(ovid_requests_total{outcome="unavailable"}[5m])) > 0'
         for: 15m
@@ -52,7 +52,7 @@ groups:
           severity: warning
         annotations:
           summary: "Over 5% of the answers of {{ $labels.agent }} are server errors"
-          description: 'Find the failing agent with `ovid status`. See monitoring.md#status in Ovid''s manual.'
+          description: 'Find the failing agent with `ovid status`. See operations/monitor.md#status in Ovid''s manual.'
       - alert: OvidAgentFailed
         expr: ovid_agent_failed == 1
         for: 1m
@@ -60,7 +60,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.agent }} was stopped on {{ $labels.box }}"
-          description: 'Fix the error in the log, and restart the box. See monitoring.md#logs in Ovid''s manual.'
+          description: 'Fix the error in the log, and restart the box. See operations/monitor.md#logs in Ovid''s manual.'
       - alert: OvidRunStuck
         expr: "sum by (job, namespace, agent) (ovid_runs_stuck) > 0"
         for: 5m
@@ -76,7 +76,7 @@ groups:
           severity: warning
         annotations:
           summary: "Pending work of {{ $labels.agent }} keeps failing"
-          description: 'Read its errors in `ovid status`, and retry, resolve or cancel it. See repair.md#repair-its-work in Ovid''s manual.'
+          description: 'Read its errors in `ovid status`, and retry, resolve or cancel it. See operations/repair.md#repair-its-work in Ovid''s manual.'
       - alert: OvidNoLeader
         expr: "max by (job, namespace, agent, group) (ovid_group_has_leader) == 0"
         for: 2m
@@ -84,7 +84,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.group }} has no leader"
-          description: 'Bring back a majority of its boxes. See recovery.md#a-lost-majority in Ovid''s manual.'
+          description: 'Bring back a majority of its boxes. See reference/recovery.md#a-lost-majority in Ovid''s manual.'
       - alert: OvidReplicaLost
         expr: |-
           min by (job, namespace, agent, group) (ovid_group_replicas - ovid_group_replicas_up) > 0
@@ -95,7 +95,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.group }} lacks a replica"
-          description: 'Find its box with `ovid status`, and start or replace it. See recovery.md in Ovid''s manual.'
+          description: 'Find its box with `ovid status`, and start or replace it. See reference/recovery.md in Ovid''s manual.'
       - alert: OvidReplicaBehind
         expr: "max by (job, namespace, agent, group) (ovid_group_lag_operations) > 10000"
         for: 30m
@@ -103,7 +103,7 @@ groups:
           severity: warning
         annotations:
           summary: "A replica of {{ $labels.group }} is over 10,000 operations behind"
-          description: 'Check its disk and network with `ovid status --watch`. See monitoring.md#status in Ovid''s manual.'
+          description: 'Check its disk and network with `ovid status --watch`. See operations/monitor.md#status in Ovid''s manual.'
       - alert: OvidFrequentElections
         expr: "sum by (job, namespace, agent, group) (increase(ovid_elections_total[30m])) > 20"
         for: 5m
@@ -111,7 +111,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.group }} had over 20 elections in half an hour"
-          description: 'Look for slow handlers, disks and links. See overload.md#how-a-box-shares-its-time in Ovid''s manual.'
+          description: 'Look for slow handlers, disks and links. See reference/overload.md#how-a-box-shares-its-time in Ovid''s manual.'
       - alert: OvidReplicasDiffer
         expr: "max by (job, namespace, agent, group) (ovid_replica_differs) == 1"
         for: 1m
@@ -119,7 +119,7 @@ groups:
           severity: critical
         annotations:
           summary: "The replicas of {{ $labels.group }} have different states"
-          description: 'Stop any deploy, and read `replicas.differ` in the log. See upgrades.md#replicas-that-differ in Ovid''s manual.'
+          description: 'Stop any deploy, and read `replicas.differ` in the log. See changes/schemas_and_code.md#replicas-that-differ in Ovid''s manual.'
       - alert: OvidBoxDown
         expr: |-
           up{job=~"ovid.*"} == 0
@@ -129,7 +129,7 @@ groups:
           severity: critical
         annotations:
           summary: "The box at {{ $labels.instance }} does not answer Prometheus"
-          description: 'Read the end of its log, and start it with `--metrics`. See operations.md#start-and-stop in Ovid''s manual.'
+          description: 'Read the end of its log, and start it with `--metrics`. See operations/operations.md#start-and-stop in Ovid''s manual.'
       - alert: OvidBoxUnreachable
         expr: "count by (job, namespace, peer) (ovid_link_up == 0)"
         for: 10m
@@ -137,7 +137,7 @@ groups:
           severity: warning
         annotations:
           summary: "Other boxes have no link to {{ $labels.peer }}"
-          description: 'Check that box, its certificate and the network. See monitoring.md#status in Ovid''s manual.'
+          description: 'Check that box, its certificate and the network. See operations/monitor.md#status in Ovid''s manual.'
       - alert: OvidBoxRestarts
         expr: "resets(ovid_uptime_seconds[30m]) >= 5"
         for: 1m
@@ -145,7 +145,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.box }} restarted five times in half an hour"
-          description: 'Read its log, and check its limit of memory. See operations.md#sizing in Ovid''s manual.'
+          description: 'Read its log, and check its limit of memory. See operations/operations.md#sizing in Ovid''s manual.'
       - alert: OvidBoxNotReady
         expr: ovid_ready == 0
         for: 15m
@@ -153,7 +153,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.box }} is not ready"
-          description: 'See what it waits for in `ovid status`. See monitoring.md#status in Ovid''s manual.'
+          description: 'See what it waits for in `ovid status`. See operations/monitor.md#status in Ovid''s manual.'
       - alert: OvidBoxTrouble
         expr: ovid_troubles > 0
         for: 10m
@@ -161,7 +161,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.box }} needs an operator, as for its store, clock or activities"
-          description: Do what `ovid status` says. See troubleshooting.md in Ovid's manual.
+          description: Do what `ovid status` says. See reference/errors.md in Ovid's manual.
       - alert: OvidDiskStalled
         expr: 'ovid_disk_trouble{trouble="stalled"} == 1'
         for: 1m
@@ -169,7 +169,7 @@ groups:
           severity: critical
         annotations:
           summary: "The disk of {{ $labels.box }} hangs"
-          description: 'Check or replace the disk. See overload.md#a-slow-disk in Ovid''s manual.'
+          description: 'Check or replace the disk. See reference/overload.md#a-slow-disk in Ovid''s manual.'
       - alert: OvidDiskSlow
         expr: 'ovid_disk_trouble{trouble="slow"} == 1'
         for: 10m
@@ -177,7 +177,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.box }} is slow"
-          description: 'Check or replace the disk. See overload.md#a-slow-disk in Ovid''s manual.'
+          description: 'Check or replace the disk. See reference/overload.md#a-slow-disk in Ovid''s manual.'
       - alert: OvidDiskFilling
         expr: "predict_linear(ovid_disk_free_bytes[1h], 21600) < 0"
         for: 1h
@@ -185,7 +185,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.box }} will be full within six hours"
-          description: 'Enlarge the disk, or delete data. See full_disk.md in Ovid''s manual.'
+          description: 'Enlarge the disk, or delete data. See reference/full_disk.md in Ovid''s manual.'
       - alert: OvidDiskLow
         expr: 'ovid_disk_trouble{trouble="low"} == 1'
         for: 2m
@@ -193,7 +193,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.box }} is nearly full"
-          description: 'Enlarge the disk, or delete data. See full_disk.md in Ovid''s manual.'
+          description: 'Enlarge the disk, or delete data. See reference/full_disk.md in Ovid''s manual.'
       - alert: OvidDiskFull
         expr: 'ovid_disk_trouble{trouble="full"} == 1'
         for: 1m
@@ -201,7 +201,7 @@ groups:
           severity: critical
         annotations:
           summary: "The disk of {{ $labels.box }} is full, and new data are refused"
-          description: 'Enlarge the disk, or delete data. See full_disk.md in Ovid''s manual.'
+          description: 'Enlarge the disk, or delete data. See reference/full_disk.md in Ovid''s manual.'
       - alert: OvidBackupOld
         expr: |-
           min by (job, namespace) (ovid_backup_age_seconds) > 2 * max by (job, namespace) (ovid_backup_interval_seconds) + 600
@@ -211,4 +211,4 @@ groups:
           severity: warning
         annotations:
           summary: "The last backup of {{ $labels.job }} is old"
-          description: 'Read the output of `ovid backup`, and start it again. See backup.md in Ovid''s manual.'
+          description: 'Read the output of `ovid backup`, and start it again. See operations/backup.md in Ovid''s manual.'

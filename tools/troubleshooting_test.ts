@@ -2,8 +2,8 @@ import { assert, assertEquals } from "@std/assert";
 import { join } from "@std/path";
 import { projectFiles, ROOT } from "./files.ts";
 
-Deno.test("docs/troubleshooting.md quotes messages that the program still has", async () => {
-  const page = await Deno.readTextFile(join(ROOT, "docs/troubleshooting.md"));
+Deno.test("docs/reference/errors.md quotes messages that the program still has", async () => {
+  const page = await Deno.readTextFile(join(ROOT, "docs/reference/errors.md"));
   const messages = Array.from(page.matchAll(/^\| `([^`]+)`/gm), ([, message = ""]) => message);
   assert(messages.length > 20);
   const sources = (await projectFiles(ROOT)).filter((path) =>

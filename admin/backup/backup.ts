@@ -101,7 +101,7 @@ export async function backupGrid(
       `The backup ${
         JSON.stringify(folder)
       } is incomplete: ${losses}. It has all other data, and can be restored. ` +
-        'Read "A damaged store" in docs/recovery.md',
+        'Read "A damaged store" in docs/reference/recovery.md',
     );
   });
 }

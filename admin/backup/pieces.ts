@@ -1,5 +1,5 @@
 // The files of a continuous backup. A chain is a folder with a full copy and its increments, in numbered pieces. A piece
-// that ends a point has its time in its name, and the point needs all pieces up to that one. docs/formats.md has the format.
+// that ends a point has its time in its name, and the point needs all pieces up to that one. docs/reference/formats.md has the format.
 
 import { join } from "@std/path";
 import { promisify } from "node:util";

@@ -28,7 +28,7 @@ export function foldersSetAside(folder: string): string[] {
 
 export const describeSetAside = (folder: string): string =>
   `has set data aside in ${folder}. It may have acknowledged them, and the grid does not have them. ` +
-  'Read "Data that were set aside" in docs/recovery.md, and then delete that folder';
+  'Read "Data that were set aside" in docs/reference/recovery.md, and then delete that folder';
 
 /**
  * Copies the data of agents that do not run. The caller may discard them afterwards.

@@ -86,7 +86,7 @@ export function describeKept({ version, displaced }: Kept, number: number, path:
 export function describeDispute(peer: BoxId, other: Claim, disputed: readonly Displaced[]): string {
   const version = nameVersion(other.number, other.fingerprint);
   return `disagrees with ${peer}, whose ${version} has the data of ${describePlaces(disputed)}: ` +
-    'both copies may acknowledge writes. Stop one of the two boxes, and read "Two copies" in docs/recovery.md';
+    'both copies may acknowledge writes. Stop one of the two boxes, and read "Two copies" in docs/reference/recovery.md';
 }
 
 /** What a box with the journal `folder` says of one of another grid. */

@@ -192,7 +192,9 @@ export async function restoredImages(
   const option = nameOption("fromSurvivor");
   const { progress, boxes } = storedVersionOf(backup.boxes);
   const warnings = boxes.flatMap(({ journal }) => foldersSetAside(journal))
-    .map((folder) => `left out the data that were set aside in ${folder}: see docs/recovery.md`);
+    .map((folder) =>
+      `left out the data that were set aside in ${folder}: see docs/reference/recovery.md`
+    );
   if (progress !== undefined && !isFinished(progress)) {
     const data = `its data ${describeVersion(progress)}`;
     const advice =

@@ -120,7 +120,7 @@ export function describeRival(
   const [earlier, later] = isLater ? [box, peer] : [peer, box];
   return `ignores all mail from ${peer}: ${founder} was started with ${isNew} a second time, on an empty disk. ` +
     `${earlier} has the data from before that, and ${later} those since. ` +
-    'Keep both, and read "A group that was founded twice" in docs/recovery.md';
+    'Keep both, and read "A group that was founded twice" in docs/reference/recovery.md';
 }
 
 /** See the top of this file. */

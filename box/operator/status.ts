@@ -132,7 +132,7 @@ interface BoxParts {
 
 const describeMissing = (replica: AgentId, missing: string) =>
   `has a grid file without ${missing}, which the group of ${replica} still counts as members, so it survives ` +
-  'fewer losses. Name their boxes again, and read "Change the boxes" in docs/boxes.md';
+  'fewer losses. Name their boxes again, and read "Change the boxes" in docs/operations/replicate.md';
 
 /** What the log and the status say of a box with `holdWork`. */
 export function describeHold({ nameOption = asInCode }: BoxOptions): string {

@@ -136,7 +136,7 @@ Deno.test("damage gives an error that names the file, and says where to read on"
   for (const content of [bytes.subarray(0, 5000), bytes.fill(7, 0, 50), new Uint8Array()]) {
     Deno.writeFileSync(path, content);
     const { message } = assertThrows(() => viewStore(place.path, store.name), OvidError, path);
-    assertStringIncludes(message, '"A damaged store" in docs/recovery.md');
+    assertStringIncludes(message, '"A damaged store" in docs/reference/recovery.md');
   }
   assertThrows(
     () => viewStore(place.path, "../store-a.sqlite"),

@@ -108,12 +108,12 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   ],
   [
     overloadedEvent,
-    "it gets more calls than it can answer, so they wait or are refused. See docs/overload.md",
+    "it gets more calls than it can answer, so they wait or are refused. See docs/reference/overload.md",
   ],
   ["answer.too_large", "its caller gets an error"],
   [
     "state.likely_rename",
-    'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/upgrades.md',
+    'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/changes/schemas_and_code.md',
   ],
   [
     "state.transform_skipped",

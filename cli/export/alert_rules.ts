@@ -50,7 +50,7 @@ function requestRules({ range }: Durations): AlertRule[] {
     minutes: 2,
     summary: "Most {type} requests to {agent} throw",
     action: "Read the error in the log, and fix the handler or go back to the previous code",
-    page: "upgrades.md#go-back",
+    page: "changes/schemas_and_code.md#go-back",
   }, {
     name: "OvidHandlerErrors",
     severity: "warning",
@@ -59,7 +59,7 @@ function requestRules({ range }: Durations): AlertRule[] {
     minutes: 15,
     summary: "Handlers of {agent} throw again and again",
     action: "Read the errors in the log, and fix the handlers",
-    page: "monitoring.md#logs",
+    page: "operations/monitor.md#logs",
   }, {
     name: "OvidOverloaded",
     severity: "critical",
@@ -68,7 +68,7 @@ function requestRules({ range }: Durations): AlertRule[] {
     minutes: 5,
     summary: "{agent} gets more calls than it can answer",
     action: "Move computation to activities, or add shards",
-    page: "overload.md#what-to-do",
+    page: "reference/overload.md#what-to-do",
   }, {
     name: "OvidRequestsRefused",
     severity: "warning",
@@ -85,7 +85,7 @@ function requestRules({ range }: Durations): AlertRule[] {
     minutes: 15,
     summary: "Over 5% of the answers of {agent} are server errors",
     action: "Find the failing agent with `ovid status`",
-    page: "monitoring.md#status",
+    page: "operations/monitor.md#status",
   }];
 }
 
@@ -97,7 +97,7 @@ function workRules(): AlertRule[] {
     minutes: 1,
     summary: "{agent} was stopped on {box}",
     action: "Fix the error in the log, and restart the box",
-    page: "monitoring.md#logs",
+    page: "operations/monitor.md#logs",
   }, {
     name: "OvidRunStuck",
     severity: "warning",
@@ -114,7 +114,7 @@ function workRules(): AlertRule[] {
     minutes: 30,
     summary: "Pending work of {agent} keeps failing",
     action: "Read its errors in `ovid status`, and retry, resolve or cancel it",
-    page: "repair.md#repair-its-work",
+    page: "operations/repair.md#repair-its-work",
   }];
 }
 
@@ -126,7 +126,7 @@ function groupRules({ range, seconds }: Durations): AlertRule[] {
     minutes: 2,
     summary: "{group} has no leader",
     action: "Bring back a majority of its boxes",
-    page: "recovery.md#a-lost-majority",
+    page: "reference/recovery.md#a-lost-majority",
   }, {
     name: "OvidReplicaLost",
     severity: "warning",
@@ -137,7 +137,7 @@ function groupRules({ range, seconds }: Durations): AlertRule[] {
     minutes: 5,
     summary: "{group} lacks a replica",
     action: "Find its box with `ovid status`, and start or replace it",
-    page: "recovery.md",
+    page: "reference/recovery.md",
   }, {
     name: "OvidReplicaBehind",
     severity: "warning",
@@ -145,7 +145,7 @@ function groupRules({ range, seconds }: Durations): AlertRule[] {
     minutes: 30,
     summary: "A replica of {group} is over 10,000 operations behind",
     action: "Check its disk and network with `ovid status --watch`",
-    page: "monitoring.md#status",
+    page: "operations/monitor.md#status",
   }, {
     name: "OvidFrequentElections",
     severity: "warning",
@@ -154,7 +154,7 @@ function groupRules({ range, seconds }: Durations): AlertRule[] {
     minutes: 5,
     summary: "{group} had over 20 elections in half an hour",
     action: "Look for slow handlers, disks and links",
-    page: "overload.md#how-a-box-shares-its-time",
+    page: "reference/overload.md#how-a-box-shares-its-time",
   }, {
     name: "OvidReplicasDiffer",
     severity: "critical",
@@ -162,7 +162,7 @@ function groupRules({ range, seconds }: Durations): AlertRule[] {
     minutes: 1,
     summary: "The replicas of {group} have different states",
     action: "Stop any deploy, and read `replicas.differ` in the log",
-    page: "upgrades.md#replicas-that-differ",
+    page: "changes/schemas_and_code.md#replicas-that-differ",
   }];
 }
 
@@ -176,7 +176,7 @@ function boxRules({ range }: Durations): AlertRule[] {
     minutes: 5,
     summary: "The box at {instance} does not answer Prometheus",
     action: "Read the end of its log, and start it with `--metrics`",
-    page: "operations.md#start-and-stop",
+    page: "operations/operations.md#start-and-stop",
   }, {
     name: "OvidBoxUnreachable",
     severity: "warning",
@@ -184,7 +184,7 @@ function boxRules({ range }: Durations): AlertRule[] {
     minutes: 10,
     summary: "Other boxes have no link to {peer}",
     action: "Check that box, its certificate and the network",
-    page: "monitoring.md#status",
+    page: "operations/monitor.md#status",
   }, {
     name: "OvidBoxRestarts",
     severity: "warning",
@@ -192,7 +192,7 @@ function boxRules({ range }: Durations): AlertRule[] {
     minutes: 1,
     summary: "{box} restarted five times in half an hour",
     action: "Read its log, and check its limit of memory",
-    page: "operations.md#sizing",
+    page: "operations/operations.md#sizing",
   }, {
     name: "OvidBoxNotReady",
     severity: "warning",
@@ -200,7 +200,7 @@ function boxRules({ range }: Durations): AlertRule[] {
     minutes: 15,
     summary: "{box} is not ready",
     action: "See what it waits for in `ovid status`",
-    page: "monitoring.md#status",
+    page: "operations/monitor.md#status",
   }, {
     name: "OvidBoxTrouble",
     severity: "warning",
@@ -208,14 +208,14 @@ function boxRules({ range }: Durations): AlertRule[] {
     minutes: 10,
     summary: "{box} needs an operator, as for its store, clock or activities",
     action: "Do what `ovid status` says",
-    page: "troubleshooting.md",
+    page: "reference/errors.md",
   }];
 }
 
 function diskRules({ range, seconds }: Durations): AlertRule[] {
   const has = (trouble: string) => `ovid_disk_trouble{trouble="${trouble}"} == 1`;
-  const speed = { action: "Check or replace the disk", page: "overload.md#a-slow-disk" };
-  const room = { action: "Enlarge the disk, or delete data", page: "full_disk.md" };
+  const speed = { action: "Check or replace the disk", page: "reference/overload.md#a-slow-disk" };
+  const room = { action: "Enlarge the disk, or delete data", page: "reference/full_disk.md" };
   return [{
     name: "OvidDiskStalled",
     severity: "critical",
@@ -266,6 +266,6 @@ function backupRules({ seconds }: Durations): AlertRule[] {
     minutes: 5,
     summary: "The last backup of {job} is old",
     action: "Read the output of `ovid backup`, and start it again",
-    page: "backup.md",
+    page: "operations/backup.md",
   }];
 }

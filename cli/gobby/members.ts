@@ -29,7 +29,7 @@ function hintFor(replicas: readonly GroupReplica[]): string[] {
   if (isMajority(members.length - lost.length, members.length)) return [];
   return [
     "Most replicas have lost their disks, so the group cannot add any. If it has never run, stop all",
-    'boxes, and start them with --new. Otherwise read "A lost majority" in docs/recovery.md.',
+    'boxes, and start them with --new. Otherwise read "A lost majority" in docs/reference/recovery.md.',
   ];
 }
 

@@ -181,7 +181,7 @@ data already, run \`npx ovid apply grid.json\` while the service runs, which mov
 
 Put secrets and settings into \`.env\`; activities read them from \`process.env\`.
 
-The manual is in \`node_modules/ovid/docs\`; begin with \`services/entities.md\` and \`testing.md\`.
-\`production.md\` says how to ship the service.
+The manual is in \`node_modules/ovid/docs\`; begin with \`services/entities.md\` and \`testing/unit_tests.md\`.
+\`operations/production.md\` says how to ship the service.
 `;
 }

@@ -81,7 +81,7 @@ or an exact case, in which only the named fault happens:
 ${caseList.map((line) => `  ${line.trimEnd()}`).join("\n")}
 
 or, for agents of your own, any grid file, which may name a workload and invariants under "simulation"
-(docs/simulation.md; \`ovid new agent\` writes one), or a module with \`export default defineScenario({ ... })\`, which
+(docs/testing/simulation.md; \`ovid new agent\` writes one), or a module with \`export default defineScenario({ ... })\`, which
 describes the grid as well. A module may also export a variant of a replica, made by \`makeVrReplica\` or
 \`makePaxosMember\`: it takes the place of the original in the scenario vr or paxos. \`ovid sim compare A B\` runs
 protocols, such as vr and paxos or two grid files, with the same clients and the same faults, and prints their messages

@@ -8,8 +8,8 @@ Deno.test("the docs explain every fault and exit code of ovid sim", async () => 
     const explained = Array.from(page.matchAll(/^\| `?(\w+)[^|]*\|/gm), ([, name]) => name);
     return names.filter((name) => !explained.includes(name));
   };
-  assertEquals(await missing("simulation/faults.md", faultNames), []);
-  assertEquals(await missing("troubleshooting.md", ["0", "1", "2", "3", "10", "11", "12"]), []);
+  assertEquals(await missing("reference/simulator.md", faultNames), []);
+  assertEquals(await missing("reference/errors.md", ["0", "1", "2", "3", "10", "11", "12"]), []);
 });
 
 Deno.test("a simulated handler gets the same hours on machines in different time zones", () => {

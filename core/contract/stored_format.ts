@@ -1,4 +1,4 @@
-// The numbers of the stored formats, which docs/formats.md describes.
+// The numbers of the stored formats, which docs/reference/formats.md describes.
 
 import type { AgentDefinition } from "./definition.ts";
 

@@ -3,7 +3,7 @@
 // and hardly any message is wrong.
 //
 // `z.compile` cannot replace it. A schema has no method for that, so core/ would have to load zod, and run it on schemas
-// of a project's own version. It is also slower: see docs/decisions/speed.md.
+// of a project's own version. It is also slower: see docs/internals/decisions/speed.md.
 
 import { fieldsOf } from "../data/record.ts";
 import { describeMismatch, type Schema } from "./schema.ts";

@@ -1,5 +1,5 @@
 // Ovid beside PostgreSQL, DBOS, Restate, etcd, Redis and Erlang: the same work in turns on the same machine, so that other
-// load slows all of them alike. What counts is the ratio within a round. docs/performance.md describes the method.
+// load slows all of them alike. What counts is the ratio within a round. docs/reference/performance.md describes the method.
 
 import { parseArgs } from "@std/cli/parse-args";
 import { fromFileUrl, resolve } from "@std/path";

@@ -1,5 +1,5 @@
 // What 5,000 open streams of the device `http` cost a box, and whether it serves other requests meanwhile.
-// docs/performance.md describes the method.
+// docs/reference/performance.md describes the method.
 
 import { assertEquals } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";

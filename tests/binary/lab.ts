@@ -54,7 +54,7 @@ Deno.test({
   assertEquals([packed.stdout, packed.stderr], ["wrote chat.zip\n", ""]);
 
   const { root, write } = await openArchive(join(cwd, "chat.zip"));
-  const page = await Deno.readTextFile(projectPath("docs", "grading", "solutions.md"));
+  const page = await Deno.readTextFile(projectPath("docs/teaching/grading/solutions.md"));
   const [, start = "", server = ""] =
     /^## Python\n.*?^```sh\n(.*?)^```.*?^```python\n(.*?)^```/ms.exec(page) ?? [];
   await write("submission/process", start);

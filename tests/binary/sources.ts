@@ -1,4 +1,4 @@
-// The command that `deno install` makes of a clone, by the line in docs/install.md.
+// The command that `deno install` makes of a clone, by the line in docs/reference/install.md.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { dirname, join } from "@std/path";
@@ -16,7 +16,7 @@ Deno.test({
       assertEquals(code, 0, `${line}\n${stdout}${stderr}`);
       return stdout;
     };
-    const page = await Deno.readTextFile(projectPath("docs", "install.md"));
+    const page = await Deno.readTextFile(projectPath("docs/reference/install.md"));
     const lock = await Deno.readTextFile(projectPath("deno.lock"));
     await fine(/^deno install .*$/m.exec(page)?.[0] ?? "false", { cwd: projectPath() });
     assertEquals(await Deno.readTextFile(projectPath("deno.lock")), lock);

@@ -1,4 +1,4 @@
-// The agent contract (docs/contract.md), promise by promise, for every way to deploy an agent. A feature of the contract
+// The agent contract (docs/reference/contract.md), promise by promise, for every way to deploy an agent. A feature of the contract
 // is done when it has its row here. contract_test.ts runs the rows in the simulator, and e2e/ on real boxes.
 
 import { assertEquals, assertMatch } from "@std/assert";

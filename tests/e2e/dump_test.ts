@@ -1,4 +1,4 @@
-// `ovid dump` on real boxes, and docs/dump.md. tests/releases/dump_test.ts has old and damaged data.
+// `ovid dump` on real boxes, and docs/changes/import_and_export.md. tests/releases/dump_test.ts has old and damaged data.
 
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { backupGrid } from "../../box/mod.ts";
@@ -10,18 +10,22 @@ import { freePorts, ovid, ovidCommand, projectPath, Running, Workspace } from ".
 
 const isLinux = Deno.build.os === "linux";
 
-Deno.test("docs/dump.md: a dump is summed and imported (needs Linux and sqlite3)", {
-  ignore: !isLinux || findProgram("sqlite3") === undefined,
-}, async () => {
-  using workspace = new Workspace();
-  const start =
-    "ovid box grid.json > box.log 2>&1 &\nuntil grep -qs 'up, seed' box.log; do sleep 0.2; done";
-  const page = Deno.readTextFileSync(projectPath("docs", "dump.md"))
-    .replaceAll(":5401", `:${freePorts(1)[0]}`)
-    .replace("put() {", () => `${start}\nput() {`)
-    .replace("deno run", `'${Deno.execPath()}' run --config '${projectPath("deno.json")}'`);
-  await followPage(`${page}\n\`\`\`sh\nkill $!\n\`\`\`\n`, workspace.path);
-});
+Deno.test(
+  "docs/changes/import_and_export.md: a dump is summed and imported (needs Linux and sqlite3)",
+  {
+    ignore: !isLinux || findProgram("sqlite3") === undefined,
+  },
+  async () => {
+    using workspace = new Workspace();
+    const start =
+      "ovid box grid.json > box.log 2>&1 &\nuntil grep -qs 'up, seed' box.log; do sleep 0.2; done";
+    const page = Deno.readTextFileSync(projectPath("docs/changes/import_and_export.md"))
+      .replaceAll(":5401", `:${freePorts(1)[0]}`)
+      .replace("put() {", () => `${start}\nput() {`)
+      .replace("deno run", `'${Deno.execPath()}' run --config '${projectPath("deno.json")}'`);
+    await followPage(`${page}\n\`\`\`sh\nkill $!\n\`\`\`\n`, workspace.path);
+  },
+);
 
 const note = `
 import { defineAgent } from "ovid";

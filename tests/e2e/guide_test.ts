@@ -1,5 +1,5 @@
-// Runs the chapters of docs/guide: every block marked `console` is a session, and must print what it shows.
-// docs/guide/README.md describes how to write blocks.
+// Runs the chapters of docs/teaching/guide: every block marked `console` is a session, and must print what it shows.
+// docs/teaching/guide/README.md describes how to write blocks.
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { join } from "@std/path";
@@ -133,18 +133,21 @@ async function follow({ commands, isLoose }: Session, workspace: Workspace): Pro
   finish();
 }
 
-const chapters = Array.from(Deno.readDirSync(projectPath("docs", "guide")), ({ name }) => name)
+const chapters = Array.from(
+  Deno.readDirSync(projectPath("docs/teaching/guide")),
+  ({ name }) => name,
+)
   .flatMap((name) => /^(\d\d_\w+)\.md$/.exec(name)?.[1] ?? []).sort();
 
 for (const chapter of chapters) {
-  const page = Deno.readTextFileSync(projectPath("docs", "guide", `${chapter}.md`));
+  const page = Deno.readTextFileSync(projectPath("docs/teaching/guide", `${chapter}.md`));
 
-  Deno.test(`docs/guide/${chapter}.md: every session prints what it says`, async () => {
+  Deno.test(`docs/teaching/guide/${chapter}.md: every session prints what it says`, async () => {
     using workspace = new Workspace().copy("examples", "guide", chapter);
     for (const session of sessionsOf(page)) await follow(session, workspace);
   });
 
-  Deno.test(`docs/guide/${chapter}.md breaks, repairs and breaks again, and shows its files`, () => {
+  Deno.test(`docs/teaching/guide/${chapter}.md breaks, repairs and breaks again, and shows its files`, () => {
     const commands = sessionsOf(page).flatMap(({ commands }) => commands);
     const sim = (grid: string) =>
       commands.find(({ line }) =>
@@ -169,7 +172,7 @@ for (const chapter of chapters) {
   });
 }
 
-Deno.test("docs/guide/04_small_world.md: the broken counter fails the test of the repaired one", async () => {
+Deno.test("docs/teaching/guide/04_small_world.md: the broken counter fails the test of the repaired one", async () => {
   using workspace = new Workspace().copyAsIs("examples", "guide", "04_small_world");
   const test = workspace.file("counter_test.ts");
   const text = await Deno.readTextFile(test);
@@ -184,8 +187,8 @@ Deno.test("docs/guide/04_small_world.md: the broken counter fails the test of th
   assertMatch(said, /1 passed \| 2 failed/);
 });
 
-Deno.test("docs/guide/README.md lists every chapter, and every chapter has its folder", () => {
-  const readme = Deno.readTextFileSync(projectPath("docs", "guide", "README.md"));
+Deno.test("docs/teaching/guide/README.md lists every chapter, and every chapter has its folder", () => {
+  const readme = Deno.readTextFileSync(projectPath("docs/teaching/guide/README.md"));
   const listed = Array.from(readme.matchAll(/^\d+\. \[.*?\]\((\w+)\.md\)/gm), ([, name]) => name);
   assertEquals(listed, chapters);
   const folders = Array.from(
@@ -195,7 +198,7 @@ Deno.test("docs/guide/README.md lists every chapter, and every chapter has its f
   assertEquals(folders.filter((name) => /^\d\d_/.test(name)).sort(), chapters);
   assert(chapters.length > 0);
   for (const picture of ["05_stale_read.svg", "05_shortest.svg", "09_two_sides.svg"]) {
-    assert(Deno.statSync(join(projectPath("docs", "guide"), picture)).isFile);
+    assert(Deno.statSync(join(projectPath("docs/teaching/guide"), picture)).isFile);
   }
 });
 

@@ -22,8 +22,8 @@ async function tryCommands(page: string, port: string) {
   }
 }
 
-Deno.test("docs/http.md: the webhook passes ovid check, and stores a delivery once", async () => {
-  const page = Deno.readTextFileSync(projectPath("docs", "http.md"));
+Deno.test("docs/services/http.md: the webhook passes ovid check, and stores a delivery once", async () => {
+  const page = Deno.readTextFileSync(projectPath("docs/services/http.md"));
   using workspace = new Workspace();
   const cwd = workspace.path;
   const [real = 0] = freePorts(1);

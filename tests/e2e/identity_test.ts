@@ -178,7 +178,7 @@ siteTest("what a box has acknowledged all alone is set aside", 3, async (site, a
   const [, aside = ""] = /has set data aside in (\S+)\. /.exec(status.stdout) ?? [];
   await Promise.all([a, b, c].map((box) => site.kill(box)));
 
-  // As docs/recovery.md says.
+  // As docs/reference/recovery.md says.
   Deno.writeTextFileSync(
     site.workspace.file("aside.json"),
     (await site.ovid("grid", aside)).stdout,

@@ -1,4 +1,4 @@
-// Tries each command and route with each right, and without the secret, against the table in docs/security.md.
+// Tries each command and route with each right, and without the secret, against the table in docs/operations/secure.md.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import * as gatewayRoutes from "../../agents/gateway/routes.ts";
@@ -19,7 +19,7 @@ interface Row {
 
 /** The rows by their commands and routes, such as `ovid send` and `GET /v1/*`. */
 const table = new Map<string, Row>(
-  Deno.readTextFileSync(projectPath("docs/security.md"))
+  Deno.readTextFileSync(projectPath("docs/operations/secure.md"))
     .matchAll(/^\|(.*)\| (read|write|control) +\| (yes|no) +\|$/gm)
     .flatMap(([, names = "", needs = "", isOpen]) =>
       names.matchAll(/`(ovid [\w -]+|[A-Z]+ \/\S+)`/g)
@@ -194,7 +194,7 @@ async function assertTable(
     const [name = "", row] = table.entries().find(([name]) =>
       name.endsWith("*") ? tried.startsWith(name.slice(0, -1)) : tried === name
     ) ?? [];
-    assert(row !== undefined, `${tried} is in no row of docs/security.md`);
+    assert(row !== undefined, `${tried} is in no row of docs/operations/secure.md`);
     untried.delete(name);
     return [tried, allows(row)];
   });

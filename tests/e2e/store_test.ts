@@ -122,11 +122,11 @@ Deno.test("an upgrade goes on beside the service, and ovid check --data tries ea
   await tabs.verify();
 });
 
-Deno.test("the queries of docs/formats.md read a store while its box runs", async () => {
+Deno.test("the queries of docs/reference/formats.md read a store while its box runs", async () => {
   await using tabs = new Tabs(10);
   await tabs.start();
   await tabs.add("a1", { idempotencyKey: "first" });
-  const doc = Deno.readTextFileSync(projectPath("docs", "formats.md"));
+  const doc = Deno.readTextFileSync(projectPath("docs/reference/formats.md"));
   const queries = Array.from(
     doc.matchAll(/^sqlite3 -readonly \S+ "(.+)"$/gm),
     ([, query]) => query.replaceAll("\\$", "$"),
@@ -190,7 +190,7 @@ Deno.test("a damaged row costs its entity, a damaged file the start, and a backu
   await refused.process.status;
   assertMatch(
     (await refused.end(), refused.stderr),
-    /Cannot start agent tabs: Cannot read the store .*malformed.*docs\/recovery/,
+    /Cannot start agent tabs: Cannot read the store .*malformed.*docs\/reference\/recovery/,
   );
   assertEquals(Deno.statSync(path).size, 10_000);
   Deno.removeSync(gridFolder(tabs.grid), { recursive: true });

@@ -169,7 +169,7 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   await second.run({ line, typed: "", printed: undefined, code: 10 });
   assertEquals(
     Deno.readTextFileSync(join(clone, "run.svg")),
-    Deno.readTextFileSync(projectPath("docs/lost_total.svg")),
-    `docs/lost_total.svg is stale: run ${line}, and move run.svg there`,
+    Deno.readTextFileSync(projectPath("docs/testing/lost_total.svg")),
+    `docs/testing/lost_total.svg is stale: run ${line}, and move run.svg there`,
   );
 });

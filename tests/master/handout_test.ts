@@ -18,7 +18,7 @@ const hasPython = await runs("python3 --version");
 Deno.test(
   { name: "the handout's server passes the handout's test", ignore: !hasPython },
   async () => {
-    const handout = await read("docs/grading/handout.md");
+    const handout = await read("docs/teaching/grading/handout.md");
     const [start, server, input, output] = Array.from(
       handout.matchAll(/^```\w+\n(.*?)^```$/gms),
       ([, block = ""]) => block,
@@ -38,7 +38,7 @@ Deno.test(
   },
 );
 
-const solutions = await read("docs/grading/solutions.md");
+const solutions = await read("docs/teaching/grading/solutions.md");
 const needed: Readonly<Record<string, boolean>> = {
   Python: hasPython,
   Go: await runs("go version"),

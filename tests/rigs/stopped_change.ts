@@ -1,4 +1,4 @@
-// Stops a simulated change at each of its stages, restores the disks as docs/recovery.md says, starts the restored grid,
+// Stops a simulated change at each of its stages, restores the disks as docs/reference/recovery.md says, starts the restored grid,
 // and compares what it answers with what the first grid had acknowledged.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";

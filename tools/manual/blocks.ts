@@ -7,7 +7,7 @@ import { ROOT } from "../files.ts";
 import { contexts, hole, readerFiles } from "./contexts.ts";
 
 /** tests/e2e/guide_test.ts compares the blocks of the guide with its programs. */
-const isManual = (path: string): boolean => /^docs\/(?!guide\/).*\.md$/.test(path);
+const isManual = (path: string): boolean => /^docs\/(?!teaching\/guide\/).*\.md$/.test(path);
 
 const withoutSpace = (text: string): string => text.replaceAll(/\s/g, "");
 

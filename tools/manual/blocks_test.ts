@@ -12,7 +12,11 @@ Deno.test("modulesOf() takes the blocks that neither Deno nor an example checks"
     " ignore\nversion: 2,",
   ];
   const page = blocks.map((block) => `\`\`\`ts${block}\n\`\`\`\n`).join("");
-  const modules = modulesOf("docs/upgrades.md", page, (code) => code === "quoted();\n");
+  const modules = modulesOf(
+    "docs/changes/schemas_and_code.md",
+    page,
+    (code) => code === "quoted();\n",
+  );
   assertEquals([...modules.keys()], ["named.ts", "line_11.ts"]);
   assertStringIncludes(modules.get("line_11.ts"), "\nversion: 2,\n });");
 });

@@ -29,14 +29,17 @@ const durable = (fields: string): string => `durable: z.object({ ${fields} }),`;
 
 /** By page, and then by how a block begins. A block without a context must be a whole module. */
 export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  "docs/api/client.md": { "const": using("client, show"), "try": using("client, OperationError") },
+  "docs/reference/api/client.md": {
+    "const": using("client, show"),
+    "try": using("client, OperationError"),
+  },
   "docs/gobby/client.md": { "": using("gobby") },
   "docs/gobby/design.md": { "": using("gobby") },
   "docs/gobby/jobs.md": {
     "import cron": using("gobby, job as sendReports"),
     "": using("job as sendNextReport"),
   },
-  "docs/grid.md": { "": using("defineService") },
+  "docs/reference/grid.md": { "": using("defineService") },
   "docs/services/activities.md": {
     "activities: {\n  charge": inAgent(durable("status: z.string().optional()")),
     "activities": inAgent("onResult: { reindex() {}, render() {} },"),
@@ -70,13 +73,13 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
       `function* run(flow: FlowOf<typeof expense>, cents: number) { ${hole} }`,
     ),
   },
-  "docs/simulation/faults.md": {
+  "docs/reference/simulator.md": {
     "": using("defineInvariant, holdMs, seat", `defineInvariant({ doc: "", ${hole} });`),
   },
-  "docs/simulation/scripts.md": { "function": using("type agents, type ScriptedContext") },
-  "docs/testing.md": {
+  "docs/testing/scripts.md": { "function": using("type agents, type ScriptedContext") },
+  "docs/testing/unit_tests.md": {
     "await": using("bank, order, paid, simulate"),
     "import { startGrid }": using("expect, type meter as agent, test, text as testDatabase"),
   },
-  "docs/upgrades.md": { "": inAgent() },
+  "docs/changes/schemas_and_code.md": { "": inAgent() },
 };

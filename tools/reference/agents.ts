@@ -1,4 +1,4 @@
-// The generated part of docs/agents.md: the built-in agents, from their definitions.
+// The generated part of docs/reference/agents.md: the built-in agents, from their definitions.
 
 import { builtIns } from "../../agents/registry.ts";
 import { builtInComposites } from "../../core/config/composite.ts";

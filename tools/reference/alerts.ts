@@ -1,11 +1,11 @@
-// The table of docs/alerts.md, from the rules that `ovid export alerts` writes.
+// The table of docs/reference/alerts.md, from the rules that `ovid export alerts` writes.
 
 import { alertRules } from "../../cli/export/alert_rules.ts";
 import { realDurations } from "../../cli/export/alerts.ts";
 
 export function alertBlocks(): Record<string, string> {
   const rows = alertRules(realDurations).map((rule) => [
-    `[${rule.name}](${rule.page})`,
+    `[${rule.name}](../${rule.page})`,
     rule.severity,
     realDurations.range(rule.minutes),
     rule.summary.replaceAll(/\{(\w+)\}/g, (_, label) => label.toUpperCase()),

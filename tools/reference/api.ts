@@ -1,4 +1,4 @@
-// The generated parts of docs/api/, a page for each entry point. `deno doc` says what that exports, and where each export is
+// The generated parts of docs/reference/api/, a page for each entry point. `deno doc` says what that exports, and where each export is
 // declared. Those that a service uses get a section with their members, and the others one line.
 
 import { fromFileUrl } from "@std/path";
@@ -33,7 +33,7 @@ const entryPoints: Readonly<Record<string, readonly [module: string, sections: s
 
 export const apiPages: Record<string, () => Promise<Record<string, string>>> = Object.fromEntries(
   Object.entries(entryPoints).map(([page, [module, sections]]) => [
-    `docs/api/${page}.md`,
+    `docs/reference/api/${page}.md`,
     () => apiBlocks(module, sections.split(/\s+/)),
   ]),
 );

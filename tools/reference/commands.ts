@@ -1,4 +1,4 @@
-// The generated part of docs/commands.md: the help of every command.
+// The generated part of docs/reference/commands.md: the help of every command.
 
 import { commands } from "../../cli/commands.ts";
 import { helpOf } from "../../cli/shell/command.ts";

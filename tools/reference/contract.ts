@@ -1,4 +1,4 @@
-// The generated parts of docs/contract.md: the members of the contract's interfaces, with their doc comments.
+// The generated parts of docs/reference/contract.md: the members of the contract's interfaces, with their doc comments.
 
 import { join } from "@std/path";
 import ts from "typescript";

@@ -1,4 +1,4 @@
-// The generated parts of docs/formats.md: versions and samples, from the code that writes the formats.
+// The generated parts of docs/reference/formats.md: versions and samples, from the code that writes the formats.
 
 import { builtInMachines } from "../../agents/machines.ts";
 import { builtIns } from "../../agents/registry.ts";

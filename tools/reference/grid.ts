@@ -1,4 +1,4 @@
-// The generated parts of docs/grid.md, and docs/grid.schema.json: both from the JSON Schema of grid files.
+// The generated parts of docs/reference/grid.md, and docs/grid.schema.json: both from the JSON Schema of grid files.
 
 import { builtIns } from "../../agents/registry.ts";
 import { gridSchema } from "../../core/config/schema.ts";

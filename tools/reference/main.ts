@@ -17,13 +17,13 @@ import { gridBlocks, gridSchemaText } from "./grid.ts";
 type Blocks = Readonly<Record<string, string>>;
 
 const pages: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
-  "docs/agents.md": agentBlocks,
-  "docs/alerts.md": alertBlocks,
+  "docs/reference/agents.md": agentBlocks,
+  "docs/reference/alerts.md": alertBlocks,
   ...apiPages,
-  "docs/commands.md": commandBlocks,
-  "docs/contract.md": contractBlocks,
-  "docs/formats.md": formatBlocks,
-  "docs/grid.md": gridBlocks,
+  "docs/reference/commands.md": commandBlocks,
+  "docs/reference/contract.md": contractBlocks,
+  "docs/reference/formats.md": formatBlocks,
+  "docs/reference/grid.md": gridBlocks,
 };
 
 const blockPattern = /^(<!-- deno task docs: (\w+) -->)$.*?^(<!-- end -->)$/gms;

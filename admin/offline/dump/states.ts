@@ -133,7 +133,7 @@ function agree(group: OfflineOptions, { name, images }: Place): AgreedLogs {
     if (!(error instanceof NoMajority)) throw error;
     throw new Error(
       `the data of ${[...images.keys()].join(", ")} are no majority of ${describeGroup(name)}. ` +
-        "Add the folders of the other boxes. If they are lost, restore the grid first, as docs/recovery.md says",
+        "Add the folders of the other boxes. If they are lost, restore the grid first, as docs/reference/recovery.md says",
     );
   }
 }

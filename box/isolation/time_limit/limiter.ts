@@ -1,4 +1,4 @@
-// Enforces `handlerMs` on a box. docs/decisions/time_limit.md gives the reasons.
+// Enforces `handlerMs` on a box. docs/internals/decisions/time_limit.md gives the reasons.
 //
 // An ordinary call only tells the watchdog its name, and costs a restart if it does not return. After that, calls of the same
 // code are interrupted in place.

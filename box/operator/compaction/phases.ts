@@ -139,7 +139,7 @@ async function rewriteStore(
   }) ?? {};
   if (damaged === 0) return;
   throw new Error(
-    `its damaged rows (${damaged}) stay as they are. Read "A damaged store" in docs/recovery.md`,
+    `its damaged rows (${damaged}) stay as they are. Read "A damaged store" in docs/reference/recovery.md`,
   );
 }
 

@@ -1,5 +1,5 @@
 // All metrics of a box, for Prometheus and for OpenTelemetry. Their labels come from the grid and the code, and never from
-// what callers send. A test compares this list with docs/metrics.md.
+// what callers send. A test compares this list with docs/reference/metrics.md.
 
 import type { AgentStatus } from "../../../core/contract/agent.ts";
 import { fieldsOf } from "../../../core/data/record.ts";

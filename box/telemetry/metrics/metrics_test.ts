@@ -208,8 +208,10 @@ Deno.test("a box serves its metrics at a port, and does not start if that is tak
   }
 });
 
-Deno.test("docs/metrics.md names all metrics, and no others", () => {
-  const manual = Deno.readTextFileSync(new URL("../../../docs/metrics.md", import.meta.url));
+Deno.test("docs/reference/metrics.md names all metrics, and no others", () => {
+  const manual = Deno.readTextFileSync(
+    new URL("../../../docs/reference/metrics.md", import.meta.url),
+  );
   assertEquals(new Set(manual.match(/\bovid_\w+/g)), new Set(catalog.map(prometheusName)));
 });
 

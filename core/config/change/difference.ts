@@ -69,7 +69,10 @@ export function differenceOf(
     const taken = [...ids].find((id) => id !== name && (before.has(id) || after.has(id)));
     if (taken === undefined) continue;
     const found = `${name} would need the name ${taken} on its way, which another agent has`;
-    refusals.push({ found, advice: 'Stop the grid, and follow "Move an agent" in docs/backup.md' });
+    refusals.push({
+      found,
+      advice: 'Stop the grid, and follow "Move an agent" in docs/operations/backup.md',
+    });
   }
   const removed = [...before].filter(([name]) => !after.has(name));
   const losses = removed.filter(([, { entry }]) => keepsData(entry, definitions))
@@ -132,7 +135,7 @@ function relocate(relocation: Parameters<Planner>[0]): Migration | Refusal {
   }
   return {
     found: `${relocation.after.entry.id} would get other boxes, shards or another protocol`,
-    advice: 'Stop the grid, and follow "Move an agent" in docs/backup.md',
+    advice: 'Stop the grid, and follow "Move an agent" in docs/operations/backup.md',
   };
 }
 
@@ -144,7 +147,7 @@ function refusalsOfGrid(from: Grid, to: Grid): Refusal[] {
     const other = to.plugins.get(name) ?? path;
     if (other === path) continue;
     const found = `the plugin ${name} would change from ${path} to ${other}`;
-    refusals.push({ found, advice: `${restart}: see docs/upgrades.md` });
+    refusals.push({ found, advice: `${restart}: see docs/changes/schemas_and_code.md` });
   }
   return refusals;
 }
@@ -156,7 +159,7 @@ function refusalOfEntry(was: DraftEntry, now: DraftEntry): Refusal | undefined {
     if ((was[key] ?? false) === (now[key] ?? false)) continue;
     const [a, b] = [was, now].map((entry) => JSON.stringify(entry[key] ?? null));
     const found = `${now.id} would change its "${key}" from ${a} to ${b}`;
-    return { found, advice: `${restart}: see docs/upgrades.md` };
+    return { found, advice: `${restart}: see docs/changes/schemas_and_code.md` };
   }
   // Two masters could each have a majority of their own servers.
   if (now.type === "gobby_server" && differs(was.attrs?.servers, now.attrs?.servers)) {

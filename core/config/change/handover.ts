@@ -23,11 +23,11 @@ import type {
   Relocation,
 } from "./migration.ts";
 
-const offline = 'Stop the grid, and follow "Move an agent" in docs/backup.md';
+const offline = 'Stop the grid, and follow "Move an agent" in docs/operations/backup.md';
 
 const copyByProgram =
   'Add it under a new name, and copy its data with a program: see "Share the load" ' +
-  "in docs/boxes.md";
+  "in docs/operations/replicate.md";
 
 /**
  * Plans a change to, from or of `shard`, also together with other boxes. It is a handover from all old shards to all new

@@ -6,7 +6,7 @@ import { OvidError } from "../../error.ts";
 /** What to do when code is older than its data, which have `version`. */
 export function wayBack(version: number): string {
   return `To go back without losing writes, give the old code version ${version + 1}, and an ` +
-    `upgrade() that converts from version ${version}. Read "Go back" in docs/upgrades.md`;
+    `upgrade() that converts from version ${version}. Read "Go back" in docs/changes/schemas_and_code.md`;
 }
 
 /** The error for code without `upgrade`, while entities are left that earlier code has begun to convert. */

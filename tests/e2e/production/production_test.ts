@@ -1,4 +1,4 @@
-// docs/production.md, for a new service whose activity writes to a real PostgreSQL. The steps of the Dockerfile and of
+// docs/operations/production.md, for a new service whose activity writes to a real PostgreSQL. The steps of the Dockerfile and of
 // each supervisor run as processes: Docker, Kubernetes and systemd themselves take no part.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
@@ -12,7 +12,7 @@ import { type Reader, readers, Site, type Unit } from "./supervisors.ts";
 
 const token = "token-of-the-gateway";
 
-const manual = Deno.readTextFileSync(projectPath("docs/production.md"));
+const manual = Deno.readTextFileSync(projectPath("docs/operations/production.md"));
 
 const activities = `
 import pg from "pg";

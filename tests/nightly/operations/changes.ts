@@ -1,4 +1,4 @@
-// Changes of the running grid, by docs/apply.md.
+// Changes of the running grid, by docs/changes/apply.md.
 
 import type { Random } from "../../../core/random.ts";
 import { pause } from "../../../transport/pause.ts";
@@ -121,7 +121,7 @@ function killingInCopy(edit: Edit): Operation["run"] {
   };
 }
 
-/** docs/recovery.md, "A new machine with another address". */
+/** docs/reference/recovery.md, "A new machine with another address". */
 async function loseMachine(world: World): Promise<void> {
   const { machines, random } = world;
   const box = choose(random, redundantBoxes(machines.grid));

@@ -7,7 +7,7 @@ import { fragileUsers, putOf } from "./load.ts";
 import type { Release } from "./service/release.ts";
 import type { Operations, World } from "./world.ts";
 
-/** docs/upgrades.md, "One box at a time". Some supervisors kill a box where they should stop it. */
+/** docs/changes/schemas_and_code.md, "One box at a time". Some supervisors kill a box where they should stop it. */
 async function deploy(
   { machines, random, report }: World,
   change: Partial<Release>,

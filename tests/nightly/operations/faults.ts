@@ -29,7 +29,7 @@ export async function killAll({ machines, report }: World): Promise<void> {
   for (const box of machines.boxes) machines.start(box);
 }
 
-/** docs/recovery.md, "A lost disk". */
+/** docs/reference/recovery.md, "A lost disk". */
 export async function loseDisk({ machines, report }: World, box: string): Promise<void> {
   report(`${box} loses its disk`);
   await machines.stop(box, "SIGKILL");

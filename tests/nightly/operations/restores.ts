@@ -1,4 +1,4 @@
-// Restores, by docs/backup.md and docs/recovery.md.
+// Restores, by docs/operations/backup.md and docs/reference/recovery.md.
 
 import { cpSync } from "node:fs";
 import { assertEquals } from "@std/assert";
