@@ -9,6 +9,14 @@ const scriptSecondsMax = 1200;
 
 type Variables = Readonly<Record<string, string>>;
 
+/** What this host lacks to build and run a guest. */
+export function missingOnHost(): string[] {
+  const folders = Deno.env.get("PATH")?.split(":") ?? [];
+  const programs = ["qemu-system-x86_64", "debootstrap", "mke2fs", "micromamba", "npm"]
+    .filter((name) => !folders.some((folder) => exists(join(folder, name))));
+  return Deno.uid() === 0 ? programs : ["root", ...programs];
+}
+
 /** Runs a bash script, which stops at its first error, and returns its standard output. */
 export async function onHost(script: string, env: Variables = {}): Promise<string> {
   const args = [`${scriptSecondsMax}`, "bash", "-euo", "pipefail", "-c", script];

@@ -26,6 +26,16 @@ const waitMsMax = 600_000;
 const readyLine = /@@ready\n/;
 const exitLine = /@@exit (\d+)\n/;
 
+/**
+ * Kernel arguments that slow all clocks of a guest by about `factor`, and so raise every timeout in it alike. They
+ * overstate the rate of the processor's cycle counter, which the emulator takes from the host.
+ */
+export function slowClock(factor: number): string[] {
+  const [, megahertz] = /^cpu MHz\s*: (\d+)/m.exec(Deno.readTextFileSync("/proc/cpuinfo")) ?? [];
+  assert(megahertz !== undefined, "/proc/cpuinfo has the rate of the processor");
+  return [`tsc_early_khz=${Number(megahertz) * 1000 * factor}`, "tsc=reliable", "clocksource=tsc"];
+}
+
 function qemuArguments(
   { kernel, initrd, root }: Image,
   { consoleFile, disks = [], kernelArguments = [], processors = 1 }: MachineOptions,

@@ -1,0 +1,70 @@
+// The exported units under systemd: first as units of the operator, and in the end as units of the system.
+
+import { assertEquals, assertNotMatch } from "@std/assert";
+import { ports } from "./project.ts";
+import type { Supervisor } from "./server.ts";
+
+const units = "~/.config/systemd/user";
+const boxUnit = `${units}/shop@.service`;
+const backupUnit = `${units}/shop-backup.service`;
+
+const instanceOf = (port: number) => `shop@127.0.0.1:${port}.service`;
+const instances = ports.map(instanceOf).join(" ");
+
+const commands = {
+  status: "ovid status grid.json",
+  log: "journalctl --user --output=short-monotonic --no-hostname --unit='shop*'",
+  points: "ovid points ~/backup",
+  fetchBackup: "rclone copy ~/backup ~/saved --exclude '*.tmp' --exclude '*.tmp/**'",
+};
+
+export const systemd: Supervisor = {
+  commands,
+
+  async start(server) {
+    await server.run(`mkdir -p ${boxUnit}.d
+      printf '%s\\n' [Service] MemoryMax=512M CPUQuota=100% >${boxUnit}.d/limits.conf
+      npx ovid export systemd grid.json --new --out ${boxUnit}`);
+    await server.follow(boxUnit, ["systemctl --user enable", "loginctl"]);
+  },
+
+  async addBackup(server) {
+    await server.run(`ovid export systemd grid.json --out ${boxUnit}
+      ovid export systemd grid.json --backup-every 10s --backup-keep 7d --backup-folder ~/backup --out ${backupUnit}`);
+    await server.follow(backupUnit, ["systemctl --user enable"]);
+  },
+
+  async restart(server, port) {
+    await server.run(`systemctl --user restart ${instanceOf(port)}
+      ovid status grid.json 127.0.0.1:${port} --ready --wait 60000`);
+    assertNotMatch(await server.run(commands.log), /Failed with result|Killing process/);
+  },
+
+  async replaceData(server, copy) {
+    await server.run(`systemctl --user stop ${instances}
+      mv .ovid/grid ~/old_data
+      cp -a ${copy}/.ovid/grid .ovid
+      systemctl --user start ${instances}`);
+  },
+
+  steps: {
+    async "a box with a wrong grid stays down"(server) {
+      const unit = instanceOf(ports[0]);
+      await server.run(`mv grid.json right.json; echo { >grid.json; systemctl --user restart ${unit}`);
+      await server.until(`systemctl --user is-failed ${unit}`);
+      assertEquals(await server.run(`systemctl --user show -P ExecMainStatus ${unit}`), "3");
+      await server.run("mv right.json grid.json");
+    },
+
+    async "the same files work as units of the system, also after a reboot"(server) {
+      await server.run(`systemctl --user disable --now ${instances} shop-backup
+        sed -i '/^\\[Service]/a User=ops' ${boxUnit} ${backupUnit}
+        sudo mv ${boxUnit} ${backupUnit} /etc/systemd/system
+        sudo systemctl enable ${instances} shop-backup`);
+      await server.machine.reboot();
+      await server.charge("system");
+      assertEquals(await server.totalOf("first"), 1);
+      await server.until("ovid dump shop --data ~/backup | grep '\"system\"'");
+    },
+  },
+};
