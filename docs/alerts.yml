@@ -76,7 +76,7 @@ groups:
           severity: warning
         annotations:
           summary: "Pending work of {{ $labels.agent }} keeps failing"
-          description: 'Read its errors in `ovid status`, and retry, resolve or cancel it. See operations/repair.md#repair-its-work in Ovid''s manual.'
+          description: 'Read its errors in `ovid status`, and retry, resolve or cancel it. See operations/monitor.md#repair-its-work in Ovid''s manual.'
       - alert: OvidNoLeader
         expr: "max by (job, namespace, agent, group) (ovid_group_has_leader) == 0"
         for: 2m
@@ -119,7 +119,7 @@ groups:
           severity: critical
         annotations:
           summary: "The replicas of {{ $labels.group }} have different states"
-          description: 'Stop any deploy, and read `replicas.differ` in the log. See changes/schemas_and_code.md#replicas-that-differ in Ovid''s manual.'
+          description: 'Stop any deploy, and read `replicas.differ` in the log. See reference/recovery.md#replicas-that-differ in Ovid''s manual.'
       - alert: OvidBoxDown
         expr: |-
           up{job=~"ovid.*"} == 0
@@ -129,7 +129,7 @@ groups:
           severity: critical
         annotations:
           summary: "The box at {{ $labels.instance }} does not answer Prometheus"
-          description: 'Read the end of its log, and start it with `--metrics`. See operations/operations.md#start-and-stop in Ovid''s manual.'
+          description: 'Read the end of its log, and start it with `--metrics`. See operations/production.md#start-and-stop in Ovid''s manual.'
       - alert: OvidBoxUnreachable
         expr: "count by (job, namespace, peer) (ovid_link_up == 0)"
         for: 10m
@@ -145,7 +145,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.box }} restarted five times in half an hour"
-          description: 'Read its log, and check its limit of memory. See operations/operations.md#sizing in Ovid''s manual.'
+          description: 'Read its log, and check its limit of memory. See operations/production.md#sizing in Ovid''s manual.'
       - alert: OvidBoxNotReady
         expr: ovid_ready == 0
         for: 15m
@@ -185,7 +185,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.box }} will be full within six hours"
-          description: 'Enlarge the disk, or delete data. See reference/full_disk.md in Ovid''s manual.'
+          description: 'Enlarge the disk, or delete data. See reference/overload.md#a-full-disk in Ovid''s manual.'
       - alert: OvidDiskLow
         expr: 'ovid_disk_trouble{trouble="low"} == 1'
         for: 2m
@@ -193,7 +193,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.box }} is nearly full"
-          description: 'Enlarge the disk, or delete data. See reference/full_disk.md in Ovid''s manual.'
+          description: 'Enlarge the disk, or delete data. See reference/overload.md#a-full-disk in Ovid''s manual.'
       - alert: OvidDiskFull
         expr: 'ovid_disk_trouble{trouble="full"} == 1'
         for: 1m
@@ -201,7 +201,7 @@ groups:
           severity: critical
         annotations:
           summary: "The disk of {{ $labels.box }} is full, and new data are refused"
-          description: 'Enlarge the disk, or delete data. See reference/full_disk.md in Ovid''s manual.'
+          description: 'Enlarge the disk, or delete data. See reference/overload.md#a-full-disk in Ovid''s manual.'
       - alert: OvidBackupOld
         expr: |-
           min by (job, namespace) (ovid_backup_age_seconds) > 2 * max by (job, namespace) (ovid_backup_interval_seconds) + 600

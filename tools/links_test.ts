@@ -45,3 +45,63 @@ Deno.test("every path that a map of the sources names exists", async () => {
   assertEquals(named.filter((path) => !files.some((file) => file.startsWith(path))), []);
   assertEquals(named.length > 100, true);
 });
+
+/** The places in docs/ that a release prints, or writes into a user's files. A quoted title counts as an anchor. */
+const printedByReleases: Readonly<Record<string, readonly string[]>> = {
+  "backup.md": ["move-an-agent"],
+  "boxes.md": ["change-the-boxes"],
+  "full_disk.md": [],
+  "gobby/members.md": ["servers-that-are-written-out"],
+  "grid.schema.json": [],
+  "monitoring.md": ["logs", "status"],
+  "operations.md": ["sizing", "start-and-stop"],
+  "overload.md": ["a-slow-disk", "how-a-box-shares-its-time", "what-to-do"],
+  "production.md": [],
+  "recovery.md": [
+    "a-damaged-store",
+    "a-group-that-was-founded-twice",
+    "a-lost-disk",
+    "a-lost-majority",
+    "data-that-were-set-aside",
+    "two-copies",
+  ],
+  "repair.md": ["repair-its-work"],
+  "services/entities.md": [],
+  "services/requests.md": [],
+  "services/workflows.md": ["change-the-code"],
+  "simulation.md": [],
+  "testing.md": [],
+  "troubleshooting.md": [],
+  "upgrades.md": ["go-back", "repair-a-rename", "replicas-that-differ"],
+};
+
+const readPage = (page: string): string => Deno.readTextFileSync(join(ROOT, "docs", page));
+
+/** The page to which `page` sends its readers, if it has moved. */
+function successorOf(page: string): string | undefined {
+  const link = /^This page has moved to\s\[[^\]]+\]\(([^)#]+)/m.exec(readPage(page))?.[1];
+  return link === undefined ? undefined : join(dirname(page), link);
+}
+
+Deno.test("every place in the manual that a release prints leads to its topic", () => {
+  for (const [page, printed] of Object.entries(printedByReleases)) {
+    const anchors = [page, successorOf(page) ?? page].map(readPage).flatMap(anchorsOf);
+    assertEquals(printed.filter((anchor) => !anchors.includes(anchor)), [], page);
+  }
+});
+
+Deno.test("the product names only pages that have not moved, and headings that they have", async () => {
+  const isSource = /^(admin|agents|box|cli|client|core|sim)\/.*(?<!_test)\.ts$/;
+  const places = (await projectFiles(ROOT)).filter((path) => isSource.test(path)).flatMap((
+    path,
+  ) => [
+    ...Deno.readTextFileSync(join(ROOT, path)).matchAll(
+      /(?:"([\w ]+)" in )?(?:docs\/|page: ")([\w/]+\.md)/g,
+    ),
+  ]);
+  assertEquals(places.length > 40, true);
+  for (const [place, title, page = ""] of places) {
+    assertEquals(successorOf(page), undefined, place);
+    if (title !== undefined) assertEquals(readPage(page).includes(`# ${title}\n`), true, place);
+  }
+});

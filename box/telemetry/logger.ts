@@ -113,7 +113,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map([
   ["answer.too_large", "its caller gets an error"],
   [
     "state.likely_rename",
-    'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/changes/schemas_and_code.md',
+    'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/reference/stored_data.md',
   ],
   [
     "state.transform_skipped",

@@ -114,7 +114,7 @@ function workRules(): AlertRule[] {
     minutes: 30,
     summary: "Pending work of {agent} keeps failing",
     action: "Read its errors in `ovid status`, and retry, resolve or cancel it",
-    page: "operations/repair.md#repair-its-work",
+    page: "operations/monitor.md#repair-its-work",
   }];
 }
 
@@ -162,7 +162,7 @@ function groupRules({ range, seconds }: Durations): AlertRule[] {
     minutes: 1,
     summary: "The replicas of {group} have different states",
     action: "Stop any deploy, and read `replicas.differ` in the log",
-    page: "changes/schemas_and_code.md#replicas-that-differ",
+    page: "reference/recovery.md#replicas-that-differ",
   }];
 }
 
@@ -176,7 +176,7 @@ function boxRules({ range }: Durations): AlertRule[] {
     minutes: 5,
     summary: "The box at {instance} does not answer Prometheus",
     action: "Read the end of its log, and start it with `--metrics`",
-    page: "operations/operations.md#start-and-stop",
+    page: "operations/production.md#start-and-stop",
   }, {
     name: "OvidBoxUnreachable",
     severity: "warning",
@@ -192,7 +192,7 @@ function boxRules({ range }: Durations): AlertRule[] {
     minutes: 1,
     summary: "{box} restarted five times in half an hour",
     action: "Read its log, and check its limit of memory",
-    page: "operations/operations.md#sizing",
+    page: "operations/production.md#sizing",
   }, {
     name: "OvidBoxNotReady",
     severity: "warning",
@@ -215,7 +215,10 @@ function boxRules({ range }: Durations): AlertRule[] {
 function diskRules({ range, seconds }: Durations): AlertRule[] {
   const has = (trouble: string) => `ovid_disk_trouble{trouble="${trouble}"} == 1`;
   const speed = { action: "Check or replace the disk", page: "reference/overload.md#a-slow-disk" };
-  const room = { action: "Enlarge the disk, or delete data", page: "reference/full_disk.md" };
+  const room = {
+    action: "Enlarge the disk, or delete data",
+    page: "reference/overload.md#a-full-disk",
+  };
   return [{
     name: "OvidDiskStalled",
     severity: "critical",

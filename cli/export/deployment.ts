@@ -93,7 +93,7 @@ export const changeHint =
 
 /** The line with which an export says that its backup is not safe yet. */
 export const shipHint =
-  "Copy the backup to other storage, as docs/operations/production.md shows. That page also says how to restore.";
+  "Copy the backup to other storage, as docs/operations/production.md shows. To restore, see docs/operations/backup.md.";
 
 /** The agent that gets the terminal of a box, if several want it. */
 export function attachFlag({ grid, terminals }: Deployment, box: BoxId): string[] {

@@ -212,7 +212,7 @@ export function accessWarning(system: string, deployment: Deployment): string | 
     ? "On Linux, that includes every user of the host. "
     : "";
   return "the grid has no certificates, so its boxes run with --insecure: any program that can connect to one can read " +
-    `and change all data. ${reach}Add certificates, as docs/operations/production.md shows`;
+    `and change all data. ${reach}Add certificates, as docs/operations/secure.md shows`;
 }
 
 function requireFlags(what: string, call: Call): void {

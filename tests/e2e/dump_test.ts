@@ -1,31 +1,12 @@
-// `ovid dump` on real boxes, and docs/changes/import_and_export.md. tests/releases/dump_test.ts has old and damaged data.
+// `ovid dump` on real boxes. tests/releases/dump_test.ts has old and damaged data.
 
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { backupGrid } from "../../box/mod.ts";
 import { AgentClient } from "../../client/mod.ts";
 import { eventually } from "../eventually.ts";
-import { findProgram } from "../rigs/programs.ts";
-import { followPage } from "./page_shell.ts";
-import { freePorts, ovid, ovidCommand, projectPath, Running, Workspace } from "./support.ts";
+import { freePorts, ovid, ovidCommand, Running, Workspace } from "./support.ts";
 
 const isLinux = Deno.build.os === "linux";
-
-Deno.test(
-  "docs/changes/import_and_export.md: a dump is summed and imported (needs Linux and sqlite3)",
-  {
-    ignore: !isLinux || findProgram("sqlite3") === undefined,
-  },
-  async () => {
-    using workspace = new Workspace();
-    const start =
-      "ovid box grid.json > box.log 2>&1 &\nuntil grep -qs 'up, seed' box.log; do sleep 0.2; done";
-    const page = Deno.readTextFileSync(projectPath("docs/changes/import_and_export.md"))
-      .replaceAll(":5401", `:${freePorts(1)[0]}`)
-      .replace("put() {", () => `${start}\nput() {`)
-      .replace("deno run", `'${Deno.execPath()}' run --config '${projectPath("deno.json")}'`);
-    await followPage(`${page}\n\`\`\`sh\nkill $!\n\`\`\`\n`, workspace.path);
-  },
-);
 
 const note = `
 import { defineAgent } from "ovid";

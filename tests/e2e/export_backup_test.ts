@@ -1,4 +1,4 @@
-// The backup of each export, and the commands with which docs/operations/production.md ships and restores it.
+// The backup of each export, and the commands with which the manual ships and restores it.
 
 import { assert, assertEquals } from "@std/assert";
 import { chainsIn } from "../../admin/backup/pieces.ts";
@@ -11,9 +11,8 @@ import { assertOutcome, counterType, deadlineMs, Site, siteTest } from "./apply_
 import { cluster, composeIn, Engine, security } from "./export_support.ts";
 import { Running } from "./support.ts";
 
-const manual = Deno.readTextFileSync(
-  new URL("../../docs/operations/production.md", import.meta.url),
-);
+const manual = ["operations/production.md", "reference/deployment.md"]
+  .map((page) => Deno.readTextFileSync(new URL(`../../docs/${page}`, import.meta.url))).join("");
 const times = ["--backup-every=200", "--backup-keep=1h"];
 const lacksRclone = findProgram("rclone") === undefined;
 

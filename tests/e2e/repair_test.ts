@@ -1,4 +1,4 @@
-// docs/operations/repair.md on real boxes. The commands that an output suggests are pasted into a shell.
+// docs/operations/monitor.md on real boxes. The commands that an output suggests are pasted into a shell.
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { AgentClient, OperationError } from "ovid/client";

@@ -82,4 +82,5 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     "import { startGrid }": using("expect, type meter as agent, test, text as testDatabase"),
   },
   "docs/changes/schemas_and_code.md": { "": inAgent() },
+  "docs/reference/stored_data.md": { "": inAgent() },
 };

@@ -1,4 +1,4 @@
-// The table of docs/reference/alerts.md, from the rules that `ovid export alerts` writes.
+// The table of docs/reference/metrics.md, from the rules that `ovid export alerts` writes.
 
 import { alertRules } from "../../cli/export/alert_rules.ts";
 import { realDurations } from "../../cli/export/alerts.ts";

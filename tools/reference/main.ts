@@ -18,7 +18,7 @@ type Blocks = Readonly<Record<string, string>>;
 
 const pages: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   "docs/reference/agents.md": agentBlocks,
-  "docs/reference/alerts.md": alertBlocks,
+  "docs/reference/metrics.md": alertBlocks,
   ...apiPages,
   "docs/reference/commands.md": commandBlocks,
   "docs/reference/contract.md": contractBlocks,

@@ -224,7 +224,7 @@ function compareSums(step: Step, { position, sums }: AuditCall): void {
       `its state at position ${position} differs from that of ${
         alike.map(({ agent }) => agent).join(" and ")
       }, which are a majority. Either the code has changed under the same version, or apply() is not ` +
-        'deterministic. See "Replicas that differ" in docs/changes/schemas_and_code.md',
+        'deterministic. See "Replicas that differ" in docs/reference/recovery.md',
     );
   }
   // Replicas that all differ go on from the leader's entities with the next version, as those without a store do.

@@ -12,7 +12,7 @@ import { type Reader, readers, Site, type Unit } from "./supervisors.ts";
 
 const token = "token-of-the-gateway";
 
-const manual = Deno.readTextFileSync(projectPath("docs/operations/production.md"));
+const manual = Deno.readTextFileSync(projectPath("docs/operations/secure.md"));
 
 const activities = `
 import pg from "pg";

@@ -1,4 +1,4 @@
-// Changes of the running grid, by docs/changes/apply.md.
+// Changes of the running grid, by docs/changes/schemas_and_code.md.
 
 import type { Random } from "../../../core/random.ts";
 import { pause } from "../../../transport/pause.ts";
