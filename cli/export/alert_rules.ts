@@ -76,7 +76,7 @@ function requestRules({ range }: Durations): AlertRule[] {
     minutes: 15,
     summary: "{agent} refuses valid requests",
     action: "Look up the error code that its callers get",
-    page: "services/requests.md",
+    page: "services/debugging.md#a-call-fails",
   }, {
     name: "OvidGatewayErrors",
     severity: "warning",

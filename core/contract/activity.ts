@@ -20,7 +20,7 @@ export interface ActivityDeclaration {
   readonly retryMsMax?: number;
   /** How many attempts of this activity may run at once, in one agent or shard; default 100. */
   readonly concurrency?: number;
-  /** Runs the activities of each value in order, and lets the values take turns. */
+  /** Puts the activities in queues, each of which runs in order. The queues share `concurrency` fairly. */
   readonly queue?: ActivityQueue;
 }
 

@@ -407,8 +407,8 @@ export interface Agent<
    */
   readonly early?: readonly (keyof P & string)[];
   /**
-   * The types of messages that programs outside the grid may send it; default: all. Agents that believe what their peers
-   * say need it.
+   * The types of messages that programs outside the grid may send it; default: all. Set it to keep clients from sending
+   * internal messages.
    */
   readonly fromClients?: readonly (keyof P & string)[];
   /**

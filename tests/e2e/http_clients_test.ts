@@ -136,7 +136,7 @@ Deno.test("an EventSource outlasts a restart behind the proxy of the docs (needs
   ignore: findProgram("nginx") === undefined,
 }, async () => {
   await using till = await startTill();
-  const page = Deno.readTextFileSync(projectPath("docs", "services", "events.md"));
+  const page = Deno.readTextFileSync(projectPath("docs/reference/http.md"));
   const locations = /```nginx\n([^`]+)/.exec(page)?.[1]?.replace("http://127.0.0.1:8080", till.url);
   const [front, log] = [`127.0.0.1:${freePorts(1)}`, till.workspace.file("error.log")];
   // As root, nginx looks up a default group that may not exist.

@@ -22,8 +22,9 @@ async function tryCommands(page: string, port: string) {
   }
 }
 
-Deno.test("docs/services/http.md: the webhook passes ovid check, and stores a delivery once", async () => {
-  const page = Deno.readTextFileSync(projectPath("docs/services/http.md"));
+Deno.test("docs/reference/http.md: the webhook passes ovid check, and stores a delivery once", async () => {
+  const page =
+    Deno.readTextFileSync(projectPath("docs/reference/http.md")).split(" A webhook\n")[1] ?? "";
   using workspace = new Workspace();
   const cwd = workspace.path;
   const [real = 0] = freePorts(1);

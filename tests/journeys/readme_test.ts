@@ -161,6 +161,10 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   await second.run(next(`${npx} box`));
   // The tests cannot run themselves. CI runs this very line.
   assertStringIncludes(Deno.readTextFileSync(projectPath(".ci/run")), next(`${npx} test`).line);
+  // The README repeats commands of docs/start.md, which have run above.
+  for (const start of [`${npx} compile`, "cd ~", "npm install"]) {
+    for (const part of next(start).line.split(" && ")) assertStringIncludes(startPage, part);
+  }
   await new Terminal(saveService(workspace.file("order")), first.env)
     .run({ ...next("ovid sim"), code: 10 });
   assertEquals(commands, []);
@@ -169,7 +173,7 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   await second.run({ line, typed: "", printed: undefined, code: 10 });
   assertEquals(
     Deno.readTextFileSync(join(clone, "run.svg")),
-    Deno.readTextFileSync(projectPath("docs/testing/lost_total.svg")),
-    `docs/testing/lost_total.svg is stale: run ${line}, and move run.svg there`,
+    Deno.readTextFileSync(projectPath("docs/reference/lost_total.svg")),
+    `docs/reference/lost_total.svg is stale: run ${line}, and move run.svg there`,
   );
 });

@@ -11,6 +11,7 @@ export const readerFiles: Readonly<Record<string, string>> = {
   "./members.ts": "examples/embedded/members.ts",
   "./order.ts": "tools/manual/order.ts",
   "./program.ts": "tools/manual/program.ts",
+  "./stock.ts": "tools/manual/stock.ts",
   "vitest": "tools/manual/program.ts",
 };
 
@@ -48,24 +49,18 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
       `export default { ${hole} } satisfies Activities<typeof chat>;`,
     ),
   },
-  "docs/services/entities.md": { "": inAgent(durable("items: z.array(z.string()).default([])")) },
-  "docs/services/events.md": {
-    "ctx": using("ctx, text as order"),
-    "": using("client, show, signal"),
-  },
+  "docs/services/debugging.md": { "ctx": using("ctx") },
+  "docs/services/entities.md": { "await": using("carts as client") },
   "docs/services/lists.md": {
+    "index: ({ email": inAgent(durable("email: z.string().optional()")),
     "index": inAgent(durable("author: z.string(), tags: z.array(z.string()), at: z.int()")),
     "const": using("AgentClient, type article, boxes"),
     "": using("articles"),
   },
-  "docs/services/requests.md": {
-    "await": using("carts as client"),
-    "": using(
-      "cart, defineAgent",
-      `defineAgent({ type: "cart", protocol: cart, on: { add() {}, get() {} }, ${hole} });`,
-    ),
+  "docs/services/web_server.md": {
+    "ctx": using("ctx, text as order"),
+    "const events": using("client, show, signal"),
   },
-  "docs/services/unique.md": { "": inAgent(durable("email: z.string().optional()")) },
   "docs/services/workflows.md": {
     "await": using("expenses as client"),
     "": using(
@@ -76,7 +71,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   "docs/reference/simulator.md": {
     "": using("defineInvariant, holdMs, seat", `defineInvariant({ doc: "", ${hole} });`),
   },
-  "docs/testing/scripts.md": { "function": using("type agents, type ScriptedContext") },
+  "docs/reference/services.md": { "": inAgent(durable("items: z.array(z.string()).default([])")) },
   "docs/testing/unit_tests.md": {
     "await": using("bank, order, paid, simulate"),
     "import { startGrid }": using("expect, type meter as agent, test, text as testDatabase"),

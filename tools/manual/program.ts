@@ -8,7 +8,7 @@ import type { default as order, parts } from "./order.ts";
 export { type Activities, defineAgent, type FlowOf } from "ovid";
 export { AgentClient, OperationError } from "ovid/client";
 export { defineService } from "ovid/grid";
-export { defineInvariant, type ScriptedContext, simulate } from "ovid/sim";
+export { defineInvariant, simulate } from "ovid/sim";
 export { z } from "zod";
 export { default as meter } from "../../examples/service/agent.ts";
 export { default as paid } from "../../examples/service/invariant.ts";
@@ -18,7 +18,7 @@ export { default as order } from "./order.ts";
 export const input = z.object({ tenant: z.string() });
 export const output = z.null();
 
-export const cart = {
+const cart = {
   add: z.object({ cart: z.string(), item: z.string() }),
   get: z.object({ cart: z.string() }),
   items: z.object({ items: z.array(z.string()) }),
@@ -66,20 +66,18 @@ export const expense = {
   signals: { decide: z.object({ approve: z.boolean() }) },
 };
 
-export const agents = {
-  expenses: defineWorkflow({
-    ...expense,
-    type: "expense",
-    *run(flow, input) {
-      return yield* flow.run("audit", input);
-    },
-  }),
-};
+const expenseWorkflow = defineWorkflow({
+  ...expense,
+  type: "expense",
+  *run(flow, input) {
+    return yield* flow.run("audit", input);
+  },
+});
 
 export declare const articles: AgentClient<typeof article>;
 export declare const carts: AgentClient<typeof cartAgent>;
 export declare const client: AgentClient<typeof order>;
-export declare const expenses: AgentClient<typeof agents.expenses>;
+export declare const expenses: AgentClient<typeof expenseWorkflow>;
 export declare const gobby: GobbyClient;
 export declare const ctx: ContextOf<typeof parts>;
 export declare const boxes: string[];
