@@ -1,7 +1,7 @@
 // Before a leader hands over of its own accord, the executor beside it lets its attempts of activities end. The next
 // executor would otherwise run them again. The executor's side is ../replicated/executor/drain.ts.
 
-import { drainMsMax } from "../../core/host/drain.ts";
+import { drainMsMax, pauseMs } from "../../core/host/drain.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Step } from "./step.ts";
 
@@ -22,7 +22,11 @@ export function drainExecutor(
     state.drain = { since: ctx.now, isDone: false };
     ctx.sendTo(state.follower.agent, { type: "drain", successor });
   }
-  return state.drain.isDone || ctx.now >= state.drain.since + (isUrgent ? urgentMs : drainMsMax);
+  const { drain } = state;
+  if (!drain.isDone && ctx.now < drain.since + (isUrgent ? urgentMs : drainMsMax)) return false;
+  drain.allowedAt ??= ctx.now;
+  // Attempts start again after their pause, so a later handover waits for the next drain.
+  return isUrgent || ctx.now < drain.allowedAt + pauseMs;
 }
 
 export function onDrained({ state }: Step): void {

@@ -158,8 +158,8 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
       readonly hasActivities?: boolean | undefined;
     }
     | undefined;
-  /** When the follower was last asked to let its attempts end, and whether it has answered: see drain.ts. */
-  drain?: { readonly since: number; isDone: boolean };
+  /** The follower's latest drain, and when it first allowed a handover: see drain.ts. */
+  drain?: { readonly since: number; allowedAt?: number; isDone: boolean };
   /** The replicas in the order in which they should lead, if the group has one. */
   leaderOrder?: readonly AgentId[] | undefined;
   /** Only at the first leader of a group: until when it hands over to a preferred leader that comes up. */

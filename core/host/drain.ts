@@ -24,7 +24,7 @@ export const drainMsMax = attemptsMsMax + commitMsMax;
 const lookMs = 10;
 
 /** How long after the last call of {@linkcode drainAttempts} attempts start again, if their agent has not moved. */
-const pauseMs = 2000;
+export const pauseMs = 2000;
 
 /** Pauses the new attempts of an agent that is about to move. Returns whether the running ones have ended, or had their time. */
 export function drainAttempts(

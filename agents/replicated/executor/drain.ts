@@ -1,5 +1,5 @@
 // Lets the attempts of activities end before a planned end of the term, which would abort them. The executor starts no
-// further attempt, waits until the results are committed, and then answers the replica or executor that has asked.
+// further attempt, waits until the results are committed, and then answers each replica or executor that has asked.
 
 import { drainAttempts } from "../../../core/host/drain.ts";
 import type { AgentId } from "../../../core/id.ts";
@@ -20,8 +20,9 @@ export function onDrain(step: ExecutorStep, successor: AgentId): void {
 /** @param asker Another executor, the replica on this box, or this executor, which then resigns. */
 export function beginDrain(step: ExecutorStep, asker: AgentId): void {
   const { state, ctx } = step;
-  if (state.phase.status !== "acting" || state.drain !== undefined) return;
-  state.drain = { asker, since: ctx.now };
+  if (state.phase.status !== "acting") return;
+  if (state.drain !== undefined) return void state.drain.askers.add(asker);
+  state.drain = { askers: new Set([asker]), since: ctx.now };
   continueDrain(step);
   excuseAttempts(step);
 }
@@ -44,10 +45,12 @@ export function continueDrain(step: ExecutorStep): void {
   drain.lastStep ??= uncommitted.at(-1);
   if (drain.lastStep && uncommitted.includes(drain.lastStep)) return ctx.setTimer("drain", checkMs);
   state.drain = undefined;
-  if (drain.asker === ctx.self) {
-    resign(step);
-    // This executor begins the next term too, and may start attempts at once.
-    delete attempts.pausedUntil;
-  } else if (replicasOf(ctx).includes(drain.asker)) ctx.sendTo(drain.asker, { type: "drained" });
-  else ctx.sendTo(drain.asker, { type: "ovid.acting", term: state.term });
+  for (const asker of drain.askers) {
+    if (replicasOf(ctx).includes(asker)) ctx.sendTo(asker, { type: "drained" });
+    else if (asker !== ctx.self) ctx.sendTo(asker, { type: "ovid.acting", term: state.term });
+  }
+  if (!drain.askers.has(ctx.self)) return;
+  resign(step);
+  // Unless the agent moves, this executor begins the next term too, and may start attempts at once.
+  if (drain.askers.size === 1) delete attempts.pausedUntil;
 }

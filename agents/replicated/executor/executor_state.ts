@@ -162,7 +162,7 @@ export interface Executor {
   isClaiming?: boolean;
   /** Set while the acting executor waits for its attempts, and then for the commit of `lastStep`. */
   drain?:
-    | { readonly asker: AgentId; readonly since: number; lastStep?: Held | undefined }
+    | { readonly askers: Set<AgentId>; readonly since: number; lastStep?: Held | undefined }
     | undefined;
   /** Whether entities are in stores, or the replica has said that entities or a ledger can move there. */
   stores?: "used" | "possible" | undefined;
