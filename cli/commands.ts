@@ -6,37 +6,94 @@ type Load = () => Promise<{ readonly command: Command }>;
 
 type Group = Readonly<Record<string, readonly [summary: string, load: Load]>>;
 
-/** The subcommands by task. The first group has those that a newcomer needs. */
+/** The subcommands by task. `ovid help` describes those of the first group, and only names the others. */
 const groups: Readonly<Record<string, Group>> = {
-  "Start here": {
-    new: [
-      "Write a small working agent with its tests, or an assignment for a class",
-      () => import("./project/new.ts"),
-    ],
+  "Build and run a service": {
+    new: ["Create a working service, an agent or a lab", () => import("./project/new.ts")],
     box: ["Run the boxes of a grid, all of them or one", () => import("./box/box.ts")],
     send: [
       "Send a message to an agent of a running grid, and print the answer",
       () => import("./operate/send.ts"),
     ],
-    sim: [
-      "Simulate a grid in virtual time, with faults drawn from a seed",
-      () => import("./sim/sim.ts"),
-    ],
-    test: ["Run the tests of agents of your own", () => import("./project/test.ts")],
-  },
-  Build: {
     check: [
       "List every mistake in a grid file, or what it would run",
       () => import("./project/check.ts"),
     ],
+    sim: [
+      "Simulate a grid in virtual time, with faults drawn from a seed",
+      () => import("./sim/sim.ts"),
+    ],
+    export: [
+      "Write a file that runs a grid under Docker Compose, Kubernetes or systemd",
+      () => import("./export/export.ts"),
+    ],
+    apply: [
+      "Change a running grid: its agents, boxes, routes and shards",
+      () => import("./operate/apply.ts"),
+    ],
+    status: [
+      "Show the boxes of a running grid, their groups, links and journals",
+      () => import("./operate/status.ts"),
+    ],
+    entities: [
+      "List the entities of a running agent, or find some",
+      () => import("./repair/entities.ts"),
+    ],
+    work: [
+      "List the work that fails, and retry, hold, cancel or resolve it",
+      () => import("./repair/work.ts"),
+    ],
+    backup: [
+      "Copy the data of a running grid, once or continuously",
+      () => import("./operate/backup.ts"),
+    ],
+    restore: [
+      "Write the data of a grid's boxes from a backup",
+      () => import("./operate/restore.ts"),
+    ],
+  },
+  Inspect: {
+    watch: ["Watch a running grid in the browser", () => import("./operate/watch.ts")],
+    trace: ["Print each message of a running grid", () => import("./operate/trace.ts")],
+    entity: [
+      "Show the state and the pending work of one entity",
+      () => import("./repair/entity.ts"),
+    ],
+    dump: [
+      "Print all entities of an agent as JSON lines, as of one moment",
+      () => import("./operate/dump.ts"),
+    ],
+    grid: [
+      "Print the grid that runs, or that of a backup",
+      () => import("./operate/grid.ts"),
+    ],
     graph: ["Draw the boxes, agents and routes of a grid", () => import("./graph/graph.ts")],
     agents: ["List the types of agents, or describe one", () => import("./project/agents.ts")],
+  },
+  Operate: {
+    keys: [
+      "Write certificates for the boxes and clients of a grid",
+      () => import("./operate/keys.ts"),
+    ],
+    points: [
+      "List the times to which a continuous backup can restore",
+      () => import("./operate/points.ts"),
+    ],
+    compact: [
+      "Remove deleted and overwritten data from the files of a running grid",
+      () => import("./operate/compact.ts"),
+    ],
+    gobby: [
+      "Use the keys, locks and elections of a running Gobby, Ovid's lock service",
+      () => import("./gobby/gobby.ts"),
+    ],
     completions: [
       "Print a script for shell completion",
       async () => ({ command: (await import("./completions.ts")).completing(commands) }),
     ],
   },
   Test: {
+    test: ["Run the tests of agents of your own", () => import("./project/test.ts")],
     explore: ["Try every order of events in a small grid", () => import("./sim/explore.ts")],
     play: [
       "Watch a simulated grid in the browser, and break it by hand",
@@ -49,66 +106,6 @@ const groups: Readonly<Record<string, Group>> = {
     bench: [
       "Measure messages, round trips, puts and starts, and compare them with bare sockets",
       () => import("./bench.ts"),
-    ],
-  },
-  Operate: {
-    status: [
-      "Show the boxes of a running grid, their groups, links and journals",
-      () => import("./operate/status.ts"),
-    ],
-    watch: ["Watch a running grid in the browser", () => import("./operate/watch.ts")],
-    trace: ["Print each message of a running grid", () => import("./operate/trace.ts")],
-    entities: [
-      "List the entities of a running agent, or find some",
-      () => import("./repair/entities.ts"),
-    ],
-    entity: [
-      "Show the state and the pending work of one entity",
-      () => import("./repair/entity.ts"),
-    ],
-    work: [
-      "List the work that fails, and retry, hold, cancel or resolve it",
-      () => import("./repair/work.ts"),
-    ],
-    gobby: [
-      "Use the keys, locks and elections of a running Gobby, Ovid's lock service",
-      () => import("./gobby/gobby.ts"),
-    ],
-    apply: [
-      "Change a running grid: its agents, boxes, routes and shards",
-      () => import("./operate/apply.ts"),
-    ],
-    grid: [
-      "Print the grid that runs, or that of a backup",
-      () => import("./operate/grid.ts"),
-    ],
-    backup: [
-      "Copy the data of a running grid, once or continuously",
-      () => import("./operate/backup.ts"),
-    ],
-    points: [
-      "List the times to which a continuous backup can restore",
-      () => import("./operate/points.ts"),
-    ],
-    restore: [
-      "Write the data of a grid's boxes from a backup",
-      () => import("./operate/restore.ts"),
-    ],
-    dump: [
-      "Print all entities of an agent as JSON lines, as of one moment",
-      () => import("./operate/dump.ts"),
-    ],
-    compact: [
-      "Remove deleted and overwritten data from the files of a running grid",
-      () => import("./operate/compact.ts"),
-    ],
-    keys: [
-      "Write certificates for the boxes and clients of a grid",
-      () => import("./operate/keys.ts"),
-    ],
-    export: [
-      "Write a file that runs a grid under Docker Compose, Kubernetes or systemd",
-      () => import("./export/export.ts"),
     ],
   },
   Teach: {
@@ -127,7 +124,7 @@ const groups: Readonly<Record<string, Group>> = {
       () => import("./sim/maelstrom.ts"),
     ],
   },
-  "Originals (programs that Ovid replaces)": {
+  "Ported programs": {
     chatroom: ["Run one server of the numeric chatroom", () => import("./grade/chatroom.ts")],
     vr: ["Run a replica of a key-value store, or a client", () => import("./box/vr.ts")],
     generate: [

@@ -70,17 +70,23 @@ async function run(name: string, args: readonly string[]): Promise<number> {
 
 async function help([topic]: readonly string[]): Promise<number> {
   if (topic !== undefined && topic !== "help") return await run(topic, ["--help"]);
-  const rows = inColumns(commands.map(({ name, summary }) => [`  ${name}`, summary]));
+  const groups = Array.from(Map.groupBy(commands, ({ group }) => group));
+  const described = groups.slice(0, 1).flatMap(([group, entries]) => [
+    `${group}:`,
+    ...inColumns(entries.map(({ name, summary }) => [`  ${name}`, summary])),
+  ]);
+  const named = groups.slice(1)
+    .map(([group, entries]) => [`${group}:`, entries.map(({ name }) => name).join(", ")]);
   print([
     `ovid ${version}: distributed services made of agents`,
     "",
     "Usage: ovid COMMAND [ARGS...]",
-    ...commands.flatMap(({ group }, index) => [
-      ...group === commands[index - 1]?.group ? [] : ["", `${group}:`],
-      rows[index],
-    ]),
     "",
-    "`ovid help COMMAND` shows the help of one. `ovid box` alone runs a key-value store in two boxes.",
+    ...described,
+    "",
+    ...inColumns(named),
+    "",
+    "Begin with `ovid new service NAME`. `ovid help COMMAND` explains a command.",
   ].join("\n"));
   return exitCodes.fine;
 }

@@ -211,6 +211,7 @@ Existing files are never overwritten: exit code 2.`,
     "--into FOLDER": "Output folder; default: this folder",
   },
   examples: {
+    "ovid new service meter": "A Node project with a service and its tests",
     "ovid new agent counter": "A durable counter",
     "ovid new agent letters --text --into ./letters": "Letters that all arrive",
     "ovid new lab chat": "An assignment: write a chatroom",

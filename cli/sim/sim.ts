@@ -68,25 +68,20 @@ const caseList = [...caseScenarios.keys()].join(", ").match(/.{1,116}(?:, |$)/g)
 
 export const command: Command = {
   name: "sim",
-  synopsis: "SCENARIO [SEED]",
+  synopsis: "GRID|SCENARIO [SEED]",
   doc:
-    `The seed, an unsigned 64-bit number, decides everything in a run: what the clients ask, which messages are lost, and
-when boxes crash. The same seed gives the same run on every machine. Without SEED, a random one is used and printed.
-SCENARIO is one of
+    `\`ovid sim grid.json --runs 100\` tests your own service with generated clients, crashes and lost messages. The grid
+file may name invariants and a workload under "simulation": see docs/testing/simulation.md. The seed, an unsigned 64-bit
+number, decides everything in a run, on every machine. Without SEED, a random one is used and printed.
 
+SCENARIO is a module with \`export default defineScenario({ ... })\`, or a built-in one:
 ${scenarioList.join("\n")}
 
-or an exact case, in which only the named fault happens:
-
+In these exact cases, only the named fault happens:
 ${caseList.map((line) => `  ${line.trimEnd()}`).join("\n")}
 
-or, for agents of your own, any grid file, which may name a workload and invariants under "simulation"
-(docs/testing/simulation.md; \`ovid new agent\` writes one), or a module with \`export default defineScenario({ ... })\`, which
-describes the grid as well. A module may also export a variant of a replica, made by \`makeVrReplica\` or
-\`makePaxosMember\`: it takes the place of the original in the scenario vr or paxos. \`ovid sim compare A B\` runs
-protocols, such as vr and paxos or two grid files, with the same clients and the same faults, and prints their messages
-and latencies. \`ovid maelstrom\` runs programs in other
-languages.
+A module may also export a replica from \`makeVrReplica\` or \`makePaxosMember\`, to run in the scenario vr or paxos.
+\`ovid sim compare A B\` runs protocols or grids with the same clients and faults, and prints their messages and latencies.
 
 Exit codes: 0 fine, 10 something happened that must never happen, 11 something that must happen did not, 12 a seed
 does not always give the same run, 1 a history is too hard to judge or a batch of ${sometimesRunsMin} seeds and more has not
@@ -136,7 +131,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--count-lines": "",
   },
   examples: {
-    "ovid sim kvs": "One run of the key-value store, with a random seed",
+    "ovid sim examples/service/grid.json 1 --runs 10": "Ten runs of a service",
     "ovid sim kvs 1 --runs 1000": "The seeds 1 to 1000, on all processors",
     "ovid sim kvs 1 --guided --seconds 2": "A search that learns where to strike; give it a night",
     "ovid sim examples/guide/03_counter/broken.json 2 --shrink": {

@@ -25,8 +25,8 @@ async function fine(args: readonly string[], options: Parameters<typeof ovid>[1]
 
 Deno.test("every command of the executable has its help, and refuses what it does not know", async () => {
   const help = await fine(["help"]);
-  const names = Array.from(help.matchAll(/^ {2}(\w+) {2,}\S/gm), ([, name]) => name ?? "");
-  assert(names.length >= 14, help);
+  const names = help.match(/(?<=^ {2}|: {2,}(?:\w+, )*)\w+/gm) ?? [];
+  assert(names.length >= 38, help);
   for (const name of names) {
     const said = await fine(["help", name]);
     assertStringIncludes(said, `ovid ${name}`);

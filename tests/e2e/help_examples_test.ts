@@ -24,7 +24,6 @@ const adapted: Readonly<Record<string, (port: () => number) => string>> = {
     () =>
       "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --nemesis partition " +
       "--node-count 3 --time-limit 5 --rate 100 --recovery 2 --diagram lost.svg",
-  "ovid sim kvs": () => "ovid sim kvs 1",
   "ovid sim compare examples/guide/05_two_copies/repaired.json examples/guide/06_majorities/repaired.json --runs 20":
     () =>
       "ovid sim compare examples/guide/05_two_copies/repaired.json " +

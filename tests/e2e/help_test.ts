@@ -2,18 +2,13 @@ import { assertEquals } from "@std/assert";
 import { commands } from "../../cli/commands.ts";
 import { ovid } from "./support.ts";
 
-Deno.test("ovid help lists each command once, by task, and five for a newcomer first", async () => {
+Deno.test("ovid help describes a dozen commands, and names each other one once", async () => {
   const { stdout } = await ovid(["help"]);
-  const groups = Array.from(
-    stdout.matchAll(/^(\w+).*:\n((?: {2}.+\n)+)/gm),
-    ([, heading, rows = ""]) => ({ heading, names: rows.match(/(?<=^ {2})\w+/gm) ?? [] }),
-  );
+  const described = stdout.match(/(?<=^ {2})\w+/gm) ?? [];
+  const named = stdout.match(/(?<=: {2,})\w.*/g)?.flatMap((names) => names.split(", ")) ?? [];
   assertEquals(
-    groups.map(({ heading }) => heading),
-    ["Start", "Build", "Test", "Operate", "Teach", "Originals"],
+    described.join(" "),
+    "new box send check sim export apply status entities work backup restore",
   );
-  assertEquals(groups[0]?.names, ["new", "box", "send", "sim", "test"]);
-  assertEquals(groups.flatMap(({ names }) => names), [
-    ...new Set(commands.map(({ name }) => name)),
-  ]);
+  assertEquals([...described, ...named], [...new Set(commands.map(({ name }) => name))]);
 });
