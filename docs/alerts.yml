@@ -42,7 +42,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.agent }} refuses valid requests"
-          description: Look up the error code that its callers get. See services/requests.md in Ovid's manual.
+          description: 'Look up the error code that its callers get. See services/debugging.md#a-call-fails in Ovid''s manual.'
       - alert: OvidGatewayErrors
         expr: |-
           sum by (job, namespace, agent) (increase(ovid_http_responses_total{code=~"5.."}[5m]))

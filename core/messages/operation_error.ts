@@ -12,7 +12,7 @@
  * - `forbidden`: the client lacks the right, or `fromClients` does not name the message.
  * - `tooOld`: the agent can no longer tell whether the request has taken effect.
  * - `keyReused`: the idempotency key was used for a different request.
- * - `keysFull`: a box of release 0.1.0 has no room for another idempotency key.
+ * - `keysFull`: a box that is yet to be upgraded has no room for another idempotency key.
  * - `clockAhead`: the clock of this machine is far ahead of the agent's.
  * - `later`: the request has taken effect, and a later handler threw before it was answered.
  * - `tooLarge`: the answer is too large to send. A request has taken effect.
