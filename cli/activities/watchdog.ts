@@ -39,21 +39,20 @@ export class Watchdog {
       // Samples are counted, and no clock is read, so a machine that was suspended shows no stall.
       const [missedMax, perSecond] = [2, 1000 / sampleMs];
       let [count, beats, missed] = [0, 0, 0];
+      const growthBytesMax = 4 * 2 ** 20;
+      let reportedBytes = 0;
       setInterval(() => {
         const [wasStalled, before, running] = [missed > missedMax, beats, read(places.running)];
         beats = read(places.beats);
         missed = beats === before && running >= 0 ? missed + 1 : 0;
         const isStalled = missed > missedMax;
         if (isStalled && missed % perSecond === 0) Atomics.add(shared, places.epoch, 1n);
-        if (count++ % perSecond !== 0 && !isStalled && !wasStalled) return;
+        const residentBytes = Deno.memoryUsage().rss;
+        const hasGrown = residentBytes > reportedBytes + growthBytesMax;
+        if (count++ % perSecond !== 0 && !isStalled && !wasStalled && !hasGrown) return;
+        reportedBytes = residentBytes;
         const [epoch, begun] = [read(places.epoch), read(places.begun)];
-        const sample: Sample = {
-          isStalled,
-          running,
-          epoch,
-          begun,
-          residentBytes: Deno.memoryUsage().rss,
-        };
+        const sample: Sample = { isStalled, running, epoch, begun, residentBytes };
         box.write(`${JSON.stringify([sample])}\n`);
       }, sampleMs);
     }, { shared: this.#shared, places, pipe: pipes.samples, sampleMs }).ready;

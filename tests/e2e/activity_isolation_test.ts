@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { eventually } from "../eventually.ts";
+import { linuxTest } from "../rigs/linux.ts";
 import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 const agent = `import { defineAgent } from "ovid"; import { z } from "zod";
@@ -40,6 +41,8 @@ const acts = {
   async promises() { for (;;) await null; },
   callback: () => new Promise(() => setTimeout(acts.loop)),
   async crash() { await nap(); Deno.kill(Deno.pid, "SIGKILL"); },
+  async large() { globalThis.kept = new Uint8Array(400e6).fill(1); while (!existsSync("open")); },
+  async small() { globalThis.kept = new Uint8Array(120e6).fill(1); await acts.wait(); },
   async leak() { for (const kept = [];; await nap()) kept.push(Array(1e6).fill(1.5)); },
 };
 async function act(key, { signal }) {
@@ -57,7 +60,8 @@ export default {
   },
 };`;
 
-function start(place: "box" | "boxes" = "box") {
+/** @param preamble Code at the top level of the agent's module. */
+function start(place: "box" | "boxes" = "box", preamble = "") {
   const owned = new AsyncDisposableStack();
   const folder = owned.use(new Workspace());
   const write = (name: string, text = "") => Deno.writeTextFileSync(folder.file(name), text);
@@ -76,7 +80,7 @@ function start(place: "box" | "boxes" = "box") {
     `import { existsSync } from "node:fs";
 if (existsSync("down")) throw new Error("the database is down");`,
   );
-  write("job.ts", agent);
+  write("job.ts", preamble + agent);
   write("work.ts", activities);
   write("word.ts", 'export const word = "done";');
   const env = { GIVEN: "given", DENO_V8_FLAGS: "--max-old-space-size=128" };
@@ -153,6 +157,24 @@ for (const key of ["loop", "later", "promises", "callback", "crash", "leak"]) {
     await eventually("it has run again only once", () => jobs.runs("wait").length === 2);
   });
 }
+
+linuxTest(
+  "activity processes share the memory that their box leaves, and the largest is killed",
+  async () => {
+    // The limit is 650 MB above what the box takes. Either attempt fits alone, and both would fit without the box.
+    const limit = `if (Deno.args[0] === "box") globalThis.kept = new Uint8Array(200e6).fill(1);
+    process.constrainedMemory = () => 650e6 + 1024 * /RssAnon:\\s*(\\d+)/.exec(Deno.readTextFileSync("/proc/self/status"))[1];`;
+    await using jobs = start("box", limit);
+    const large = jobs.go("slow", "large");
+    const scoreOf = (pid: number) => Number(Deno.readTextFileSync(`/proc/${pid}/oom_score_adj`));
+    assertEquals(scoreOf(await jobs.begun("large")), Math.min(scoreOf(Deno.pid) + 1000, 1000));
+    const small = jobs.go("slow", "small");
+    await jobs.begun("small");
+    assertMatch(await large, /^its process took \d+ MB of memory/);
+    jobs.write("open");
+    assertEquals([await small, jobs.runs("small").length], ["done", 1]);
+  },
+);
 
 Deno.test("many attempts that block leave a process to other activities", async () => {
   await using jobs = start();

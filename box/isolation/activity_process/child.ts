@@ -6,6 +6,7 @@ import type { Duplex } from "node:stream";
 import { messageOf, OvidError, unlessThrown } from "../../../core/error.ts";
 import type { BoxLog } from "../../box_options.ts";
 import { type AttemptRequest, timeoutOf } from "../../devices/attempt.ts";
+import { privateBytesOf, raiseOomScore } from "./memory.ts";
 import {
   batching,
   type Command,
@@ -48,6 +49,8 @@ export interface ChildOptions {
   readonly quarantine: Quarantine | undefined;
   /** It has become blocked or free, or gives back jobs that have not begun. */
   readonly changed: (returned: readonly Job[]) => void;
+  /** Its `memoryBytes` are up to date. */
+  readonly measured: () => void;
   readonly ended: (end: ChildEnd, interrupted: readonly Job[]) => void;
 }
 
@@ -58,8 +61,6 @@ const limits = {
   leftoverMs: 3000,
   /** How long the watchdog may be silent, as in a process that was sent SIGSTOP. */
   silentSeconds: 15,
-  /** The share of the machine's or container's memory. Beyond it, the system might end the box as well. */
-  memoryShare: 0.8,
   /** How many attempts that were given up can still bring a result. */
   abandoned: 10_000,
   /** How long a process may take to exit. */
@@ -80,6 +81,7 @@ export class Child {
   loadingSeconds = 0;
   /** For how many calls of `tick` it has had nothing to do, and was not to be kept. */
   idleSeconds = 0;
+  memoryBytes = 0;
   readonly send: (command: Command) => void;
   readonly #options: ChildOptions;
   readonly #process: ChildProcess;
@@ -87,7 +89,6 @@ export class Child {
   readonly #abandoned = new Map<number, Job>();
   readonly #loads = new Map<number, PromiseWithResolvers<void>>();
   readonly #gone: Promise<void>;
-  readonly #residentBytesMax: number;
   #tickets = 0;
   #epoch = 0;
   /** In the present stall: the latest ticket that was seen to run, and the time that no job has been charged. */
@@ -100,14 +101,13 @@ export class Child {
     const { process } = globalThis;
     this.#options = options;
     this.quarantine = options.quarantine;
-    this.#residentBytesMax = limits.memoryShare *
-      Math.min(Deno.systemMemoryInfo().total, process.constrainedMemory?.() || Infinity);
     const { command, args } = options.command();
     this.#process = process.getBuiltinModule("node:child_process").spawn(command, args, {
       // In a process group of its own, it gets no Ctrl-C, and the programs that it starts can be killed with it.
       detached: Deno.build.os !== "windows",
       stdio: ["ignore", "inherit", "inherit", "pipe", "pipe", "pipe"],
     });
+    raiseOomScore(this.#process.pid);
     // A pipe breaks when the process ends, and `#awaitEnd` reports that.
     for (const pipe of this.#process.stdio) pipe?.on("error", () => {});
     this.send = batching((line) => this.#pipe("commands")?.write(line));
@@ -164,14 +164,14 @@ export class Child {
     this.idleSeconds = isIdle ? this.idleSeconds + 1 : 0;
     this.loadingSeconds = this.#loads.size > 0 ? this.loadingSeconds + 1 : 0;
     if (this.#silentSeconds === undefined || ++this.#silentSeconds < limits.silentSeconds) return;
-    this.#kill({ why: `was silent for ${limits.silentSeconds} s` });
+    this.kill({ why: `was silent for ${limits.silentSeconds} s` });
   }
 
   /** Lets the process exit after the commands so far, or kills it. */
   async close(signal: Deno.Signal): Promise<void> {
     const end = this.#end ??= { why: "was no longer needed" };
     this.send({ type: "exit", signal });
-    const timer = setTimeout(() => this.#kill(end), this.isBlocked ? 0 : limits.exitMs);
+    const timer = setTimeout(() => this.kill(end), this.isBlocked ? 0 : limits.exitMs);
     await this.#gone;
     clearTimeout(timer);
   }
@@ -187,7 +187,7 @@ export class Child {
       try {
         push(bytes);
       } catch (error) {
-        this.#kill({ why: `sent an unreadable message: ${messageOf(error)}` });
+        this.kill({ why: `sent an unreadable message: ${messageOf(error)}` });
       }
     });
   }
@@ -251,9 +251,8 @@ export class Child {
     const isNewEpoch = epoch !== this.#epoch;
     this.#epoch = epoch;
     this.#silentSeconds = 0;
-    if (residentBytes > this.#residentBytesMax) {
-      return this.#kill({ why: `took ${Math.round(residentBytes / 2 ** 20)} MB of memory` });
-    }
+    this.memoryBytes = privateBytesOf(this.#process.pid) ?? residentBytes;
+    this.#options.measured();
     // The first modules may take long to load, and would do so in any other process.
     if (this.programs.size === 0) return;
     if (isStalled) this.#charge(running);
@@ -273,9 +272,9 @@ export class Child {
       job.place.blockedMs += ms;
       this.#stall.unclaimedMs = 0;
       if (job.place.blockedMs < job.request.start.timeoutMs) return;
-      this.#kill({ why: "was blocked past a timeout", wasBlocked: true, culprit: job });
+      this.kill({ why: "was blocked past a timeout", wasBlocked: true, culprit: job });
     } else if (ms >= (ticket === 0 ? this.#unclaimedMsMax() : limits.leftoverMs)) {
-      this.#kill({ why: `was blocked for ${ms} ms`, wasBlocked: true });
+      this.kill({ why: `was blocked for ${ms} ms`, wasBlocked: true });
     }
   }
 
@@ -286,7 +285,7 @@ export class Child {
     return Math.max(least, timeouts.reduce((one, other) => Math.min(one, other)));
   }
 
-  #kill(end: ChildEnd): void {
+  kill(end: ChildEnd): void {
     this.#end ??= end;
     if (this.#process.pid !== undefined) this.#process.kill("SIGKILL");
   }

@@ -10,6 +10,7 @@ import { messageOf, OvidError } from "../../../core/error.ts";
 import { startTimer, stopTimer, type Timer } from "../../../transport/timer.ts";
 import { type AttemptRequest, type RunningAttempt, timeoutOf } from "../../devices/attempt.ts";
 import { Child, type ChildEnd, type ChildOptions, type Job, type Quarantine } from "./child.ts";
+import { activityBytesMax } from "./memory.ts";
 import type { Program } from "./protocol.ts";
 
 /** By kind, so that guilty attempts cannot take the room of the others. */
@@ -136,10 +137,19 @@ export class Pool {
       ...this.#options,
       quarantine,
       changed: (returned) => this.#placeAll(returned),
+      measured: () => this.#limitMemory(),
       ended: (end, interrupted) => this.#onEnd(child, end, interrupted),
     });
     this.#children.push(child);
     return child;
+  }
+
+  /** Kills the largest process if all together take too much. */
+  #limitMemory(): void {
+    const living = this.#children.filter((child) => !child.isEnding);
+    if (living.reduce((sum, child) => sum + child.memoryBytes, 0) <= activityBytesMax()) return;
+    const [largest] = living.sort((one, other) => other.memoryBytes - one.memoryBytes);
+    largest?.kill({ why: `took ${Math.round(largest.memoryBytes / 2 ** 20)} MB of memory` });
   }
 
   #place(job: Job): void {

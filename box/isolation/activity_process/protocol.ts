@@ -69,7 +69,7 @@ export type Report =
   /** The attempt has not begun, since its epoch is over. */
   | { readonly type: "refused"; readonly ticket: number };
 
-/** What the watchdog thread sees. It reports once a second, and each `sampleMs` while the main thread is stalled. */
+/** What the watchdog thread sees. It reports once a second, and each `sampleMs` during a stall or while memory grows. */
 export interface Sample {
   readonly isStalled: boolean;
   /** The ticket whose code runs; 0 if that is not known. */
