@@ -167,15 +167,28 @@ function groupRules({ range, seconds }: Durations): AlertRule[] {
 }
 
 function boxRules({ range }: Durations): AlertRule[] {
+  const up = 'up{job=~"ovid.*"}';
+  const day = range(24 * 60);
   return [{
     name: "OvidBoxDown",
     severity: "critical",
     // Every target of Prometheus has `up`. A box is known by the name of its job, or by what it has reported.
-    expression: `up{job=~"ovid.*"} == 0
-      or up == 0 and on (${grid}, instance) last_over_time(ovid_ready[${range(24 * 60)}])`,
+    expression: `${up} == 0
+      or up == 0 and on (${grid}, instance) last_over_time(ovid_ready[${day}])`,
     minutes: 5,
     summary: "The box at {instance} does not answer Prometheus",
     action: "Read the end of its log, and start it with `--metrics`",
+    page: "operations/production.md#start-and-stop",
+  }, {
+    name: "OvidGridMissing",
+    severity: "critical",
+    // A target that service discovery drops has no `up`. While other boxes remain, they report it as unreachable.
+    expression:
+      `count by (${grid}) (last_over_time(ovid_ready[${day}]) or last_over_time(${up}[${day}]))
+      unless on (${grid}) (ovid_ready or ${up} == 1 or ALERTS{alertname="OvidBoxDown",alertstate="firing"})`,
+    minutes: 5,
+    summary: "Prometheus no longer finds any box of {job}",
+    action: "Check that its pods or containers exist",
     page: "operations/production.md#start-and-stop",
   }, {
     name: "OvidBoxUnreachable",

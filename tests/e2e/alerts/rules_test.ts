@@ -90,6 +90,19 @@ const troubles: Record<string, [alert: string, minute: number, ...Series[]]> = {
   "states differ": ["OvidReplicasDiffer", 1, series("replica_differs", "1x90")],
   "a box ends": ["OvidBoxDown", 6, series("up", "1 0x89"), series("ready", "1 stale")],
   "a box never starts": ["OvidBoxDown", 5, series("up", "0x90", { job: "ovid-shop" })],
+  "the only box vanishes from among other targets and grids": [
+    "OvidGridMissing",
+    6,
+    series("up", "1 stale"),
+    series("ready", "1 stale"),
+    series("up", "1x90", { box: "x" }),
+    series("ready", "1x90", { namespace: "staging" }),
+  ],
+  "a box vanishes before it has answered": [
+    "OvidGridMissing",
+    5,
+    series("up", "0 stale", { job: "ovid-shop" }),
+  ],
   "a link is down": ["OvidBoxUnreachable", 10, series("link_up", "0x90")],
   "a box keeps crashing": [
     "OvidBoxRestarts",
@@ -141,6 +154,10 @@ function rollingRestart(): Series[] {
 
 const harmless: Record<string, Series[]> = {
   "a rolling restart": rollingRestart(),
+  "the only box comes back at another address": ["up", "ready"].flatMap((name) => [
+    series(name, "1 stale"),
+    series(name, "_x5 1x85", { instance: "b" }),
+  ]),
   "one throw": [
     requests("put", "error", "0x9 1x80"),
     requests("put", "ok", "0x90"),
