@@ -1,7 +1,7 @@
 # Ovid in a container. Builds it, and runs the grid in /grid, which is a key-value store unless another is mounted:
 #   docker build -t ovid .
-#   docker run --rm -it ovid
-#   docker run --rm -it -v "$PWD/examples/chat:/grid" ovid box grid.json --attach 10
+#   docker run --init --rm -it ovid
+#   docker run --init --rm -it -v "$PWD/examples/chat:/grid" ovid box grid.json --attach 10
 # `ovid export compose GRID` gives each box of a grid a container of its own.
 
 FROM node:22-bookworm AS build

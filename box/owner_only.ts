@@ -21,7 +21,11 @@ export function restrictToOwner(path: string): boolean {
   if ((mode & groupAndOthers) === 0) return true;
   // A sticky folder, such as /tmp, is meant to be shared.
   if ((mode & sticky) === 0) unlessThrown(() => Deno.chmodSync(path, mode & 0o7700));
-  return ((unlessThrown(() => Deno.statSync(path).mode) ?? 0) & others) === 0;
+  return !isOpenToAll(path);
+}
+
+export function isOpenToAll(path: string): boolean {
+  return ((unlessThrown(() => Deno.statSync(path).mode) ?? 0) & others) !== 0;
 }
 
 /** What `read` returns; undefined if it needs the data of a box that runs as another user. */

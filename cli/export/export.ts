@@ -40,6 +40,7 @@ import {
   recordVolumes,
 } from "./volume_record.ts";
 import { hasBackup } from "./volumes.ts";
+import { isOpenToAll, restrictToOwner } from "../../box/owner_only.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { terminalsOf } from "../grid/boxes.ts";
@@ -162,6 +163,10 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     };
     const text = await write(what, deployment, home);
     await printOrWrite(out, text);
+    // A manifest has the text of the grid file, which may be private for its passwords.
+    if (system === "kubernetes" && out !== undefined && !isOpenToAll(grid.file)) {
+      restrictToOwner(out);
+    }
     if (system !== undefined) recordVolumes(system, grid, deployment.volumes);
     const access = accessWarning(what, deployment);
     if (access !== undefined) warnings.push(access);

@@ -131,6 +131,26 @@ Deno.test("ovid export kubernetes: passwords are in the Secret alone, and others
   await assertRejects(refused, Error, "links.nats is on localhost:1, expected");
 });
 
+Deno.test("ovid export: no box is process 1 of its container, where orphans would stay as zombies", async () => {
+  using folder = project();
+  assertEquals(podOf(await folder.run("kubernetes", { locks }, "a")).shareProcessNamespace, true);
+  const { services } = parse(await folder.run("compose", { locks }, "b")) as { services: object };
+  assertEquals(Object.values(services).map(({ init }) => init), [true, true, true]);
+});
+
+Deno.test("ovid export kubernetes: the manifest of a private grid file is private", {
+  ignore: Deno.build.os === "windows",
+}, async () => {
+  using folder = project();
+  for (const name of ["app/g.json", "a"]) folder.write(name, "");
+  Deno.chmodSync(folder.path("a"), 0o644);
+  for (const mode of [0o644, 0o600]) {
+    Deno.chmodSync(folder.path("app/g.json"), mode);
+    await folder.run("kubernetes", { locks }, "a");
+    assertEquals(Number(Deno.statSync(folder.path("a")).mode) & 0o777, mode);
+  }
+});
+
 Deno.test("ovid export includes services and imports from outside the grid's folder, or refuses them", async () => {
   using folder = project();
   const plugin = (from: string) =>

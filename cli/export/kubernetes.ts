@@ -372,6 +372,8 @@ function podSpecOf(deployment: Deployment, access: GridAccess, replicas: number)
   const { grid, image, terminals, volumes } = deployment;
   return {
     securityContext,
+    // The pod's pause container is then process 1, and reaps the programs that a killed activity process leaves.
+    shareProcessNamespace: true,
     topologySpreadConstraints: [{
       maxSkew: 1,
       topologyKey: "kubernetes.io/hostname",
