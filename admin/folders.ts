@@ -4,6 +4,7 @@ import { basename, dirname, join, relative, resolve } from "@std/path";
 import { unlessThrown } from "../core/error.ts";
 import type { BoxId } from "../core/id.ts";
 import { exists, foldersAbove, isFolder } from "../box/if_there.ts";
+import { makeFolderDurably, syncFolderOf } from "../box/journal/replace_file.ts";
 import { gridError } from "./error.ts";
 
 /** The usual name of the link to the release that runs, as in `current -> releases/2`. */
@@ -56,10 +57,11 @@ export function gridFolder(gridFile: string): string {
 
 /** Makes `link` lead to the folder `target`. */
 export function linkFolder(link: string, target: string): void {
-  Deno.mkdirSync(dirname(link), { recursive: true });
+  makeFolderDurably(dirname(link));
   // A junction needs no privilege.
   if (Deno.build.os === "windows") Deno.symlinkSync(target, link, { type: "junction" });
   else Deno.symlinkSync(relative(realOf(dirname(link)), realOf(target)), link);
+  syncFolderOf(link);
 }
 
 /**
@@ -90,8 +92,8 @@ export function settleFolder(gridFile: string): void {
     );
   }
   // The folder of a release may be read-only, and so may the one above. Other boxes do the same at the same time.
-  unlessThrown(() => Deno.mkdirSync(folder, { recursive: true }));
-  if (!isFolder(folder)) return Deno.mkdirSync(named, { recursive: true });
+  unlessThrown(() => makeFolderDurably(folder));
+  if (!isFolder(folder)) return makeFolderDurably(named);
   for (const each of [named, shared]) unlessThrown(() => exists(each) || linkFolder(each, folder));
 }
 

@@ -8,6 +8,7 @@ import { exists, ifThere, isFolder } from "../box/if_there.ts";
 import { isLocked } from "../box/journal/data_lock.ts";
 import { readGridRecord } from "../box/journal/grid_record.ts";
 import { fileName as manifestName } from "../box/journal/manifest.ts";
+import { syncFolderOf } from "../box/journal/replace_file.ts";
 import { gridError } from "./error.ts";
 import { folderNames, gridFolder, linkFolder, namedAfter } from "./folders.ts";
 import { recordsIn } from "./offline/journals.ts";
@@ -122,6 +123,7 @@ export function shareFolder(sharing: Sharing): string[] {
     removeSecret(other);
     for (const { name } of ifThere(() => [...Deno.readDirSync(other)]) ?? []) {
       Deno.renameSync(join(other, name), join(home, name));
+      syncFolderOf(join(home, name));
     }
   }
   ifThere(() => Deno.removeSync(link));

@@ -3,6 +3,7 @@
 import { basename, join } from "@std/path";
 import { OvidError } from "../../core/error.ts";
 import { exists, namesIn } from "../../box/if_there.ts";
+import { makeFolderDurably } from "../../box/journal/replace_file.ts";
 import { markerName, requireWhole } from "./checksums.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
@@ -24,7 +25,7 @@ export async function claimFolder(folder: string): Promise<Disposable> {
   const cannot = `Cannot write ${JSON.stringify(folder)}`;
   using open = new DisposableStack();
   try {
-    Deno.mkdirSync(folder, { recursive: true, mode: ownerOnly.folder });
+    makeFolderDurably(folder, { mode: ownerOnly.folder });
     const other = namesIn(folder).find((name) =>
       !harmless.includes(name) && !name.startsWith("._")
     );

@@ -11,9 +11,10 @@ import { markerName, markerText } from "./checksums.ts";
 
 /** Writes the version of a backup, and keeps its folder out of git. */
 export function markBackup(folder: string, version: number = formatVersions.backup): void {
-  Deno.writeTextFileSync(join(folder, ".gitignore"), "*\n");
   const path = join(folder, markerName);
-  replaceFile(path, markerText(version), { draft: `${path}.tmp` });
+  const draft = `${path}.tmp`;
+  replaceFile(join(folder, ".gitignore"), "*\n", { draft });
+  replaceFile(path, markerText(version), { draft });
 }
 
 /** Whether these data in the folder `journal` are those of a replica whose store a backup has left out. */

@@ -8,7 +8,6 @@ import type { AgentId } from "../../core/id.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { ifThere } from "../../box/if_there.ts";
-import { realFiles, syncNames } from "../../box/journal/files.ts";
 import { type GridRecord, writeGridRecord } from "../../box/journal/grid_record.ts";
 import type { Journal } from "../../box/journal/journal.ts";
 import { fileName as manifestName } from "../../box/journal/manifest.ts";
@@ -55,7 +54,6 @@ export async function setAside(
   const manifest = ifThere(() => Deno.readTextFileSync(join(folder, manifestName)));
   if (manifest !== undefined) replaceFile(join(copy, manifestName), manifest);
   writeGridRecord(copy, record);
-  for (const each of [aside, homeOf(folder), dirname(folder)]) await syncNames(realFiles, each);
   const names = [...new Set(images.keys().map(entryOfData))].join(", ");
   log.error(`ran ${names} apart from the grid, and ${describeSetAside(aside)}`);
 }

@@ -3,7 +3,7 @@
 import { dirname } from "@std/path";
 import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
 import type { OptionNamer } from "../../core/text/option_name.ts";
-import { draftOf, replaceFile } from "../../box/journal/replace_file.ts";
+import { draftOf, makeFolderDurably, replaceFile } from "../../box/journal/replace_file.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
 import { authorityKeyOf, securityFiles } from "./security.ts";
@@ -34,7 +34,7 @@ export function ownFiles({ path, security }: KeyFiles, file: string): GridSecuri
 /** Replaces a file in one step, so that a box never reads half of it. */
 export async function writePem(path: string, text: string, mode: number): Promise<void> {
   try {
-    await Deno.mkdir(dirname(path), { recursive: true });
+    makeFolderDurably(dirname(path));
     await Deno.remove(draftOf(path)).catch(() => {});
     replaceFile(path, text, { mode, createNew: true });
   } catch (error) {

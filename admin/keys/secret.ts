@@ -15,6 +15,7 @@ import {
   writeSumFile,
   writeWithSumFile,
 } from "../../box/journal/checked_file.ts";
+import { makeFolderDurably } from "../../box/journal/replace_file.ts";
 import { gridFolder, realOf } from "../folders.ts";
 
 const name = "secret";
@@ -48,7 +49,7 @@ export function removeSecret(folder: string): void {
 export function makeSecret(grid: Grid): void {
   if (grid.security !== undefined || findSecret(grid) !== undefined) return;
   const folder = gridFolder(grid.file);
-  Deno.mkdirSync(folder, { recursive: true });
+  makeFolderDurably(folder);
   // Boxes that start together must not each draw their own.
   using lock = Deno.openSync(join(dirname(folder), ".lock"), { write: true, create: true });
   lock.lockSync(true);

@@ -21,6 +21,7 @@ import {
   unnamedIn,
 } from "../../box/journal/manifest.ts";
 import { drawRestoreName, markRestored } from "../../box/journal/origin.ts";
+import { makeFolderDurably, syncFolderOf } from "../../box/journal/replace_file.ts";
 import { forgetEntered } from "../../box/journal/version.ts";
 import { isStoreOmitted } from "../backup/marker.ts";
 import { openBackup } from "../backup/open.ts";
@@ -133,7 +134,7 @@ async function writeBoxes(
   },
 ): Promise<void> {
   const home = gridFolder(path);
-  await Deno.mkdir(home, { recursive: true });
+  makeFolderDurably(home);
   const name = drawRestoreName();
   // With the data of only some boxes the grid would start, and the rest would be missing.
   await inDraft({ dir: home, prefix: ".restored-", signal }, async (draft) => {
@@ -154,6 +155,7 @@ async function writeBoxes(
     for (const box of grid.boxes) {
       Deno.renameSync(join(draft, fileNameOf(box)), dataFolder(path, box));
     }
+    syncFolderOf(draft);
   });
 }
 

@@ -1,10 +1,10 @@
 // The file operations of a journal, on real files. Tests replace them to make any operation fail and to lose unsynced
 // data.
 
-import { dirname } from "@std/path";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { pause } from "../../transport/pause.ts";
 import { type DataLock, lockData } from "./data_lock.ts";
+import { isUnsyncable, makeFolderDurably } from "./replace_file.ts";
 import { ifThere } from "../if_there.ts";
 import { ownerOnly, restrictToOwner } from "../owner_only.ts";
 
@@ -77,10 +77,11 @@ const freePauseMs = 50;
 /** The system's own files. */
 export const realFiles: JournalFiles = {
   roomBytes: 4096,
-  async makeFolder(folder) {
-    await makeDurably(folder, { mode: ownerOnly.folder });
-    restrictToOwner(folder);
-  },
+  makeFolder: (folder) =>
+    Promise.resolve().then(() => {
+      makeFolderDurably(folder, { mode: ownerOnly.folder });
+      restrictToOwner(folder);
+    }),
   // Not asynchronous itself; returns a promise so that a simulated lock may wait.
   lock: (folder) => Promise.resolve().then(() => lockData(folder)),
   async list(folder) {
@@ -143,21 +144,6 @@ export const realFiles: JournalFiles = {
     await file.sync();
   },
 };
-
-async function makeDurably(folder: string, options: Deno.MkdirOptions = {}): Promise<void> {
-  if (ifThere(() => Deno.statSync(folder))?.isDirectory) return;
-  const parent = dirname(folder);
-  await makeDurably(parent);
-  await Deno.mkdir(folder, { ...options, recursive: true });
-  await syncNames(realFiles, parent);
-}
-
-const unable = ["EINVAL", "EBADF", "ENOSYS", "ENOTSUP", "EOPNOTSUPP"];
-
-/** Whether the file system cannot sync a folder. Any other error, such as EIO, is a failure of the disk. */
-export function isUnsyncable(error: unknown): boolean {
-  return error instanceof Error && "code" in error && unable.includes(String(error.code));
-}
 
 /**
  * Makes the names in a folder survive a loss of power. Returns whether that was possible: some file systems, such as

@@ -141,3 +141,25 @@ Deno.test("a start removes the stores that no snapshot names, but refuses a fold
   );
   assertEquals(files(), ["lock", named.name]);
 });
+
+Deno.test("a start syncs the log that a killed process has left of a store", async () => {
+  using workspace = new Workspace();
+  const { journal } = await openJournal(workspace.path);
+  const name = "store-a-1.sqlite";
+  const durable = [JSON.stringify({ "ovid.store": { name, position: 0 } })];
+  await journal.stores?.compact(new Map([[agentId("a"), { version: 1, durable }]]), {
+    names: new Set([name]),
+    reached: Promise.resolve(true),
+  });
+  await journal.close();
+  const log = workspace.file(`${name}-wal`);
+  Deno.writeTextFileSync(log, "");
+  const synced: string[] = [];
+  const open: typeof realFiles.open = async (path, how) => ({
+    ...await realFiles.open(path, how),
+    sync: () => Promise.resolve(void synced.push(path)),
+  });
+  const second = await openJournal(workspace.path, { files: { ...realFiles, open } });
+  await second.journal.close();
+  assert(synced.includes(log));
+});

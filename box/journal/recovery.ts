@@ -189,6 +189,13 @@ async function repair(file: JournalFile, path: string, last: Reading): Promise<R
     { file: path, offset: torn.offset, bytes: fileBytes - torn.offset, reason: torn.reason };
 }
 
+/** A killed process may not have synced a store's last transaction, whose records the next snapshot drops. */
+async function syncStoreLog(files: JournalFiles, path: string): Promise<void> {
+  // A closed store has no log, and one that cannot be opened is the trouble of its agent alone.
+  const log = await files.open(path, "existing").catch(() => undefined);
+  if (log !== undefined) await attempt("sync", path, () => log.sync()).finally(() => log.close());
+}
+
 /**
  * What a folder holds for each agent. Changes nothing and takes no lock.
  *
@@ -232,6 +239,7 @@ export async function recover(
   const file = await attempt("open", path, () => files.open(path, "existing"));
   try {
     const repaired = await repair(file, path, last);
+    for (const store of named) await syncStoreLog(files, join(folder, `${store}-wal`));
     // Before anything is removed, the names of the files that replace it must be durable.
     const syncsFolder = await attempt("sync", folder, () => syncNames(files, folder));
     for (const path of useless(folder, found, base, named)) {

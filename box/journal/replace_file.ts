@@ -2,7 +2,7 @@
 // power in between leaves an empty file.
 
 import { dirname } from "@std/path";
-import { isUnsyncable } from "./files.ts";
+import { exists, isFolder } from "../if_there.ts";
 
 /** Where the new text of a file is until it is on disk. */
 export const draftOf = (path: string) => `${path}.new`;
@@ -28,6 +28,21 @@ export function replaceFile(
 export function syncFolderOf(path: string): void {
   // Windows cannot open a folder, and logs changes of names itself.
   if (Deno.build.os !== "windows") sync(dirname(path), { read: true });
+}
+
+/** Makes a folder and its missing parents. A synced file is lost all the same if the name of a folder above it is. */
+export function makeFolderDurably(folder: string, options: Deno.MkdirOptions = {}): void {
+  if (isFolder(folder)) return;
+  if (!exists(dirname(folder))) makeFolderDurably(dirname(folder));
+  Deno.mkdirSync(folder, { ...options, recursive: true });
+  syncFolderOf(folder);
+}
+
+const unable = ["EINVAL", "EBADF", "ENOSYS", "ENOTSUP", "EOPNOTSUPP"];
+
+/** Whether the file system cannot sync a folder. Any other error, such as EIO, is a failure of the disk. */
+export function isUnsyncable(error: unknown): boolean {
+  return error instanceof Error && "code" in error && unable.includes(String(error.code));
 }
 
 function sync(path: string, options: Deno.OpenOptions): void {

@@ -12,6 +12,7 @@ import type { BoxOptions } from "../../box_options.ts";
 import type { Driver } from "../../driver.ts";
 import { ignoreMissing } from "../../if_there.ts";
 import type { JournalStores } from "../../journal/contract.ts";
+import { realFiles, syncNames } from "../../journal/files.ts";
 import { freeBytesOf } from "../../journal/reserve.ts";
 import { storeOfFile } from "../../store/folder.ts";
 import type { PhaseReport } from "./protocol.ts";
@@ -95,6 +96,8 @@ export async function rewriteFiles(job: Job): Promise<PhaseReport> {
     // A snapshot deletes the stores that are out of use, unless a backup reads them.
     const all = (await namesIn(folder)).flatMap((file) => storeOfFile(file) ?? []);
     if (all.some((name) => !stores.named.has(name))) await writeSnapshot(job);
+    // A power cut must not bring deleted files back.
+    await syncNames(realFiles, folder);
   }
   const { grid, box } = job.options();
   const sandboxed = agentsOf(grid, box).filter(({ id }) => job.host.instanceOf(id) === undefined);
