@@ -130,6 +130,16 @@ groups:
         annotations:
           summary: "The box at {{ $labels.instance }} does not answer Prometheus"
           description: 'Read the end of its log, and start it with `--metrics`. See operations/production.md#start-and-stop in Ovid''s manual.'
+      - alert: OvidGridMissing
+        expr: |-
+          count by (job, namespace) (last_over_time(ovid_ready[24h]) or last_over_time(up{job=~"ovid.*"}[24h]))
+          unless on (job, namespace) (ovid_ready or up{job=~"ovid.*"} == 1 or ALERTS{alertname="OvidBoxDown",alertstate="firing"})
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus no longer finds any box of {{ $labels.job }}"
+          description: 'Check that its pods or containers exist. See operations/production.md#start-and-stop in Ovid''s manual.'
       - alert: OvidBoxUnreachable
         expr: "count by (job, namespace, peer) (ovid_link_up == 0)"
         for: 10m
