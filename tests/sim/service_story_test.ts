@@ -57,6 +57,7 @@ const order = defineAgent({
       if (by === "throw") throw new Error("no\x1b[2J way");
       if (by === "timer") ctx.setTimer("close", 3000);
       if (by === "question") ctx.ask("shelves", { type: "take", item: "pen" });
+      if (by === "name") ctx.ask("depot", { type: "take", item: "pen" }, { durable: true });
       if (by === "charge") ctx.run("charge", 5);
       ctx.answer({ type: "ok" });
     },
@@ -100,6 +101,7 @@ function fail(place: object, acts: readonly Act[], invariant: Invariant = allClo
   const agents = {
     orders: { type: "./order.ts", ...place, routes: { shelves: ["shelves"] } },
     shelves: { type: "./shelf.ts", box: shelfBox },
+    depot: { type: "./shelf.ts", box: shelfBox },
   };
   const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
   assert(grid !== undefined);
@@ -168,6 +170,14 @@ for (const [name, place] of Object.entries(places)) {
       'orders a shelves pen answers ok => append "closed"',
       asked,
       "BOX crashes (its power fails): orders a loses the question take to shelves pen",
+    ]);
+  });
+
+  Deno.test(`a story follows a question to an agent without a route, on ${name}`, () => {
+    assertEquals(fail(place, [open("a", "name"), open("a", "hand")]).story.slice(1, 4), [
+      'orders a ann: open {"by":"name"} => append "open"; ask depot pen: take; answer ok',
+      'depot pen orders a: take => append "taken"; answer ok',
+      'orders a depot pen answers ok => append "closed"',
     ]);
   });
 

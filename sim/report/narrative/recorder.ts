@@ -234,8 +234,12 @@ export class Recorder {
       case "reply":
         return this.#answer(running, call);
       case "ask":
-      case "send":
-        return this.#send(running, entity, ctx.targets(String(first)), call);
+      case "send": {
+        const name = String(first);
+        const isRoute = method === "send" ||
+          (!fieldsOf(third).durable && ctx.instance.definition.routes?.includes(name));
+        return this.#send(running, entity, isRoute ? ctx.targets(name) : ctx.receivers(name), call);
+      }
       case "askTo":
       case "sendTo":
         return this.#send(running, entity, [first as AgentId], call);
