@@ -88,9 +88,13 @@ async function goBack(
   await add(site, 2, ...reach);
   await nextPoint(volume);
 
-  await shell(site, documented("rclone copy /data", volume));
-  await shell(site, `mkdir wiped && ${documented("rclone copy /data", "wiped")}`);
-  assertOutcome(await site.ovid("restore", "shop.json", "shipped", `--until=${until}`), 0);
+  await shell(site, documented("umask 077 && rclone copy /data", volume));
+  await shell(site, `mkdir wiped && ${documented("umask 077 && rclone copy /data", "wiped")}`);
+  await shell(site, documented("mkdir -m 700 saved", volume));
+  for (const copy of ["shipped", "saved"]) {
+    assertEquals(Number(Deno.statSync(workspace.file(copy)).mode) & 0o777, 0o700, copy);
+  }
+  assertOutcome(await site.ovid("restore", "shop.json", "saved", `--until=${until}`), 0);
   await engine.update({ ...exported, boxes: new Map() });
   const unpack = documented("unpack=", `containers/${host}/data`);
   await shell(
