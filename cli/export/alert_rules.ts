@@ -227,11 +227,9 @@ function boxRules({ range }: Durations): AlertRule[] {
 
 function diskRules({ range, seconds }: Durations): AlertRule[] {
   const has = (trouble: string) => `ovid_disk_trouble{trouble="${trouble}"} == 1`;
-  const speed = { action: "Check or replace the disk", page: "reference/overload.md#a-slow-disk" };
-  const room = {
-    action: "Enlarge the disk, or delete data",
-    page: "reference/overload.md#a-full-disk",
-  };
+  const page = "reference/overload.md";
+  const speed = { action: "Check or replace the disk", page: `${page}#a-slow-disk` };
+  const room = { action: "Enlarge the disk, or delete data", page: `${page}#a-full-disk` };
   return [{
     name: "OvidDiskStalled",
     severity: "critical",
