@@ -116,7 +116,8 @@ function modulesOf(
   return [...plugins, ...modules];
 }
 
-async function filesOf(module: string): Promise<Map<string, OwnFile>> {
+/** A module, and the user's files that it imports. */
+export async function filesOf(module: string): Promise<Map<string, OwnFile>> {
   const { readImports } = await import("../box/plugins/import.ts");
   return (await readImports(module)).files;
 }

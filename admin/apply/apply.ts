@@ -25,6 +25,7 @@ import { openAsClient } from "../keys/security.ts";
 import { requireShareable, shareFolder } from "../shared_folder.ts";
 import { codeOf } from "../code_hashes.ts";
 import { versionOf, writtenOf } from "../versions.ts";
+import { refusalsOfRemovals } from "./named_agents.ts";
 
 const rehearseMsDefault = 10_000;
 
@@ -114,7 +115,7 @@ export async function changeGrid(
   signal?.throwIfAborted();
   requireDurations(from, options);
   const definitions = new Map([...from.definitions, ...to.definitions]);
-  const planned = planOf(sideOf(from), sideOf(to), definitions);
+  const planned = planOf(sideOf(from), sideOf(to), definitions, await refusalsOfRemovals(from, to));
   const { shown: plan } = planned;
   const hash = shortHash(planned.to.version.fingerprint);
   const text = plan.changes.join("; ") || "nothing differs";

@@ -60,14 +60,16 @@ export interface Planned {
   readonly groups: ReturnType<typeof groupsIn>;
 }
 
+/** @param ofCode The refusals that only the code of the agents shows. */
 export function planOf(
   from: Side,
   to: Side,
   definitions: ReadonlyMap<string, AgentDefinition>,
+  ofCode: readonly Refusal[] = [],
 ): Planned {
   const plan = planChange(from, to, definitions);
   const isSame = from.version.fingerprint === to.version.fingerprint;
-  const refusals = isSame ? [] : [...plan.refusals, ...[from, to].flatMap(refusalOfLength)];
+  const refusals = isSame ? [] : plan.refusals.concat(ofCode, [from, to].flatMap(refusalOfLength));
   const stages = isSame || refusals.length > 0 ? [] : plan.stages;
   // Two files may write one grid in different ways.
   const words = isSame ? [] : plan.words;
