@@ -8,10 +8,10 @@ import { OperatorLink } from "./operator_link.ts";
 /** How long a box may take to answer. */
 export const answerMsMax = 3000;
 
-/** What a box has answered, or why it has not. `ovid status` prints these fields as JSON. */
+/** What a box has answered, or why it has not. With `isRefused`, it runs, but does not admit this client. */
 export type StatusAnswer =
   & { readonly box: BoxId }
-  & ({ readonly status: BoxStatus } | { readonly fault: string });
+  & ({ readonly status: BoxStatus } | { readonly fault: string; readonly isRefused?: boolean });
 
 export interface AskStatusOptions {
   /** How long the box may take. */
@@ -40,6 +40,7 @@ export async function askStatus(
     down: (reason) => problem = reason,
   });
   return await link.answer(ms, (message) => makeStatusSchema().safeParse(message).data)
-    .then((status) => ({ box, status }), () => ({ box, fault: problem }))
+    .then((status) => ({ box, status }))
+    .catch(({ kind }) => ({ box, fault: problem, ...kind === "refused" && { isRefused: true } }))
     .finally(() => link.close());
 }

@@ -30,7 +30,7 @@ Deno.test("a listening box tells another at once that it has heard from no repli
     const contact = { asked: Promise.resolve([{}]), isEnough: () => true };
     const { listener, heard } = awaitFirstContact(await network.listen("box"), contact, isBlank);
     const [ms, fault] = isBlank && asWitness ? [60_000, nothingHeard] : [20, "it does not answer"];
-    assertEquals(await askStatus(network, "box", "box", { ms, asWitness }), { box: "box", fault });
+    assertEquals((await askStatus(network, "box", "box", { ms, asWitness })).fault, fault);
     await heard;
     listener.close();
   }

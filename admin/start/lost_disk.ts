@@ -10,6 +10,8 @@ import { readHeard } from "../../box/journal/heard.ts";
 import { askStatus } from "../ask_status.ts";
 import type { RunnableGrid } from "../load.ts";
 import { ifPermitted } from "../../box/owner_only.ts";
+import { nothingHeard } from "../change/first_contact.ts";
+import { gridError } from "../error.ts";
 
 /** How long another box may take to answer. Mostly it answers at once, or nothing listens there. */
 const answerMsMax = 1000;
@@ -39,6 +41,11 @@ export async function findLost(
       ms: answerMsMax,
       asWitness: true,
     });
+    // A refusal has no kind on the wire, so the text of `nothingHeard` is a part of the protocol.
+    if ("fault" in answer && answer.isRefused && answer.fault !== nothingHeard) {
+      const cannot = `Cannot ask ${other} whether the replicas of this box are new`;
+      throw gridError("start.failed", `${cannot}: ${answer.fault}. Try again later`);
+    }
     const status = "status" in answer ? answer.status : undefined;
     heard.push(...ifPermitted(() => readHeard(journalOf(other))) ?? [], ...status?.heard ?? []);
     begun.push(

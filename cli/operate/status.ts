@@ -201,7 +201,9 @@ function asJson(
   const backup = lastBackupIn(answers);
   return answers.map((answer) => {
     const troubles = [...troublesAt(answer), ...throwingIn([answer])];
-    if ("fault" in answer) return JSON.stringify({ ...answer, troubles, warnings: [] });
+    if ("fault" in answer) {
+      return JSON.stringify({ box: answer.box, fault: answer.fault, troubles, warnings: [] });
+    }
     const { type: _, ...status } = answer.status;
     if (status.grid !== undefined) status.grid = { ...status.grid, agents: undefined };
     const upgrades = upgradesAt(answer.status, grid);
