@@ -2,7 +2,7 @@
 // The box through which a question first goes decides which, and all later copies keep to that.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
-import { readFailure } from "../core/messages/failure.ts";
+import { readFailure, isRefusal } from "../core/messages/failure.ts";
 import { wholeMs } from "../core/messages/deadline.ts";
 import { readJson } from "../core/data/json.ts";
 import { validateMessageBytes } from "../core/data/lengths.ts";
@@ -126,5 +126,7 @@ export function errorOfFailure(
   const { certain, why, code, field } = readFailure(agent, question, failure);
   // A box forbids a request without looking up its key, with which an earlier call may have taken effect.
   const mayBeRepetition = code === "forbidden" && question.idempotencyKey !== undefined;
-  return new OperationError(certain && !mayBeRepetition, why, code, field);
+  const error = new OperationError(certain && !mayBeRepetition, why, code, field);
+  if (isRefusal(failure.code)) error.reasons.refusal = String(failure.why);
+  return error;
 }

@@ -15,7 +15,7 @@ import { messageOf, unlessThrown } from "../../core/error.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import { mayStartProcesses, RemoteModules } from "./remote_modules.ts";
-import { readOpenReach, readReach } from "../grid/addresses.ts";
+import { readOpenReach, readReach, usesSecret } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
 import { type Call, exitCodes, readSeed, unknownWord, UsageError } from "../shell/command.ts";
 import { debuggerUrl, wantsDebugger } from "../shell/debugger.ts";
@@ -35,7 +35,6 @@ import { findSecret } from "../../admin/keys/secret.ts";
 import { watchForSecret } from "../../admin/keys/secret_watch.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { startTimer, stopTimer } from "../../transport/timer.ts";
-import { usesSecret } from "../grid/secret.ts";
 
 /** The numeric flags that `ovid box` and `ovid chatroom` share. */
 export function readBoxFlags(call: Call): { masterPort?: number; seed: bigint; loss?: number } {

@@ -19,9 +19,9 @@ import {
 import { findSubcommand, splitWords, type Spoken, subcommands } from "./subcommands.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
-import { openClientTransport } from "../grid/security.ts";
 import { printOn, readLines, standardInput, typedLines } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
+import { accessAs } from "../grid/access.ts";
 
 const subcommandsHelp = Object.entries(subcommands).map(([usage, { doc }]) =>
   `  ${usage.padEnd(43)}${doc}`
@@ -104,7 +104,7 @@ another client has the lock, so lock or elect did not run its command.`,
     const deadlineMs = call.integer("timeout", 1, 3_600_000) ?? 10_000;
     const warn = (warning: string) => printError(`ovid: ${warning}`);
     const name = `${Deno.hostname()}:${Deno.pid}`;
-    const transport = await openClientTransport(grid, call);
+    const { transport } = await accessAs("client", call, grid);
     await using gobby = new GobbyClient({
       name,
       transport,

@@ -6,7 +6,6 @@ import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { type Call, type Flags, UsageError } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
-import { usesSecret } from "./secret.ts";
 
 /** The flags of every subcommand that dials boxes. */
 export const addressFlags: Flags = {
@@ -57,9 +56,15 @@ export function shiftedAddress(call: Call, box: BoxId): string {
   return `${box.slice(0, colon)}:${port}`;
 }
 
-/** The same as options of the library. */
-export function readReach(call: Call, grid: Grid): ReachOptions {
+/** Whether a command uses the shared secret of a grid's boxes. Boxes on several machines have no file in common. */
+export function usesSecret(call: Call): boolean {
+  return !call.has("insecure") && call.value("at") === undefined;
+}
+
+/** The flags about addresses and certificates, as options of the library. */
+export function readReach(call: Call, grid: Grid): ReachOptions & { identity: string | undefined } {
   return {
+    identity: call.value("identity"),
     addresses: Object.fromEntries(readAddresses(call, grid)),
     addressOfNew: (box) => shiftedAddress(call, box),
     useSecret: usesSecret(call),

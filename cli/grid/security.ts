@@ -1,19 +1,11 @@
 // The certificates of commands: which one they use, and which ones they warn of.
 
 import { fileNameOf } from "../../admin/folders.ts";
-import {
-  namesWithCertificates,
-  openAsClient,
-  readPem,
-  securityFiles,
-} from "../../admin/keys/security.ts";
+import { namesWithCertificates, readPem, securityFiles } from "../../admin/keys/security.ts";
 import { exists } from "../../box/if_there.ts";
 import { collectProblems, type Problem, type Source } from "../../core/config/problem.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import type { Transport } from "../../transport/transport.ts";
-import type { Call } from "../shell/command.ts";
-import { asFlag } from "../shell/flag_name.ts";
 
 const dayMs = 86_400_000;
 /** How long before its end a certificate is reported. */
@@ -55,9 +47,4 @@ export async function warnOfExpiry(
     });
   }
   return problems.list();
-}
-
-/** Connections of a command that is a client of this grid. */
-export function openClientTransport(grid: Grid, call: Call): Promise<Transport> {
-  return openAsClient(grid, call.value("identity"), asFlag);
 }

@@ -81,7 +81,6 @@ Without certificates, run this on the machine of the boxes. With them, the clien
       const boxes = [...new Set([...from?.grid.boxes ?? [], ...to.grid.boxes])];
       const options: ApplyGridOptions = {
         ...from ? readReach(call, { ...from.grid, boxes }) : readOpenReach(call, to.grid),
-        identity: call.value("identity"),
         plan: call.has("plan"),
         deleteData: call.has("delete-data"),
         rehearseMs: call.integer("rehearse", 0, 86_400_000),
@@ -127,10 +126,7 @@ function describePlan(
       "Write certificates for the new boxes, unless they have them:",
       hasKeys && starts.length > 0 ? [`ovid keys ${shellWord(newPath)}`] : [],
     ),
-    ...section(
-      "Start the new boxes, unless one ovid box runs the whole grid:",
-      starts,
-    ),
+    ...section("Start the new boxes, unless one ovid box runs the whole grid:", starts),
     ...needsFlag ? [`To delete the data of ${deletes.join(", ")}, it needs --delete-data.`] : [],
   ].join("\n");
 }

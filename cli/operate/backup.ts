@@ -40,9 +40,9 @@ With certificates, the client must have the right to control.`,
   },
   async run(call) {
     const [path = "", name = ""] = call.operands;
-    const [everyMs, keepMs, waitMs] = ["every", "keep", "wait"].map((flag) =>
-      readDuration(call, flag)
-    );
+    const everyMs = readDuration(call, "every");
+    const keepMs = readDuration(call, "keep");
+    const waitMs = readDuration(call, "wait");
     const file = await checkGridFile("back up", path, readGridOptions(call));
     // A supervisor may restart a continuous backup during a change, when the file lacks the boxes that are to leave.
     const checked = everyMs === undefined
@@ -52,7 +52,6 @@ With certificates, the client must have the right to control.`,
     if (keepWarning !== undefined) printError(`ovid: ${keepWarning}`);
     const options = {
       ...readReach(call, checked.grid),
-      identity: call.value("identity"),
       everyMs,
       keepMs,
       keepsEarlier: keepWarning !== undefined,

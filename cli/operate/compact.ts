@@ -1,14 +1,12 @@
 // `ovid compact`: removes deleted and overwritten text from the files of a running grid.
 
-import { addressesOf } from "../../admin/addresses.ts";
 import { compactBoxes } from "../../admin/compact.ts";
 import { checkGridFile } from "../../admin/load.ts";
-import { withGridSecret } from "../../admin/keys/secret.ts";
-import { openAsClient } from "../../admin/keys/security.ts";
-import { clientFlags, readReach } from "../grid/addresses.ts";
+import { clientFlags } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
+import { accessAs } from "../grid/access.ts";
 
 const sizeOf = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
 
@@ -30,17 +28,9 @@ With certificates, the client must have the right to control.`,
     },
   },
   async run(call) {
-    const checked = await checkGridFile("compact", call.operands[0] ?? "", readGridOptions(call));
-    const reach = readReach(call, checked.grid);
-    const addresses = addressesOf(checked, reach);
-    const plain = await openAsClient(checked.grid, call.value("identity"), checked.nameOption);
-    const { boxes, kept } = await compactBoxes([...addresses.keys()], {
-      transport: (reach.useSecret ?? !checked.insecure)
-        ? withGridSecret(plain, checked.grid)
-        : plain,
-      addressOf: (box) => addresses.get(box) ?? reach.addressOfNew?.(box) ?? box,
-      onProgress: printError,
-    });
+    const { grid } = await checkGridFile("compact", call.operands[0] ?? "", readGridOptions(call));
+    const access = await accessAs("operator", call, grid);
+    const { boxes, kept } = await compactBoxes(grid.boxes, { ...access, onProgress: printError });
     for (const { box, bytes, missed } of boxes) {
       if (bytes === undefined) continue;
       const verdict = missed.size === 0 ? "compacted" : "partly compacted";
@@ -50,9 +40,8 @@ With certificates, the client must have the right to control.`,
       print("Deleted text may remain here:");
       for (const text of [...kept.keys()].sort()) {
         const until = kept.get(text);
-        print(
-          `  ${text}${until ? ` until ${new Date(until).toISOString()}; compact again then` : ""}`,
-        );
+        const limit = until ? ` until ${new Date(until).toISOString()}; compact again then` : "";
+        print(`  ${text}${limit}`);
       }
       print("  earlier backups and exports, and what the boxes have printed");
     }

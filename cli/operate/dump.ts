@@ -6,7 +6,6 @@ import { join } from "@std/path";
 import { backupGrid } from "../../admin/backup/backup.ts";
 import { Unavailable } from "../../admin/backup/box_link.ts";
 import type { CopiedStore } from "../../admin/backup/target.ts";
-import { inDraft } from "../../admin/draft.ts";
 import { type DumpedAgent, findAgent } from "../../admin/offline/dump/agent.ts";
 import { dumpLines } from "../../admin/offline/dump/lines.ts";
 import { placesOf } from "../../admin/offline/dump/places.ts";
@@ -32,7 +31,7 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
-import { untilStopped } from "../shell/files.ts";
+import { withDraft } from "../shell/files.ts";
 import { printError } from "../shell/output.ts";
 import { divertConsole, streamLines } from "../shell/stream_lines.ts";
 
@@ -84,36 +83,26 @@ certificates, the right to control. An entity that cannot be read is named on st
     // A store whose agent its box did not know is its own owner.
     const wants = ({ owner, name: store }: CopiedStore) =>
       owner === name || isPartOf(owner, name) || owner === store;
-    return await inBackup(
-      data,
-      { until, wants },
-      (folder) => dumpFolder(agent, folder, JSON.stringify(data)),
-    );
+    const dump = (folder: string) => dumpFolder(agent, folder, JSON.stringify(data));
+    return await inBackup(data, { until, wants }, dump);
   },
 };
 
 function dumpRunning(loaded: LoadedGrid, agent: DumpedAgent, call: Call): Promise<number> {
-  const options = {
-    ...readReach(call, loaded.grid),
-    identity: call.value("identity"),
-    only: agent.entry.id,
-    onProgress: printError,
-  };
-  return untilStopped((signal) =>
-    inDraft({ dir: tmpdir(), prefix: "ovid-dump-", signal }, async (draft) => {
-      const folder = join(draft, "data");
-      await backupGrid(loaded, folder, { ...options, signal }).catch((error) => {
-        // A backup with lost rows keeps its folder. The dump names their entities when it comes to them.
-        if (isFolder(folder)) return;
-        if (!(error instanceof Unavailable)) throw error;
-        throw new Error(
-          `Cannot dump ${options.only} from ${error.what}: ${error.why}\n` +
-            `If the grid is stopped, add --data ${pastable(gridFolder(loaded.path))}`,
-        );
-      });
-      return await dumpFolder(agent, folder, "the running grid");
-    })
-  );
+  const options = { ...readReach(call, loaded.grid), only: agent.entry.id, onProgress: printError };
+  return withDraft({ dir: tmpdir(), prefix: "ovid-dump-" }, async (draft, signal) => {
+    const folder = join(draft, "data");
+    await backupGrid(loaded, folder, { ...options, signal }).catch((error) => {
+      // A backup with lost rows keeps its folder. The dump names their entities when it comes to them.
+      if (isFolder(folder)) return;
+      if (!(error instanceof Unavailable)) throw error;
+      throw new Error(
+        `Cannot dump ${options.only} from ${error.what}: ${error.why}\n` +
+          `If the grid is stopped, add --data ${pastable(gridFolder(loaded.path))}`,
+      );
+    });
+    return await dumpFolder(agent, folder, "the running grid");
+  });
 }
 
 /** @param source What errors call the folder. */

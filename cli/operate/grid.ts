@@ -51,7 +51,6 @@ must have the right to control.`,
 
 async function running(path: string, call: Call) {
   const file = await checkGridFile("ask", path, readGridOptions(call));
-  const options = { ...readOpenReach(call, file.grid), identity: call.value("identity") };
-  const found = await findRunningGrid(file, options);
+  const found = await findRunningGrid(file, readOpenReach(call, file.grid));
   return { ...found, where: found.isUp ? "the grid runs" : "no box is up, and the data have" };
 }

@@ -10,9 +10,9 @@ import {
 import { checkGridFile } from "../../admin/load.ts";
 import { clientDefault } from "../../admin/keys/security.ts";
 import { count } from "../../core/config/wording.ts";
-import { type Right, rights } from "../../transport/identity.ts";
+import { rights } from "../../transport/identity.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
-import { type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { type Command, exitCodes, UsageError, oneWordOf } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
 
 export const command: Command = {
@@ -60,10 +60,11 @@ If somebody may have copied a key, --revoke adds a line to ca.crt, by which all 
       print(`revoked the certificates of ${revoked}; copy ca.crt to all machines`);
       return exitCodes.fine;
     }
+    const may = call.value("may");
     const { written, kept, problems } = await writeKeys(grid, {
       days: call.integer("days", 1, authorityDays),
       client: call.value("client"),
-      may: readRight(call.value("may")),
+      may: may === undefined ? undefined : oneWordOf("right", may, rights),
       renew: call.has("renew"),
       warn,
     });
@@ -72,9 +73,3 @@ If somebody may have copied a key, --revoke adds a line to ca.crt, by which all 
     return problems.length === 0 ? exitCodes.fine : exitCodes.failure;
   },
 };
-
-function readRight(text: string | undefined): Right | undefined {
-  const right = rights.find((each) => each === text);
-  if (text === undefined || right !== undefined) return right;
-  throw new UsageError(unknownWord(`right ${text}`, text, rights));
-}

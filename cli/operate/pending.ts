@@ -34,6 +34,9 @@ const pendingSchema = z.object({
   })),
 });
 
+type PendingWork = z.infer<typeof pendingSchema>["oldest"][number];
+type Statuses = readonly { readonly agent: string; readonly says: AgentStatus }[];
+
 /** How much of an error has room in a table. --json has the rest. */
 const errorLengthMax = 120;
 
@@ -58,42 +61,40 @@ export const stuckIn = (says: AgentStatus): number =>
 
 /** How much an agent has pending, as phrases. */
 export function countPending(says: AgentStatus): string[] {
-  const { alarms = 0, activities = 0, questions = 0, nextAlarmAt = NaN } = pendingIn(says) ?? {};
-  const { failing, held, givenUp } = pendingIn(says) ?? {};
+  const { alarms, activities, questions, nextAlarmAt, failing, held, givenUp } = pendingIn(says) ??
+    {};
   // Null for a time that no date can hold.
-  const next: string | null = new Date(nextAlarmAt).toJSON();
+  const next: string | null = new Date(nextAlarmAt ?? NaN).toJSON();
   const when = next === null ? "" : ` (next at ${next.replace(/\.\d+Z$/, "Z")})`;
   return [
-    ...activities === 0 ? [] : [`${activities} ${activities === 1 ? "activity" : "activities"}`],
-    ...questions === 0 ? [] : [plural(questions, "durable question")],
-    ...alarms === 0 ? [] : [plural(alarms, "alarm") + when],
+    ...activities ? [plural(activities, "activity", "activities")] : [],
+    ...questions ? [plural(questions, "durable question")] : [],
+    ...alarms ? [plural(alarms, "alarm") + when] : [],
     ...failing ? [`${failing} failing`] : [],
     ...held ? [`${held} held`] : [],
     ...givenUp ? [`${givenUp} given up`] : [],
   ];
 }
 
-function describePlace(queue: string | undefined, isQueued = false): string {
+export function nameWork({ kind, name, to }: Pick<PendingWork, "kind" | "name" | "to">): string {
+  return `${kind} ${name}${to === undefined ? "" : ` to ${to}`}`;
+}
+
+function describePlace({ queue, isQueued }: PendingWork): string {
   if (queue === undefined) return "";
   return `, ${isQueued ? "waiting in" : "at the front of"} queue ${JSON.stringify(queue)}`;
 }
 
 /** A table of the oldest pending work of each agent; empty if no agent has any. */
-export function listPending(
-  statuses: readonly { readonly agent: string; readonly says: AgentStatus }[],
-): string[] {
+export function listPending(statuses: Statuses): string[] {
   const rows = statuses.flatMap(({ agent, says }) =>
-    (pendingIn(says)?.oldest ?? []).map((
-      { kind, name, to, key, ageMs, attempt, error = "-", ...place },
-    ) => [
+    (pendingIn(says)?.oldest ?? []).map((work) => [
       agent,
-      `${kind} ${name}${to === undefined ? "" : ` to ${to}`}${
-        describePlace(place.queue, place.isQueued)
-      }`,
-      key ?? "-",
-      inSeconds(ageMs),
-      `${attempt ?? "-"}`,
-      shortError(error),
+      nameWork(work) + describePlace(work),
+      work.key ?? "-",
+      inSeconds(work.ageMs),
+      `${work.attempt ?? "-"}`,
+      shortError(work.error ?? "-"),
     ])
   );
   const columns = ["AGENT", "PENDING", "KEY", "AGE", "ATTEMPT", "LAST ERROR"];
@@ -105,10 +106,7 @@ export function listPending(
  *
  * @param statuses The shards of an agent have its name.
  */
-export function pointToWork(
-  statuses: readonly { readonly agent: string; readonly says: AgentStatus }[],
-  lineOf: LineOf,
-): string[] {
+export function pointToWork(statuses: Statuses, lineOf: LineOf): string[] {
   return [...Map.groupBy(statuses, ({ agent }) => agent)].flatMap(([agent, shards]) => {
     const all = shards.flatMap(({ says }) => pendingIn(says) ?? []);
     const isCut = all.some(({ activities, questions, failing = 0, oldest }) =>

@@ -8,9 +8,9 @@ import { shellWord } from "../../core/config/wording.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { isSameGrid, readGridId } from "../../core/grid/grid_id.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import type { Transport } from "../../transport/transport.ts";
 import { runningVersionOf } from "../grid/later.ts";
 import { lowDiskRemarkOf } from "./warnings.ts";
+import type { GridAccess } from "../grid/access.ts";
 
 /** What the boxes have answered, and their grid. */
 export interface Look {
@@ -20,22 +20,13 @@ export interface Look {
   readonly remarks: readonly string[];
 }
 
-export interface LookOptions {
-  readonly path: string;
-  readonly grid: Grid;
-  /** The only box to ask. */
-  readonly only: BoxId | undefined;
-  readonly transport: Transport;
-  readonly addressOf: (box: BoxId) => string;
-}
-
 /** A change is later than the version that it begins at. */
 const orderOf = ({ version, change }: GridStatus): number =>
   version + (change === undefined ? 0 : change.stage / (change.stages + 1));
 
-/** Asks the boxes of the file, and then those of the latest version that any box tells of. */
-export async function lookAt(options: LookOptions): Promise<Look> {
-  const { grid, only, transport, addressOf } = options;
+/** Asks the boxes of the file, and then those of the latest version that any box tells of; or `only` one box. */
+export async function lookAt(access: GridAccess, only?: BoxId): Promise<Look> {
+  const { grid, transport, addressOf } = access;
   const own = fingerprintOf(grid);
   const asked = new Map<BoxId, StatusAnswer>();
   let latest: GridStatus | undefined;
@@ -62,7 +53,7 @@ export async function lookAt(options: LookOptions): Promise<Look> {
   return {
     answers: answers.map((answer) => withObjection(answer, latest)),
     grid: agents ? { agents } : grid,
-    remarks: [...describe(latest, options), ...answers.flatMap((each) => remarksOf(each, latest))],
+    remarks: [...describe(latest, access), ...answers.flatMap((each) => remarksOf(each, latest))],
   };
 }
 
@@ -110,7 +101,7 @@ function remarksOf(answer: StatusAnswer, running: GridStatus): string[] {
   return [...own, ...told].map((remark) => `${answer.box} ${remark}`);
 }
 
-function describe(running: GridStatus, { path, grid }: LookOptions): string[] {
+function describe(running: GridStatus, { path, grid }: GridAccess): string[] {
   const { version, file, fingerprint, source, change } = running;
   const name = nameVersion(version, fingerprint);
   if (change === undefined) {

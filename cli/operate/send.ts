@@ -12,16 +12,16 @@ import { proxyOn } from "../../core/grid/parts.ts";
 import { describeMismatch } from "../../core/schema/schema.ts";
 import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
-import { provingSecret } from "../grid/secret.ts";
-import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import { clientFlags } from "../grid/addresses.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
-import { openClientTransport } from "../grid/security.ts";
 import { print, printError } from "../shell/output.ts";
 import { exchange, type Question } from "./send_exchange.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { bodyFor } from "../../core/schema/fields/message.ts";
+import { accessAs } from "../grid/access.ts";
+import { fieldsOf, isObject } from "../../core/data/record.ts";
 
 const timeoutMsDefault = 5000;
 
@@ -71,25 +71,18 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     const key = call.value("key");
     const refusal = definition &&
       checkMessage({ text, message, key }, `${name} (${own})`, definition);
-    const addresses = readAddresses(call, grid);
     const timeoutMs = call.integer("timeout", 1, 3_600_000) ?? timeoutMsDefault;
     const client = readClient(call.value("as"), [...grid.agents.keys(), ...draft.agents.keys()]);
     const problem = key === undefined ? undefined : validateIdempotencyKey(key);
     if (problem !== undefined) throw new UsageError(problem);
-    const plain = await openClientTransport(grid, call);
     const isClosed = definition?.fromClients?.includes(message.type) === false;
-    // The secret is used only where it is needed, since another user of the machine cannot read it.
-    const transport =
-      (isClosed && isRepair(definition, message.type)) || new WholeAgents(agents).isPart(name)
-        ? provingSecret(plain, grid, call)
-        : plain;
+    const needsOperator = (isClosed && isRepair(definition, message.type)) ||
+      new WholeAgents(agents).isPart(name);
     const answer = await exchange({
+      ...await accessAs(needsOperator ? "operator" : "client", call, grid),
       id: agentId(name),
-      path,
       client,
-      transport,
       homes: [first, ...others].map(({ box }) => box),
-      addresses,
       message,
       key,
       isById: key === undefined && call.value("as") !== undefined &&
@@ -131,21 +124,13 @@ function readMessage(text: string): AnyMessage {
   try {
     message = readJsonInput(text);
   } catch (error) {
-    throw new UsageError(
-      `Cannot send ${printable(text)}: it is not valid JSON: ${
-        printable(messageOf(error))
-      }; ${wanted}`,
-    );
+    const why = `it is not valid JSON: ${messageOf(error)}`;
+    throw new UsageError(printable(`Cannot send ${text}: ${why}; ${wanted}`));
   }
-  if (isMessage(message)) return message;
-  const isObject = typeof message === "object" && message !== null && !Array.isArray(message);
-  const found = isObject ? "a message without a type" : show(message);
+  if (typeof fieldsOf(message).type === "string") return message as AnyMessage;
+  const hasFields = isObject(message) && !Array.isArray(message);
+  const found = hasFields ? "a message without a type" : show(message);
   throw new UsageError(`Cannot send ${found}, ${wanted}`);
-}
-
-function isMessage(value: unknown): value is AnyMessage {
-  return typeof value === "object" && value !== null && "type" in value &&
-    typeof value.type === "string";
 }
 
 /**

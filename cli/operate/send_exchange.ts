@@ -21,26 +21,21 @@ import {
   requestField,
   withoutTags,
 } from "../../core/contract/tags.ts";
-import type { Transport } from "../../transport/transport.ts";
 import { greet } from "../../admin/operator_link.ts";
 import { type Place, readMoves } from "../../core/messages/moves.ts";
 import { UsageError } from "../shell/command.ts";
+import type { GridAccess } from "../grid/access.ts";
 
 const backoff = { retryMs: clientRetryMs, retryMsMax: 2000 };
 
 /** A box that is not running refuses a connection sooner than this. One that takes longer may only be busy. */
 const slowMs = 900;
 
-export interface Question {
+export interface Question extends GridAccess {
   readonly id: AgentId;
-  /** The grid file. */
-  readonly path: string;
   readonly client: AgentId;
-  readonly transport: Transport;
-  /** The boxes on which that file has the agent. */
+  /** The boxes on which the grid file has the agent. */
   readonly homes: readonly BoxId[];
-  /** The address of each box of the grid. */
-  readonly addresses: ReadonlyMap<BoxId, string>;
   readonly message: AnyMessage;
   /** The idempotency key of a request; default: a new one. */
   readonly key: string | undefined;
@@ -64,7 +59,7 @@ type Answer = PromiseWithResolvers<AnyMessage>;
 
 /** Sends the message, and returns the answer. */
 export async function exchange(question: Question): Promise<AnyMessage> {
-  const { id, path, client, transport, homes, addresses, timeoutMs } = question;
+  const { id, path, grid, client, transport, homes, addressOf, timeoutMs } = question;
   const answer: Answer = Promise.withResolvers();
   const startedAt = performance.now();
   /** Undefined until a box with the agent has greeted. */
@@ -79,8 +74,8 @@ export async function exchange(question: Question): Promise<AnyMessage> {
     return new Error([...lines, `To start the grid: ovid box ${path}`].join("\n"));
   };
   const links: BoxLinks = new BoxLinks({
-    addresses: homes.map((box) => addresses.get(box) ?? box),
-    known: addresses,
+    addresses: homes.map(addressOf),
+    known: new Map(grid.boxes.map((box) => [box, addressOf(box)])),
     transport,
     client,
     hello: { follows: id, repairs: true },
@@ -115,11 +110,11 @@ export async function exchange(question: Question): Promise<AnyMessage> {
 
 /** Learns from the hellos of the file's other boxes where the agent has moved. */
 async function askOtherBoxes(
-  { id, transport, homes, addresses, timeoutMs }: Question,
+  { id, grid, transport, homes, addressOf, timeoutMs }: Question,
   learn: (place: Place) => void,
 ): Promise<void> {
-  const others = [...addresses].filter(([box]) => !homes.includes(box));
-  await Promise.allSettled(others.map(async ([, address]) => {
+  const others = grid.boxes.filter((box) => !homes.includes(box)).map(addressOf);
+  await Promise.allSettled(others.map(async (address) => {
     const { moves } = await greet(timeoutMs, { transport, address, hello: { follows: id } });
     readMoves(moves)?.places.forEach(learn);
   }));

@@ -11,8 +11,7 @@ import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import { pause } from "../../transport/pause.ts";
-import type { Transport } from "../../transport/transport.ts";
-import { clientFlags, readAddresses, shiftedAddress, withBoxesOfAt } from "../grid/addresses.ts";
+import { clientFlags, withBoxesOfAt } from "../grid/addresses.ts";
 import {
   answerMsMax,
   askStatus,
@@ -23,16 +22,17 @@ import { type Call, type Command, exitCodes, UsageError } from "../shell/command
 import { gridFlags, readGridFile, refused } from "../grid/file.ts";
 import { nextCommand, pastable } from "../grid/next_command.ts";
 import { requireBox } from "../grid/boxes.ts";
-import { openClientTransport, warnOfExpiry } from "../grid/security.ts";
+import { warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
 import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
 import { describeBackup, lastBackupIn } from "./last_backup.ts";
 import { type Look, lookAt } from "./running_grid.ts";
-import { type Reported, WholeStatus } from "./whole_status.ts";
+import { type Reported, WholeStatus, reportsIn } from "./whole_status.ts";
 import { countPending, inSeconds, type LineOf, listPending, pointToWork } from "./pending.ts";
 import { describeAnswer, lacksAt, throwingIn, troublesAt, troublesOf } from "./troubles.ts";
 import { warningsOf } from "./warnings.ts";
+import { accessAs, type GridAccess } from "../grid/access.ts";
 
 const answerS = answerMsMax / 1000;
 
@@ -100,21 +100,17 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
     const isProbe = call.has("live") || call.has("ready");
     // A box that is taken out of the file must pass its probes until the change has ended.
     const known = isProbe ? withBoxesOfAt(call, grid) : grid;
-    const all = readAddresses(call, known);
     const box = one === undefined ? undefined : requireBox(known, one);
-    const transport = await openClientTransport(grid, call);
+    const access = await accessAs("client", call, known);
     const waitMs = call.integer("wait", 0, 3_600_000) ?? 0;
-    if (isProbe) return await probe(call, transport, box, all, waitMs);
+    if (isProbe) return await probe(call, access, box, waitMs);
     for (const warning of await warnOfExpiry(grid, source)) {
       printError(`ovid: ${describeProblem(warning)}`);
     }
-    const addressOf = (id: BoxId) => all.get(id) ?? shiftedAddress(call, id);
-    const look = () => lookAt({ path, grid, only: box, transport, addressOf });
+    const look = () => lookAt(access, box);
     const lineOf = (name: string, ...operands: string[]) => nextCommand(call, name, operands);
-    const show = ({ answers, grid, remarks }: Look) =>
-      call.has("json")
-        ? asJson(answers, grid, lineOf)
-        : asText(answers, grid, call.has("parts"), remarks, lineOf);
+    const show = (seen: Look) =>
+      call.has("json") ? asJson(seen, lineOf) : asText(seen, lineOf, call.has("parts"));
     if (!call.has("watch")) {
       // A script that restarts one box after another may be rolling out the fix.
       const excusesThrows = waitMs > 0 && !call.has("strict");
@@ -142,9 +138,8 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
 
 async function probe(
   call: Call,
-  transport: Transport,
+  { grid, transport, addressOf }: GridAccess,
   box: BoxId | undefined,
-  addresses: ReadonlyMap<BoxId, string>,
   waitMs: number,
 ): Promise<number> {
   if (box === undefined) {
@@ -153,8 +148,8 @@ async function probe(
   const isFine = (answer: StatusAnswer) =>
     !("fault" in answer) && (answer.status.awaits.length === 0 || !call.has("ready"));
   const ask = (id: BoxId, options?: AskStatusOptions) =>
-    askStatus(transport, id, addresses.get(id) ?? id, options);
-  const look = () => call.has("ready") ? askReadiness(box, [...addresses.keys()], ask) : ask(box);
+    askStatus(transport, id, addressOf(id), options);
+  const look = () => call.has("ready") ? askReadiness(box, grid.boxes, ask) : ask(box);
   const answer = await lookUntil(isFine, waitMs, look);
   const disk = "fault" in answer ? undefined : answer.status.disk;
   const caveat = disk === undefined ? "" : `, but its disk is ${disk}`;
@@ -193,11 +188,7 @@ function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents">): string
 
 const upgradeSchema = z.object({ to: z.number(), waitsFor: z.array(z.string()) });
 
-function asJson(
-  answers: readonly StatusAnswer[],
-  grid: Pick<Grid, "agents">,
-  lineOf: LineOf,
-): string {
+function asJson({ answers, grid }: Look, lineOf: LineOf): string {
   const backup = lastBackupIn(answers);
   return answers.map((answer) => {
     const troubles = [...troublesAt(answer), ...throwingIn([answer])];
@@ -213,13 +204,8 @@ function asJson(
 }
 
 /** What people read. */
-export function asText(
-  answers: readonly StatusAnswer[],
-  grid: Pick<Grid, "agents"> = noAgents,
-  showsParts = false,
-  ofVersion: readonly string[] = [],
-  lineOf: LineOf = (name, ...operands) => `ovid ${name} GRID ${operands.join(" ")}`,
-): string {
+export function asText(look: Look, lineOf: LineOf, showsParts: boolean): string {
+  const { answers, grid } = look;
   const up = answers.flatMap((answer) => "fault" in answer ? [] : [answer]);
   const boxes = up.map(({ box, status }) => [
     box,
@@ -236,13 +222,11 @@ export function asText(
     `${status.links.filter((link) => link.up).length}/${status.links.length}`,
     inMs(slowest(status.links)),
   ]);
-  const statuses = up.flatMap(({ box, status }) =>
-    status.statuses.map((each) => ({ box, ...each }))
-  );
+  const statuses = reportsIn(answers);
   const positions = new Map(statuses.map(({ agent, says }) => [agent, Number(says["position"])]));
   const phrasesOf = (status: Reported) => describeStatus(status, positions);
   const shownGrid = showsParts ? noAgents : grid;
-  const whole = new WholeStatus(shownGrid, answers, statuses);
+  const whole = new WholeStatus(shownGrid, answers);
   const agents = [
     ...whole.rows(phrasesOf),
     ...statuses.filter(({ agent }) => !whole.covers(agent)).map((status) => [
@@ -253,7 +237,7 @@ export function asText(
   ];
   const backup = lastBackupIn(answers);
   const remarks = [
-    ...ofVersion,
+    ...look.remarks,
     ...backup && !backup.overdue ? [describeBackup(backup)] : [],
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
   ].map((remark) => whole.reword(remark)).concat(
@@ -265,11 +249,9 @@ export function asText(
     ...listPending(statuses.map((each) => ({ ...each, agent: whole.reword(each.agent) }))),
     ...pointToWork(statuses.map((each) => ({ ...each, agent: names.nameOf(each.agent) })), lineOf),
   ];
-  const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL STORES FREE SYNC LINKS PING".split(
-    " ",
-  );
+  const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL STORES FREE SYNC LINKS PING";
   return [
-    ...inColumns(boxes.length === 0 ? [] : [columns, ...boxes]),
+    ...inColumns(boxes.length === 0 ? [] : [columns.split(" "), ...boxes]),
     ...agents.length === 0 ? [] : ["", ...inColumns([["AGENT", "BOX", "STATUS"], ...agents])],
     ...pending.length === 0 ? [] : ["", ...pending],
     ...remarks.length === 0 ? [] : ["", ...remarks],

@@ -3,8 +3,13 @@ import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { BoxId } from "../../core/id.ts";
-import { asText } from "./status.ts";
+import { asText as textOfLook } from "./status.ts";
 import type { StatusAnswer } from "../../admin/ask_status.ts";
+
+function asText(answers, grid = { agents: new Map() }, showsParts = false, remarks = []): string {
+  const lineOf = (name, ...operands) => `ovid ${name} GRID ${operands.join(" ")}`;
+  return textOfLook({ answers, grid, remarks }, lineOf, showsParts);
+}
 
 const peer = { peer: "10.0.0.2:5000", up: true, roundTripMs: 0.25, queuedCharacters: 0 };
 

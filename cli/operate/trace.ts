@@ -7,17 +7,16 @@ import { printable } from "../../core/text/escape.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { isInternalType, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { clientFlags, readAddresses } from "../grid/addresses.ts";
-import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { clientFlags } from "../grid/addresses.ts";
+import { type Call, type Command, exitCodes, oneWordOf } from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
 import { wantsColour } from "../shell/log.ts";
-import { provingSecret } from "../grid/secret.ts";
-import { openClientTransport } from "../grid/security.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { printRawOn } from "../shell/terminal.ts";
 import { printError } from "../shell/output.ts";
 import { OperatorLink } from "../../admin/operator_link.ts";
+import { accessAs } from "../grid/access.ts";
 
 const queueKiB = traceQueueMax >> 10;
 
@@ -68,9 +67,7 @@ Boxes on other machines can be traced if the grid has "security", GoOvid boxes n
 
 function readFilter(agents: readonly AgentId[], call: Call): TraceFilter {
   const agent = call.value("agent");
-  if (agent !== undefined && !agents.some((id) => id === agent)) {
-    throw new UsageError(unknownWord(`agent ${agent}`, agent, agents));
-  }
+  if (agent !== undefined) oneWordOf("agent", agent, agents);
   const given = ["agent", "type", "text"].map((flag) => [flag, call.value(flag)]);
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 }
@@ -86,7 +83,6 @@ async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<
     trace: { ...filter },
     ...(hidesParts || call.has("parts")) && { parts: !hidesParts },
   };
-  const addresses = readAddresses(call, grid);
   const ending = Promise.withResolvers<number>();
   using _signals = onStopSignals(ending.resolve);
   const printTraced = (box: BoxId, message: AnyMessage) => {
@@ -100,8 +96,8 @@ async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<
     else if (--left <= 0) ending.resolve(exitCodes.fine);
   };
   let isOver = false;
-  const transport = provingSecret(await openClientTransport(grid, call), grid, call);
-  const links = Array.from(addresses, ([box, address]) => {
+  const { transport, addressOf } = await accessAs("operator", call, grid);
+  const links = grid.boxes.map((box) => {
     let state = "";
     const say = (text: string) => {
       // An unreachable box is dialled again and again; report it once.
@@ -110,8 +106,8 @@ async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<
     };
     return new OperatorLink("trace", {
       transport,
-      address,
-      boxes: addresses.values(),
+      address: addressOf(box),
+      boxes: grid.boxes.map(addressOf),
       hello,
       receive: (message) => printTraced(box, message),
       up: () => say(`traces ${box}`),
@@ -159,18 +155,6 @@ function asJson(box: BoxId, traced: Traced, isInternal: boolean): string {
   if (traced.kind === "missed") return JSON.stringify({ box, missed: traced.count });
   const { at, from, to, mail: type, body, cut, id, cause } = traced;
   const message = cut ? { cut: body } : { message: JSON.parse(body) };
-  const time = new Date(at).toISOString();
-  return printable(
-    JSON.stringify({
-      at: time,
-      box,
-      from,
-      to,
-      type,
-      id,
-      cause,
-      ...isInternal && { internal: true },
-      ...message,
-    }),
-  );
+  const head = { at: new Date(at), box, from, to, type, id, cause };
+  return printable(JSON.stringify({ ...head, ...isInternal && { internal: true }, ...message }));
 }

@@ -35,7 +35,7 @@ export function troublesOf(
   grid: Pick<Grid, "agents">,
 ): Trouble[] {
   const down = new Set<string>(answers.filter((answer) => "fault" in answer).map(({ box }) => box));
-  const whole = new WholeStatus(grid, answers, []);
+  const whole = new WholeStatus(grid, answers);
   const ofBoxes = answers.flatMap((answer) => troublesAt(answer, down));
   return [
     ...ofBoxes.map((text): Trouble => ({ kind: "box", text: whole.reword(text) })),
@@ -100,9 +100,8 @@ export function throwingIn(answers: readonly StatusAnswer[]): string[] {
   return [...requestsByAgent(answers)].flatMap(([agent, all]) => {
     const failing = all.filter(({ throwing }) => throwing.length > 0);
     if (failing.length === 0) return [];
-    const types = [...new Set(failing.flatMap(({ throwing }) => throwing))].map(quote).join(
-      " and ",
-    );
+    const throwing = new Set(failing.flatMap((each) => each.throwing));
+    const types = Array.from(throwing, quote).join(" and ");
     return [`${agent} keeps throwing on ${types}: see the errors in ${nameLogs(failing)}`];
   });
 }

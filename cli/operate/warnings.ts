@@ -3,6 +3,7 @@
 
 import type { StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
+import type { AgentStatus } from "../../core/contract/agent.ts";
 import { count } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { describeGroup, groupOf } from "../../core/grid/parts.ts";
@@ -49,9 +50,7 @@ export function warningsOf(
     ...areBoxesFine ? boxes.flatMap(warnOfReplicas) : [],
     ...boxes.flatMap(warnOfDisk),
     ...backup?.overdue
-      ? [
-        { kind: "backup", summary: "The backup is overdue", text: describeBackup(backup) } as const,
-      ]
+      ? [{ kind: "backup" as const, summary: "The backup is overdue", text: describeBackup(backup) }]
       : [],
   ];
 }
@@ -59,11 +58,8 @@ export function warningsOf(
 /** One status for each name. A former leader may still tell of its shard, so the box that has got furthest counts. */
 function latestStatuses(boxes: readonly BoxStatus[]): BoxStatus["statuses"] {
   const all = boxes.flatMap(({ statuses }) => {
-    const led = new Map(
-      statuses.filter(({ agent, says }) => says.leader === agent).map((
-        { agent, says },
-      ) => [groupOf(agent), Number(says.position)]),
-    );
+    const leaders = statuses.filter(({ agent, says }) => says.leader === agent);
+    const led = new Map(leaders.map(({ agent, says }) => [groupOf(agent), Number(says.position)]));
     return statuses.map((status) => ({ ...status, position: led.get(status.agent) ?? -1 }));
   });
   return [...Map.groupBy(all, ({ agent }) => agent).values()].flatMap((same) =>
@@ -73,48 +69,26 @@ function latestStatuses(boxes: readonly BoxStatus[]): BoxStatus["statuses"] {
 
 function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf): Warning[] {
   const warnings: Warning[] = [];
-  const add = (kind: Warning["kind"], summary: string, advice: string, amount?: number) =>
-    warnings.push({ kind, agent, amount, summary, text: `${summary}: ${advice}` });
-  const stuck = parts.reduce((sum, { says }) => sum + stuckIn(says), 0);
+  const add = (kind: Warning["kind"], finding: string, advice: string, amount?: number) => {
+    const summary = `${agent} ${finding}`;
+    if (amount !== 0) warnings.push({ kind, agent, amount, summary, text: `${summary}: ${advice}` });
+  };
+  const sum = (read: (says: AgentStatus) => unknown) =>
+    parts.reduce((total, { says }) => total + (Number(read(says)) || 0), 0);
+  const stuck = sum(stuckIn);
   // Each stuck run is also one item of failing work.
-  const failing = parts.reduce((sum, { says }) => sum + failingIn(says), 0) - stuck;
-  const work = lineOf("work", agent);
-  if (failing > 0) {
-    add(
-      "failing",
-      `${agent} has ${count(failing, "failing work item")}`,
-      `see why with ${work}`,
-      failing,
-    );
-  }
-  if (stuck > 0) {
-    add(
-      "stuck",
-      `${agent} has ${count(stuck, "stuck run")}`,
-      `deploy corrected code; see why with ${work}`,
-      stuck,
-    );
-  }
+  const failing = Math.max(0, sum(failingIn) - stuck);
+  const seeWork = `see why with ${lineOf("work", agent)}`;
+  add("failing", `has ${count(failing, "failing work item")}`, seeWork, failing);
+  add("stuck", `has ${count(stuck, "stuck run")}`, `deploy corrected code; ${seeWork}`, stuck);
   // Each replica counts them too, but only the running agent tells its `entities`.
-  const unindexed = parts.reduce(
-    (sum, { says }) => sum + (says.entities && Number(says.unindexed) || 0),
-    0,
-  );
-  if (unindexed > 0) {
-    const amount = unindexed < unindexedCountMax ? unindexed : `at least ${unindexed}`;
-    add(
-      "unindexed",
-      `${agent} cannot index ${amount} of its entities`,
-      `deploy corrected code; see why with ${lineOf("entities", agent)} --failing`,
-      unindexed,
-    );
-  }
+  const unindexed = sum((says) => says.entities && says.unindexed);
+  const amount = unindexed < unindexedCountMax ? unindexed : `at least ${unindexed}`;
+  const mendIndex = `deploy corrected code; see why with ${lineOf("entities", agent)} --failing`;
+  add("unindexed", `cannot index ${amount} of its entities`, mendIndex, unindexed);
   if (parts.some(({ says }) => says.overloaded === true)) {
-    add(
-      "overloaded",
-      `${agent} is overloaded`,
-      "send fewer calls, move computation to activities, or add shards",
-    );
+    const advice = "send fewer calls, move computation to activities, or add shards";
+    add("overloaded", "is overloaded", advice);
   }
   return warnings;
 }
@@ -134,12 +108,8 @@ function warnOfReplicas({ replicas = [] }: BoxStatus): Warning[] {
   return replicas.flatMap(({ group, leading }) => {
     if (leading === undefined || leading.up >= leading.members) return [];
     const summary = `${describeGroup(group)} has only ${leading.up} of ${leading.members} replicas`;
-    return [{
-      kind: "replica",
-      summary,
-      text:
-        `${summary}: see which are missing with ovid status --parts, and read the logs of their boxes`,
-    }];
+    const advice = "see which are missing with ovid status --parts, and read the logs of their boxes";
+    return [{ kind: "replica", summary, text: `${summary}: ${advice}` }];
   });
 }
 

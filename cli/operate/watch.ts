@@ -2,23 +2,20 @@
 // other page can read the data of the grid, or act on it.
 
 import { isSame } from "../../agents/http/guard.ts";
-import type { BoxId } from "../../core/id.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../web/viewer/page.ts";
 import { homesOf } from "../../web/viewer/trace.ts";
 import style from "../../web/watch/watch.css" with { type: "text" };
-import { clientFlags, readAddresses, shiftedAddress } from "../grid/addresses.ts";
+import { clientFlags } from "../grid/addresses.ts";
 import { type Command, UsageError } from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
 import { nextCommand } from "../grid/next_command.ts";
 import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
-import { provingSecret } from "../grid/secret.ts";
-import { openClientTransport } from "../grid/security.ts";
 import { passSandbox, sandboxFlags } from "../grid/sandbox.ts";
-import { lookAt } from "./running_grid.ts";
 import { follow } from "./watch_events.ts";
 import { Inspector } from "./watch_inspector.ts";
 import { BoxSupervisor } from "./watch_supervisor.ts";
+import { accessAs } from "../grid/access.ts";
 
 export const command: Command = {
   name: "watch",
@@ -57,7 +54,7 @@ this command.`,
     }
     const { grid, problems } = await readRunningFile(path, call, false);
     if (grid === undefined) throw refused("watch", path, problems);
-    const addresses = readAddresses(call, grid);
+    const access = await accessAs("operator", call, grid);
     const homes = homesOf(grid);
     // The state of a service says more than that of the gateway in front of it.
     const subject = Object.keys(homes.actors ?? {})[0] ??
@@ -71,12 +68,9 @@ this command.`,
         JSON.stringify({ grid: path, homes, subject, mayControl, controlFlag: "--control" })
       };\n${program}`,
     });
-    const transport = provingSecret(await openClientTransport(grid, call), grid, call);
     await using supervisor = new BoxSupervisor(path, call);
-    const addressOf = (box: BoxId) => addresses.get(box) ?? shiftedAddress(call, box);
-    const look = () => lookAt({ path, grid, only: undefined, transport, addressOf });
     const lineOf = (name: string, ...operands: string[]) => nextCommand(call, name, operands);
-    await using inspector = new Inspector({ transport, addressOf, look, lineOf, mayControl });
+    await using inspector = new Inspector({ ...access, lineOf, mayControl });
     const token = crypto.randomUUID();
     return await servePages(call, `/${token}/`, async (request) => {
       const { method, url } = request;
@@ -90,7 +84,7 @@ this command.`,
           // An editor that forwards the port to another machine may compress, and so hold back events.
           "cache-control": "no-store, no-transform",
         };
-        return new Response(follow({ transport, addresses }, supervisor), { headers });
+        return new Response(follow(access, supervisor), { headers });
       }
       const box = grid.boxes.find((each) => encodeURIComponent(each) === name);
       if (what !== "act" || method !== "POST" || !mayControl || box === undefined) {

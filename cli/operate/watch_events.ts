@@ -1,22 +1,18 @@
 // The messages and states of a grid, for the page of `ovid watch`. Boxes are traced only while a page reads them.
 
 import { processSpace } from "../../box/telemetry/tracing.ts";
-import type { BoxId } from "../../core/id.ts";
 import type { Told } from "../../web/viewer/live.ts";
-import type { Transport } from "../../transport/transport.ts";
 import { readTraced } from "./trace.ts";
 import type { BoxSupervisor } from "./watch_supervisor.ts";
 import { OperatorLink } from "../../admin/operator_link.ts";
+import type { GridAccess } from "../grid/access.ts";
 
 /** How much may wait for a page, in bytes. A page that reads too slowly is disconnected, and begins anew. */
 const waitingBytesMax = 16 << 20;
 
 /** What happens in a grid, as server-sent events, until the page is closed. */
 export function follow(
-  { transport, addresses }: {
-    readonly transport: Transport;
-    readonly addresses: ReadonlyMap<BoxId, string>;
-  },
+  { grid, transport, addressOf }: GridAccess,
   supervisor: BoxSupervisor,
 ): ReadableStream<Uint8Array> {
   const encoder = new TextEncoder();
@@ -31,11 +27,11 @@ export function follow(
       closing.disposeAsync();
     };
     closing.use(supervisor.follow(tell));
-    for (const [box, address] of addresses) {
+    for (const box of grid.boxes) {
       const link = new OperatorLink("trace", {
         transport,
-        address,
-        boxes: addresses.values(),
+        address: addressOf(box),
+        boxes: grid.boxes.map(addressOf),
         hello: { trace: {}, states: true },
         up: () => tell({ kind: "up", box, at: Date.now() }),
         down(why) {

@@ -1,26 +1,21 @@
 // Answers the questions of the page of `ovid watch`: health, traffic, entities, failing work, and actions on work.
 
-import { z } from "zod";
 import { AgentClient } from "../../client/agent_client.ts";
-import { OperationError } from "../../core/messages/operation_error.ts";
+import { OperationError, describeOutcome } from "../../core/messages/operation_error.ts";
 import { countAll, fillPage } from "../../client/pages.ts";
 import { messageOf } from "../../core/error.ts";
-import type { BoxId } from "../../core/id.ts";
-import { workActions } from "../../core/messages/inspection.ts";
 import { largestCounts } from "../../core/messages/list_steps.ts";
-import { parseAsk, parseOrdering, textOperators, whereOf } from "../../core/messages/list_text.ts";
-import { type Answers, batchSize, type Outcome, type Question } from "../../web/watch/protocol.ts";
+import { parseAsk, parseOrdering, whereOf } from "../../core/messages/list_text.ts";
+import type { Answers, Outcome } from "../../web/watch/protocol.ts";
 import { pause } from "../../transport/pause.ts";
-import type { Transport } from "../../transport/transport.ts";
 import type { LineOf } from "./pending.ts";
-import type { Look } from "./running_grid.ts";
+import { type Look, lookAt } from "./running_grid.ts";
 import { entriesByAgent, healthOf } from "./watch_health.ts";
 import { TrafficHistory } from "./watch_traffic.ts";
+import { type Question, questionSchema } from "../../web/watch/question.ts";
+import type { GridAccess } from "../grid/access.ts";
 
-export interface InspectorOptions {
-  readonly transport: Transport;
-  readonly addressOf: (box: BoxId) => string;
-  readonly look: () => Promise<Look>;
+export interface InspectorOptions extends GridAccess {
   readonly lineOf: LineOf;
   readonly mayControl: boolean;
 }
@@ -30,41 +25,6 @@ const searchMsMax = 20_000;
 
 /** The time between two looks for the plots. */
 const sampleMs = 2000;
-
-const text = z.string();
-const paged = { agent: text, limit: z.number(), after: text.optional() };
-const conditions = z.array(z.tuple([text, z.enum(textOperators), text]));
-const questionSchema: z.ZodType<Question> = z.discriminatedUnion("type", [
-  z.object({ type: z.literal("health") }),
-  z.object({ type: z.literal("traffic"), agent: text.optional() }),
-  z.object({
-    type: z.literal("entities"),
-    ...paged,
-    prefix: text,
-    conditions,
-    failing: z.boolean(),
-    orderBy: text.optional(),
-    offset: text.optional(),
-    ask: text.optional(),
-  }),
-  z.object({
-    type: z.literal("count"),
-    agent: text,
-    conditions,
-    by: text.optional(),
-    limit: z.int().min(1),
-  }),
-  z.object({ type: z.literal("entity"), agent: text, key: text }),
-  z.object({ type: z.literal("failing"), ...paged, name: text.exactOptional() }),
-  z.object({
-    type: z.literal("work"),
-    agent: text,
-    action: z.enum(workActions),
-    items: z.array(z.object({ work: text, key: text.exactOptional() })).max(batchSize),
-    value: z.json().exactOptional(),
-    ifFailing: z.boolean().exactOptional(),
-  }),
-]);
 
 /** Keeps a client for each agent that a page has asked about, and samples the traffic even while no page is open. */
 export class Inspector implements AsyncDisposable {
@@ -107,10 +67,7 @@ export class Inspector implements AsyncDisposable {
     try {
       return Response.json(await this.#ask(question));
     } catch (error) {
-      // Whether a query has happened is of no interest.
-      return new Response(describeFailure(error).replace(/; the operation [^;.]*/, ""), {
-        status: 409,
-      });
+      return new Response(describeFailure(error, question), { status: 409 });
     }
   }
 
@@ -119,7 +76,7 @@ export class Inspector implements AsyncDisposable {
     if (question.type === "traffic") return this.#traffic.read(question.agent, performance.now());
     const { agent, ...fields } = question;
     const client = this.#clientOf(agent, this.#seen ?? await this.#look());
-    if (fields.type === "work") return await act(client, fields);
+    if (fields.type === "work") return await act(client, { ...fields, agent });
     if (fields.type === "entity") return await client.inspect("ovid.entity", fields);
     const signal = AbortSignal.timeout(searchMsMax);
     if (fields.type === "failing") {
@@ -140,7 +97,7 @@ export class Inspector implements AsyncDisposable {
 
   /** Pages that ask at the same time share one look. */
   async #look(): Promise<Look> {
-    this.#looking ??= this.#options.look().finally(() => this.#looking = undefined);
+    this.#looking ??= lookAt(this.#options).finally(() => this.#looking = undefined);
     return this.#seen = await this.#looking;
   }
 
@@ -195,10 +152,8 @@ async function count(
   return { count: all.count, counts: largestCounts(all, limit), distinct: all.counts.size };
 }
 
-async function act(
-  client: AgentClient,
-  { items, ...fields }: FieldsOf<"work">,
-): Promise<Outcome> {
+async function act(client: AgentClient, question: Question & { type: "work" }): Promise<Outcome> {
+  const { agent: _agent, items, ...fields } = question;
   const by = Deno.env.get("USER") || Deno.env.get("USERNAME") || `user ${Deno.uid()}`;
   const results = await Promise.allSettled(
     items.map((item) => client.inspect("ovid.work", { ...fields, ...item, by })),
@@ -209,14 +164,16 @@ async function act(
   return {
     done,
     gone: answers.length - done,
-    ...failed && { problem: describeFailure(failed.reason) },
+    ...failed && { problem: describeFailure(failed.reason, question) },
   };
 }
 
-function describeFailure(error: unknown): string {
-  const isForbidden = error instanceof OperationError && error.code === "forbidden";
-  return messageOf(error).replace(/ refused ovid\.\w+:/, " refused:") +
-    (isForbidden
-      ? ". Run ovid watch as the user of the boxes, without --insecure or --at; with certificates, choose another --identity"
-      : "");
+function describeFailure(error: unknown, asked: { type: string; agent?: string | undefined }): string {
+  if (!(error instanceof OperationError)) return messageOf(error);
+  const { why, refusal } = error.reasons;
+  const reason = refusal === undefined ? why : `${asked.agent} refused: ${refusal}`;
+  // Whether a query has happened is of no interest.
+  const text = asked.type === "work" ? `${reason}; ${describeOutcome(error.certain)}` : reason;
+  if (error.code !== "forbidden") return text;
+  return `${text}. Run ovid watch as the user of the boxes, without --insecure or --at; with certificates, choose another --identity`;
 }

@@ -10,6 +10,7 @@ import {
   type Traffic,
   type TrafficPoint,
 } from "../../web/watch/protocol.ts";
+import { mapValues } from "../../core/data/record.ts";
 
 type Counts = Pick<NonNullable<BoxStatus["requests"]>[number], "agent" | "outcomes" | "latency">;
 
@@ -60,14 +61,11 @@ export class TrafficHistory {
 
   /** The traffic of one agent, or of all. */
   read(agent: string | undefined, now: number): Traffic {
-    const points = this.#intervals.filter(({ endAt }) => endAt >= now - plottedMs).map(
-      ({ endAt }) => {
-        const recent = this.#intervals.filter((each) =>
-          each.endAt <= endAt && each.endAt > endAt - averagedMs
-        );
-        return { ageMs: Math.round(now - endAt), ...averageOf(recent, agent) };
-      },
-    );
+    const plotted = this.#intervals.filter(({ endAt }) => endAt >= now - plottedMs);
+    const points = plotted.map(({ endAt: at }) => {
+      const recent = this.#intervals.filter(({ endAt }) => endAt <= at && endAt > at - averagedMs);
+      return { ageMs: Math.round(now - at), ...averageOf(recent, agent) };
+    });
     const agents = new Set(this.#intervals.flatMap(({ rates }) => rates.map((each) => each.agent)));
     return { points, agents: [...agents].sort(), uncounted: this.#uncounted };
   }
@@ -87,9 +85,7 @@ function ratesBetween(before: Reading, after: Reading, intervalMs: number): Coun
     const rate = (count: number, earlier = 0) => (count - earlier) / seconds;
     return {
       agent,
-      outcomes: Object.fromEntries(
-        Object.entries(outcomes).map(([name, count]) => [name, rate(count, base?.outcomes[name])]),
-      ),
+      outcomes: mapValues(outcomes, (count, name) => rate(count, base?.outcomes[name])),
       latency: latency.map((count, at) => rate(count, base?.latency[at])),
     };
   });
@@ -100,19 +96,14 @@ function averageOf(
   agent: string | undefined,
 ): Omit<TrafficPoint, "ageMs"> {
   const totalMs = sum(intervals.map(({ ms }) => ms));
+  const isChosen = (counts: Counts) => agent === undefined || counts.agent === agent;
   const chosen = intervals.flatMap(({ ms, rates }) =>
-    rates.filter((each) => agent === undefined || each.agent === agent).map((counts) => ({
-      ms,
-      counts,
-    }))
+    rates.filter(isChosen).map((counts) => ({ ms, counts }))
   );
   const average = (read: (counts: Counts) => number | undefined) =>
     sum(chosen.map(({ ms, counts }) => ms * (read(counts) ?? 0))) / totalMs;
   const outcome = (name: string) => average(({ outcomes }) => outcomes[name]);
-  const buckets = Array.from(
-    { length: boundsMs.length + 1 },
-    (_, at) => average(({ latency }) => latency[at]),
-  );
+  const buckets = [...boundsMs, Infinity].map((_, at) => average(({ latency }) => latency[at]));
   return {
     answered: average(({ outcomes }) => sum(Object.values(outcomes))),
     failed: outcome("error"),

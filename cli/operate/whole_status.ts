@@ -10,27 +10,28 @@ import { describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 /** What a box says of one of its agents. */
 export type Reported = BoxStatus["statuses"][number] & { readonly box: string };
 
+export const reportsIn = (answers: readonly StatusAnswer[]): Reported[] =>
+  answers.flatMap(({ box, ...answer }) =>
+    "fault" in answer ? [] : answer.status.statuses.map((each) => ({ box, ...each }))
+  );
+
 /** The statuses of a grid, divided into those of agents with `boxes` and all others. */
 export class WholeStatus {
-  readonly #grid: Pick<Grid, "agents">;
+  readonly #entries: ReadonlyMap<string, AgentEntry>;
   readonly #whole: WholeAgents;
   readonly #answers: readonly StatusAnswer[];
   readonly #reported: readonly Reported[];
 
-  constructor(
-    grid: Pick<Grid, "agents">,
-    answers: readonly StatusAnswer[],
-    reported: readonly Reported[],
-  ) {
-    this.#grid = grid;
+  constructor(grid: Pick<Grid, "agents">, answers: readonly StatusAnswer[]) {
+    this.#entries = grid.agents;
     this.#whole = new WholeAgents(grid.agents.values());
     this.#answers = answers;
-    this.#reported = reported;
+    this.#reported = reportsIn(answers);
   }
 
   /** Whether {@linkcode rows} stands for what is reported under this name. */
   covers(agent: string): boolean {
-    const entry = this.#entry(agent);
+    const entry = this.#entries.get(agent);
     // What an executor runs has no entry. Other parts report only trouble, which keeps its row.
     if (entry === undefined) return this.#whole.names.has(this.#whole.nameOf(agent));
     return roleOf(entry.type) === "replica";
@@ -42,9 +43,7 @@ export class WholeStatus {
    * @param phrasesOf The words for what an agent says of itself.
    */
   rows(phrasesOf: (reported: Reported) => string[]): string[][] {
-    const replicas = [...this.#grid.agents.values()].filter(({ type }) =>
-      roleOf(type) === "replica"
-    );
+    const replicas = this.#entries.values().filter(({ type }) => roleOf(type) === "replica");
     return [...Map.groupBy(replicas, ({ id }) => groupOf(id))].flatMap(([group, all]) => {
       const asked = all.filter(({ box }) => this.#answers.some((answer) => answer.box === box));
       const statuses = asked.flatMap(({ id }) => this.#statusOf(id) ?? []);
@@ -52,7 +51,7 @@ export class WholeStatus {
         .sort((a, b) => Number(b.says.position) - Number(a.says.position));
       const followed = statuses.map(({ says }) => says.leader).find((id) => typeof id === "string");
       // The executor beside the leader runs the agent. Another one may believe that it still does.
-      const box = leader?.box ?? this.#entry(followed ?? "")?.box;
+      const box = leader?.box ?? this.#entries.get(followed ?? "")?.box;
       const own = this.#reported.find((each) => each.agent === group && each.box === box);
       const version = leader?.says.groupVersion ?? leader?.says.version;
       const phrases = [
@@ -100,17 +99,13 @@ export class WholeStatus {
   /** A sentence of a box, with the names of parts in its user's terms. */
   reword(sentence: string): string {
     return sentence.replace(/(agent )?([^\s,()]*\/[^\s,()]*[^\s,():.])/g, (all, agent = "", id) => {
-      const entry = this.#entry(id);
+      const entry = this.#entries.get(id);
       if (entry === undefined) return this.covers(id) ? agent + describeGroup(id) : all;
       if (!this.#whole.isPart(id)) return all;
       const role = roleOf(entry.type);
       if (role === "replica") return `the replica of ${describeGroup(groupOf(id))} on ${entry.box}`;
       return role === "executor" ? agent + describeGroup(groupOf(id)) : all;
     });
-  }
-
-  #entry(agent: string): AgentEntry | undefined {
-    return (this.#grid.agents as ReadonlyMap<string, AgentEntry>).get(agent);
   }
 
   #statusOf(agent: string): Reported | undefined {

@@ -3,7 +3,7 @@
 import { countAll, fillPage } from "../../client/pages.ts";
 import { inColumns } from "../../core/config/wording.ts";
 import type { IndexedFields } from "../../core/contract/index_fields.ts";
-import type { EntitySummary, FailedEntity, Page } from "../../core/messages/inspection.ts";
+import type { EntitySummary, FailedEntity } from "../../core/messages/inspection.ts";
 import { queryLimits } from "../../core/messages/list_query.ts";
 import { largestCounts, type ListQuery } from "../../core/messages/list_steps.ts";
 import { pastable } from "../grid/next_command.ts";
@@ -66,10 +66,8 @@ A sortable field can also be compared with >, >=, <, <= and ^= (begins with). Qu
   async run(call) {
     const query = readEntityQuery(call);
     const isCount = call.has("count") || call.value("count-by") !== undefined;
-    await using inspector = await openInspector(
-      call,
-      `${isCount ? "count" : "list"} the entities of`,
-    );
+    const verb = isCount ? "count" : "list";
+    await using inspector = await openInspector(call, `${verb} the entities of`);
     const progress = new Progress();
     const report = (count: number) =>
       progress.show(() =>
@@ -88,11 +86,7 @@ async function countLines(
   report: (count: number) => void,
 ): Promise<string[]> {
   const by = call.value("count-by");
-  const all = await countAll(
-    { where, asText, by },
-    (question) => ask("ovid.count", question),
-    report,
-  );
+  const all = await countAll({ where, asText, by }, (step) => ask("ovid.count", step), report);
   if (by === undefined) {
     return [JSON.stringify(call.has("json") ? { count: all.count } : all.count)];
   }
@@ -110,31 +104,18 @@ async function countLines(
 }
 
 async function listLines(
-  inspector: Inspector,
+  { agent, ask, lineOf }: Inspector,
   call: Call,
   query: ListQuery,
   report: (count: number) => void,
 ): Promise<string[]> {
   const failing = call.has("failing");
-  const page = await fillPage(
-    query,
-    (question) => inspector.ask("ovid.entities", { ...question, failing }),
-    report,
-  );
-  const { items: entities, failed, next } = page;
-  return call.has("json")
-    ? [JSON.stringify({ entities, failed, next })]
-    : describePage(inspector, call, page);
-}
-
-function describePage(
-  { agent, lineOf }: Inspector,
-  call: Call,
-  { items, failed = [], next }: Page<EntitySummary>,
-): string[] {
+  const page = await fillPage({ ...query, failing }, (step) => ask("ovid.entities", step), report);
+  const { items, failed = [], next } = page;
+  if (call.has("json")) return [JSON.stringify({ entities: items, failed: page.failed, next })];
   const given = (...flags: string[]) => [
     ...flags.flatMap((flag) => call.values(flag).flatMap((value) => [`--${flag}`, value])),
-    ...call.has("failing") ? ["--failing"] : [],
+    ...failing ? ["--failing"] : [],
   ];
   const example = failed[0] ?? items.find(({ failing }) => failing) ?? items[0];
   if (example === undefined) {
@@ -172,11 +153,9 @@ function tableOf(entities: readonly EntitySummary[]): string[] {
     ...entities.map(({ key, index = {}, failing, problem, answer }) => [
       pastable(key),
       ...fields.map((field) => Object.hasOwn(index, field) ? cellOf(index[field]) : "-"),
-      problem !== undefined
-        ? shortError(problem)
-        : failing === undefined
-        ? ""
-        : `${failing.name}: ${shortError(failing.error ?? "")}`,
+      problem === undefined && failing !== undefined
+        ? `${failing.name}: ${shortError(failing.error ?? "")}`
+        : shortError(problem ?? ""),
       JSON.stringify(answer) ?? "",
     ]),
   ]);

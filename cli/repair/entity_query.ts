@@ -45,11 +45,8 @@ function parseCondition(text: string): TextCondition {
     /^([^<>=]+)([<>])(.*)$/s.exec(text) ?? [];
   const operator = operators.get(sign);
   if (operator !== undefined) return [field, operator, value];
-  throw new UsageError(
-    `Cannot use ${
-      quote(text)
-    } for --where, expected FIELD=VALUE, or a comparison in quotes, such as 'at>=100'`,
-  );
+  const expected = "expected FIELD=VALUE, or a comparison in quotes, such as 'at>=100'";
+  throw new UsageError(`Cannot use ${quote(text)} for --where, ${expected}`);
 }
 
 function readFlag<T>(flag: string, read: () => T): T {

@@ -1,7 +1,7 @@
 // What `ovid entities`, `ovid entity` and `ovid work` share: their flags, and their link to the agent as an operator.
 
 import { AgentClient } from "../../client/agent_client.ts";
-import { OperationError } from "../../core/messages/operation_error.ts";
+import { OperationError, describeOutcome } from "../../core/messages/operation_error.ts";
 import {
   type Inspections,
   type InspectionType,
@@ -15,13 +15,12 @@ import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import type { Transport } from "../../transport/transport.ts";
-import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import { clientFlags } from "../grid/addresses.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
 import { nextCommand, pastable } from "../grid/next_command.ts";
-import { provingSecret } from "../grid/secret.ts";
-import { openClientTransport } from "../grid/security.ts";
 import { type Call, type Flags, unknownWord, UsageError } from "../shell/command.ts";
+import { accessAs } from "../grid/access.ts";
 
 const timeoutMsDefault = 10_000;
 
@@ -40,11 +39,8 @@ export const pagingFlags: Flags = {
 export function readPaging(call: Call, orderBy?: Ordering): Paging {
   const after = call.value("after");
   if (after !== undefined && parseCursor(after, orderBy) === undefined) {
-    throw new UsageError(
-      `Cannot use ${
-        quote(after)
-      } for --after, expected the cursor that an earlier page has printed for the same order`,
-    );
+    const expected = "expected the cursor that an earlier page has printed for the same order";
+    throw new UsageError(`Cannot use ${quote(after)} for --after, ${expected}`);
   }
   return { limit: call.integer("limit", 1, pageLimits.most), after };
 }
@@ -78,9 +74,8 @@ export async function openInspector(call: Call, purpose: string): Promise<Inspec
   if (home === undefined) {
     throw new UsageError(unknownWord(`agent ${agent}`, agent, [...draft.agents.keys()]));
   }
-  const addresses = readAddresses(call, grid);
-  const boxes = [home.boxes ?? home.box ?? []].flat().map((box) => addresses.get(box) ?? box);
-  const transport = provingSecret(await openClientTransport(grid, call), grid, call);
+  const { transport, addressOf } = await accessAs("operator", call, grid);
+  const boxes = [home.boxes ?? home.box ?? []].flat().map(addressOf);
   const down = new AbortController();
   const watched = reportingDown(transport, boxes.length, (reasons) => {
     const lines = [`Cannot ${purpose} ${agent}: none of its boxes can be reached`, ...reasons];
@@ -92,11 +87,9 @@ export async function openInspector(call: Call, purpose: string): Promise<Inspec
     ask: (type, fields) =>
       client.inspect(type, fields, { signal: down.signal }).catch((error) => {
         if (!(error instanceof OperationError)) throw error;
-        const why = error.message.replace(`${agent} refused ${type}: `, "").replace(
-          /; the operation did not happen$/,
-          "",
-        );
-        const lines = [`Cannot ${purpose} ${agent}: ${printable(why)}`];
+        const { why, refusal = why } = error.reasons;
+        const outcome = error.certain ? "" : `; ${describeOutcome(false)}`;
+        const lines = [`Cannot ${purpose} ${agent}: ${printable(refusal)}${outcome}`];
         if (error.code === "timeout") {
           lines.push(`To see what is wrong: ${nextCommand(call, "status", [])}`);
         }

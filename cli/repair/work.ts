@@ -1,10 +1,9 @@
 // `ovid work`: lists the work of a running agent that fails, and takes an operator's actions on it.
 
-import { userInfo } from "node:os";
 import { fillPage } from "../../client/pages.ts";
 import { quote } from "../../core/config/wording.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import {
   type Inspections,
@@ -14,19 +13,13 @@ import {
 } from "../../core/messages/inspection.ts";
 import { readJsonInput } from "../../core/json_input.ts";
 import { pastable } from "../grid/next_command.ts";
-import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, UsageError, oneWordOf } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
 import { Progress } from "../shell/progress.ts";
-import {
-  exampleShop,
-  type Inspector,
-  inspectorFlags,
-  nextPageFlags,
-  openInspector,
-  pagingFlags,
-  readPaging,
-} from "./inspector.ts";
-import { nameWork, tableOfWork } from "./work_text.ts";
+import { exampleShop, type Inspector, inspectorFlags, nextPageFlags, openInspector, pagingFlags, readPaging } from "./inspector.ts";
+import { tableOfWork } from "./work_text.ts";
+import { nameWork } from "../operate/pending.ts";
+import { userInfo } from "node:os";
 
 /** How many actions on failing work are open at once. */
 const concurrency = 100;
@@ -87,8 +80,7 @@ interface Report {
 }
 
 function readAction(verb: string, call: Call): Action {
-  const action = workActions.find((each) => each === verb);
-  if (action === undefined) throw new UsageError(unknownWord(`action ${verb}`, verb, workActions));
+  const action = oneWordOf("action", verb, workActions);
   const paged = ["limit", "after"].find((flag) => call.value(flag) !== undefined);
   if (paged !== undefined) {
     throw new UsageError(`Cannot use --${paged} with ${action}: it is for lists`);
@@ -100,27 +92,17 @@ function readAction(verb: string, call: Call): Action {
     );
     throw new UsageError(`Cannot ${action} with these operands, expected ${forms.join(", or ")}`);
   }
-  return { action, by: userName(), ...hasValue && { value: readValue(rest.at(-1) ?? "") } };
-}
-
-function userName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    // The user of a container may have no name.
-    return `user ${Deno.uid()}`;
-  }
+  // The user of a container may have no name.
+  const by = unlessThrown(() => userInfo().username) ?? `user ${Deno.uid()}`;
+  return { action, by, ...hasValue && { value: readValue(rest.at(-1) ?? "") } };
 }
 
 function readValue(text: string): Json {
   try {
     return copyJson(readJsonInput(text)) as Json;
   } catch (error) {
-    throw new UsageError(
-      `Cannot resolve with ${quote(text)}: ${
-        messageOf(error)
-      }; expected JSON, such as '"text"' or '{"n":1}'`,
-    );
+    const expected = `expected JSON, such as '"text"' or '{"n":1}'`;
+    throw new UsageError(`Cannot resolve with ${quote(text)}: ${messageOf(error)}; ${expected}`);
   }
 }
 
@@ -204,9 +186,8 @@ async function actOnAll(
     let after: string | undefined;
     do {
       const { items, next } = await ask("ovid.failing", { name, limit: concurrency, after });
-      const failed = (await Promise.allSettled(items.map(actOn))).find((each) =>
-        each.status === "rejected"
-      );
+      const results = await Promise.allSettled(items.map(actOn));
+      const failed = results.find((each) => each.status === "rejected");
       if (failed !== undefined) throw failed.reason;
       after = next;
     } while (after !== undefined);

@@ -3,7 +3,7 @@
 import { inColumns } from "../../core/config/wording.ts";
 import type { WorkView } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
-import { shortError } from "../operate/pending.ts";
+import { shortError, nameWork } from "../operate/pending.ts";
 
 const statusWords = {
   waiting: "waiting",
@@ -12,10 +12,6 @@ const statusWords = {
   ending: "has its result",
   givenUp: "given up",
 } satisfies Record<WorkView["status"], string>;
-
-export function nameWork({ kind, name, to }: WorkView): string {
-  return `${kind} ${name}${to === undefined ? "" : ` to ${to}`}`;
-}
 
 /** An alarm may have a time that no date can hold. */
 export function timeOf(at: number): string {

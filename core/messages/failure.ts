@@ -116,9 +116,13 @@ export function readFailure(
  */
 const invalidFieldIn = (why: string): string | undefined => /^(\S+): /.exec(why)?.[1];
 
+/** Whether the agent has refused a message that failed with this code. */
+export const isRefusal = (code: unknown): boolean =>
+  code !== undefined && code !== "later" && code !== "tooLarge" && code !== "deleted";
+
 function verbOf(code: unknown): string {
-  if (code === undefined || code === "later") return "threw an error for";
-  return code === "tooLarge" || code === "deleted" ? "cannot answer" : "refused";
+  if (isRefusal(code)) return "refused";
+  return code === undefined || code === "later" ? "threw an error for" : "cannot answer";
 }
 
 /** Accepts the failures of messages with and without an id. */

@@ -57,6 +57,13 @@ export class OperationError extends Error {
   /** With the code `taken`: the unique field. With `invalid`: the path of the first wrong field, if there is one. */
   declare readonly field?: string;
 
+  /**
+   * For a command that words the error itself: the message without its outcome, and the agent's reason if it has refused.
+   *
+   * @internal
+   */
+  declare readonly reasons: { readonly why: string; refusal?: string | undefined };
+
   /** Made by the client, when an operation has failed or taken too long. */
   constructor(
     /** Whether it certainly did not happen, and will not. Otherwise it may have happened, or may still happen. */
@@ -65,10 +72,13 @@ export class OperationError extends Error {
     code?: OperationErrorCode,
     field?: string,
   ) {
-    super(
-      `${why}; the operation ${certain ? "did not happen" : "may have happened, or may still"}`,
-    );
+    super(`${why}; ${describeOutcome(certain)}`);
+    // It is not enumerable, so that programs do not print it.
+    Object.defineProperty(this, "reasons", { value: { why } });
     if (code !== undefined) this.code = code;
     if (field !== undefined) this.field = field;
   }
 }
+
+export const describeOutcome = (certain: boolean): string =>
+  `the operation ${certain ? "did not happen" : "may have happened, or may still"}`;

@@ -4,7 +4,8 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../../core/error.ts";
-import type { Answers, Question } from "./protocol.ts";
+import type { Answers } from "./protocol.ts";
+import type { Question } from "./question.ts";
 
 /** The time between an answer and the next question. A slow search rests longer, to spare the service. */
 const restMs = { least: 1000, most: 10_000 };

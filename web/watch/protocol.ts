@@ -1,9 +1,7 @@
-// What the page of `ovid watch` asks its server, and the answers.
+// What the server of `ovid watch` tells its page. question.ts has what the page asks.
 
-import type { Json } from "../../core/data/data.ts";
-import type { Paging, Results, WorkAction } from "../../core/messages/inspection.ts";
+import type { Results } from "../../core/messages/inspection.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
-import type { TextCondition } from "../../core/messages/list_text.ts";
 import type { Homes } from "../viewer/trace.ts";
 
 /** What the server puts in front of the program. */
@@ -22,38 +20,6 @@ export const batchSize = 100;
 
 /** The id of some work, and the key of its entity. */
 export type WorkItem = { readonly work: string; readonly key?: string };
-
-export type Question =
-  | { readonly type: "health" }
-  | { readonly type: "traffic"; readonly agent?: string | undefined }
-  | { readonly agent: string }
-    & (
-      | Paging & {
-        readonly type: "entities";
-        readonly prefix: string;
-        readonly conditions: readonly TextCondition[];
-        readonly failing: boolean;
-        /** These three are as the user has typed them. */
-        readonly orderBy?: string | undefined;
-        readonly offset?: string | undefined;
-        readonly ask?: string | undefined;
-      }
-      | {
-        readonly type: "count";
-        readonly conditions: readonly TextCondition[];
-        readonly by?: string | undefined;
-        readonly limit: number;
-      }
-      | { readonly type: "entity"; readonly key: string }
-      | Paging & { readonly type: "failing"; readonly name?: string }
-      | {
-        readonly type: "work";
-        readonly action: WorkAction;
-        readonly items: readonly WorkItem[];
-        readonly value?: Json;
-        readonly ifFailing?: boolean;
-      }
-    );
 
 export interface Answers {
   readonly health: Health;

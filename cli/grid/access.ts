@@ -1,0 +1,35 @@
+// How a command reaches the boxes of a running grid, by its flags.
+
+import { withGridSecret } from "../../admin/keys/secret.ts";
+import { openAsClient } from "../../admin/keys/security.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import type { BoxId } from "../../core/id.ts";
+import type { Transport } from "../../transport/transport.ts";
+import type { Call } from "../shell/command.ts";
+import { asFlag } from "../shell/flag_name.ts";
+import { readAddresses, shiftedAddress, usesSecret } from "./addresses.ts";
+
+export interface GridAccess {
+  /** The grid file, as it was given. */
+  readonly path: string;
+  readonly grid: Grid;
+  readonly transport: Transport;
+  /** It also takes a box that only a later version has. */
+  readonly addressOf: (box: BoxId) => string;
+}
+
+/** @param role Only an operator proves the grid's secret, which other users of the machine cannot read. */
+export async function accessAs(
+  role: "client" | "operator",
+  call: Call,
+  grid: Grid,
+): Promise<GridAccess> {
+  const addresses = readAddresses(call, grid);
+  const plain = await openAsClient(grid, call.value("identity"), asFlag);
+  return {
+    path: call.operands[0] ?? "",
+    grid,
+    transport: role === "operator" && usesSecret(call) ? withGridSecret(plain, grid) : plain,
+    addressOf: (box) => addresses.get(box) ?? shiftedAddress(call, box),
+  };
+}

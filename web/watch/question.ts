@@ -1,0 +1,45 @@
+// What the page of `ovid watch` asks its server. The page imports only the type.
+
+import { z } from "zod";
+import { workActions } from "../../core/messages/inspection.ts";
+import { textOperators } from "../../core/messages/list_text.ts";
+import { batchSize } from "./protocol.ts";
+
+const text = z.string();
+const paged = { agent: text, limit: z.number(), after: text.optional() };
+const conditions = z.array(z.tuple([text, z.enum(textOperators), text]).readonly()).readonly();
+
+export const questionSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("health") }),
+  z.object({ type: z.literal("traffic"), agent: text.optional() }),
+  z.object({
+    type: z.literal("entities"),
+    ...paged,
+    prefix: text,
+    conditions,
+    failing: z.boolean(),
+    /** This field and the next two are as the user has typed them. */
+    orderBy: text.optional(),
+    offset: text.optional(),
+    ask: text.optional(),
+  }),
+  z.object({
+    type: z.literal("count"),
+    agent: text,
+    conditions,
+    by: text.optional(),
+    limit: z.int().min(1),
+  }),
+  z.object({ type: z.literal("entity"), agent: text, key: text }),
+  z.object({ type: z.literal("failing"), ...paged, name: text.exactOptional() }),
+  z.object({
+    type: z.literal("work"),
+    agent: text,
+    action: z.enum(workActions),
+    items: z.array(z.object({ work: text, key: text.exactOptional() })).max(batchSize).readonly(),
+    value: z.json().exactOptional(),
+    ifFailing: z.boolean().exactOptional(),
+  }),
+]);
+
+export type Question = z.infer<typeof questionSchema>;
