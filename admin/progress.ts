@@ -5,8 +5,10 @@ export type OnProgress = (text: string) => void;
 
 const everyMs = 5000;
 
-/** The result is called as often as the work likes. It makes its text only when one is due. */
-export function sometimes(onProgress: OnProgress | undefined): (text: () => string) => void {
+/** It is called as often as the work likes, and makes its text only when one is due. */
+export type Tell = (text: () => string) => void;
+
+export function sometimes(onProgress: OnProgress | undefined): Tell {
   let dueAt = performance.now() + everyMs;
   return (text) => {
     if (onProgress === undefined || performance.now() < dueAt) return;

@@ -1,21 +1,16 @@
 // What a deploy will do to the stored fields of a grid's agents, for `ovid check --data` and `ovid sim --from`. It takes
 // the data of one box after the other, reads one entity at a time, and counts only the latest replica of each group.
 
-import { finish } from "../core/data/capture.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
-import type { DurableImage } from "../core/messages/envelope.ts";
 import { assert, messageOf } from "../core/error.ts";
 import { compareState, type Finding } from "../core/schema/field_check/compare.ts";
 import { type FieldReport, FieldTally } from "../core/schema/field_check/tally.ts";
 import { storedStateOf, unconverted } from "../core/schema/field_check/unconverted.ts";
 import type { AgentEntry, Grid } from "../core/grid/grid.ts";
-import { AgentInstance } from "../core/host/handlers/instance.ts";
-import { type EntityCache, entityKeysIn } from "../core/host/store/entity_cache.ts";
 import type { Storage } from "../core/host/store/storage.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core/grid/parts.ts";
-import { isFields } from "../core/schema/state/value_type.ts";
-import { replayLog, requireRunnable } from "./replay_log.ts";
+import { loadOffline, openStates, type States, type StoredData } from "./stored_states.ts";
 import { withParts } from "./replicated/definitions.ts";
 import { isLater, survivorOf } from "./stored_replica.ts";
 import { MapStore } from "../core/host/rows/map_store.ts";
@@ -35,12 +30,6 @@ export function readOnlyStorage(stores: Pick<Stores, "open" | "view">): Storage 
   };
 }
 
-/** The data of an agent or a replica. Its storage is a `readOnlyStorage`. */
-export interface StoredData {
-  readonly image: DurableImage;
-  readonly storage: Storage;
-}
-
 /** The findings in one group, or in an agent on a single box. */
 interface Counted {
   readonly agent: string;
@@ -49,21 +38,6 @@ interface Counted {
   readonly isFormer: boolean;
   readonly rank: readonly number[];
   readonly tally: FieldTally;
-}
-
-/** The stored states of an agent, by their keys. A Map is one. */
-export interface States<Key = string> {
-  readonly size: number;
-  keys(): Iterable<Key>;
-  get(key: Key): unknown;
-}
-
-export type Entities = Pick<EntityCache, "size" | "keys" | "peek">;
-
-/** Decodes one entity at a time, and keeps none. */
-export function statesIn(entities: Entities): States {
-  const { size } = entities;
-  return { size, keys: () => entityKeysIn(entities), get: (key) => entities.peek(key) };
 }
 
 export class FieldCheck {
@@ -95,11 +69,12 @@ export class FieldCheck {
     if (!isLater({ rank }, this.#counted.get(place))) return;
 
     const name = describeGroup(group);
-    const stored = loadStates(entry, this.#unconverted, data, name);
-    const applied = agent["~updates"].hasRecord ? this.#applied(entry, data, name) : undefined;
+    const stored = loadStates(entry, this.#unconverted, data);
+    const applied = agent["~updates"].hasRecord ? this.#applied(entry, data) : undefined;
     const tally = new FieldTally();
     for (const key of stored.keys()) {
-      tally.add(key, findingsOf(agent, key, stored, applied));
+      if (key === null && Object.keys(fieldsOf(stored.get(key))).length === 0) continue;
+      tally.add(key ?? name, findingsOf(agent, key, stored, applied));
       tell?.(() => `compared ${tally.entities} of ${stored.size} entities of ${name}`);
     }
     const [isKeyed, isFormer] = [agent.keyedBy !== undefined, role === "former"];
@@ -107,9 +82,9 @@ export class FieldCheck {
   }
 
   /** Gives the states as the agent's own code loads them. If it refuses the data, it throws for each key. */
-  #applied(entry: AgentEntry, data: StoredData, name: string): Pick<States, "get"> {
+  #applied(entry: AgentEntry, data: StoredData): Pick<States, "get"> {
     try {
-      return loadStates(entry, this.#definitions, data, name);
+      return loadStates(entry, this.#definitions, data);
     } catch (error) {
       return {
         get(): never {
@@ -138,7 +113,7 @@ export class FieldCheck {
 /** @param applied The states after the author's `apply`, if there is one. Only those tell what fits. */
 function findingsOf(
   agent: AgentDefinition,
-  key: string,
+  key: string | null,
   stored: States,
   applied: Pick<States, "get"> | undefined,
 ): Finding[] {
@@ -157,24 +132,8 @@ function findingsOf(
   }
 }
 
-/** @param name The key for the one state of an agent without `keyedBy`. */
-function loadStates(
-  entry: AgentEntry,
-  definitions: Definitions,
-  { image, storage }: StoredData,
-  name: string,
-): States {
+function loadStates(entry: AgentEntry, definitions: Definitions, data: StoredData): States {
   const [own, agent] = [definitions.get(entry.type), definitions.get(wholeType(entry.type))];
   assert(own !== undefined && agent !== undefined, "an agent and its parts have definitions");
-  const instance = new AgentInstance(entry, own, () => 0, storage);
-  finish(instance.rebuild(image));
-  const application = replayLog(instance);
-  const logged = application && requireRunnable(agent, application);
-  const entities = instance.stores[0]?.entities;
-  if (agent.keyedBy !== undefined && logged === undefined && entities !== undefined) {
-    return statesIn(entities);
-  }
-  const whole = application === undefined ? fieldsOf(instance.state).durable : logged;
-  if (whole instanceof Map) return whole;
-  return new Map(isFields(whole) && Object.keys(whole).length > 0 ? [[name, whole]] : []);
+  return openStates(loadOffline(entry, own, data), agent).states;
 }

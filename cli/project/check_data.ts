@@ -1,24 +1,18 @@
 // `ovid check --data`: whether the agents of a grid can read data that older versions of them wrote.
 
 import { join } from "@std/path";
-import { FieldCheck, type StoredData } from "../../agents/field_check.ts";
-import { ledgerIn, replayLog, requireRunnable } from "../../agents/replay_log.ts";
+import { FieldCheck } from "../../agents/field_check.ts";
+import { loadOffline, openStates, type StoredData } from "../../agents/stored_states.ts";
 import { readConfigAgent, relationOf } from "../../agents/config_agent/on_box.ts";
 import { describeVersion } from "../../admin/change/stored_version.ts";
 import { configAgentOn, fingerprintOf, type Progress, standingBy } from "../../core/grid/change.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
-import { finish } from "../../core/data/capture.ts";
-import { AgentInstance, attrsOf } from "../../core/host/handlers/instance.ts";
-import {
-  isLedgerRecord,
-  type Ledger,
-  ledgerField,
-  workIn,
-} from "../../core/host/records/ledger.ts";
+import { attrsOf, type AgentInstance } from "../../core/host/handlers/instance.ts";
+import { isLedgerRecord, ledgerField, workIn } from "../../core/host/records/ledger.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, assert } from "../../core/error.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
@@ -29,9 +23,8 @@ import { readOwner } from "../../admin/data_owner.ts";
 import { readSecret } from "../../admin/keys/secret.ts";
 import { verifySmallFiles } from "../../box/journal/small_files.ts";
 import { checkpointOf, countRecords, piecesOf, recordsOf } from "../../core/host/records/image.ts";
-import { type OnProgress, sometimes } from "../../admin/progress.ts";
-import { isLocked } from "../../box/journal/data_lock.ts";
-import { checkRows, storageToCheck } from "./check_store.ts";
+import { type OnProgress, sometimes, type Tell } from "../../admin/progress.ts";
+import { checkRows, dataToCheck } from "./check_store.ts";
 import { UsageError } from "../shell/command.ts";
 import { describeFileError } from "../shell/files.ts";
 import type { RunnableGrid } from "../../admin/load.ts";
@@ -70,26 +63,27 @@ export async function checkData(
   { grid, definitions, unchecked = [], fields = new FieldCheck(grid, definitions) }: CheckedGrid,
   onProgress?: OnProgress,
 ): Promise<DataVerdict[]> {
-  const found = new Set(await namesIn(folder));
+  const found = await Array.fromAsync(Deno.readDir(folder), ({ name }) => name).catch((error) => {
+    throw new UsageError(`Cannot read ${JSON.stringify(folder)}: ${describeFileError(error)}`);
+  });
   await requireWhole(folder);
   readSecret(folder);
   const verdicts: DataVerdict[] = [];
   const tell = sometimes(onProgress);
   let hasUnchecked = false;
   for (const box of grid.boxes) {
-    const name = folderNames(box).find((name) => found.has(name));
+    const name = folderNames(box).find((name) => found.includes(name));
     if (name === undefined) continue;
     const journal = join(folder, name, "journal");
     using open = new DisposableStack();
     try {
       readOwner(join(folder, name));
       verifySmallFiles(journal);
-      const agents = agentsOf(grid, box);
       const images = byPresentNames(await readData(realFiles, journal, open), grid);
       requireVersion(grid, readConfigAgent(box, images.get(configAgentOn(box))).progress);
       requireUndivided(journal, { grid, box }, images.keys());
       await requireOwn(journal, { grid, box, definitions, images });
-      for (const entry of agents) {
+      for (const entry of agentsOf(grid, box)) {
         const definition = definitions.get(entry.type);
         const image = images.get(entry.id);
         if (definition === undefined || image === undefined) continue;
@@ -99,23 +93,15 @@ export async function checkData(
           continue;
         }
         if (definition.durable === undefined && !hasLedger(image)) continue;
-        const verdict = { box, agent: entry.id, records: countRecords(image) };
+        let verdict: DataVerdict = { box, agent: entry.id, records: countRecords(image) };
         try {
-          const read = storageToCheck(journal, image, {
-            isRunning: isLocked(journal),
-            isReplica: definition.replica !== undefined,
-            open,
-          });
-          const found = tryAgent(entry, definition, read, { definitions, onProgress });
-          try {
-            fields.add(entry, read, tell);
-          } catch (error) {
-            // The agent's own code says better why its data cannot be read.
-            if (found.fault === undefined) throw error;
-          }
-          verdicts.push({ ...verdict, ...found });
+          const data = dataToCheck(journal, image, definition, open);
+          verdict = { ...verdict, ...tryAgent(entry, definitions, data, tell) };
+          fields.add(entry, data, tell);
+          verdicts.push(verdict);
         } catch (error) {
-          verdicts.push({ ...verdict, fault: messageOf(error) });
+          // The agent's own code says better why its data cannot be read.
+          verdicts.push({ ...verdict, fault: verdict.fault ?? messageOf(error) });
         }
       }
     } catch (error) {
@@ -142,78 +128,49 @@ function hasLedger(image: DurableImage): boolean {
     [...piecesOf(image)].join("").includes(`"${ledgerField}"`);
 }
 
+type Findings = Pick<DataVerdict, "fault" | "entities">;
+
 /** Loads the data of an agent or a replica with its code. */
 function tryAgent(
   entry: AgentEntry,
-  definition: AgentDefinition,
-  { image, storage }: StoredData,
-  { definitions, onProgress }: Pick<CheckedGrid, "definitions"> & {
-    onProgress: OnProgress | undefined;
-  },
-): Pick<DataVerdict, "fault" | "entities"> {
+  definitions: RunnableGrid["definitions"],
+  data: StoredData,
+  tell: Tell,
+): Findings {
+  const own = definitions.get(entry.type);
+  assert(own !== undefined, "only an agent with a definition is tried");
+  const agent = roleOf(entry.type) === "replica" ? definitions.get(wholeType(entry.type)) : own;
   try {
-    const instance = new AgentInstance(entry, definition, () => 0, storage);
-    finish(instance.rebuild(image));
-    const found = checkAgent(instance, definitions, onProgress);
-    const { fieldWithNaN } = instance;
-    if (fieldWithNaN !== undefined) throw misread(fieldWithNaN, `${countRecords(image)} records`);
-    return found;
+    const instance = loadOffline(entry, own, data);
+    const found = checkAgent(instance, agent ?? own, tell);
+    if (instance.fieldWithNaN === undefined) return found;
+    throw misread(instance.fieldWithNaN, `${countRecords(data.image)} records`);
   } catch (error) {
     return { fault: messageOf(error) };
   }
 }
 
 /** Checks all that a start does not read. */
-function checkAgent(
-  instance: AgentInstance,
-  definitions: RunnableGrid["definitions"],
-  onProgress: OnProgress | undefined,
-): Pick<DataVerdict, "fault" | "entities"> {
+function checkAgent(instance: AgentInstance, agent: AgentDefinition, tell: Tell): Findings {
   const { entry, entry: { id, type }, definition } = instance;
-  const agent = roleOf(type) === "replica" ? definitions.get(wholeType(type)) : undefined;
   const inner = definition["~replicaOf"]?.(id);
   const attrs = inner
     ? attrsOf({ ...entry, attrs: inner.attrs as AgentEntry["attrs"] }, inner.definition)
     : instance.attrs;
-  const check = new EntityCheck(agent ?? definition, attrs);
-  const ledger = checkLog(instance, agent, check) ?? instance.ledger;
-  checkRows(instance, agent ?? definition, check, onProgress);
-  if (agent === undefined && roleOf(type) !== undefined) return {};
-  const stored = instance.stores[0]?.ledger;
-  const pending = stored?.queues.size
-    ? stored.workIds("").flatMap((id) => [stored.findWork(id) ?? []].flat())
-    : workIn(ledger);
-  const found = check.verdictFor(id);
-  const faults = [checkWork(id, agent ?? definition, pending) ?? [], found?.fault ?? []].flat();
-  return faults.length === 0 ? {} : { ...found, fault: faults.join(". ") };
-}
-
-/** Runs the code of a replica's machine, or of its agent, over the whole log. Returns the ledger of that agent. */
-function checkLog(
-  instance: AgentInstance,
-  agent: AgentDefinition | undefined,
-  check: EntityCheck,
-): Ledger | undefined {
-  const { id } = instance.entry;
+  let opened: ReturnType<typeof openStates>;
   try {
-    const application = replayLog(instance);
-    if (application === undefined || agent === undefined) return undefined;
-    const whole = requireRunnable(agent, application);
-    // The replicas of an older release have their entities in the log, and no store.
-    if (whole instanceof Map) {
-      for (const [key, durable] of whole) check.add(key, durable);
-      check.addDuplicates(() => whole);
-    }
-    return ledgerIn(application);
+    opened = openStates(instance, agent);
   } catch (error) {
     throw new Error(`Cannot execute the log of ${id}: ${messageOf(error)}`, { cause: error });
   }
-}
-
-async function namesIn(folder: string): Promise<string[]> {
-  try {
-    return (await Array.fromAsync(Deno.readDir(folder))).map(({ name }) => name);
-  } catch (error) {
-    throw new UsageError(`Cannot read ${JSON.stringify(folder)}: ${describeFileError(error)}`);
-  }
+  const check = new EntityCheck(agent, attrs);
+  checkRows(instance, opened.states, check, tell);
+  if (agent === definition && roleOf(type) !== undefined) return {};
+  const stored = instance.stores[0]?.ledger;
+  const pending = stored?.queues.size
+    ? stored.workIds("").flatMap((id) => [stored.findWork(id) ?? []].flat())
+    : workIn(opened.ledger);
+  const found = check.verdictFor(id);
+  const faults = [checkWork(id, agent, pending) ?? [], found?.fault ?? []].flat();
+  return faults.length === 0 ? {} : { ...found, fault: faults.join(". ") };
 }

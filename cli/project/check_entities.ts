@@ -4,6 +4,7 @@ import { count, show } from "../../core/config/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { type EntitySource, findDuplicates } from "./check_unique.ts";
+import { indexFieldsOf } from "../../core/contract/index_fields.ts";
 
 /** How many entities of one agent or replica are named, and how long a problem may be. The others are counted. */
 const most = { named: 10_000, problem: 1000 };
@@ -27,7 +28,13 @@ export class EntityCheck {
     this.#attrs = attrs;
   }
 
+  /** @throws {Error} if the entity cannot be indexed. */
   add(key: string, durable: unknown): void {
+    try {
+      indexFieldsOf(this.#agent, durable);
+    } catch (cause) {
+      throw new Error(`index() fails for entity ${JSON.stringify(key)}: ${messageOf(cause)}`);
+    }
     this.#count++;
     const problem = this.#problemOf(key, durable)?.slice(0, most.problem);
     if (problem !== undefined && this.#failures++ < most.named) this.#named.push({ key, problem });

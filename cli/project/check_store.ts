@@ -14,31 +14,27 @@ import {
 } from "../../core/host/records/image.ts";
 import { countForStore } from "../../core/host/store/open.ts";
 import type { AgentInstance } from "../../core/host/handlers/instance.ts";
-import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
 import { listLost, lossesIn } from "../../core/host/store/lost_rows.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
-import type { Storage } from "../../core/host/store/storage.ts";
 import { findNaN, misread } from "../../core/host/records/stored_state.ts";
-import { indexFieldsOf } from "../../core/contract/index_fields.ts";
 import { keysIn, storeError, type StoreView, tables, textOfRowKey } from "../../core/store.ts";
-import { type OnProgress, sometimes } from "../../admin/progress.ts";
+import type { Tell } from "../../admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import type { EntityCheck } from "./check_entities.ts";
+import type { States, StoredData } from "../../agents/stored_states.ts";
+import { isLocked } from "../../box/journal/data_lock.ts";
 
 /**
  * What an agent needs to read its data in `journal`.
  *
  * @returns Also the image to build it from. If its box runs, the store may have got further than the journal was read.
  */
-export function storageToCheck(
+export function dataToCheck(
   journal: string,
   image: DurableImage,
-  { isRunning, isReplica, open }: {
-    readonly isReplica: boolean;
-    readonly isRunning: boolean;
-    readonly open: DisposableStack;
-  },
-): { readonly storage: Storage; readonly image: DurableImage } {
+  { replica }: AgentDefinition,
+  open: DisposableStack,
+): StoredData {
   const checkpoint = checkpointOf(image);
   const views = new Map<string, StoreView>();
   const viewOf = (name: string) =>
@@ -55,9 +51,9 @@ export function storageToCheck(
     view: refuse,
   });
   // A replica chooses among its stores, and skips the records that they have.
-  if (checkpoint === undefined || isReplica) return { storage, image };
+  if (checkpoint === undefined || replica !== undefined) return { storage, image };
   const view = viewOf(checkpoint.name);
-  if (!isRunning) return { storage, image };
+  if (!isLocked(journal)) return { storage, image };
   const { name, position } = readMeta(view, checkpoint.name);
   // The box has written to the store since its journal was read.
   const first = position - countForStore(image);
@@ -70,28 +66,25 @@ export function storageToCheck(
 /** @throws {Error} if the code cannot read or index an entity, or the store is damaged. */
 export function checkRows(
   { stores: [data], replicaStore, entry }: AgentInstance,
-  agent: AgentDefinition,
+  entities: States,
   check: EntityCheck,
-  onProgress: OnProgress | undefined,
+  tell: Tell,
 ): void {
-  if (data === undefined) return;
-  const { entities, rows, store, damage } = data;
   // A replica starts all the same, to copy the store of another one.
-  if (replicaStore !== undefined && damage !== undefined) throw new Error(damage);
-  const lost = lossesIn(rows);
+  if (replicaStore !== undefined && data?.damage !== undefined) throw new Error(data.damage);
+  const lost = data === undefined ? [] : lossesIn(data.rows);
   const lostKeys = new Set(
     lost.flatMap(([table, key]) => table === "entity" ? textOfRowKey(key) : []),
   );
-  const tell = sometimes(onProgress);
-  let [count, failures, first] = [0, 0, ""];
-  for (const key of entityKeysIn(entities)) {
+  let count = 0;
+  let failures = 0;
+  let first = "";
+  for (const key of entities.keys()) {
     count++;
-    if (lostKeys.has(key)) continue;
+    if (key === null || lostKeys.has(key)) continue;
     tell(() => `tried ${count} of ${entities.size} entities of ${entry.id}`);
     try {
-      const durable = entities.peek(key);
-      requireIndexable(agent, key, durable);
-      check.add(key, durable);
+      check.add(key, entities.get(key));
     } catch (error) {
       if (failures++ === 0) first = messageOf(error);
     }
@@ -104,15 +97,17 @@ export function checkRows(
   if (faults.length > 0) throw new Error(faults.join(". "));
   check.addDuplicates(function* () {
     let compared = 0;
-    for (const key of entityKeysIn(entities)) {
+    for (const key of entities.keys()) {
       compared++;
       tell(() => `compared the unique fields of ${compared} of ${count} entities of ${entry.id}`);
-      yield [key, entities.peek(key)];
+      if (key !== null) yield [key, entities.get(key)];
     }
   });
+  if (data === undefined) return;
+  const { rows, store } = data;
   // Its start has not tried the entities that only its log had.
   replicaStore?.requireFit();
-  const field = replicaStore && finish(findNaN(entities.changedStates));
+  const field = replicaStore && finish(findNaN(data.entities.changedStates));
   if (field !== undefined) throw misread(field, "its log");
   if (count !== entities.size) {
     throw storeError(store.name, `it has ${count} entities, expected ${entities.size}`);
@@ -122,15 +117,5 @@ export function checkRows(
       rows.get(table, key);
       tell(() => `checking the table ${table} of ${entry.id}`);
     }
-  }
-}
-
-function requireIndexable(agent: AgentDefinition, key: string, durable: unknown): void {
-  try {
-    indexFieldsOf(agent, durable);
-  } catch (error) {
-    throw new Error(`index() fails for entity ${JSON.stringify(key)}: ${messageOf(error)}`, {
-      cause: error,
-    });
   }
 }

@@ -6,8 +6,9 @@ import { messageOf } from "../../../core/error.ts";
 import { describeGroup } from "../../../core/grid/parts.ts";
 import { type OnProgress, sometimes } from "../../progress.ts";
 import type { DumpedAgent } from "./agent.ts";
-import type { Place, Places } from "./places.ts";
-import { type DumpedStates, statesInGroup, statesOnBox } from "./states.ts";
+import type { Places } from "./places.ts";
+import { statesAt } from "./states.ts";
+import type { States } from "../../../agents/stored_states.ts";
 
 export interface DumpOptions {
   /** Is told of each entity or shard that the dump lacks. */
@@ -33,10 +34,7 @@ export function* dumpLines(
     using open = new DisposableStack();
     let count = 0;
     try {
-      const states = openStates(agent, {
-        group,
-        single: groups.length > 1 ? undefined : single,
-      }, open);
+      const states = statesAt(agent, { group, single: groups.length > 1 ? undefined : single }, open);
       const progress = () => `dumped ${count} of ${states.size} entities of ${name}`;
       for (const key of states.keys()) {
         yield lineOf(agent, key, states, options);
@@ -55,24 +53,10 @@ export function* dumpLines(
   }
 }
 
-/** The data of an agent's former box count until its group has taken them. */
-function openStates(
-  agent: DumpedAgent,
-  { group, single }: Readonly<Record<"group" | "single", Place | undefined>>,
-  open: DisposableStack,
-): DumpedStates {
-  const committed = group && statesInGroup(agent, group, open);
-  if (committed !== undefined) return committed;
-  if (single === undefined && agent.hasFormer) {
-    throw new Error('the data of its "box" are missing, and its "boxes" have not taken them yet');
-  }
-  return statesOnBox(agent, single?.images.get(agent.entry.id), open);
-}
-
 function lineOf(
   { definition }: DumpedAgent,
   key: string | null,
-  states: DumpedStates,
+  states: States,
   { onMissing, onMisfit }: DumpOptions,
 ): string | undefined {
   const quoted = JSON.stringify(key);

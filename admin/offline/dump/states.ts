@@ -2,7 +2,7 @@
 // are applied in memory.
 
 import { NoMajority, type OfflineOptions } from "../../../agents/group/offline.ts";
-import { requireRunnable } from "../../../agents/replay_log.ts";
+import { requireRunnable, loadOffline, openStates, type States, type Entities, statesIn } from "../../../agents/stored_states.ts";
 import { withParts } from "../../../agents/replicated/definitions.ts";
 import { layoutOf, positionOf } from "../../../agents/replicated/log/journal.ts";
 import { DraftStores } from "../../../agents/replicated/restore/draft_stores.ts";
@@ -14,44 +14,34 @@ import {
   keepOperations,
 } from "../../../agents/replicated/restore/refounded.ts";
 import { hasTakenPart, type Survivor, survivorOf } from "../../../agents/stored_replica.ts";
-import { finish } from "../../../core/data/capture.ts";
-import { fieldsOf } from "../../../core/data/record.ts";
 import { assert, messageOf, OvidError } from "../../../core/error.ts";
 import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { describeGroup, executorName, partType, replicaPartOf } from "../../../core/grid/parts.ts";
-import { AgentInstance } from "../../../core/host/handlers/instance.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
-import type { DurableImage } from "../../../core/messages/envelope.ts";
 import { isStoreError, storeError } from "../../../core/store.ts";
 import { drawSeed } from "../../seed.ts";
 import type { DumpedAgent } from "./agent.ts";
 import { mixedVersions, type Place, requireVersion } from "./places.ts";
-import { type Entities, type States, statesIn } from "../../../agents/field_check.ts";
 
-/** The key is null for an agent without `keyedBy`. */
-export type DumpedStates = States<string | null>;
-
-/** The states of an agent on a single box. They can be read until `open` is disposed. */
-export function statesOnBox(
+/** The states of one shard, until `open` is disposed. The data of a `single` box count until a `group` has taken them. */
+export function statesAt(
   agent: DumpedAgent,
-  image: DurableImage | undefined,
+  { group, single }: Readonly<Record<"group" | "single", Place | undefined>>,
   open: DisposableStack,
-): DumpedStates {
-  const stores = open.use(new DraftStores(image?.stores));
-  const instance = new AgentInstance(agent.entry, agent.definition, () => 0, { stores });
-  finish(instance.rebuild(image));
-  const [data] = instance.stores;
-  return data?.hasEntities
-    ? statesIn(data.entities)
-    : inMemory(agent, fieldsOf(instance.state).durable);
+): States {
+  const { entry, definition, hasFormer } = agent;
+  const committed = group && committedIn(agent, group, open);
+  if (committed !== undefined) return committed;
+  if (single === undefined && hasFormer) {
+    throw new Error('the data of its "box" are missing, and its "boxes" have not taken them yet');
+  }
+  const image = single?.images.get(entry.id);
+  const storage = { stores: open.use(new DraftStores(image?.stores)) };
+  return openStates(loadOffline(entry, definition, { image, storage }), definition).states;
 }
 
-/** The states that a group has committed; undefined if it has none yet. They can be read until `open` is disposed. */
-export function statesInGroup(
-  agent: DumpedAgent,
-  place: Place,
-  open: DisposableStack,
-): DumpedStates | undefined {
+/** The states that a group has committed; undefined if it has none yet. */
+function committedIn(agent: DumpedAgent, place: Place, open: DisposableStack): States | undefined {
   const group = offlineGroupOf(agent, place);
   const { replicas, definitions } = group;
   const isUnborn = !replicas.some((entry) => hasTakenPart(entry, definitions, group.images));
@@ -66,12 +56,7 @@ export function statesInGroup(
     throw new Error("its data have not arrived from its old place");
   }
   if (journal.version === 0) return undefined;
-  if (layoutOf(journal).stored === undefined) {
-    return inMemory(
-      agent,
-      requireRunnable(agent.definition, logged.durable.checkpoint.application),
-    );
-  }
+  if (layoutOf(journal).stored === undefined) return statesInLog(agent, logged);
   if (agent.definition.keyedBy === undefined) throw new Error("its data were written with keyedBy");
   const donors = current.filter(({ id }) => place.images.get(id) !== undefined);
   if (donors.length === 0) {
@@ -87,7 +72,8 @@ export function statesInGroup(
 }
 
 /** The replicas of early releases have their entities in a Map. */
-function inMemory({ definition }: DumpedAgent, whole: unknown): DumpedStates {
+function statesInLog({ definition }: DumpedAgent, { durable }: Survivor): States {
+  const whole = requireRunnable(definition, durable.checkpoint.application);
   if (whole === undefined) {
     throw new Error('its schema "attrs" refuses the attrs that its data were written with');
   }
@@ -107,12 +93,8 @@ function offlineGroupOf({ entry, definition }: DumpedAgent, place: Place): Offli
   const other = images.keys().find((each) => !all.includes(each));
   if (other !== undefined) throw mixedVersions(id, other);
   const attrs = { replicas: founders, machine: "journal", bootstrap: false, keepOperations };
-  const replicas = all.map((id) => ({
-    ...entry,
-    id,
-    type: partType(entry.type, part.consensus),
-    attrs,
-  }));
+  const type = partType(entry.type, part.consensus);
+  const replicas = all.map((id) => ({ ...entry, id, type, attrs }));
   // Replicas take the agent's attrs from its executor.
   const executor = {
     ...entry,

@@ -5,7 +5,6 @@ import { finish } from "../../../core/data/capture.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
 import type { AgentEntry } from "../../../core/grid/grid.ts";
-import { AgentInstance } from "../../../core/host/handlers/instance.ts";
 import { formatAttrsRecord } from "../../../core/host/records/recorded_attrs.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
@@ -18,6 +17,7 @@ import { allRowsOf } from "../handover/rows.ts";
 import { type Journal, layoutOf, positionOf } from "../log/journal.ts";
 import { DraftStores } from "./draft_stores.ts";
 import { foundedWith, type FoundingOptions, journalIn, latestDonor } from "./refounded.ts";
+import { loadOffline } from "../../stored_states.ts";
 
 /** The data of an agent on a single box. They can be read until `open` is disposed. */
 export function dataOnBox(
@@ -27,9 +27,7 @@ export function dataOnBox(
   open: DisposableStack,
 ): KeyedData | undefined {
   const stores = open.use(new DraftStores(image?.stores));
-  const instance = new AgentInstance(entry, definition, () => 0, { stores });
-  finish(instance.rebuild(image));
-  return instance.ownData;
+  return loadOffline(entry, definition, { image, storage: { stores } }).ownData;
 }
 
 /** The data of a group, until `open` is disposed; undefined if no intact store has its latest records. */

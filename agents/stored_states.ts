@@ -1,0 +1,110 @@
+// Reads the states of an agent outside its box, for `ovid check --data`, the check of fields and `ovid dump`. A replica
+// that starts executes the end of its log only once its group runs, so that is done here.
+
+import { finish } from "../core/data/capture.ts";
+import { AgentInstance } from "../core/host/handlers/instance.ts";
+import type { AgentDefinition } from "../core/definitions/define.ts";
+import { QuickChecks } from "../core/schema/quick_check.ts";
+import { type Ledger, ledgerOf, ownOf } from "../core/host/records/ledger.ts";
+import { replay } from "../core/host/records/replay.ts";
+import { findNaN, misread } from "../core/host/records/stored_state.ts";
+import { validate } from "../core/schema/schema.ts";
+import type { GroupApplication } from "./group/step.ts";
+import * as paxos from "./paxos/state.ts";
+import { type Journal, journalOf, layoutOf, positionOf, termOf } from "./replicated/log/journal.ts";
+import { journalResult } from "./replicated/protocol.ts";
+import { executeWholeLog } from "./stored_replica.ts";
+import { type EntityCache, entityKeysIn } from "../core/host/store/entity_cache.ts";
+import type { Storage } from "../core/host/store/storage.ts";
+import type { DurableImage } from "../core/messages/envelope.ts";
+import type { AgentEntry } from "../core/grid/grid.ts";
+import { fieldsOf } from "../core/data/record.ts";
+import * as vr from "./vr/state.ts";
+
+const journalIn = ({ state }: GroupApplication): Journal => state as unknown as Journal;
+
+/** The data of an agent or a replica, with a storage that writes to no file. */
+export interface StoredData {
+  readonly image: DurableImage | undefined;
+  readonly storage: Storage;
+}
+
+/** The stored states of an agent, by their keys. A Map is one. The key is null for an agent without `keyedBy`. */
+export interface States<Key = string | null> {
+  readonly size: number;
+  keys(): Iterable<Key>;
+  get(key: Key): unknown;
+}
+
+export type Entities = Pick<EntityCache, "size" | "keys" | "peek">;
+
+/** Decodes one entity at a time, and keeps none. */
+export function statesIn(entities: Entities): States<string> {
+  const { size } = entities;
+  return { size, keys: () => entityKeysIn(entities), get: (key) => entities.peek(key) };
+}
+
+/** Loads data as a start would. The instance must not run. */
+export function loadOffline(
+  entry: AgentEntry,
+  definition: AgentDefinition,
+  { image, storage }: StoredData,
+): AgentInstance {
+  const instance = new AgentInstance(entry, definition, () => 0, storage);
+  finish(instance.rebuild(image));
+  return instance;
+}
+
+/**
+ * The states of `agent` in its own instance or in that of a replica, and its ledger unless a store has that. A replica's
+ * entries count even if they may not be committed.
+ *
+ * @throws {Error} if the code cannot execute an entry.
+ */
+export function openStates(
+  instance: AgentInstance,
+  agent: AgentDefinition,
+): { readonly states: States; readonly ledger: Ledger | undefined } {
+  const application = replayLog(instance);
+  // The replica of a machine is its own agent.
+  const log = agent === instance.definition ? undefined : application;
+  const ledger = (log && ledgerOf(journalIn(log).durable)) ?? instance.ledger;
+  const whole = log ? requireRunnable(agent, log) : fieldsOf(instance.state).durable;
+  // The replicas of early releases have their entities in the log, and no store.
+  const data = log && whole !== undefined ? undefined : instance.stores[0];
+  if (data?.hasEntities) return { states: statesIn(data.entities), ledger };
+  if (agent.keyedBy === undefined) return { states: new Map([[null, whole]]), ledger };
+  return { states: whole instanceof Map ? whole : new Map(), ledger };
+}
+
+/** Executes the whole log of a replica, and returns the state; undefined for other agents. */
+function replayLog(instance: AgentInstance): GroupApplication | undefined {
+  const { record } = instance.definition;
+  if (record !== vr.recordSchema && record !== paxos.recordSchema) return undefined;
+  const { durable } = instance.state as { readonly durable: vr.Durable | paxos.Durable };
+  executeWholeLog(durable, (each) => instance.durable.apply(each, ""));
+  const { application } = durable.checkpoint;
+  // A store that lacks records which the log no longer has counts as damaged.
+  instance.replicaStore?.apply(positionOf(journalIn(application)) ?? 0, []);
+  return application;
+}
+
+/**
+ * Builds an agent's durable state from that of its journal, as the executor that takes over would. Nothing is built of
+ * a store, and then it returns undefined.
+ *
+ * @throws {Error} if the agent's code cannot read it.
+ */
+export function requireRunnable(agent: AgentDefinition, application: GroupApplication): unknown {
+  if (layoutOf(journalIn(application)).stored !== undefined) return;
+  const { state } = application;
+  const { snapshot } = journalResult.parse(journalOf(agent).apply(state, { kind: "read" }));
+  const checked = validate(agent.attrs, termOf(journalIn(application)).attrs);
+  if (snapshot === undefined || agent.durable === undefined || !checked.ok) return;
+  const durable = finish(
+    replay(agent, new QuickChecks(), { snapshot, records: [] }, checked.value),
+  );
+  const field = finish(findNaN(ownOf(durable)));
+  if (field !== undefined) throw misread(field, "its log");
+  return ownOf(durable);
+}
