@@ -82,9 +82,12 @@ export function validateRight({ identity }: Proof, right: Right): string | undef
     : `the certificate of ${describe(identity)} allows it to ${held}, not to ${right}`;
 }
 
+/** A refused hello has no kind on the wire, so this text is a part of the protocol. */
+export const lacksSecret = "it does not know the secret of this grid";
+
 /** Why the other end of a connection is no operator, who needs the secret as well as the right; undefined if it is one. */
 export function validateOperator(proof: Proof): string | undefined {
-  if (proof.trusted === false) return "it does not know the secret of this grid";
+  if (proof.trusted === false) return lacksSecret;
   return validateRight(proof, "control");
 }
 

@@ -29,6 +29,7 @@ import { ConfigAgentLink } from "./config_agents.ts";
 import { askStatus, type StatusAnswer } from "../ask_status.ts";
 import { type CodeHashes, differingModules } from "../code_hashes.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
+import { lacksSecret } from "../../transport/identity.ts";
 
 /** The time between two looks at the boxes. */
 const lookMs = 40;
@@ -171,7 +172,7 @@ export class ApplyRun implements AsyncDisposable {
     const { box, refusal } = this.#links.find(({ refusal }) => refusal !== undefined) ?? {};
     if (refusal !== undefined && !this.#hasProposed) {
       // Each grid file has its own secret.
-      const advice = refusal.includes("secret")
+      const advice = refusal === lacksSecret
         ? "; leave out the first file, or name the one that it runs and not a copy"
         : "";
       throw this.#error("apply.forbidden", `box ${box} refuses: ${refusal}${advice}`);

@@ -20,12 +20,14 @@ export class Unavailable extends OvidError {
    * @param kind `passing` may end at any moment. `lasting` needs a person, or much time. `refused` is a box that does
    * not admit this client. `damage` is that of a store or a file, and `salvage` its repair.
    * `outdated` is a box of an earlier release.
+   * @param mayBeSound With `damage`: whether only the machine cannot read the store now. Release 0.2.0 does not say.
    */
   constructor(
     readonly what: string,
     readonly why: string,
     readonly kind: "passing" | "lasting" | "refused" | "damage" | "salvage" | "outdated" =
       "passing",
+    readonly mayBeSound?: boolean,
   ) {
     super("backup.failed", `Cannot back up ${what}: ${why}`);
   }
@@ -59,12 +61,12 @@ export class BoxLink implements AsyncDisposable {
       throw new Unavailable(this.box, why, "lasting");
     }
     const request = { type: "backup_call", id: ++this.#count, call, input };
-    const { result, error, kind } = await this.#link
+    const { result, error, kind, isUnavailable } = await this.#link
       .call(request, callMsMax, (answer) => answer.id === request.id ? answer : undefined)
       .catch((error) => this.#fail(error));
     if (error === undefined) return this.#schemas[call][1].parse(result) as ResultOf<Name>;
     const known = kind === "damage" || kind === "salvage" ? kind : "passing";
-    throw new Unavailable(this.box, String(error), known);
+    throw new Unavailable(this.box, String(error), known, isUnavailable as boolean | undefined);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

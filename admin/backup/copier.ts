@@ -86,7 +86,7 @@ export class Copier implements AsyncDisposable {
       }
       this.#isResumed = true;
       for (const found of survey.groups.flatMap(({ stores }) => stores)) {
-        this.#tellOfStore(found, found.damage);
+        this.#tellOfStore(found, found.damage, found.isUnavailable);
       }
       const needed = this.#donors.choose(survey);
       const isScanned = needed.every((found) => this.#copyOf(found)?.scan === "ended");
@@ -95,10 +95,10 @@ export class Copier implements AsyncDisposable {
           const until = performance.now() + scanMs;
           for (const found of own) {
             await this.#advance(found, { survey, needed, until }).catch((error) => {
-              const { kind, why } = onlyUnavailable(error);
+              const { kind, why, mayBeSound } = onlyUnavailable(error);
               if (kind === "damage") this.#donors.markUnreadable(found);
-              if (kind === "damage") this.#tellOfStore(found, why);
-              if (kind === "salvage") this.#tellOfStore(found, "The box salvages it");
+              if (kind === "damage") this.#tellOfStore(found, why, mayBeSound);
+              if (kind === "salvage") this.#tellOfStore(found, "The box salvages it", false);
               throw error;
             });
           }
@@ -195,12 +195,15 @@ export class Copier implements AsyncDisposable {
     this.#told.add(subject);
   }
 
-  #tellOfStore({ box, name, agent = name, owner }: FoundStore, damage: string | undefined): void {
+  #tellOfStore(found: FoundStore, damage: string | undefined, mayBeSound?: boolean): void {
     if (damage === undefined) return;
+    const { box, name, agent = name, owner } = found;
+    // A box of release 0.2.0 sends only the text.
+    mayBeSound ??= faultEventOf(damage) === "store.unavailable";
     const [whose, outcome] = agent === owner
       ? ["agent", ""]
       : ["replica", ", so the backup reads the other replicas"];
-    const state = faultEventOf(damage) === "store.unavailable" ? "unavailable" : "damaged";
+    const state = mayBeSound ? "unavailable" : "damaged";
     this.#tell(`the store of ${whose} ${agent} on ${box} is ${state}${outcome}. ${damage}`, name);
   }
 
@@ -239,15 +242,10 @@ export class Copier implements AsyncDisposable {
     if (store !== undefined) await this.#readChanges(store, found);
     else store = await this.#beginScan(found, needed);
     // At least one slice, however long the transactions have taken.
-    for (
-      let isDue = true;
-      isDue && typeof store.scan === "object";
-      isDue = performance.now() < until
-    ) {
-      this.#tellOfStore(
-        found,
-        await this.#scan(store, store.scan, this.#lendersFor(found, survey)),
-      );
+    while (typeof store.scan === "object") {
+      const damage = await this.#scan(store, store.scan, this.#lendersFor(found, survey));
+      this.#tellOfStore(found, damage, false);
+      if (performance.now() >= until) return;
     }
   }
 

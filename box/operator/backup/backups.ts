@@ -3,7 +3,7 @@
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { messageOf, OvidError } from "../../../core/error.ts";
 import type { Host } from "../../../core/host/host.ts";
-import { isStoreError } from "../../../core/store.ts";
+import { isStoreError, isUnavailable } from "../../../core/store.ts";
 import type { Clock } from "../../../transport/clock.ts";
 import type { BoxOptions } from "../../box_options.ts";
 import type { Driver } from "../../driver.ts";
@@ -47,7 +47,7 @@ export function backupService(parts: BackupsParts): OperatorService {
       hear({ id, call, input }) {
         void run(session, String(call), input).then(
           (result) => ({ result }),
-          (error) => ({ error: messageOf(error), kind: kindOf(error) }),
+          (why) => ({ error: messageOf(why), kind: kindOf(why), isUnavailable: isUnavailable(why) }),
         ).then((outcome) => send({ type: "backup_answer", id, ...outcome } as AnyMessage));
       },
       close: () => session.close(),

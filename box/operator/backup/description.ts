@@ -14,6 +14,7 @@ import type { BoxOptions } from "../../box_options.ts";
 import { readFounders } from "../../journal/founders.ts";
 import { type StoreFolder, storePrefixOf } from "../../store/folder.ts";
 import type { Description } from "./protocol.ts";
+import { isUnavailable } from "../../../core/store.ts";
 
 export function describeGrid(
   options: BoxOptions,
@@ -114,6 +115,7 @@ export function describeStores(
       name,
       agent: user ?? (other === undefined ? agent : undefined),
       damage: data?.group && data.damage,
+      isUnavailable: isUnavailable(data?.fault),
       end: folder.changeLogs.endOf(name),
     };
   });

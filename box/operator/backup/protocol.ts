@@ -64,6 +64,8 @@ function makeDescriptionSchema() {
       agent: name.optional(),
       /** What its replica has found wrong with it. */
       damage: name.optional(),
+      /** Whether that fault is its machine's, so that the store may be sound. Release 0.2.0 omits this field. */
+      isUnavailable: z.boolean().optional(),
       end: z.object({ log: name, at: count }).optional(),
     })),
   });

@@ -14,6 +14,7 @@ import { workRulesOf } from "../work_rules.ts";
 import { Refusal } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
 import { hasOutcome } from "../work/unusable_result.ts";
+import { invalidAt } from "../../messages/failure.ts";
 
 export function actOnWork(
   step: Step,
@@ -88,17 +89,12 @@ function resultOf(
     work.kind === "question" &&
     (typeof value !== "object" || value === null || !isPlainObject(value))
   ) {
-    throw new Refusal("value: expected an object with the fields of the answer");
+    throw new Refusal(invalidAt("value", "expected an object with the fields of the answer"));
   }
+  const misfit = "its schema refuses this value";
   const reads = work.kind === "question"
     ? [readAnswer(definition, work, value)]
-    : [readInput(definition, work), readResult(definition, work.name, result)];
-  for (const read of reads) {
-    if (!read.ok) {
-      throw new Refusal(
-        read.why.replace("it returned what its schema refuses", "its schema refuses this value"),
-      );
-    }
-  }
+    : [readInput(definition, work), readResult(definition, work.name, result, misfit)];
+  for (const read of reads) if (!read.ok) throw new Refusal(read.why);
   return result;
 }

@@ -16,7 +16,7 @@ import { assert } from "../../error.ts";
 import { bodyFor } from "../../schema/fields/message.ts";
 import { parseBy } from "../../schema/fields/unknown.ts";
 import { exposedBy, findExposed } from "../../grid/gateway.ts";
-import { failureOf, type Invalid } from "../../messages/failure.ts";
+import { failureOf, type Invalid, invalidAt } from "../../messages/failure.ts";
 import type { Asked } from "../../messages/inspection.ts";
 import { anything, describeIssues, issuePath } from "../../schema/schema.ts";
 import type { Handler, Intake, Scope, Step } from "../step.ts";
@@ -95,10 +95,10 @@ function requireQuery(definition: AgentDefinition, ask: AnyMessage): void {
     const hint = known.length > 0
       ? `expected one of ${known.join(", ")}`
       : "and the agent has none for clients";
-    throw new Refusal(`ask: ${name} is not a query, ${hint}`);
+    throw new Refusal(invalidAt("ask", `${name} is not a query, ${hint}`));
   }
   if (Object.hasOwn(ask, keyedBy)) {
-    throw new Refusal(`ask: leave out ${keyedBy}, which the list fills in for each entity`);
+    throw new Refusal(invalidAt("ask", `leave out ${keyedBy}, which the list fills in for each entity`));
   }
 }
 
@@ -126,9 +126,8 @@ function checkedQuery(definition: AgentDefinition, query: AnyMessage): AnyMessag
   const numbered = { id: 1, ...query };
   const remaining = issuesOf(numbered);
   if (remaining.length === 0) return numbered;
-  throw new Refusal(
-    `ask: ${describeIssues(remaining.length < issues.length ? remaining : issues)}`,
-  );
+  const fewest = remaining.length < issues.length ? remaining : issues;
+  throw new Refusal(invalidAt("ask", describeIssues(fewest)));
 }
 
 /** The query for one entity, with its handler or its problem. Keys are stored as text, but a schema may want a number. */

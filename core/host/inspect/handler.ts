@@ -55,7 +55,8 @@ export const takeInspection: Handler = (state, received, context) => {
       answerCaller(step, caller, { type: resultType, ...resultOf(step, message) });
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      failCaller(step, caller, error.code, error.message);
+      const { code, message: why, field } = error;
+      failCaller(step, caller, code, why, field === undefined ? {} : { field });
     }
   })(state, message, step);
 };

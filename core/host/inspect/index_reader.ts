@@ -137,12 +137,10 @@ export class IndexReader {
     const { sortable = [] } = this.#step.instance.definition;
     if (sortable.includes(field)) return this.requireReady(field, true);
     const others = sortable.length === 0 ? "" : `, or use one of ${sortable.join(", ")}`;
-    throw new Refusal(
-      this.validateField(option, field) ??
-        `${option}: ${
-          JSON.stringify(field)
-        } is not sortable; add it to the agent's sortable${others}`,
-    );
+    const advice = `add it to the agent's sortable${others}`;
+    const why = this.validateField(option, field) ??
+      `${option}: ${JSON.stringify(field)} is not sortable; ${advice}`;
+    throw new Refusal({ why, field: option });
   }
 }
 

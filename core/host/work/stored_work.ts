@@ -38,18 +38,15 @@ export function readResult(
   definition: AgentDefinition,
   name: string,
   kept: KeptResult,
+  misfit = "it returned what its schema refuses",
 ): Read<ActivityResult<unknown>> {
   const result = copyJson(kept);
   if (!result.ok) return { ok: true, value: result };
   const schema = declarationOf(definition, name)?.output;
   const verdict = schema && validateBy(definition, schema, nullAsAbsent(schema, result.value));
   if (verdict?.ok !== false) return { ok: true, value: { ok: true, value: verdict?.value } };
-  return {
-    ok: false,
-    why: `it returned what its schema refuses: ${
-      withoutCredentials(describeIssues(verdict.issues, "output"))
-    }`,
-  };
+  const issues = withoutCredentials(describeIssues(verdict.issues, "output"));
+  return { ok: false, why: `${misfit}: ${issues}` };
 }
 
 /** The same for an answer that an operator has given to a question. */
