@@ -5,7 +5,7 @@ import { isLoopback, readBox } from "../core/config/address.ts";
 import type { Grid } from "../core/grid/grid.ts";
 import type { BoxId } from "../core/id.ts";
 import type { OptionNamer } from "../core/text/option_name.ts";
-import { gridError } from "./error.ts";
+import { gridError, optionError } from "./error.ts";
 import type { CheckedGrid } from "./load.ts";
 
 /** How to reach the boxes of a grid. */
@@ -53,10 +53,7 @@ export function addressesOf(
     const box = boxOf(grid, name);
     if (address === box) continue;
     const wanted = validateAddress(address, insecure || grid.security !== undefined, nameOption);
-    if (wanted !== undefined) {
-      const cannot = `Cannot use ${JSON.stringify(address)} for box ${box}`;
-      throw gridError("option.invalid", `${cannot}, expected ${wanted}`);
-    }
+    if (wanted !== undefined) throw optionError(JSON.stringify(address), `box ${box}`, wanted);
     all.set(box, address);
   }
   return all;

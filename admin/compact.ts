@@ -27,14 +27,10 @@ export interface CompactOptions {
   readonly onProgress?: OnProgress;
 }
 
-export interface CompactedBox extends Pick<PhaseReport, "bytes"> {
-  readonly box: BoxId;
-  /** Empty if the box has compacted all its data. */
-  readonly missed: ReadonlySet<string>;
-}
+type Phase = CompactionRequest["phase"];
 
 export interface Compaction {
-  readonly boxes: readonly CompactedBox[];
+  readonly boxes: readonly Pick<BoxLink, "box" | "bytes" | "missed">[];
   /** What the agents have to keep, each with the time of day at which it expires, if it has one. */
   readonly kept: ReadonlyMap<string, number | undefined>;
 }
@@ -71,14 +67,9 @@ async function attempt(
   const positions = new Map<string, number>();
   const kept = new Map<string, number | undefined>();
   const isAbandoned = () => !isLast && links.some(({ isBroken }) => isBroken);
-  const run = async (link: BoxLink, phase: CompactionRequest["phase"]) => {
+  const run = async (link: BoxLink, phase: Phase) => {
     if (isAbandoned()) return;
-    const report = await link.ask({
-      type: "compact",
-      phase,
-      at: Date.now(),
-      positions: [...positions],
-    });
+    const report = await link.ask(phase, [...positions]);
     for (const [replica, position] of report?.positions ?? []) positions.set(replica, position);
     for (const { text, until } of report?.kept ?? []) {
       kept.set(text, until && Math.max(until, kept.get(text) ?? 0));
@@ -90,8 +81,9 @@ async function attempt(
   return isAbandoned() ? undefined : { boxes: links, kept };
 }
 
-class BoxLink implements CompactedBox, AsyncDisposable {
+class BoxLink implements AsyncDisposable {
   readonly box: BoxId;
+  /** Empty if the box has compacted all its data. */
   readonly missed = new Set<string>();
   bytes: PhaseReport["bytes"];
   /** Resolves once the box is linked, or has failed. */
@@ -133,14 +125,15 @@ class BoxLink implements CompactedBox, AsyncDisposable {
   }
 
   /** Resolves to undefined if the box cannot be reached. */
-  async ask(request: CompactionRequest): Promise<PhaseReport | undefined> {
+  async ask(phase: Phase, positions: [string, number][]): Promise<PhaseReport | undefined> {
+    const request: CompactionRequest = { type: "compact", phase, at: Date.now(), positions };
     const report = await this.#unlessSilent(this.#link.call(request, Infinity, (message) => {
       const { data } = this.#schema.safeParse(message);
       return data?.type === "compact_done" ? data : undefined;
     }));
     for (const text of report?.missed ?? []) this.missed.add(text);
     this.bytes = report?.bytes;
-    this.#isOver ||= request.phase === "rewrite";
+    this.#isOver ||= phase === "rewrite";
     return report;
   }
 

@@ -66,6 +66,11 @@ export function gridError(code: GridErrorCode, message: string): OvidError {
   return new OvidError(code, message);
 }
 
+/** The error for an argument or an option. `found` is its value as the message shows it. */
+export function optionError(found: unknown, option: string, expected: string): OvidError {
+  return gridError("option.invalid", `Cannot use ${found} for ${option}, expected ${expected}`);
+}
+
 export function hasCode(error: unknown, code: GridErrorCode): boolean {
   return error instanceof OvidError && error.code === code;
 }

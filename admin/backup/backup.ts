@@ -10,7 +10,7 @@ import { describeLosses } from "./losses.ts";
 import { isContinuous } from "./points.ts";
 import { copyGrid } from "./single.ts";
 import { inDraft } from "../draft.ts";
-import { gridError } from "../error.ts";
+import { gridError, optionError } from "../error.ts";
 import { type CheckedGrid, checkGridFile } from "../load.ts";
 import type { OnProgress } from "../progress.ts";
 import { withGridSecret } from "../keys/secret.ts";
@@ -81,10 +81,8 @@ export async function backupGrid(
   const target = resolve(folder);
   if (exists(target)) {
     const other = isContinuous(target) ? `, or go on with ${checked.nameOption("everyMs")}` : "";
-    throw gridError(
-      "folder.exists",
-      `Cannot write ${JSON.stringify(folder)}: it exists; name a new folder${other}`,
-    );
+    const why = `it exists; name a new folder${other}`;
+    throw gridError("folder.exists", `Cannot write ${JSON.stringify(folder)}: ${why}`);
   }
   const reach = await reachOf(checked, options);
   await inDraft({ dir: dirname(target), prefix: `${basename(target)}-`, signal }, async (draft) => {
@@ -98,9 +96,8 @@ export async function backupGrid(
     if (losses === undefined) return;
     throw gridError(
       "backup.incomplete",
-      `The backup ${
-        JSON.stringify(folder)
-      } is incomplete: ${losses}. It has all other data, and can be restored. ` +
+      `The backup ${JSON.stringify(folder)} is incomplete: ${losses}. ` +
+        "It has all other data, and can be restored. " +
         'Read "A damaged store" in docs/reference/recovery.md',
     );
   });
@@ -110,17 +107,14 @@ function requireTimes({ nameOption }: CheckedGrid, options: BackupGridOptions): 
   for (const name of ["everyMs", "keepMs", "waitMs"] as const) {
     const [value, least] = [options[name], backupMsMin[name]];
     if (value === undefined || (Number.isSafeInteger(value) && value >= least)) continue;
-    const expected = `expected a whole number of milliseconds from ${least}`;
-    throw gridError("option.invalid", `Cannot use ${value} for ${nameOption(name)}, ${expected}`);
+    throw optionError(value, nameOption(name), `a whole number of milliseconds from ${least}`);
   }
   const [name, how] = options.everyMs === undefined
     ? ["keepMs" as const, "without"]
     : ["waitMs" as const, "with"];
   if (options[name] === undefined) return;
-  throw gridError(
-    "option.invalid",
-    `Cannot use ${nameOption(name)} ${how} ${nameOption("everyMs")}`,
-  );
+  const pair = `${nameOption(name)} ${how} ${nameOption("everyMs")}`;
+  throw gridError("option.invalid", `Cannot use ${pair}`);
 }
 
 async function reachOf(checked: CheckedGrid, options: BackupGridOptions): Promise<Reach> {

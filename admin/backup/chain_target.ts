@@ -191,10 +191,8 @@ export class ChainTarget implements Target, Disposable {
       this.#measure(await writePiece(chain, piece, content), piece.time);
     } catch (error) {
       if (error instanceof OvidError) throw error;
-      throw gridError(
-        "folder.unwritable",
-        `Cannot write to "${chain.path}": ${describeFileError(error, "folder")}`,
-      );
+      const why = describeFileError(error, "folder");
+      throw gridError("folder.unwritable", `Cannot write to "${chain.path}": ${why}`);
     }
     chain.pieces.set(piece.number, piece);
   }

@@ -13,6 +13,7 @@ import { openBackup } from "./open.ts";
 import { chainsIn, newChain, pathOf, readPiece } from "./pieces.ts";
 import { findPoint, readLastPoint } from "./points.ts";
 import { Retention } from "./retention.ts";
+import { tmpdir } from "node:os";
 
 const store = {
   id: 1,
@@ -28,14 +29,15 @@ function write(target: ChainTarget, rows: Iterable<readonly [string, string | nu
   return target.writeRows(store, new TextEncoder().encode(lines.join("")));
 }
 
-async function rowsAt(folder: string, time: number) {
-  await using opened = await openBackup(folder, { until: new Date(time) });
+function rowsAt(folder: string, time: number) {
+  return openBackup(folder, { until: new Date(time), dir: tmpdir() }, (opened) => {
   using open = new DisposableStack();
   const view = open.adopt(
-    viewStore(join(opened.folder, "a_1", "journal"), store.name),
+    viewStore(join(opened, "a_1", "journal"), store.name),
     (view) => view.close(),
   );
   return new Map(rowsIn(view).map(([, key, value]) => [key, value]));
+  });
 }
 
 /** A chain in which the row `k` has the time of each point. */
@@ -209,10 +211,8 @@ Deno.test("openBackup() warns of a time in the future", async () => {
   await chainOf(workspace.path, [10]);
   for (const [year, warns] of [["2000", false], ["9000", true]]) {
     let said = "";
-    await using _opened = await openBackup(workspace.path, {
-      until: new Date(year),
-      onProgress: (text) => said += text,
-    });
+    const options = { until: new Date(year), dir: tmpdir(), onProgress: (text) => said += text };
+    await openBackup(workspace.path, options, () => {});
     assertEquals(said.includes("is in the future"), warns);
   }
 });

@@ -46,14 +46,10 @@ export async function requireWhole(folder: string): Promise<void> {
     const why = "its backup was interrupted, or is still running. Use another backup";
     throw gridError("backup.damaged", `Cannot read ${JSON.stringify(folder)}: ${why}`);
   }
+  const advice = `Copy the backup again; delete ${JSON.stringify(list)} ` +
+    "if a grid has run with these data since, or if only that list is damaged";
   const refuse = (path: string, problem: string): OvidError =>
-    gridError(
-      "backup.damaged",
-      `Cannot read ${JSON.stringify(path)}: ${problem}. Copy the backup again; delete ` +
-        `${
-          JSON.stringify(list)
-        } if a grid has run with these data since, or if only that list is damaged`,
-    );
+    gridError("backup.damaged", `Cannot read ${JSON.stringify(path)}: ${problem}. ${advice}`);
   const lines = [...text.matchAll(/([\da-f]{64}) {2}(.+)\n/gy)];
   if (text === "" || lines.map(([line]) => line).join("") !== text) {
     throw refuse(list, "it is damaged");
@@ -71,12 +67,10 @@ export async function requireWhole(folder: string): Promise<void> {
 /** @param sums The list of checksums. If it has that of a known version, another text is damage, and no newer version. */
 async function requireKnown(path: string, format: string, sums = ""): Promise<void> {
   const known = Array.from({ length: formatVersions.backup }, (_, index) => markerText(index + 1));
-  let listed: string | undefined;
-  for (const each of known) {
-    if (sums.includes(`${(await newHash()).update(each).digest("hex")}  ${markerName}\n`)) {
-      listed = each;
-    }
-  }
+  const { createHash } = await import("node:crypto");
+  const listed = known.findLast((each) =>
+    sums.includes(`${createHash("sha256").update(each).digest("hex")}  ${markerName}\n`)
+  );
   if (listed === undefined ? known.includes(format) : format === listed) return;
   if (listed === undefined) afterMarker("backup", format, path);
   const line = (listed ?? markerText(formatVersions.backup)).trim();
@@ -94,10 +88,8 @@ function filesOfBackup(folder: string): string[] {
   return exists(join(folder, markerName)) ? [markerName, ...copied] : copied;
 }
 
-const newHash = async () => (await import("node:crypto")).createHash("sha256");
-
 async function sumOf(path: string): Promise<string> {
-  const hash = await newHash();
+  const hash = (await import("node:crypto")).createHash("sha256");
   for await (const bytes of (await Deno.open(path)).readable) hash.update(bytes);
   return hash.digest("hex");
 }

@@ -4,7 +4,7 @@
 import { messageOf } from "../../core/error.ts";
 import { pause } from "../../transport/pause.ts";
 import { hasCode } from "../error.ts";
-import { megabytes, type OnProgress, sometimes } from "../progress.ts";
+import { megabytes, type OnProgress, sometimes, type Tell } from "../progress.ts";
 import { allEnded, Unavailable } from "./box_link.ts";
 import { onlyUnavailable, type Reach } from "./boxes.ts";
 import { claimFolder, recoverChains, requireClaimed } from "./chain_folder.ts";
@@ -215,7 +215,7 @@ class Run {
 class Report {
   readonly #onProgress: OnProgress | undefined;
   /** Each point resets these three fields. */
-  #copy: { bytes: number; readonly tell: ReturnType<typeof sometimes> } | undefined;
+  #copy: { bytes: number; readonly tell: Tell } | undefined;
   #troubleDueAt: number | undefined;
   #hasSpoken = true;
 

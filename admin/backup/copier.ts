@@ -46,6 +46,8 @@ interface Store extends CopiedStore {
   scan: Cursor | "ended" | "stale";
 }
 
+type HeldFile = ResultOf<"hold">["files"][number];
+
 const isSame = (a: Omit<Copied, "id">, b: Omit<Copied, "id">): boolean =>
   a.box === b.box && a.name === b.name;
 
@@ -137,22 +139,13 @@ export class Copier implements AsyncDisposable {
       assert(store.position.at === found.end?.at, "a point has each store exactly up to its cut");
     }));
     this.#donors.confirm();
-    await allEnded(
-      cut.boxes.entries().map(([box, { files }]) =>
-        this.#copyFiles(box, files).catch((error) => {
-          this.#tellOfFile(onlyUnavailable(error));
-          throw error;
-        })
-      ),
-    );
+    await allEnded(cut.boxes.entries().map(([box, { files }]) => this.#copyFiles(box, files)));
     this.#stores = stores;
     return {
       time,
       grid: cut.grid,
       disks: disksOf(cut, this.#options.lastPoint?.()),
-      files: this.#files.filter(({ box }) => cut.boxes.has(box as BoxId)).map((file) => ({
-        ...file,
-      })),
+      files: structuredClone(this.#files.filter(({ box }) => cut.boxes.has(box as BoxId))),
       stores: stores.map(({ scan: _scan, ...store }) => store),
       nextId: this.#nextId,
     };
@@ -212,9 +205,8 @@ export class Copier implements AsyncDisposable {
   }
 
   #lendersFor({ owner, name }: FoundStore, { groups }: Survey): Lender[] {
-    return (groups.find((group) => group.name === owner)?.stores ?? []).filter((other) =>
-      other.name !== name
-    )
+    const stores = groups.find((group) => group.name === owner)?.stores ?? [];
+    return stores.filter((other) => other.name !== name)
       .map((other) => ({ link: this.#boxes.linkTo(other.box), store: other.name }));
   }
 
@@ -273,14 +265,12 @@ export class Copier implements AsyncDisposable {
     lenders: readonly Lender[],
   ): Promise<string | undefined> {
     const link = this.#boxes.linkTo(store.box);
-    const { base64, bytes, next, damage, moment } = await link.call("scan", {
-      store: store.name,
-      cursor,
-    });
+    const slice = await link.call("scan", { store: store.name, cursor });
+    const { base64, bytes, next, damage, moment } = slice;
     const lines = new Uint8Array(bytes);
     for (let at = 0; at < bytes;) {
       const answer = at === 0 ? { base64 } : await link.call("scanned", { at });
-      const part = Uint8Array.fromBase64(requirePart(store, answer));
+      const part = requirePart(store, answer.base64);
       lines.set(part, at);
       at += part.length;
     }
@@ -298,22 +288,15 @@ export class Copier implements AsyncDisposable {
   }
 
   async #readChanges(store: Store, { end }: FoundStore): Promise<void> {
-    const [link, { reader }, { log }] = [
-      this.#boxes.linkTo(store.box),
-      this.#options,
-      store.position,
-    ];
+    const { box, name, position: { log } } = store;
+    const link = this.#boxes.linkTo(box);
+    const { reader } = this.#options;
     // The parts of a line whose end has not come yet.
     let begun: Uint8Array[] = [];
     for (let at = store.position.at, to = end?.at ?? 0; at < to;) {
-      const answer = await link.call("changes", {
-        store: store.name,
-        reader,
-        from: { log, at },
-        to,
-      });
+      const answer = await link.call("changes", { store: name, reader, from: { log, at }, to });
       if (answer.base64 === undefined) store.scan = "stale";
-      const part = Uint8Array.fromBase64(requirePart(store, answer));
+      const part = requirePart(store, answer.base64);
       const whole = part.lastIndexOf(lineFeed) + 1;
       if (whole > 0) {
         await this.#writeRows(store, concat([...begun, part.subarray(0, whole)]));
@@ -325,7 +308,7 @@ export class Copier implements AsyncDisposable {
     }
   }
 
-  async #copyFiles(box: string, files: ResultOf<"hold">["files"]): Promise<void> {
+  async #copyFiles(box: string, files: readonly HeldFile[]): Promise<void> {
     const [link, { crc32 }] = [this.#boxes.linkTo(box), loadModules()];
     this.#files = this.#files.filter((file) =>
       file.box !== box || files.some(({ name }) => name === file.name)
@@ -335,9 +318,9 @@ export class Copier implements AsyncDisposable {
       while (file.bytes < found.bytes) {
         this.#options.signal?.throwIfAborted();
         const answer = await link.call("read", { file: file.name, at: file.bytes });
-        const part = Uint8Array.fromBase64(requirePart(file, answer));
-        const why = this.#checks.getOrInsertComputed(file, () => checkOf(file.name, file.bytes))
-          ?.validate(part, found.bytes - file.bytes - part.length);
+        const part = requirePart(file, answer.base64);
+        const check = this.#checks.getOrInsertComputed(file, () => checkOf(file.name, file.bytes));
+        const why = check?.(part, found.bytes - file.bytes - part.length);
         if (why !== undefined) {
           this.#files = this.#files.filter((each) => each !== file);
           await link.call("reject", { file: file.name, why });
@@ -349,14 +332,14 @@ export class Copier implements AsyncDisposable {
         this.#options.onCopied(part.length);
       }
       assert(file.bytes === found.bytes, "a point has each file exactly up to its cut");
-    }));
+    })).catch((error) => {
+      this.#tellOfFile(onlyUnavailable(error));
+      throw error;
+    });
   }
 
   /** The copy that a file begins with. That is a new one if the box has other content under the same name. */
-  async #fileFor(
-    box: string,
-    { name, bytes, tag }: ResultOf<"hold">["files"][number],
-  ): Promise<CopiedFile> {
+  async #fileFor(box: string, { name, bytes, tag }: HeldFile): Promise<CopiedFile> {
     const known = this.#files.find((file) => isSame(file, { box, name }));
     if (known !== undefined && known.bytes <= bytes) {
       const { checksum } = known.tag === tag
@@ -370,10 +353,7 @@ export class Copier implements AsyncDisposable {
   }
 }
 
-function requirePart(
-  { box, name }: Copied,
-  { base64 }: { readonly base64?: string | undefined },
-): string {
-  if (base64) return base64;
+function requirePart({ box, name }: Copied, base64: string | undefined): Uint8Array {
+  if (base64) return Uint8Array.fromBase64(base64);
   throw new Unavailable(box, `${name} has changed faster than it was copied`);
 }

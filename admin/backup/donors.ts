@@ -13,9 +13,9 @@ const unreadableMs = 60_000;
 const everyReplica = Symbol("every replica");
 
 interface Choice {
-  donor: string | typeof everyReplica | undefined;
+  donor?: string | typeof everyReplica | undefined;
   /** Since when the group has kept the backup from a cut. */
-  failingSince: number | undefined;
+  failingSince?: number | undefined;
   /** How many donors were chosen since the last cut. */
   attempts: number;
 }
@@ -46,9 +46,7 @@ export class Donors {
     for (const [name, at] of this.#unreadable) {
       if (this.#now() > at + unreadableMs) this.#unreadable.delete(name);
     }
-    for (const choice of this.#choices.values()) {
-      Object.assign(choice, { failingSince: undefined, attempts: 0 });
-    }
+    for (const [group, { donor }] of this.#choices) this.#choices.set(group, { donor, attempts: 0 });
   }
 
   /** Whether a cut needs no other donors. */
@@ -108,10 +106,6 @@ export class Donors {
   }
 
   #choiceOf(group: string): Choice {
-    return this.#choices.getOrInsert(group, {
-      donor: undefined,
-      failingSince: undefined,
-      attempts: 0,
-    });
+    return this.#choices.getOrInsert(group, { attempts: 0 });
   }
 }

@@ -41,11 +41,10 @@ export function requireNotEmptied(survey: Survey, last: Point): void {
     ...survey.groups.filter((group) => isLost(group, known)).map(({ name }) => describeGroup(name)),
   ];
   if (lost.length === 0) return;
+  const boxes = emptied.map(({ box }) => box).join(", ");
   throw new Unavailable(
     lost.join(", "),
-    `the data were lost when ${
-      emptied.map(({ box }) => box).join(", ")
-    } started on an empty disk. ` +
+    `the data were lost when ${boxes} started on an empty disk. ` +
       `No point is added after that of ${new Date(last.time).toISOString()}, which has them. ` +
       "Restore this backup, or back up to a new folder to go on without them",
     "lasting",

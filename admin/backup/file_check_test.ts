@@ -25,7 +25,7 @@ function validate(
 ): string | undefined {
   const check = checkOf(name, from);
   for (let at = 0; at < bytes.length; at += partLength) {
-    const why = check.validate(
+    const why = check(
       bytes.subarray(at, at + partLength),
       Math.max(0, bytes.length - at - partLength),
     );

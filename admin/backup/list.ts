@@ -34,23 +34,18 @@ export async function listPoints(
   if (!isContinuous(folder)) {
     refuseChain(folder);
     const why = isFolder(folder) ? "it is no continuous backup" : "there is no such folder";
-    throw gridError(
-      "restore.no_point",
-      `Cannot list the points of ${JSON.stringify(folder)}: ${why}`,
-    );
+    const cannot = `Cannot list the points of ${JSON.stringify(folder)}`;
+    throw gridError("restore.no_point", `${cannot}: ${why}`);
   }
   await requireWhole(folder);
   const [points, faults]: [ListedPoint[], string[]] = [[], []];
   const tell = sometimes(onProgress);
   for (const chain of chainsIn(folder)) {
     const last = pointsOf([chain]).reduce((most, { number }) => Math.max(most, number), 0);
-    const skipped = await readPiece(chain, last).then(
-      ({ point }) => point?.skipped,
-      () => undefined,
-    );
+    const end = await readPiece(chain, last).catch(() => undefined);
     const read = pieceReader(chain);
     let [bytes, isFull, isRestorable] = [0, true, true];
-    for (const number of numbersUpTo(last, skipped ?? [])) {
+    for (const number of numbersUpTo(last, end?.point?.skipped ?? [])) {
       const piece = chain.pieces.get(number);
       try {
         if (verifies || number === last) await read(number);
@@ -62,14 +57,9 @@ export async function listPoints(
       }
       tell(() => `read ${number} of ${last} pieces of ${chain.name}`);
       if (piece?.time === undefined) continue;
-      points.push({
-        time: new Date(piece.time),
-        chain: chain.name,
-        isFull,
-        bytes,
-        isRestorable,
-        isIncomplete: piece.isIncomplete,
-      });
+      const { isIncomplete } = piece;
+      const time = new Date(piece.time);
+      points.push({ time, chain: chain.name, isFull, bytes, isRestorable, isIncomplete });
       [bytes, isFull] = [0, false];
     }
   }

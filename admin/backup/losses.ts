@@ -98,13 +98,9 @@ async function borrow({ link, store }: Lender, row: WantedRow): Promise<string |
 
 /** Names the lost rows of a point; undefined if it has none. */
 export function describeLosses({ stores }: Pick<Point, "stores">): string | undefined {
-  const byOwner = Map.groupBy(
-    stores.filter(({ lost }) => lost !== undefined),
-    ({ owner }) => owner,
-  );
-  return Array.from(
-    byOwner,
-    ([owner, own]) => `${owner} has lost ${listLost(own.flatMap(({ lost = [] }) => lost))}`,
-  )
-    .sort().join("; ") || undefined;
+  const losses = [...Map.groupBy(stores, ({ owner }) => owner)].flatMap(([owner, own]) => {
+    const rows = own.flatMap(({ lost = [] }) => lost);
+    return rows.length === 0 ? [] : `${owner} has lost ${listLost(rows)}`;
+  });
+  return losses.sort().join("; ") || undefined;
 }

@@ -4,7 +4,7 @@ import { join } from "@std/path";
 import { checkpointOf, storesOf } from "../../core/host/records/image.ts";
 import { replicaPartOf } from "../../core/grid/parts.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { exists, ifThere } from "../../box/if_there.ts";
+import { exists, textIfThere } from "../../box/if_there.ts";
 import { formatVersions } from "../../box/journal/markers.ts";
 import { replaceFile } from "../../box/journal/replace_file.ts";
 import { markerName, markerText } from "./checksums.ts";
@@ -21,7 +21,7 @@ export function markBackup(folder: string, version: number = formatVersions.back
 export function isStoreOmitted(journal: string, agent: string, image: DurableImage): boolean {
   const stores = storesOf(checkpointOf(image));
   if (replicaPartOf(agent) === undefined || stores.length === 0) return false;
-  const marker = ifThere(() => Deno.readTextFileSync(join(journal, "..", "..", markerName)));
+  const marker = textIfThere(join(journal, "..", "..", markerName));
   return marker !== undefined && marker !== markerText(1) &&
     !stores.some((name) => exists(join(journal, name)));
 }

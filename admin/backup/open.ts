@@ -1,57 +1,47 @@
 // Gives a backup of any kind as a folder of boxes.
 
 import { assert } from "../../core/error.ts";
-import { ifThere, isFolder } from "../../box/if_there.ts";
+import { isFolder } from "../../box/if_there.ts";
 import { requireWhole } from "./checksums.ts";
-import { gridError } from "../error.ts";
+import { gridError, optionError } from "../error.ts";
 import { type OnProgress, sometimes } from "../progress.ts";
 import { FolderTarget } from "./folder_target.ts";
 import { markBackup } from "./marker.ts";
 import { chainsIn, missingPiece, numbersUpTo, pieceReader, readPiece } from "./pieces.ts";
 import { findPoint, isContinuous, type PointPlace, refuseChain } from "./points.ts";
 import type { CopiedStore } from "./target.ts";
+import { inDraft } from "../draft.ts";
 
 export interface OpenBackupOptions {
   /** Of a continuous backup, takes the last point that is not later. Default: the last of all. */
   readonly until?: Date | undefined;
   /** Which stores of such a point are needed. Default: all. */
   readonly wants?: (store: CopiedStore) => boolean;
-  /** Where it is unpacked. Default: the system's temporary folder. */
-  readonly dir?: string;
+  /** Where it is unpacked. */
+  readonly dir: string;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: OnProgress | undefined;
 }
 
-export interface OpenedBackup extends AsyncDisposable {
-  /** Has a folder for each box. */
-  readonly folder: string;
-  /** The time of the point, if it is one of a continuous backup. */
-  readonly time?: Date;
-}
-
-/** @throws {OvidError} `option.invalid`, `restore.no_point`, `backup.damaged` or `format.newer` */
-export async function openBackup(
+/**
+ * Calls `read` with a folder of boxes, and with the time of its point if that is one of a continuous backup.
+ *
+ * @throws {OvidError} `option.invalid`, `restore.no_point`, `backup.damaged` or `format.newer`
+ */
+export async function openBackup<T>(
   backup: string,
-  options: OpenBackupOptions = {},
-): Promise<OpenedBackup> {
+  options: OpenBackupOptions,
+  read: (folder: string, time?: Date) => Promise<T>,
+): Promise<T> {
   const { until, signal, dir } = options;
   if (until !== undefined && !(until instanceof Date && Number.isFinite(until.getTime()))) {
-    throw gridError(
-      "option.invalid",
-      `Cannot use ${JSON.stringify(String(until))} for until, expected a Date`,
-    );
+    throw optionError(JSON.stringify(String(until)), "until", "a Date");
   }
   if (!isFolder(backup) || !isContinuous(backup)) {
     refuseChain(backup);
-    if (until === undefined || !isFolder(backup)) {
-      return { folder: backup, async [Symbol.asyncDispose]() {} };
-    }
-    throw gridError(
-      "restore.no_point",
-      `Cannot choose a point of ${
-        JSON.stringify(backup)
-      }: it is no continuous backup, and has only one moment. Leave out the time`,
-    );
+    if (until === undefined || !isFolder(backup)) return await read(backup);
+    const why = "it is no continuous backup, and has only one moment. Leave out the time";
+    throw gridError("restore.no_point", `Cannot choose a point of ${JSON.stringify(backup)}: ${why}`);
   }
   await requireWhole(backup);
   const place = findPoint(backup, chainsIn(backup), until?.getTime());
@@ -61,21 +51,11 @@ export async function openBackup(
       `warning: ${until.toISOString()} is in the future, since it is ${now.toISOString()} now. Check the time zone`,
     );
   }
-  if (dir !== undefined) Deno.mkdirSync(dir, { recursive: true });
-  const folder = Deno.makeTempDirSync({ prefix: ".ovid-point-", ...dir !== undefined && { dir } });
-  const remove = () => {
-    signal?.removeEventListener("abort", remove);
-    ifThere(() => Deno.removeSync(folder, { recursive: true }));
-  };
-  signal?.addEventListener("abort", remove);
-  try {
+  Deno.mkdirSync(dir, { recursive: true });
+  return await inDraft({ dir, prefix: ".ovid-point-", signal }, async (folder) => {
     await unpack(place, folder, options);
-  } catch (error) {
-    remove();
-    signal?.throwIfAborted();
-    throw error;
-  }
-  return { folder, time: new Date(place.time), [Symbol.asyncDispose]: () => Promise.try(remove) };
+    return await read(folder, new Date(place.time));
+  });
 }
 
 async function unpack(

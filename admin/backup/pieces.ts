@@ -130,7 +130,7 @@ export async function readPiece(chain: Chain, number: number): Promise<Content> 
   if (piece === undefined) throw missingPiece(chain, number);
   const path = pathOf(chain, piece);
   const bytes = await Deno.readFile(path).catch((error) => {
-    throw pieceError(chain, number, `Cannot read "${path}": ${describeFileError(error)}`);
+    throw pieceError(chain, number, describeFileError(error), path);
   });
   const { gunzipSync } = await import("node:zlib");
   try {
@@ -146,7 +146,7 @@ export async function readPiece(chain: Chain, number: number): Promise<Content> 
     if (at !== plain.length) throw new Error(`it has ${plain.length} bytes, expected ${at}`);
     return { parts, point: head.point, run: head.run, previousRun: head.previousRun };
   } catch (error) {
-    throw pieceError(chain, number, `Cannot read "${path}": it is damaged (${messageOf(error)})`);
+    throw pieceError(chain, number, `it is damaged (${messageOf(error)})`, path);
   }
 }
 
@@ -164,7 +164,7 @@ export function pieceReader(chain: Chain): (number: number) => Promise<Content> 
     lastRun = content.run;
     if (expected === undefined || content.previousRun === expected) return content;
     const why = `its piece ${numbered(number)} continues another copy of this folder`;
-    throw pieceError(chain, number, `Cannot read "${chain.path}": ${why}`);
+    throw pieceError(chain, number, why);
   };
 }
 
@@ -179,16 +179,12 @@ export function* numbersUpTo(
 }
 
 export const missingPiece = (chain: Chain, number: number): OvidError =>
-  pieceError(
-    chain,
-    number,
-    `Cannot read "${chain.path}": its piece ${numbered(number)} is missing`,
-  );
+  pieceError(chain, number, `its piece ${numbered(number)} is missing`);
 
-function pieceError({ pieces }: Chain, number: number, message: string): OvidError {
-  const time = [...pieces.values()].findLast((each) =>
-    each.number < number && each.time !== undefined
-  )?.time;
+function pieceError(chain: Chain, number: number, why: string, path = chain.path): OvidError {
+  const earlier = [...chain.pieces.values()].filter((each) => each.number < number);
+  const time = earlier.findLast((each) => each.time !== undefined)?.time;
+  const message = `Cannot read "${path}": ${why}`;
   const advice = time === undefined
     ? "a point of another chain; ovid points lists them"
     : `the last point before it, which is that of ${new Date(time).toISOString()}`;

@@ -52,14 +52,8 @@ export async function copyGrid(
   try {
     using target = new FolderTarget(folder);
     const reader = crypto.randomUUID();
-    await using copier = new Copier(reach, target, {
-      reader,
-      only,
-      signal,
-      graceMs: 500,
-      onCopied,
-      onDamage: onProgress,
-    });
+    const settings = { reader, only, signal, graceMs: 500, onCopied, onDamage: onProgress };
+    await using copier = new Copier(reach, target, settings);
     const point = await copyPatiently(copier, () => copied, options).finally(() =>
       copier.unsubscribe()
     );
@@ -73,7 +67,7 @@ export async function copyGrid(
     for (const each of foldersIn(folder)) await Deno.remove(each, { recursive: true });
     // The release of those boxes must be able to restore it.
     markBackup(folder, 1);
-    await copyWhole(reach, folder, signal, onCopied);
+    await copyWhole({ ...reach, folder, signal, onCopied });
     await seal(folder);
   }
 }

@@ -74,18 +74,14 @@ export function surveyOf<D extends Description>(answers: Answers<D>, only?: stri
   for (const [box, { stage }] of boxes) {
     // In the middle of a change, the data fit no grid file.
     if (stage !== "changing") continue;
-    throw new Unavailable(
-      box,
-      "a change of the grid is under way; try again when it is finished",
-      "lasting",
-    );
+    const why = "a change of the grid is under way; try again when it is finished";
+    throw new Unavailable(box, why, "lasting");
   }
   const stores = [...boxes].flatMap(([box, { stores }]) =>
     stores.filter(({ agent }) => isWanted(agent))
       .map((store) => ({ ...store, box, owner: store.agent ?? store.name }))
   );
   const voters = [...boxes.values()].flatMap(({ replicas }) => replicas);
-  const replicated = new Set<FoundStore>();
   const wanted = leading.groups.filter(({ replicas }) => replicas.some(({ id }) => isWanted(id)));
   const groups = wanted.map(({ name, replicas }): FoundGroup => {
     const isOwn = (id?: string) => replicas.some((each) => each.id === id);
@@ -93,13 +89,10 @@ export function surveyOf<D extends Description>(answers: Answers<D>, only?: stri
     const absent = replicas.flatMap(({ box }) => problemOf(box) ?? []);
     // With all of its boxes, even a group that does not work is copied as it is.
     if (quorum.length === 0 && absent.length > 0) {
-      throw explained(
-        gravestOf(absent),
-        `The other boxes have no majority of ${describeGroup(name)}`,
-      );
+      const lack = `The other boxes have no majority of ${describeGroup(name)}`;
+      throw explained(gravestOf(absent), lack);
     }
     const own = stores.filter(({ agent }) => isOwn(agent));
-    for (const store of own) replicated.add(store);
     return {
       name,
       replicas: replicas.map(({ id }) => id),
@@ -108,13 +101,9 @@ export function surveyOf<D extends Description>(answers: Answers<D>, only?: stri
       stores: own.map((store) => ({ ...store, owner: name })),
     };
   });
-  return {
-    grid: leading.grid,
-    layout: leading.boxes,
-    boxes,
-    groups,
-    stores: stores.filter((store) => !replicated.has(store)),
-  };
+  const replicated = new Set(groups.flatMap(({ replicas }) => replicas));
+  const single = stores.filter(({ agent = "" }) => !replicated.has(agent));
+  return { grid: leading.grid, layout: leading.boxes, boxes, groups, stores: single };
 }
 
 function validateAnswer(
@@ -130,11 +119,9 @@ function validateAnswer(
   if (!isRelated(answer, leading)) {
     return new Unavailable(box, "its data are those of another grid, or from before a restore");
   }
-  if (answer.version === leading.version) return undefined;
-  return new Unavailable(
-    box,
-    `it does not run version ${leading.version} of the grid yet; try again`,
-  );
+  const { version } = leading;
+  if (answer.version === version) return undefined;
+  return new Unavailable(box, `it does not run version ${version} of the grid yet; try again`);
 }
 
 function gravestOf(problems: readonly Unavailable[]): Unavailable {

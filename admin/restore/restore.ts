@@ -34,7 +34,6 @@ import type { OnProgress } from "../progress.ts";
 import { findDamage, fitGroups } from "./restore_groups.ts";
 import { describeMissing, restoreLosses } from "./restore_losses.ts";
 import { chooseCopies, type Copy, leftOut } from "./restore_places.ts";
-import { drawSeed } from "../seed.ts";
 import { readBoxes } from "../offline/stored_boxes.ts";
 import { versionOf } from "../versions.ts";
 import { writeImages } from "../offline/write_images.ts";
@@ -42,6 +41,7 @@ import { foldersSetAside } from "../change/set_aside.ts";
 import { describeVersion, type StoredBox, storedVersionOf } from "../change/stored_version.ts";
 import { legacyAgentsIn } from "../legacy/format4_agents.ts";
 import { drawGridId } from "../change/known_grid.ts";
+import { offlineGroup } from "../offline/group.ts";
 
 /** How to restore a grid. */
 export interface RestoreGridOptions {
@@ -90,27 +90,21 @@ export async function restoreGrid(
   backup: string,
   options: RestoreGridOptions = {},
 ): Promise<RestoredGrid> {
-  const { until, signal, onProgress } = options;
   const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
   requireNoData(loaded.path, loaded.grid);
   // The disk for the data is more likely to have room than the temporary folder.
   const dir = dirname(gridFolder(loaded.path));
-  await using opened = await openBackup(backup, { until, dir, signal, onProgress });
-  const { folder, time } = opened;
-  const boxes = await readBoxes(folder, (why) => refusal(backup, why));
-  const { images: all, warnings } = await restoredImages({ name: backup, boxes }, loaded, options);
-  const { begun = [], unborn = [] } = Object.groupBy(
-    groupsOf(loaded),
-    (group) => group.some(({ id }) => all.has(id)) ? "begun" : "unborn",
-  );
-  await writeBoxes(loaded, all, { ...options, begun, record: await recordAfter(folder, loaded) });
-  return {
-    agents: [...all.keys()],
-    newGroups: unborn.map(groupName),
-    warnings,
-    ...time && { time },
-  };
+  return await openBackup(backup, { ...options, dir }, async (folder, time) => {
+    const boxes = await readBoxes(folder, (why) => refusal(backup, why));
+    const { images, warnings } = await restoredImages({ name: backup, boxes }, loaded, options);
+    await writeBoxes(loaded, images, await recordAfter(folder, loaded), options);
+    const newGroups = groupsOf(loaded).filter((group) => !hasData(group, images)).map(groupName);
+    return { agents: [...images.keys()], newGroups, warnings, ...time && { time } };
+  });
 }
+
+const hasData = (group: readonly AgentEntry[], images: ReadonlyMap<AgentId, unknown>): boolean =>
+  group.some(({ id }) => images.has(id));
 
 /** The grid keeps its id, so that a box which has no data to restore still belongs to it. */
 async function recordAfter(backup: string, loaded: LoadedGrid): Promise<GridRecord | undefined> {
@@ -124,15 +118,14 @@ async function recordAfter(backup: string, loaded: LoadedGrid): Promise<GridReco
 const imagesOn = (grid: Grid, box: BoxId, all: ReadonlyMap<AgentId, DurableImage>) =>
   new Map(all.entries().filter(([id]) => grid.agents.get(id)?.box === box));
 
-/** Gives each box its folder. `begun` are the groups that have data. */
+/** Gives each box its folder. */
 async function writeBoxes(
   { path, grid, definitions }: LoadedGrid,
   all: ReadonlyMap<AgentId, DurableImage>,
-  { begun, record, signal, onProgress }: RestoreGridOptions & {
-    readonly begun: readonly AgentEntry[][];
-    readonly record: GridRecord | undefined;
-  },
+  record: GridRecord | undefined,
+  { signal, onProgress }: RestoreGridOptions,
 ): Promise<void> {
+  const begun = groupsOf({ grid, definitions }).filter((group) => hasData(group, all));
   const home = gridFolder(path);
   makeFolderDurably(home);
   const name = drawRestoreName();
@@ -173,10 +166,8 @@ function requireNoData(path: string, { boxes }: Grid): void {
   for (const box of boxes) {
     const folder = dataFolder(path, box);
     if (!exists(folder)) continue;
-    throw gridError(
-      "folder.exists",
-      `Cannot restore box ${box}: it has data in ${folder}; stop the box, and move that folder away`,
-    );
+    const why = `it has data in ${folder}; stop the box, and move that folder away`;
+    throw gridError("folder.exists", `Cannot restore box ${box}: ${why}`);
   }
 }
 
@@ -286,15 +277,8 @@ async function restoreGobby(
   const { markedName } = await import("../../agents/gobby/legacy/readings.ts");
   const { restoredStore } = await import("../../agents/gobby/restored.ts");
   const groups = Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs["replicas"]));
-  return [...groups.values()].filter((group) => group.some(({ id }) => images.has(id)))
-    .flatMap((group) => [
-      ...restoredStore({
-        replicas: group,
-        definitions,
-        images,
-        wallNow: Date.now(),
-        store: markedName(`restored/${crypto.randomUUID()}`),
-        seed: drawSeed(),
-      }),
-    ]);
+  return [...groups.values()].filter((group) => hasData(group, images)).flatMap((group) => {
+    const store = markedName(`restored/${crypto.randomUUID()}`);
+    return [...restoredStore({ ...offlineGroup(group, [], definitions, images), store })];
+  });
 }

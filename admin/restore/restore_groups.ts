@@ -2,7 +2,6 @@
 // other boxes than before.
 
 import { NoMajority, OfflineGroup, type OfflineOptions } from "../../agents/group/offline.ts";
-import { withParts } from "../../agents/replicated/definitions.ts";
 import {
   agreedDonor,
   agreedLogs,
@@ -34,9 +33,10 @@ import { drawStoreName } from "../../box/store/folder.ts";
 import { readStore, type ReadStoreOptions, storeInUse } from "../offline/image_store.ts";
 import type { RunnableGrid } from "../load.ts";
 import { describeCutShort, lossesOf } from "./restore_losses.ts";
-import { drawSeed } from "../seed.ts";
+import { offlineGroup } from "../offline/group.ts";
 
 type Runnable = Pick<RunnableGrid, "grid" | "definitions">;
+type Group = readonly AgentEntry[];
 type Images = Map<AgentId, DurableImage>;
 
 /** What to do about a group that lacks the data of a majority, or has a damaged store. */
@@ -46,7 +46,7 @@ export interface Minority {
   /** The replicas whose stores the backup has left out, since it has that of another one. */
   readonly omitted?: ReadonlySet<AgentId>;
   /** The replicas of each group that a change has left between two versions, by its name. */
-  readonly unsettled?: ReadonlyMap<string, readonly AgentEntry[]>;
+  readonly unsettled?: ReadonlyMap<string, Group>;
   /** Whether it goes on from the latest replica. */
   readonly goesOn: boolean;
   /** The name of the option that lets it. */
@@ -85,12 +85,8 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
   const replicas = (former ?? next).map((entry) => (
     { ...entry, attrs: { ...entry.attrs, bootstrap: false, keepOperations } }
   ));
-  const agents = new Map([...next, ...replicas].map((entry) => [entry.id, entry]));
-  const definitions = withParts(runnable.definitions, {
-    ...grid,
-    agents: new Map([...grid.agents, ...agents]),
-  });
-  const options = { replicas, definitions, images, wallNow: Date.now(), seed: drawSeed() };
+  const options = offlineGroup(replicas, grid.agents.values(), runnable.definitions, images);
+  const { definitions } = options;
   const replace = (by: Images) => {
     for (const { id } of replicas) images.delete(id);
     for (const [id, image] of by) images.set(id, image);
@@ -121,7 +117,7 @@ function fitGroup(runnable: Runnable, next: AgentEntry[], images: Images, minori
       else replace(whole);
     }
   } else if (!isWhole || isResized || replicas.some(lacksStore) || replicas.some(hasLosses)) {
-    const { donor, remarks } = chooseDonor(next, { ...options, ...minority, isMinority });
+    const { donor, remarks } = chooseDonor(next, { ...options, ...minority }, isMinority);
     replace(refounded(donor, { ...options, replicas: foundersIn(next), nameStore: drawStoreName }));
     warnings.push(...remarks);
   }
@@ -149,18 +145,14 @@ function agreedSurvivor(options: OfflineOptions): Survivor | undefined {
   return latestOf(current, options.definitions, images);
 }
 
-function foundersIn(replicas: readonly AgentEntry[]): AgentEntry[] {
+function foundersIn(replicas: Group): AgentEntry[] {
   const founders = foundersOf(replicas);
   return replicas.filter(({ id }) => founders.has(id));
 }
 
-const quoted = (group: readonly AgentEntry[]): string => JSON.stringify(groupName(group));
+const quoted = (group: Group): string => JSON.stringify(groupName(group));
 
-function minorityError(
-  group: readonly AgentEntry[],
-  present: readonly AgentEntry[],
-  { refuse, option }: Minority,
-): Error {
+function minorityError(group: Group, present: Group, { refuse, option }: Minority): Error {
   const has = present.map(({ id }) => id).join(", ");
   return refuse(
     `it lacks the data of a majority of the replicas of ${quoted(group)}, ` +
@@ -170,32 +162,21 @@ function minorityError(
   );
 }
 
-function describeAbsent(
-  group: readonly AgentEntry[],
-  { members }: Survivor,
-  present: readonly AgentEntry[],
-): string {
+function describeAbsent(group: Group, { members }: Survivor, present: Group): string {
   const absent = members.filter(({ agent }) => !present.some(({ id }) => id === agent));
   const names = absent.map(({ agent }) => agent).join(", ");
-  return `the backup has no data of ${names}, which must rejoin ${
-    quoted(group)
-  } as after a lost disk`;
+  const remedy = `rejoin ${quoted(group)} as after a lost disk`;
+  return `the backup has no data of ${names}, which must ${remedy}`;
 }
 
-function describeLoss(
-  group: readonly AgentEntry[],
-  { id, position }: Pick<Survivor, "id" | "position">,
-): string {
+function describeLoss(group: Group, { id, position }: Pick<Survivor, "id" | "position">): string {
   return `${quoted(group)} goes on from ${id}, at position ${position}: ` +
     "changes that had not reached that replica are lost, even if they were acknowledged, " +
     "and its last ones count, even if they were not";
 }
 
 /** The replica whose data a group gets, and the warnings about that. */
-function chooseDonor(
-  group: readonly AgentEntry[],
-  options: OfflineOptions & Minority & { readonly isMinority: boolean },
-) {
+function chooseDonor(group: Group, options: OfflineOptions & Minority, isMinority: boolean) {
   const { replicas, damaged, goesOn, option, refuse } = options;
   const damages = replicas.filter(({ id }) => damaged.has(id));
   const unfit: Unfit[] = [];
@@ -204,7 +185,7 @@ function chooseDonor(
     onUnfit: (each: Unfit) => unfit.push(each),
     damaged: new Set([...damaged.keys(), ...options.omitted ?? []]),
   };
-  const committed = options.isMinority ? undefined : agreedDonor(candidates);
+  const committed = isMinority ? undefined : agreedDonor(candidates);
   // One replica may have the end of a handover that the group has not committed yet.
   const agreed = committed?.journal.arrival === undefined ? committed : undefined;
   const donor = agreed ?? latestDonor(candidates);
@@ -237,7 +218,7 @@ function chooseDonor(
 /** The replicas in the backup of an agent that had another number of boxes, or another consensus. */
 function formerEntries(
   { grid }: Runnable,
-  [first]: readonly AgentEntry[],
+  [first]: Group,
   images: Images,
   { refuse }: Minority,
 ): AgentEntry[] | undefined {

@@ -43,20 +43,17 @@ export function restoreLosses(
   for (const [id, image] of images) {
     const [lost, name] = [lossesOf(image), storeInUse(image)];
     if (name === undefined || lost.length === 0) continue;
-    if (replicaPartOf(id) === undefined) {
-      warnings.add(
-        `${id} has lost ${
-          listLost(lost)
-        }. What is lost fails until its box drops it, as ovid status will say`,
-      );
+    const group = replicaPartOf(id)?.group;
+    const warn = (rows: LostRow[], outcome: string) =>
+      warnings.add(`${group ?? id} has lost ${listLost(rows)}. ${outcome}`);
+    if (group === undefined) {
+      warn(lost, "What is lost fails until its box drops it, as ovid status will say");
       continue;
     }
     const { kept, deleted = [] } = Object.groupBy(
       lost,
       ([table]) => table === "entity" && !drops ? "kept" : "deleted",
     );
-    const warn = (rows: LostRow[], outcome: string) =>
-      warnings.add(`${groupOf(id)} has lost ${listLost(rows)}. ${outcome}`);
     if (kept !== undefined) {
       warn(kept, `Each request for a lost entity fails; a restore with ${option} deletes them`);
     }
@@ -91,15 +88,12 @@ export function describeMissing(
   const keepers = [...file.grid.agents.values()].filter(({ type }) =>
     keepsData(file.definitions.get(type))
   );
-  const empty = new Set(keepers.map(({ id }) => placeOf(id))).difference(
-    new Set(images.keys().map(placeOf)),
+  const filled = new Set(images.keys().map(placeOf));
+  const empty = new Set(keepers.map(({ id }) => placeOf(id))).difference(filled);
+  const former = versions.flatMap((each) => [...gridOfVersion(file, each)?.agents.values() ?? []]);
+  const missing = former.filter(({ id, box }) =>
+    empty.has(placeOf(id)) && !boxes.some((each) => isFolderOf(box, each))
   );
-  const missing = versions.flatMap((
-    version,
-  ) => [...gridOfVersion(file, version)?.agents.values() ?? []])
-    .filter(({ id, box }) =>
-      empty.has(placeOf(id)) && !boxes.some((each) => isFolderOf(box, each))
-    );
   return Array.from(Map.groupBy(missing, ({ id }) => placeOf(id)), ([place, entries]) => {
     const homes = [...new Set(entries.map(({ box }) => box))].join(", ");
     return `${describeGroup(place)} starts empty: there is no folder of ${homes}`;

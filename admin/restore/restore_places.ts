@@ -9,7 +9,6 @@
 // The data decide, and the grid file must have room for them. Otherwise a file could choose an outdated copy.
 
 import type { OfflineOptions } from "../../agents/group/offline.ts";
-import { withParts } from "../../agents/replicated/definitions.ts";
 import { cutShort, openingOf } from "../../agents/replicated/restore/cut_short.ts";
 import {
   dataInGroup,
@@ -49,7 +48,7 @@ import { Stages } from "../change/stages.ts";
 import { type BoxInChange, isFolderOf, isPlacedBy } from "../change/stored_version.ts";
 import type { LoadedGrid } from "../load.ts";
 import { describeCutShort } from "./restore_losses.ts";
-import { drawSeed } from "../seed.ts";
+import { offlineGroup } from "../offline/group.ts";
 
 /** What one box has stored for an agent, or for a part of one. */
 export interface Copy {
@@ -75,6 +74,10 @@ interface Versions {
   readonly progress: Progress;
   readonly from: Version;
   readonly to: Version;
+  /** The grid of the file. */
+  readonly wanted: Version;
+  /** Gets the warnings of the choice. */
+  readonly warnings: string[];
 }
 
 interface Version {
@@ -99,12 +102,11 @@ export async function chooseCopies(
   }
   const from = await loadVersion(file, progress.change.from);
   const to = await loadVersion(file, progress.change.to);
-  const versions = { file, boxes, progress, from, to };
-  const named = found.map((copy) => ({ ...copy, id: withoutFormerName(copy.id, versions) }));
   const warnings: string[] = [];
-  const chosen = [...Map.groupBy(named, ({ id }) => entryOf(id, versions))].flatMap(([name, own]) =>
-    choosePlace(name, own, versions, warnings)
-  );
+  const versions = { file, boxes, progress, from, to, wanted: withGroups(file.grid), warnings };
+  const named = found.map((copy) => ({ ...copy, id: withoutFormerName(copy.id, versions) }));
+  const byEntry = Map.groupBy(named, ({ id }) => entryOf(id, versions));
+  const chosen = [...byEntry].flatMap(([name, own]) => choosePlace(name, own, versions));
   const misfits = describeMisfits(chosen, versions);
   if (misfits !== undefined) throw refuse(misfits);
   const copies: Copy[] = [];
@@ -181,18 +183,13 @@ function sideOf({ id, box }: Copy, versions: Versions): "old" | "next" | "both" 
 const outdated = "they are from an earlier version of the grid";
 
 /** Chooses the copies from which one entry of the grid file is restored. */
-function choosePlace(
-  name: AgentId,
-  copies: readonly Copy[],
-  versions: Versions,
-  warnings: string[],
-): readonly Copy[] {
-  const { file, progress } = versions;
+function choosePlace(name: AgentId, copies: readonly Copy[], versions: Versions): readonly Copy[] {
+  const { wanted, progress, warnings } = versions;
   const { old = [], next = [], both = [], neither = [] } = Object.groupBy(
     copies,
     (copy) => sideOf(copy, versions),
   );
-  if (neither.length === copies.length) return chooseOutdated(neither, versions, warnings);
+  if (neither.length === copies.length) return chooseOutdated(neither, versions);
   const groups = new Set([...old, ...next, ...both].map(({ id }) => groupOf(id)));
   const isOnlyCopy = ({ id }: Copy) =>
     versions.to.groups.has(groupOf(id)) && !groups.has(groupOf(id));
@@ -202,9 +199,8 @@ function choosePlace(
   if (copying >= 0) {
     const closing = copying + 1;
     const move = { name, old: [...both, ...old], next, hasEnded: progress.stage > closing };
-    return [...new Set([...both, ...chooseSide(move, versions, warnings)])];
+    return [...new Set([...both, ...chooseSide(move, versions)])];
   }
-  const wanted = withGroups(file.grid);
   if (!isFinished(progress) || old.some(({ id }) => hasPlace(wanted, id, versions))) {
     return [...both, ...next, ...old];
   }
@@ -213,11 +209,7 @@ function choosePlace(
 }
 
 /** Copies from before the change are the last resort, and only those on a box that is still in the grid. */
-function chooseOutdated(
-  copies: readonly Copy[],
-  { file, progress }: Versions,
-  warnings: string[],
-): Copy[] {
+function chooseOutdated(copies: readonly Copy[], { file, progress, warnings }: Versions): Copy[] {
   const usable = copies.filter(({ id, box }) =>
     file.grid.agents.has(id) && progress.change.to.boxes.some((each) => isFolderOf(each, box))
   );
@@ -237,9 +229,9 @@ interface Move {
   readonly hasEnded: boolean;
 }
 
-function chooseSide(move: Move, versions: Versions, warnings: string[]): readonly Copy[] {
+function chooseSide(move: Move, versions: Versions): readonly Copy[] {
   const { name, old, next, hasEnded } = move;
-  const { from, to, boxes } = versions;
+  const { from, to, boxes, warnings } = versions;
   const isSingle = to.grid.agents.has(name);
   const { open, begun } = isSingle ? arrivalOnBox(move, versions) : arrivalInGroups(move, versions);
   const missing = missingGroups(to, name, open).map(describeGroup);
@@ -316,14 +308,9 @@ function offlineGroupOf(
 ): OfflineOptions {
   const retyped = (part: AgentEntry) => ({ ...part, type: withWholeType(part.type, type) });
   const parts = grid.agents.values().filter(({ id }) => isPartOf(id, agentOfGroup(group)));
-  const agents = new Map(parts.map((part) => [part.id, retyped(part)]));
-  return {
-    replicas: groups.get(group)?.map(retyped) ?? [],
-    definitions: withParts(file.definitions, { ...grid, agents }),
-    images: new Map(copies.map(({ id, image }) => [id, image])),
-    wallNow: Date.now(),
-    seed: drawSeed(),
-  };
+  const replicas = groups.get(group)?.map(retyped) ?? [];
+  const images = new Map(copies.map(({ id, image }) => [id, image]));
+  return offlineGroup(replicas, parts.map(retyped), file.definitions, images);
 }
 
 /**
@@ -369,11 +356,8 @@ function arrivalInGroups({ name, next }: Move, { file, to }: Versions): Arrived 
   const open: Copy[] = [];
   const begun: Copy[] = [];
   for (const [group, own] of Map.groupBy(next, ({ id }) => groupOf(id))) {
-    const { replicas, definitions, images } = offlineGroupOf(group, to, {
-      file,
-      type,
-      copies: own,
-    });
+    const found = { file, type, copies: own };
+    const { replicas, definitions, images } = offlineGroupOf(group, to, found);
     const latest = latestOf(replicas, definitions, images);
     if (latest === undefined) continue;
     const journal = journalIn(latest);
@@ -413,21 +397,18 @@ function hasPlace({ grid, groups }: Version, id: AgentId, versions: Versions): b
 
 /** Says which entries the grid file must take from which version; undefined if it has a place for all copies. */
 function describeMisfits(copies: readonly Copy[], versions: Versions): string | undefined {
-  const { file, from, to, progress: { change } } = versions;
-  const wanted = withGroups(file.grid);
-  const misfits = copies.map(({ id }) => id).filter((id) => !hasPlace(wanted, id, versions));
-  const namesIn = (version: Version) =>
-    new Set(
-      misfits.filter((id) => hasPlace(version, id, versions)).map((id) => entryOf(id, versions)),
-    );
-  const sources = [
-    { names: namesIn(to), source: `the new grid (${change.to.file})` },
-    { names: namesIn(from).difference(namesIn(to)), source: `the old grid (${change.from.file})` },
+  const { wanted, from, to, progress: { change } } = versions;
+  const misfits = copies.filter(({ id }) => !hasPlace(wanted, id, versions));
+  const namesIn = (version: Version) => {
+    const placed = misfits.filter(({ id }) => hasPlace(version, id, versions));
+    return new Set(placed.map(({ id }) => `"${entryOf(id, versions)}"`));
+  };
+  const stepOf = (names: ReadonlySet<string>, source: string) =>
+    names.size === 0 ? [] : [`${[...names].sort().join(", ")} from ${source}`];
+  const steps = [
+    ...stepOf(namesIn(to), `the new grid (${change.to.file})`),
+    ...stepOf(namesIn(from).difference(namesIn(to)), `the old grid (${change.from.file})`),
   ];
-  const steps = sources.filter(({ names }) => names.size > 0)
-    .map(({ names, source }) =>
-      `${[...names].map((name) => `"${name}"`).sort().join(", ")} from ${source}`
-    );
   if (steps.length === 0) return undefined;
   return `the grid file has no place for some of its data. Take ${steps.join(", and ")}`;
 }

@@ -23,9 +23,11 @@ export async function inBackup<T>(
   const { isContinuous } = await import("../../admin/backup/points.ts");
   // A handler of signals would have to wait while `read` computes.
   if (options.until === undefined && !isContinuous(backup)) return await read(backup);
-  return await untilStopped(async (signal) => {
-    await using opened = await openBackup(backup, { ...options, signal, onProgress: printError });
-    if (opened.time) printError(`ovid: using the point of ${opened.time.toISOString()}`);
-    return await read(opened.folder);
-  });
+  const dir = (await import("node:os")).tmpdir();
+  return await untilStopped((signal) =>
+    openBackup(backup, { ...options, dir, signal, onProgress: printError }, (folder, time) => {
+      if (time) printError(`ovid: using the point of ${time.toISOString()}`);
+      return read(folder);
+    })
+  );
 }

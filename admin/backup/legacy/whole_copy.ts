@@ -21,53 +21,38 @@ const answerMsMax = 10_000;
 /** Lets a box go on: first it stops writing, then it sends one part of its files each time. */
 const next = { type: "backup_next" };
 
+interface WholeCopy extends Reach {
+  readonly folder: string;
+  readonly signal: AbortSignal | undefined;
+  readonly onCopied: (length: number) => void;
+}
+
 /** Gives `folder` a folder with the journal of each box. */
-export async function copyWhole(
-  { transport, addresses, addressOfNew }: Reach,
-  folder: string,
-  signal: AbortSignal | undefined,
-  received: (length: number) => void,
-): Promise<void> {
-  const copy = async (boxes: readonly BoxId[]) => {
-    const journals = new Map(boxes.map((box) => [box, join(folder, fileNameOf(box), "journal")]));
-    for (const journal of journals.values()) {
-      await Deno.mkdir(journal, { recursive: true, mode: ownerOnly.folder });
-    }
-    const all = new Map(boxes.map((box) => [box, addresses.get(box) ?? addressOfNew(box, box)]));
-    await receiveAll(transport, all, journals, signal, received);
-  };
-  await copy([...addresses.keys()]).catch(async (error) => {
+export async function copyWhole(copy: WholeCopy): Promise<void> {
+  await receiveAll([...copy.addresses.keys()], copy).catch((error) => {
     if (!(error instanceof OtherBoxes)) throw error;
-    for (const box of addresses.keys()) {
-      await Deno.remove(join(folder, fileNameOf(box)), { recursive: true });
-    }
-    await copy(error.boxes);
+    return receiveAll(error.boxes, copy);
   });
 }
 
 /** The running grid has other boxes than its file has. */
 class OtherBoxes extends OvidError {
   constructor(box: BoxId, readonly boxes: readonly BoxId[]) {
-    super(
-      "backup.failed",
-      `Cannot back up ${box}: the grid that it runs has the boxes ${boxes.join(", ")}`,
-    );
+    const why = `the grid that it runs has the boxes ${boxes.join(", ")}`;
+    super("backup.failed", `Cannot back up ${box}: ${why}`);
   }
 }
 
 /** Receives the journal of each box in its folder. */
-async function receiveAll(
-  transport: Transport,
-  addresses: ReadonlyMap<BoxId, string>,
-  journals: ReadonlyMap<BoxId, string>,
-  signal: AbortSignal | undefined,
-  received: (length: number) => void,
-): Promise<void> {
+async function receiveAll(expected: readonly BoxId[], whole: WholeCopy): Promise<void> {
+  const { transport, addresses, addressOfNew, folder, signal, onCopied } = whole;
   signal?.throwIfAborted();
   await using links = new AsyncDisposableStack();
-  const copies = Array.from(journals, ([box, into]) => (
-    { box, into, link: links.use(linkTo(transport, addresses.get(box) ?? box)) }
-  ));
+  const copies = expected.map((box) => ({
+    box,
+    into: join(folder, fileNameOf(box), "journal"),
+    link: links.use(linkTo(transport, addresses.get(box) ?? addressOfNew(box, box))),
+  }));
   const giveUp = () => copies.forEach(({ link }) => link.fail("the backup was stopped"));
   signal?.addEventListener("abort", giveUp);
   links.defer(() => signal?.removeEventListener("abort", giveUp));
@@ -81,8 +66,8 @@ async function receiveAll(
   // All are linked before the first one stops writing.
   const versions = await onAll(async ({ box, link }) => {
     const { boxes, changes = 0 } = await link.hello(answerMsMax);
-    const running = Array.isArray(boxes) ? boxes as BoxId[] : [...addresses.keys()];
-    if (running.length !== addresses.size || !running.every((each) => addresses.has(each))) {
+    const running = Array.isArray(boxes) ? boxes as BoxId[] : expected;
+    if (running.length !== expected.length || !running.every((each) => expected.includes(each))) {
       throw new OtherBoxes(box, running);
     }
     return { link, version: Number(changes) };
@@ -93,7 +78,7 @@ async function receiveAll(
   }
   // Each box writes nothing from here until it is asked for more, which is after all have stopped.
   await onAll(({ link }) => link.call(next, answerMsMax, (held) => held));
-  await onAll(({ link, into }) => receiveFiles(link, into, received));
+  await onAll(({ link, into }) => receiveFiles(link, into, onCopied));
 }
 
 /** The link does not recover, since a box that has lost it would begin again without the others. */
@@ -117,6 +102,7 @@ async function receiveFiles(
   into: string,
   received: (length: number) => void,
 ): Promise<void> {
+  Deno.mkdirSync(into, { recursive: true, mode: ownerOnly.folder });
   using open = new DisposableStack();
   const stores = new Map<string, StoreCopy>();
   const create = (file: string) => open.use(new StoreCopy(into, file));

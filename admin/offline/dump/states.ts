@@ -3,7 +3,6 @@
 
 import { NoMajority, type OfflineOptions } from "../../../agents/group/offline.ts";
 import { requireRunnable, loadOffline, openStates, type States, type Entities, statesIn } from "../../../agents/stored_states.ts";
-import { withParts } from "../../../agents/replicated/definitions.ts";
 import { layoutOf, positionOf } from "../../../agents/replicated/log/journal.ts";
 import { DraftStores } from "../../../agents/replicated/restore/draft_stores.ts";
 import {
@@ -19,9 +18,9 @@ import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { describeGroup, executorName, partType, replicaPartOf } from "../../../core/grid/parts.ts";
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import { isStoreError, storeError } from "../../../core/store.ts";
-import { drawSeed } from "../../seed.ts";
 import type { DumpedAgent } from "./agent.ts";
 import { mixedVersions, type Place, requireVersion } from "./places.ts";
+import { offlineGroup } from "../group.ts";
 
 /** The states of one shard, until `open` is disposed. The data of a `single` box count until a `group` has taken them. */
 export function statesAt(
@@ -102,10 +101,7 @@ function offlineGroupOf({ entry, definition }: DumpedAgent, place: Place): Offli
     type: partType(entry.type, "executor"),
     attrs: { name: entry.id, agent: entry.attrs },
   };
-  const agents = new Map([executor, ...replicas].map((each) => [each.id, each]));
-  const grid = { file: "", agents, boxes: [entry.box], plugins: new Map() };
-  const definitions = withParts(new Map([[entry.type, definition]]), grid);
-  return { replicas, definitions, images, wallNow: Date.now(), seed: drawSeed() };
+  return offlineGroup(replicas, [executor], new Map([[entry.type, definition]]), images);
 }
 
 function agree(group: OfflineOptions, { name, images }: Place): AgreedLogs {
