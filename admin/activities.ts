@@ -62,10 +62,8 @@ export function requireModules(
 ): void {
   for (const user of activityUsers(entriesOn(grid, box), definitions)) {
     const hasCode = user.entry.activities !== undefined || Object.hasOwn(activities, user.name);
-    const problem = validateUser(user, {
-      hasCode,
-      isSandboxed: types.get(user.type)?.sandboxed !== undefined,
-    });
+    const isSandboxed = types.get(user.type)?.sandboxed !== undefined;
+    const problem = validateUser(user, { hasCode, isSandboxed });
     if (problem !== undefined) throw gridError("grid.invalid", problem);
   }
 }
@@ -93,10 +91,8 @@ export function runActivityModule(
   log: BoxLog,
 ): Promise<ImportedModule> {
   return importUnlessStuck(file, load, log).catch(async (error) => {
-    throw gridError(
-      await isMalformed(file, error) ? "grid.invalid" : "start.failed",
-      redact(messageOf(error)),
-    );
+    const code = await isMalformed(file, error) ? "grid.invalid" : "start.failed";
+    throw gridError(code, redact(messageOf(error)));
   });
 }
 
@@ -113,10 +109,7 @@ async function importUnlessStuck<T>(file: string, load: () => Promise<T>, log: B
     if (!isLoading) return;
     clearTimeout(timer);
     const why = `it still waits ${stuckMs} ms after an unhandled error: ${messageOf(error)}`;
-    timer = setTimeout(
-      () => stuck.reject(new Error(`Cannot load activities ${file}: ${why}`)),
-      stuckMs,
-    );
+    timer = setTimeout(stuck.reject, stuckMs, new Error(`Cannot load activities ${file}: ${why}`));
   };
   // Without an error it may just be slow, as when it migrates its database.
   const reminder = setInterval(() => {

@@ -2,7 +2,7 @@
 // container is not its name. So each box says where it listens, and the others try that if the usual address is silent.
 
 import type { BoxId } from "../core/id.ts";
-import type { Addresses, GridRecord } from "../box/journal/grid_record.ts";
+import type { GridRecord } from "../box/journal/grid_record.ts";
 
 export interface AddressBookOptions {
   /** Those of the boxes of the grid file. */
@@ -35,9 +35,7 @@ export class AddressBook {
 
   /** What to keep for the next start. */
   get stored(): NonNullable<GridRecord["addresses"]> {
-    const asJson = (addresses: ReadonlyMap<string, string>): Addresses =>
-      Object.fromEntries(addresses);
-    return { given: asJson(this.#given), learned: asJson(this.#learned) };
+    return { given: Object.fromEntries(this.#given), learned: Object.fromEntries(this.#learned) };
   }
 
   /** The addresses at which to look for a box, in order. `told` is where it has said that it listens. */

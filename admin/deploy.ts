@@ -17,7 +17,7 @@ import { type LoadedGrid, sourcesOf } from "./load.ts";
 import { withLegacyRules } from "./legacy/format4_agents.ts";
 import { isGateway } from "../core/grid/gateway.ts";
 import { validateAddress } from "./addresses.ts";
-import { gridError } from "./error.ts";
+import { optionError } from "./error.ts";
 
 /** What a program adds to each grid of its box. */
 export interface DeployOptions {
@@ -44,28 +44,24 @@ export async function deploy(
   const { definitions, types, legacyRemark } = loaded;
   const grid = withTokens({ grid: withGatewayHost(loaded, gatewayHost), definitions }, box);
   const activities = await loadActivities({ ...loaded, activities: given }, box, log, loadRemotely);
-  const deployment = {
-    grid,
-    definitions,
-    activities,
-    legacyRemark,
-    sources: sourcesOf(types),
-    ...sandboxesOf(loaded),
-  };
+  const code = { definitions, activities, sources: sourcesOf(types), ...sandboxesOf(loaded) };
+  const deployment = { ...code, grid, legacyRemark };
   requireActivities({ ...deployment, box });
   return deployment;
 }
 
-/** Those of `activities` that belong to agents of a grid. Another version may have the others. */
-export function activitiesFor(
-  { agents }: Grid,
-  activities: ActivitiesByAgent = {},
-): ActivitiesByAgent {
-  const names = new Set<string>(agents.values().map(ownNameOf));
-  return Object.fromEntries(Object.entries(activities).filter(([name]) => names.has(name)));
+/** The same for another version than that of the box's file. The given activities may be those of agents that it lacks. */
+export function deployVersion(
+  loaded: LoadedGrid,
+  box: BoxId,
+  options: DeployOptions,
+): Promise<Deployment> {
+  const names = new Set<string>(loaded.grid.agents.values().map(ownNameOf));
+  const own = Object.entries(options.activities ?? {}).filter(([name]) => names.has(name));
+  return deploy(loaded, box, { ...options, activities: Object.fromEntries(own) });
 }
 
-/** The same with config agents. */
+/** A deployment with config agents. */
 export function stewarded(
   deployment: Deployment,
   own: ConfigAgentAttrs,
@@ -103,8 +99,7 @@ export function withGatewayHost(
     ? validateAddress(address, insecure || grid.security !== undefined, nameOption)
     : "a name or an IP address in small letters, without a port";
   if (wanted !== undefined) {
-    const cannot = `Cannot use ${JSON.stringify(host)} for ${nameOption("gatewayHost")}`;
-    throw gridError("option.invalid", `${cannot}, expected ${wanted}`);
+    throw optionError(JSON.stringify(host), nameOption("gatewayHost"), wanted);
   }
   const agents = new Map(grid.agents);
   for (const entry of grid.agents.values()) {

@@ -22,10 +22,8 @@ export async function inDraft<T>(
   write: (draft: string) => Promise<T>,
 ): Promise<T> {
   const draft = await Deno.makeTempDir({ dir, prefix }).catch((error) => {
-    throw gridError(
-      "folder.unwritable",
-      `Cannot write to ${JSON.stringify(dir)}: ${describeFileError(error, "folder")}`,
-    );
+    const why = describeFileError(error, "folder");
+    throw gridError("folder.unwritable", `Cannot write to ${JSON.stringify(dir)}: ${why}`);
   });
   // It is gone if it has got its place.
   const remove = () => ifThere(() => Deno.removeSync(draft, { recursive: true }));

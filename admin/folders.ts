@@ -85,10 +85,8 @@ export function settleFolder(gridFile: string): void {
   if ([named, shared].every(isFolder) && realOf(named) !== realOf(shared)) {
     throw gridError(
       "folder.exists",
-      `Cannot tell which data belong to ${
-        basename(gridFile)
-      }: there are both ${shared}, from earlier ` +
-        `releases, and ${named}. Move the one away that is not wanted`,
+      `Cannot tell which data belong to ${basename(gridFile)}: there are both ${shared}, ` +
+        `from earlier releases, and ${named}. Move the one away that is not wanted`,
     );
   }
   // The folder of a release may be read-only, and so may the one above. Other boxes do the same at the same time.

@@ -21,7 +21,7 @@ import {
 } from "../core/config/composite.ts";
 import type { AgentShape, LookUp } from "../core/config/shape.ts";
 import type { Json } from "../core/data/data.ts";
-import { fieldsOf } from "../core/data/record.ts";
+import { fieldsOf, mapValues } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
 import type { OvidError } from "../core/error.ts";
 import { isReserved } from "../core/grid/gateway.ts";
@@ -67,16 +67,14 @@ export interface LoadGridOptions {
   readonly nameOption?: OptionNamer | undefined;
 }
 
-export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox"> {
+type OfLoader = Pick<LoaderOptions, "importModule" | "rewriter" | "running" | "imported">;
+
+export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox">, OfLoader {
   /** Whether plugins are loaded, which runs their code; otherwise their attrs are not checked. Default: true. */
   readonly runPlugins?: boolean;
   readonly sandbox?: LoaderOptions["sandbox"];
-  readonly importModule?: LoaderOptions["importModule"];
-  readonly rewriter?: LoaderOptions["rewriter"];
   /** Gets the plugins that use more of Ovid than a sandbox has; without it, each is an error. */
   readonly skipped?: Set<string> | undefined;
-  readonly running?: LoaderOptions["running"];
-  readonly imported?: LoaderOptions["imported"];
   /** The text of the file, which is then not read. */
   readonly text?: string | undefined;
 }
@@ -139,7 +137,8 @@ async function inspectText(
   const types = Array.from(agents.values(), ({ type }) => type ?? "");
   const own = byType(options.definitions ?? []);
   const builtIns = new Map([...await loadBuiltIns([...types, ...draft.plugins.keys()]), ...own]);
-  const loader = loaderOptions(builtIns, options);
+  const skip = skipped && ((type: string) => void skipped.add(type));
+  const loader = { ...options, builtIns, nameOption, skip };
   const names = { file, agents, plugins: draft.plugins };
   const listed = await listPlugins(names, loader);
   const plain: Loaded = runPlugins
@@ -174,25 +173,16 @@ async function inspectText(
   });
   const all = [...problems, ...checked].sort(compareProblems);
   const failed = grid === undefined || all.some((problem) => problem.severity === "error");
-  return {
-    grid: failed ? undefined : { ...grid, file },
-    problems: all,
-    text,
-    draft,
-    source,
-    loaded,
-    lookUp,
-  };
+  const runnable = failed ? undefined : { ...grid, file };
+  return { grid: runnable, problems: all, text, draft, source, loaded, lookUp };
 }
 
 function byType(definitions: readonly AgentDefinition[]): Map<string, AgentDefinition> {
   const own = new Map<string, AgentDefinition>();
   for (const definition of new Set(definitions)) {
     const { type } = definition;
-    if (
-      own.has(type) || (builtInTypes.includes(type) && isReserved(type)) ||
-      builtInComposites.has(type)
-    ) {
+    const isBuiltIn = builtInTypes.includes(type) && isReserved(type);
+    if (own.has(type) || isBuiltIn || builtInComposites.has(type)) {
       const other = own.has(type) ? "another definition" : "a built-in";
       const cannot = `Cannot use a definition of type ${JSON.stringify(type)}`;
       throw gridError("option.invalid", `${cannot}: ${other} has that type; give it another one`);
@@ -200,25 +190,6 @@ function byType(definitions: readonly AgentDefinition[]): Map<string, AgentDefin
     own.set(type, definition);
   }
   return own;
-}
-
-function loaderOptions(
-  builtIns: LoaderOptions["builtIns"],
-  options: ReadGridOptions,
-): LoaderOptions {
-  const { sandbox, skipped, bundled, pluginFolders = [], nameOption = asInCode } = options;
-  return {
-    importModule: options.importModule,
-    rewriter: options.rewriter,
-    running: options.running,
-    imported: options.imported,
-    builtIns,
-    pluginFolders,
-    nameOption,
-    skip: skipped && ((type) => void skipped.add(type)),
-    ...sandbox === undefined ? {} : { sandbox },
-    ...bundled === true ? { bundled } : {},
-  };
 }
 
 /** The agent that an executor runs; any other entry as it is. */
@@ -235,15 +206,13 @@ function compositesIn({ types }: Loaded, gridFile: string): Services {
     if (!isComposite(definition)) continue;
     const folder = relative(dirname(gridFile), dirname(file));
     const placed = (type: string) => /^\./.test(type) ? `./${join(folder, type)}` : type;
-    const expand: Service["expand"] = (entry) => {
-      const agents = Object.entries(definition.expand(entry));
-      return Object.fromEntries(agents.map(([name, agent]) => {
+    const expand: Service["expand"] = (entry) =>
+      mapValues(definition.expand(entry), (agent) => {
         const module = agent?.activities;
         const activities = typeof module === "string" &&
           { activities: `./${join(folder, module)}` };
-        return [name, { ...agent, type: placed(agent?.type), ...activities }];
-      }));
-    };
+        return { ...agent, type: placed(agent?.type), ...activities };
+      });
     found.set(type, { ...definition, expand });
   }
   return found;

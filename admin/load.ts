@@ -88,11 +88,8 @@ export async function loadGridWith(
   options: LoadGridOptions & Pick<ReadGridOptions, "text" | "running" | "imported">,
 ): Promise<LoadedGrid> {
   const { insecure = false, nameOption = asInCode, sandbox, activities, pluginFolders } = options;
-  const { grid, problems, loaded: { types, errors }, serviceFiles, text, draft } =
-    await inspectGrid(
-      path,
-      options,
-    );
+  const { grid, problems, loaded, serviceFiles, text, draft } = await inspectGrid(path, options);
+  const { types, errors } = loaded;
   if (grid === undefined) {
     const error = refused("run", path, problems);
     const mayPass = errors.values().some((text) => passingFailure.test(text));
@@ -109,20 +106,10 @@ export async function loadGridWith(
       throw refuse(`: agent ${id} asks for a sandbox, which only a plugin file can have`);
     }
   }
-  const definitions = definitionsOf({ types, errors });
-  return {
-    path,
-    grid,
-    definitions,
-    types,
-    serviceFiles,
-    insecure,
-    nameOption,
-    sandbox,
-    activities,
-    pluginFolders,
-    written: { text, draft, options },
-  };
+  const checked: CheckedGrid = { path, grid, insecure, nameOption };
+  const runnable: RunnableGrid = { grid, definitions: definitionsOf(loaded), types, serviceFiles };
+  const written = { text, draft, options };
+  return { ...checked, ...runnable, sandbox, activities, pluginFolders, written };
 }
 
 /**

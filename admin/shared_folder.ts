@@ -4,7 +4,7 @@
 import { basename, dirname, join } from "@std/path";
 import { isSameGrid } from "../core/grid/grid_id.ts";
 import type { BoxId } from "../core/id.ts";
-import { exists, ifThere, isFolder } from "../box/if_there.ts";
+import { exists, ifThere, isFolder, namesIn } from "../box/if_there.ts";
 import { isLocked } from "../box/journal/data_lock.ts";
 import { readGridRecord } from "../box/journal/grid_record.ts";
 import { fileName as manifestName } from "../box/journal/manifest.ts";
@@ -121,7 +121,7 @@ export function shareFolder(sharing: Sharing): string[] {
   });
   if (other !== undefined) {
     removeSecret(other);
-    for (const { name } of ifThere(() => [...Deno.readDirSync(other)]) ?? []) {
+    for (const name of namesIn(other)) {
       Deno.renameSync(join(other, name), join(home, name));
       syncFolderOf(join(home, name));
     }

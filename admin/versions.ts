@@ -17,12 +17,8 @@ export function versionOf(loaded: LoadedGrid): GridVersion {
   const { grid, path } = loaded;
   const { text } = sourceOf(loaded);
   const source = unplacedFingerprintOf(writtenOf(loaded));
-  const version = {
-    text,
-    fingerprint: fingerprintOf(grid),
-    file: basename(path),
-    boxes: grid.boxes,
-  };
+  const fingerprint = fingerprintOf(grid);
+  const version = { text, fingerprint, file: basename(path), boxes: grid.boxes };
   return source === undefined ? version : { ...version, source };
 }
 

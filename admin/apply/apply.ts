@@ -17,7 +17,7 @@ import type { AppliedGrid, ApplyGridOptions } from "./options.ts";
 import { type GridPlan, type Planned, planOf, type Side } from "./plan.ts";
 import { ApplyRun } from "./run.ts";
 import { findRunningGrid } from "./running_grid.ts";
-import { gridError, hasCode } from "../error.ts";
+import { gridError, hasCode, optionError } from "../error.ts";
 import { type LoadedGrid, loadGridWith } from "../load.ts";
 import { loadPlacedAfter } from "../placed.ts";
 import { withGridSecret } from "../keys/secret.ts";
@@ -151,21 +151,15 @@ export async function changeGrid(
     for (const text of shareFolder(sharing)) onProgress?.({ type: "setAside", text });
   }
   const version = await run.carryOut();
-  return {
-    outcome: found.kind === "after" ? "unchanged" : "applied",
-    version,
-    hash,
-    rehearsed,
-    plan,
-  };
+  const outcome = found.kind === "after" ? "unchanged" : "applied";
+  return { outcome, version, hash, rehearsed, plan };
 }
 
 function requireDurations({ nameOption }: LoadedGrid, options: ApplyGridOptions): void {
   for (const name of ["rehearseMs", "timeoutMs"] as const) {
     const ms = options[name] ?? 0;
     if (typeof ms === "number" && ms >= 0) continue;
-    const cannot = `Cannot use ${ms} for ${nameOption(name)}`;
-    throw gridError("option.invalid", `${cannot}, expected a number of milliseconds`);
+    throw optionError(ms, nameOption(name), "a number of milliseconds");
   }
 }
 
@@ -180,11 +174,9 @@ function requireSupported(to: LoadedGrid, { refusals }: GridPlan): void {
 
 function requireNoLoss(to: LoadedGrid, { deletes }: GridPlan): void {
   if (deletes.length === 0) return;
-  const option = to.nameOption("deleteData");
-  throw gridError(
-    "apply.deletes_data",
-    `${cannotApply(to)} without ${option}: it would delete the data of ${deletes.join(", ")}`,
-  );
+  const cannot = `${cannotApply(to)} without ${to.nameOption("deleteData")}`;
+  const why = `it would delete the data of ${deletes.join(", ")}`;
+  throw gridError("apply.deletes_data", `${cannot}: ${why}`);
 }
 
 /** Returns how many runs have passed. */

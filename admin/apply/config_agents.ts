@@ -9,6 +9,7 @@ import type { Transport } from "../../transport/transport.ts";
 import { agreedAt } from "./survey.ts";
 import type { Prepared } from "../change/prepare_for.ts";
 import { OperatorLink } from "../operator_link.ts";
+import { askStatus, type StatusAnswer } from "../ask_status.ts";
 
 /** How long to wait for a box's answer before asking again. */
 const askAgainMs = 1000;
@@ -38,6 +39,8 @@ export class ConfigAgentLink {
   /** Where it listens, as other boxes would dial it. Undefined until it has answered; a box from before 0.1.0 never says it. */
   at: string | undefined;
   reach: Reach | undefined;
+  /** Asks over a connection of its own. */
+  readonly askStatus: () => Promise<StatusAnswer>;
   readonly #link: OperatorLink;
   /** When each type of message was last sent without an answer so far. */
   readonly #askedAt = new Map<string, number>();
@@ -46,6 +49,7 @@ export class ConfigAgentLink {
   /** @param boxes The addresses of all boxes. */
   constructor(transport: Transport, box: BoxId, address: string, boxes: readonly string[]) {
     this.box = box;
+    this.askStatus = () => askStatus(transport, box, address);
     this.#link = new OperatorLink("apply", {
       transport,
       address,
@@ -62,7 +66,7 @@ export class ConfigAgentLink {
           : undefined;
         this.#isGreeted = true;
         this.#askedAt.clear();
-        this.askConfigAgent({ type: "ovid.inquire" });
+        this.ask({ type: "ovid.inquire" });
       },
       down: (reason, kind) => {
         if (kind === "refused") this.refusal = reason;
@@ -79,21 +83,17 @@ export class ConfigAgentLink {
     return this.problem === undefined;
   }
 
-  /** Sends a message to the config agent, unless it has yet to answer one of that type. */
-  askConfigAgent(message: AnyMessage): void {
-    this.#ask(configAgentOn(this.box), message);
-  }
-
-  /** The same for the box itself. */
-  askBox(message: AnyMessage): void {
-    this.#ask(agentId(this.box), message);
-  }
-
   close(): Promise<void> {
     return this.#link.close();
   }
 
-  #ask(to: AgentId, message: AnyMessage): void {
+  /** Like {@linkcode ask}, for the box itself. */
+  askBox(message: AnyMessage): void {
+    this.ask(message, agentId(this.box));
+  }
+
+  /** Sends a message to the config agent, unless it has yet to answer one of that type. */
+  ask(message: AnyMessage, to: AgentId = configAgentOn(this.box)): void {
     const now = performance.now();
     const askedAt = this.#askedAt.get(message.type) ?? -Infinity;
     if (!this.#isGreeted || now < askedAt + askAgainMs) return;

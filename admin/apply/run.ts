@@ -26,7 +26,7 @@ import {
 import type { ApplyGridOptions, ApplyStep } from "./options.ts";
 import { agreedAt, fingerprintAfter, hasReached, type Survey, surveyOf } from "./survey.ts";
 import { ConfigAgentLink } from "./config_agents.ts";
-import { askStatus, type StatusAnswer } from "../ask_status.ts";
+import type { StatusAnswer } from "../ask_status.ts";
 import { type CodeHashes, differingModules } from "../code_hashes.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 import { lacksSecret } from "../../transport/identity.ts";
@@ -94,10 +94,7 @@ export class ApplyRun implements AsyncDisposable {
   constructor(options: ApplyRunOptions) {
     const { transport, addresses, planned: { from } } = this.#options = options;
     const all = [...addresses.values()];
-    this.#links = Array.from(
-      addresses,
-      ([box, at]) => new ConfigAgentLink(transport, box, at, all),
-    );
+    this.#links = [...addresses].map(([box, at]) => new ConfigAgentLink(transport, box, at, all));
     this.#old = this.#links.filter(({ box }) => from.grid.boxes.includes(box));
     this.#new = this.#links.filter(({ box }) => !from.grid.boxes.includes(box));
   }
@@ -109,19 +106,19 @@ export class ApplyRun implements AsyncDisposable {
   /** Finds out what the boxes run. It is `unknown` only if none answers, and the two files are the same grid. */
   survey(): Promise<Reachable> {
     const { planned } = this.#options;
-    const old = new Set(this.#old.map(({ box }) => box));
+    const isOfOld = ({ boxes }: Need) => boxes.every((box) => planned.from.grid.boxes.includes(box));
     return this.#until((waitedMs) => {
       if (!this.#isSettled(waitedMs)) return;
       const seen = this.#seen();
       if (seen.kind === "during" || seen.kind === "after") return seen;
       if (planned.stages.length === 0) return seen;
       const last = seen.kind === "before" ? seen.latest?.change : undefined;
-      const ofOld = needsAfter(planned, last).filter(({ boxes }) =>
-        old.isSupersetOf(new Set(boxes))
-      );
-      return this.#lacks(ofOld, waitedMs) || seen.kind === "unknown" && this.#disagree(waitedMs)
-        ? undefined
-        : seen;
+      if (this.#lacks(needsAfter(planned, last).filter(isOfOld), waitedMs)) return;
+      if (seen.kind === "before") return seen;
+      if (waitedMs < downMsMax) return;
+      // Most old boxes are up, and have the new file, but too few of the others do.
+      const { from } = this.#options.paths;
+      throw this.#error("apply.conflict", `the boxes that are up were not started from ${from}`);
     });
   }
 
@@ -154,7 +151,7 @@ export class ApplyRun implements AsyncDisposable {
       const found = look(performance.now() - startedAt);
       if (found !== undefined) return found;
       if (performance.now() >= this.#endsAt) throw this.#late();
-      for (const link of this.#links) link.askConfigAgent({ type: "ovid.inquire", enrol });
+      for (const link of this.#links) link.ask({ type: "ovid.inquire", enrol });
     }
   }
 
@@ -236,13 +233,6 @@ export class ApplyRun implements AsyncDisposable {
     }
     this.#tellWait({ type: "waiting", boxes, text: `Waiting for ${which} ${need.why}.` });
     return true;
-  }
-
-  /** Most old boxes are up, and have the new file, but too few of the others do. */
-  #disagree(waitedMs: number): true {
-    if (waitedMs < downMsMax) return true;
-    const { from } = this.#options.paths;
-    throw this.#error("apply.conflict", `the boxes that are up were not started from ${from}`);
   }
 
   /** Whether all boxes that are up are known to have the code, and the data that must be copied. */
@@ -372,10 +362,9 @@ export class ApplyRun implements AsyncDisposable {
       if (waitedMs < downMsMax) return undefined;
       const need = unmetOf(needs, boxesOf(present));
       if (need !== undefined) {
-        const found = `it needs ${
-          boxes.join(", ")
-        } ${need.why}, which the last change has not reached`;
-        throw this.#error("apply.unreachable", `${found}; ovid status shows why`);
+        const found = `it needs ${boxes.join(", ")} ${need.why}`;
+        const why = "which the last change has not reached; ovid status shows why";
+        throw this.#error("apply.unreachable", `${found}, ${why}`);
       }
     }
     const disks = present.flatMap(({ box, report }) => report?.disk ? [[box, report.disk]] : []);
@@ -398,7 +387,7 @@ export class ApplyRun implements AsyncDisposable {
         const found = `box ${box} belongs to another grid, ${JSON.stringify(own.to.file)}`;
         throw this.#error("apply.conflict", `${found}; start it with an empty data folder`);
       }
-      link.askConfigAgent({ type: "ovid.standBy", change });
+      link.ask({ type: "ovid.standBy", change });
     }
     return others.length === 0;
   }
@@ -416,7 +405,7 @@ export class ApplyRun implements AsyncDisposable {
   #urge(change: Change, waitedMs: number): undefined {
     const up = this.#old.filter(({ isUp }) => isUp);
     const link = up[Math.floor(waitedMs / proposeMs) % up.length];
-    link?.askConfigAgent({ type: "ovid.propose", change });
+    link?.ask({ type: "ovid.propose", change });
     if (waitedMs < tellMs.first) return;
     const text = "Waiting for a majority of the old boxes to agree.";
     this.#tellWait({ type: "waiting", boxes: this.silentOldBoxes, text });
@@ -463,26 +452,21 @@ export class ApplyRun implements AsyncDisposable {
   }
 
   async #askForDelays(): Promise<void> {
-    const { transport, addresses } = this.#options;
     this.#delays.dueAt = Infinity;
     const answers = await Promise.all(
-      this.#links.map(({ box, problem }) =>
-        problem === undefined
-          ? askStatus(transport, box, addresses.get(box) ?? box)
-          : { box, fault: problem }
-      ),
+      this.#links.map(({ box, problem: fault, askStatus }) => fault ? { box, fault } : askStatus()),
     );
     this.#delays = { lines: delaysIn(answers), dueAt: performance.now() + tellMs.first };
   }
 
   /** So that the next step of a script finds new groups at work, and new replicas up to date. */
   async #awaitReadiness(version: number): Promise<void> {
-    const { transport, addresses, planned: { to }, paths, signal, onProgress } = this.#options;
+    const { planned: { to }, paths, signal, onProgress } = this.#options;
     const endsAt = Math.min(this.#endsAt, performance.now() + readyMsMax);
     const needed = this.#links.filter(({ box, isUp }) => isUp && to.grid.boxes.includes(box));
-    await Promise.all(needed.map(async ({ box }) => {
+    await Promise.all(needed.map(async ({ box, askStatus }) => {
       while (performance.now() < endsAt && !signal?.aborted) {
-        const answer = await askStatus(transport, box, addresses.get(box) ?? box);
+        const answer = await askStatus();
         if ("fault" in answer) return;
         const { statuses, awaits, grid, objections = [] } = answer.status;
         if (grid?.change?.version === version && objections.length > 0) {

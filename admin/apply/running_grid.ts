@@ -4,11 +4,10 @@ import { fingerprintOf, type GridVersion, nameVersion } from "../../core/grid/ch
 import { fieldsOf } from "../../core/data/record.ts";
 import { isSameGrid, readGridId } from "../../core/grid/grid_id.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { Transport } from "../../transport/transport.ts";
 import type { GridStatus } from "../../box/operator/grid_status.ts";
 import type { Addresses, GridRecord } from "../../box/journal/grid_record.ts";
 import type { ReachOptions } from "../addresses.ts";
-import { answerMsMax, askStatus } from "../ask_status.ts";
+import { answerMsMax, askStatus, type StatusAnswer } from "../ask_status.ts";
 import { namesIn } from "../change/testimony.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 import { gridFolder } from "../folders.ts";
@@ -29,10 +28,6 @@ export interface RunningGrid {
   readonly addresses: Addresses;
   /** False if no box has answered, and this is what the data on this machine say. */
   readonly isUp: boolean;
-}
-
-export interface RunningGridOptions extends ReachOptions {
-  readonly identity?: string | undefined;
 }
 
 /** A box, and what it has said of its grid. */
@@ -58,22 +53,24 @@ function isOf(record: GridRecord | undefined, { grid }: Member): boolean {
  */
 export async function findRunningGrid(
   file: CheckedGrid,
-  options: RunningGridOptions,
+  options: ReachOptions & { readonly identity?: string | undefined },
 ): Promise<RunningGrid> {
   const { addresses = {}, addressOfNew = (box) => box, useSecret = !file.insecure } = options;
   const addressOf = (box: BoxId) => addresses[box] ?? addressOfNew(box);
   const transport = await openAsClient(file.grid, options.identity, file.nameOption);
   const stored = recordOf(file.path);
   const known = [...file.grid.boxes, ...stored?.version.boxes ?? [], ...Object.keys(addresses)];
-  const member = await findMember(file, stored, [...new Set(known as BoxId[])], {
-    transport,
-    addressOf,
-  });
-  if ("faults" in member) {
+  const ask = (box: BoxId) => askStatus(transport, box, addressOf(box), { withAgents: true });
+  const answers = await Promise.all(Array.from(new Set(known as BoxId[]), ask));
+  const member = findMember(file, stored, answers);
+  if (member === undefined) {
     if (stored !== undefined) return { ...stored, path: file.path, addresses: {}, isUp: false };
     const advice =
       "Start the grid. If the file has none of its boxes, name the one that runs as well";
-    throw refuse(file, "apply.unreachable", `none of its boxes runs it. ${advice}${member.faults}`);
+    const faults = answers.map((answer) =>
+      `\n  ${answer.box}: ${"fault" in answer ? answer.fault : "it stands by"}`
+    ).join("");
+    throw refuse(file, "apply.unreachable", `none of its boxes runs it. ${advice}${faults}`);
   }
   const { box, grid: { path: told = "", version: number } } = member;
   const path = !isOf(stored, member) && isOf(recordOf(told), member) ? told : file.path;
@@ -93,16 +90,12 @@ export async function findRunningGrid(
   return { number, version, path, addresses: fieldsOf(theirs) as Addresses, isUp: true };
 }
 
-/** The box that knows the latest version of the file's grid, or why there is no such box. */
-async function findMember(
+/** The box that knows the latest version of the file's grid; undefined if none runs a grid. */
+function findMember(
   file: CheckedGrid,
   stored: GridRecord | undefined,
-  boxes: readonly BoxId[],
-  { transport, addressOf }: { transport: Transport; addressOf: (box: BoxId) => string },
-): Promise<Member | { readonly faults: string }> {
-  const answers = await Promise.all(
-    boxes.map((box) => askStatus(transport, box, addressOf(box), { withAgents: true })),
-  );
+  answers: readonly StatusAnswer[],
+): Member | undefined {
   const members = answers.flatMap((answer) =>
     "status" in answer && answer.status.grid?.id
       ? { box: answer.box, grid: answer.status.grid }
@@ -122,20 +115,14 @@ async function findMember(
   const [other] = members;
   if (other !== undefined) {
     const { file: name, version, fingerprint } = other.grid;
-    const runs = `box ${other.box} runs another grid: ${name}, ${
-      nameVersion(version, fingerprint)
-    }`;
-    throw refuse(file, "apply.conflict", `${runs}. Check that address`);
+    const runs = `runs another grid: ${name}, ${nameVersion(version, fingerprint)}`;
+    throw refuse(file, "apply.conflict", `box ${other.box} ${runs}. Check that address`);
   }
   const older = answers.find((answer) => "status" in answer && answer.status.remarks === undefined);
   if (older !== undefined) {
     const advice = "Upgrade it, or name the file that it runs as well";
     throw refuse(file, "apply.unsupported", `box ${older.box} has an older Ovid. ${advice}`);
   }
-  const lines = answers.map((answer) =>
-    `\n  ${answer.box}: ${"fault" in answer ? answer.fault : "it stands by"}`
-  );
-  return { faults: lines.join("") };
 }
 
 const refuse = ({ path }: CheckedGrid, code: GridErrorCode, why: string) =>

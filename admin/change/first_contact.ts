@@ -73,10 +73,8 @@ export function awaitFirstContact(
 export const nothingHeard = "it starts with an empty disk";
 
 function sayNothingHeard(to: Connection): void {
-  const line = formatFrame(
-    { kind: "hello", hello: { ovid: wireVersion, refused: nothingHeard } },
-    "grid",
-  );
+  const hello = { ovid: wireVersion, refused: nothingHeard };
+  const line = formatFrame({ kind: "hello", hello }, "grid");
   const close = () => to.close();
   to.write(new TextEncoder().encode(`${line}\n`)).then(close, close);
 }

@@ -33,6 +33,7 @@ import {
   versionIn,
 } from "./testimony.ts";
 import { describeDispute, describeForeign } from "./version_news.ts";
+import type { Disk } from "./stage_data.ts";
 
 /** What the box runs at one time. */
 export interface Present extends Pick<Deployment, "grid" | "definitions"> {
@@ -45,10 +46,7 @@ export interface Present extends Pick<Deployment, "grid" | "definitions"> {
   readonly alive: readonly BoxId[];
 }
 
-export interface PeersOptions {
-  readonly box: BoxId;
-  /** Its journal. */
-  readonly folder: string;
+export interface PeersOptions extends Disk {
   /** Its grid file. */
   readonly file: LoadedGrid;
   readonly known: KnownGrid;
@@ -93,15 +91,11 @@ export class Peers {
     };
     this.#lookout = new Lookout({
       size: () => present().grid.boxes.length,
-      unsure: () =>
-        [
-          ...new Set([
-            ...unlinked(),
-            ...this.#differing,
-            ...this.#disputes.keys(),
-            ...present().keepsVersion ? file.grid.boxes : [],
-          ]),
-        ].filter((box) => box !== this.#options.box),
+      unsure: () => {
+        const ofFile = present().keepsVersion ? file.grid.boxes : [];
+        const all = new Set([...unlinked(), ...this.#differing, ...this.#disputes.keys(), ...ofFile]);
+        return [...all].filter((box) => box !== this.#options.box);
+      },
       missing: () => present().standsBy ? [] : unlinked().filter((box) => this.#knows(box)),
       ask: (box, told) =>
         this.#askAndConsider(box, told).finally(() => this.#callers.delete(box)).catch((error) => {

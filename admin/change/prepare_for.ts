@@ -13,7 +13,7 @@ import type { ActivitiesByAgent } from "../../box/devices/activities.ts";
 import type { Journal } from "../../box/journal/journal.ts";
 import { readManifest } from "../../box/journal/manifest.ts";
 import { agentOfGroup, entryOfData, groupOf, roleOf, wholeType } from "../../core/grid/parts.ts";
-import { activitiesFor, deploy, type DeployOptions } from "../deploy.ts";
+import { type DeployOptions, deployVersion } from "../deploy.ts";
 import type { LoadedGrid } from "../load.ts";
 import { hasOnly, requireShareable } from "../shared_folder.ts";
 import { arrivalsOn, type SourceObstacles, sourceObstaclesOf } from "./obstacles.ts";
@@ -64,10 +64,7 @@ export async function prepareFor(
         "Change the grid file, and restart the boxes one after another",
     );
   }
-  const { activities = {} } = await deploy(to, box, {
-    ...preparing,
-    activities: activitiesFor(to.grid, preparing.activities),
-  });
+  const { activities = {} } = await deployVersion(to, box, preparing);
   requireStartable(to, box);
   await requireNoEarlierData(change, preparing);
   const arrivals = arrivalsOn(change.plan, box).join(", ");

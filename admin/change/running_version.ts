@@ -35,11 +35,9 @@ export async function versionEntered(
   folder?: string,
 ): Promise<RunningVersion> {
   const { path, grid } = loaded;
-  const own = box && readEntered(join(folder ?? dataFolder(path, box), "journal"));
-  const progress = latestOf([
-    own ?? {},
-    ...folder === undefined ? testimoniesIn(gridFolder(path)) : [],
-  ]);
+  const journal = box && join(folder ?? dataFolder(path, box), "journal");
+  const beside = folder === undefined ? testimoniesIn(gridFolder(path)) : [];
+  const progress = latestOf([(journal && readEntered(journal)) || {}, ...beside]);
   const running = async (version: GridVersion, all = version.boxes as readonly BoxId[]) => ({
     loaded: await new Stages(loaded).version(version),
     boxes: all.filter((each) => grid.boxes.includes(each) || isOnThisMachine(each)),
@@ -49,9 +47,7 @@ export async function versionEntered(
     const { change } = progress;
     return await running(change.to, isFinished(progress) ? undefined : boxesOfChange(change));
   }
-  const records = box === undefined
-    ? recordsIn(gridFolder(path))
-    : [readGridRecord(join(folder ?? dataFolder(path, box), "journal")) ?? []].flat();
+  const records = journal ? [readGridRecord(journal) ?? []].flat() : recordsIn(gridFolder(path));
   const stored = progress ? [progress.change.to] : records.map(({ version }) => version);
   const last = stored.find(({ source }) => source !== undefined);
   const file = last === undefined ? loaded : await loadPlacedAfter(last.text, loaded);

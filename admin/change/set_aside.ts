@@ -7,7 +7,7 @@ import { isEmpty } from "../../core/host/records/image.ts";
 import type { AgentId } from "../../core/id.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
 import type { BoxLog } from "../../box/box_options.ts";
-import { ifThere } from "../../box/if_there.ts";
+import { namesIn, textIfThere } from "../../box/if_there.ts";
 import { type GridRecord, writeGridRecord } from "../../box/journal/grid_record.ts";
 import type { Journal } from "../../box/journal/journal.ts";
 import { fileName as manifestName } from "../../box/journal/manifest.ts";
@@ -21,8 +21,7 @@ const homeOf = (folder: string): string => join(dirname(folder), "set-aside");
 
 /** The folders with the data that the box of the journal `folder` has set aside. */
 export function foldersSetAside(folder: string): string[] {
-  const entries = ifThere(() => [...Deno.readDirSync(homeOf(folder))]) ?? [];
-  return entries.map(({ name }) => join(homeOf(folder), name)).sort();
+  return namesIn(homeOf(folder)).map((name) => join(homeOf(folder), name)).sort();
 }
 
 export const describeSetAside = (folder: string): string =>
@@ -37,10 +36,7 @@ export const describeSetAside = (folder: string): string =>
 export async function setAside(
   agents: readonly AgentId[],
   record: GridRecord,
-  { box, folder, journal, log }: Disk & {
-    readonly journal: Pick<Journal, "read">;
-    readonly log: BoxLog;
-  },
+  { box, folder, journal, log }: Disk & { journal: Pick<Journal, "read">; log: BoxLog },
 ): Promise<void> {
   const images = new Map<AgentId, DurableImage>();
   for (const agent of agents) {
@@ -51,7 +47,7 @@ export async function setAside(
   const aside = join(homeOf(folder), fileNameOf(new Date().toISOString()));
   const copy = join(aside, fileNameOf(box), "journal");
   await writeImages(copy, images);
-  const manifest = ifThere(() => Deno.readTextFileSync(join(folder, manifestName)));
+  const manifest = textIfThere(join(folder, manifestName));
   if (manifest !== undefined) replaceFile(join(copy, manifestName), manifest);
   writeGridRecord(copy, record);
   const names = [...new Set(images.keys().map(entryOfData))].join(", ");

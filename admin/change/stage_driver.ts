@@ -34,7 +34,7 @@ import type { ActivitiesByAgent } from "../../box/devices/activities.ts";
 import { earlyMsMax } from "../../box/links/post.ts";
 import { dismiss, enrolMore, readManifest } from "../../box/journal/manifest.ts";
 import { readEntered, writeEntered } from "../../box/journal/version.ts";
-import { activitiesFor, deploy, stewarded } from "../deploy.ts";
+import { stewarded, deployVersion } from "../deploy.ts";
 import type { LoadedGrid } from "../load.ts";
 import { hasOnly, shareFolder } from "../shared_folder.ts";
 import { versionOf } from "../versions.ts";
@@ -70,7 +70,7 @@ export interface StageDriverOptions
   /** What a box that stands by runs if the other boxes get its grid file by hand. Undefined if it must not. */
   readonly release: (() => Promise<Deployment>) | undefined;
   readonly log: BoxLog;
-  readonly onNews: ((news: GridNews) => void) | undefined;
+  readonly onNews?: ((news: GridNews) => void) | undefined;
 }
 
 /** The step of a running box to another grid. */
@@ -185,10 +185,8 @@ export class BoxStageDriver implements StageDriver {
   }
 
   get #stored(): Readonly<Stored> {
-    const state = this.#box?.host.stateOf(configAgentOn(this.#options.box)) as
-      | ConfigAgent
-      | undefined;
-    return state?.durable ?? this.#options.startingPoint.stored;
+    const state = this.#box?.host.stateOf(configAgentOn(this.#options.box));
+    return (state as ConfigAgent | undefined)?.durable ?? this.#options.startingPoint.stored;
   }
 
   start(box: StewardedBox): void {
@@ -261,9 +259,8 @@ export class BoxStageDriver implements StageDriver {
   /** An agent is no longer a legacy one once it has chosen the new rules, or has gone with its data. */
   #pruneLegacyAgents(): void {
     const { known, left } = this.#options;
-    const entries = this.#running.grid.agents.values().filter((each) =>
-      each.compatibility !== "0.2"
-    );
+    const { agents } = this.#running.grid;
+    const entries = agents.values().filter(({ compatibility }) => compatibility !== "0.2");
     const names = new Set([...left, ...entries.map(ownNameOf)]);
     known.update({ legacyAgents: known.record.legacyAgents?.filter((name) => names.has(name)) });
   }
@@ -330,24 +327,19 @@ export class BoxStageDriver implements StageDriver {
     const stage = await stages.stage(progress, box, readEntered(folder));
     const { grid } = stage.loaded;
     const before = this.#running.grid;
-    const activities = activitiesFor(grid, this.#activitiesFor(progress.change.to));
     const { deployment: next, beginning } = founding(
-      await deploy(stage.loaded, box, { ...this.#options, activities }),
+      await this.#deploy(stage.loaded, progress.change.to),
       stage,
       { box, stored: this.#stored, hasTakenPart: ({ id }) => before.agents.get(id)?.box === box },
     );
-    await stages.code.remember(stage.loaded, box, next.activities);
     // A file that was edited is history now.
     const attrs = { box, fingerprint: this.#attrs.fingerprint };
-    await this.#switchTo(
-      next,
-      { attrs, progress, ...await this.#endingIn(stage, progress) },
-      () => {
-        this.#founded = stage.founded;
-        stages.run(stage.loaded);
-        markReplicas(this.#options, [before, ...stage.earlier], grid, beginning);
-      },
-    );
+    const step = { attrs, progress, ...await this.#endingIn(stage, progress) };
+    await this.#switchTo(next, step, () => {
+      this.#founded = stage.founded;
+      stages.run(stage.loaded);
+      markReplicas(this.#options, [before, ...stage.earlier], grid, beginning);
+    });
   }
 
   /** Lets the box run a version without a change: its own file after all, or that of the grid `from`. */
@@ -356,9 +348,7 @@ export class BoxStageDriver implements StageDriver {
     if (this.isChanging || version.fingerprint === known.claim.fingerprint) return;
     const { endedIn } = await import("./stage_data.ts");
     const loaded = await stages.version(version);
-    const activities = activitiesFor(loaded.grid, this.#activitiesFor(version));
-    const next = await deploy(loaded, box, { ...this.#options, activities });
-    await stages.code.remember(loaded, box, next.activities);
+    const next = await this.#deploy(loaded, version);
     const ended = endedIn(loaded.grid, box, agentsOf(this.#running.grid, box).map(diskNameOf));
     const progress = withEdit(this.progress, version);
     const attrs = { box, fingerprint: version.fingerprint, ...progress && { edited: version } };
@@ -379,14 +369,14 @@ export class BoxStageDriver implements StageDriver {
     const whole = stewarded(next, attrs, progress);
     this.#options.known.enterStage(progress, agentsOf(this.#running.grid, box));
     await enrolMore(folder, { ...next, box });
-    await this.#box?.regrid(
-      { ...whole, discarded: record.hasOwnPast ? [] : step.discarded },
-      () => {
-        [this.#running, this.#attrs, this.progress, this.#waits] = [next, attrs, progress, false];
-        this.#kept = undefined;
-        switched();
-      },
-    );
+    await this.#box?.regrid({ ...whole, discarded: record.hasOwnPast ? [] : step.discarded }, () => {
+      this.#running = next;
+      this.#attrs = attrs;
+      this.progress = progress;
+      this.#waits = false;
+      this.#kept = undefined;
+      switched();
+    });
     const discarded = [...new Set([...step.discarded, ...record.hasOwnPast ? ended : []])];
     if (record.hasOwnPast && discarded.length > 0) {
       await setAside(discarded, record, this.#options);
@@ -395,6 +385,13 @@ export class BoxStageDriver implements StageDriver {
     await dismiss(folder, { grid: next.grid, box }, discarded, ended);
     this.#record();
     this.#peers.follow();
+  }
+
+  async #deploy(loaded: LoadedGrid, version: GridVersion): Promise<Deployment> {
+    const options = { ...this.#options, activities: this.#activitiesFor(version) };
+    const next = await deployVersion(loaded, options.box, options);
+    await options.stages.code.remember(loaded, options.box, next.activities);
+    return next;
   }
 
   /** The code of activities that need not be loaded again. */
@@ -433,9 +430,8 @@ export class BoxStageDriver implements StageDriver {
     }
     try {
       this.#prepared = undefined;
-      await this.#options.stages.forget(
-        agentsOf(this.#running.grid, this.#options.box).length === 0,
-      );
+      const { box, stages } = this.#options;
+      await stages.forget(agentsOf(this.#running.grid, box).length === 0);
       const preparing = { ...this.#options, activities: this.#activitiesFor(versions.to) };
       const { activities, ...findings } = await prepareFor(versions, preparing, this.#box);
       this.#prepared = { fingerprint: versions.to.fingerprint, activities };

@@ -101,10 +101,8 @@ export class Stages {
       if (!hasCode(error, "grid.invalid")) throw error;
       // The lines and columns are those of the other file.
       const found = messageOf(error).replaceAll(path, file);
-      throw gridError(
-        "grid.invalid",
-        `${found}\nThe box looks for the code of ${file} beside its own grid file, ${path}`,
-      );
+      const where = `The box looks for the code of ${file} beside its own grid file, ${path}`;
+      throw gridError("grid.invalid", `${found}\n${where}`);
     });
   }
 

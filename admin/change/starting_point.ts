@@ -65,12 +65,13 @@ export interface Starting {
   /** Its journal, and what that has. */
   readonly folder: string;
   readonly images: ReadonlyMap<AgentId, DurableImage>;
+  /** What the folder says of its grid. */
   readonly record: GridRecord | undefined;
   /** Whether the folders of other boxes lie beside its own. */
   readonly isAtHome: boolean;
   /** See `StartBoxOptions`. */
-  readonly join: boolean | undefined;
-  readonly isNew: boolean;
+  readonly join?: boolean | undefined;
+  readonly isNew?: boolean | undefined;
   readonly ask: (box: BoxId, told?: string) => Promise<Testimony | undefined>;
   /** Opens the box's port, and waits as first_contact.ts says. */
   readonly listen: (options: FirstContactOptions) => Promise<Testimony[]>;

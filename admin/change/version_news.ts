@@ -24,9 +24,8 @@ export function describeStage(progress: Progress, box: BoxId, own?: GridVersion)
   }
   if (!isFinished(progress)) {
     // As `ovid apply` counts them: the last one is to run the new grid.
-    return `changes to ${version}; step ${stage + 1} of ${stages.length + 1}: ${
-      stages[stage]?.words
-    }`;
+    const step = `step ${stage + 1} of ${stages.length + 1}`;
+    return `changes to ${version}; ${step}: ${stages[stage]?.words}`;
   }
   const runs = to.boxes.includes(box)
     ? `runs ${version}`

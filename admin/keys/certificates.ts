@@ -93,16 +93,12 @@ export async function certify(
 /** What a certificate says; undefined if `pem` is not one. */
 export function readCertificate(
   pem: string,
-):
-  | { readonly identity: Identity | undefined; readonly notBefore: Date; readonly hosts: string[] }
-  | undefined {
+): { identity: Identity | undefined; notBefore: Date; hosts: string[] } | undefined {
   try {
     const certificate = new X509Certificate(pem);
     const names = certificate.getExtension(SubjectAlternativeNameExtension)?.names.toJSON() ?? [];
     const uris = names.filter(({ type }) => type === "url").map(({ value }) => `URI:${value}`);
-    const hosts = names.filter(({ type }) => type === "ip" || type === "dns").map(({ value }) =>
-      value
-    );
+    const hosts = names.flatMap(({ type, value }) => type === "ip" || type === "dns" ? value : []);
     return { identity: identityIn(uris.join(", ")), notBefore: certificate.notBefore, hosts };
   } catch {
     return undefined;

@@ -4,9 +4,9 @@ import { messageOf } from "../../core/error.ts";
 import { isGatewayEntry } from "../../core/grid/gateway.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { type Identity, revokedBefore, type Right, rights } from "../../transport/identity.ts";
-import { exists, ifThere } from "../../box/if_there.ts";
+import { exists, textIfThere } from "../../box/if_there.ts";
 import { type Certified, certify, makeAuthority, readCertificate } from "./certificates.ts";
-import { gridError } from "../error.ts";
+import { gridError, optionError } from "../error.ts";
 import { fileNameOf } from "../folders.ts";
 import { clientName, type KeyFiles, ownFiles, writePem } from "./key_files.ts";
 import {
@@ -74,7 +74,7 @@ interface Owner extends Identity {
 
 /** The certificate that a client has here; undefined if its file is missing, damaged or another's. */
 function heldBy({ path, security }: KeyFiles, name: string) {
-  const pem = ifThere(() => Deno.readTextFileSync(securityFiles(path, security, name).cert));
+  const pem = textIfThere(securityFiles(path, security, name).cert);
   const { identity, notBefore = new Date(0) } = readCertificate(pem ?? "") ?? {};
   return identity?.name === name && identity.role !== "box"
     ? { ...identity, notBefore }
@@ -119,20 +119,14 @@ function clientOf(files: KeyFiles, name: string, may: Right | undefined): Owner 
   const { grid: { boxes }, nameOption, warn } = files;
   if (!clientName.test(name) || boxes.some((box) => fileNameOf(box) === name)) {
     const expected = 'up to 40 letters, digits, "-", "_" and "."';
-    throw gridError(
-      "option.invalid",
-      `Cannot use ${JSON.stringify(name)} for ${nameOption("client")}, expected ${expected}`,
-    );
+    throw optionError(JSON.stringify(name), nameOption("client"), expected);
   }
   const { cert } = ownFiles(files, name);
   const wanted = may ?? heldBy(files, name)?.role;
   if (wanted === undefined) {
     if (exists(cert)) throw gridError("option.invalid", unknownRight(files, name, cert));
-    warn(
-      `${name} has no certificate here, and gets the right to write; ${
-        nameOption("may")
-      } gives another`,
-    );
+    const advice = `${nameOption("may")} gives another`;
+    warn(`${name} has no certificate here, and gets the right to write; ${advice}`);
   }
   const role = rights.find((right): right is Right => right === (wanted ?? "write"));
   if (role === undefined) {
@@ -149,15 +143,11 @@ function unknownRight({ nameOption }: KeyFiles, name: string, cert: string): str
 
 /** The names and addresses under which the gateways of a box serve. */
 function gatewayHosts(grid: Grid, box: string): string[] {
-  return [...grid.agents.values()].flatMap((agent) => {
-    const isGateway = agent.type === "gobby_gateway" || isGatewayEntry(agent);
-    if (agent.box !== box || !isGateway) return [];
-    const { hostname = "127.0.0.1", hosts = [] } = agent.attrs;
-    // The first two stand for all addresses of a machine.
-    return [hostname, hosts].flat().map(String).filter((host) =>
-      host !== "0.0.0.0" && host !== "::"
-    );
-  });
+  const hosts = [...grid.agents.values()]
+    .filter((agent) => agent.box === box && (agent.type === "gobby_gateway" || isGatewayEntry(agent)))
+    .flatMap(({ attrs: { hostname = "127.0.0.1", hosts = [] } }) => [hostname, hosts].flat());
+  // These two stand for all addresses of a machine.
+  return hosts.map(String).filter((host) => host !== "0.0.0.0" && host !== "::");
 }
 
 /** Says so if a certificate that is kept lacks a name of a gateway. Boxes still accept it. */

@@ -1,20 +1,16 @@
 // The files of the certificates of a grid.
 
 import { dirname } from "@std/path";
-import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
-import type { OptionNamer } from "../../core/text/option_name.ts";
+import type { GridSecurity } from "../../core/grid/grid.ts";
 import { draftOf, makeFolderDurably, replaceFile } from "../../box/journal/replace_file.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
 import { authorityKeyOf, securityFiles } from "./security.ts";
+import type { CheckedGrid } from "../load.ts";
 
 /** Where the certificates of a grid are, and how to speak of them. */
-export interface KeyFiles {
-  /** The grid file. */
-  readonly path: string;
-  readonly grid: Grid;
+export interface KeyFiles extends CheckedGrid {
   readonly security: GridSecurity;
-  readonly nameOption: OptionNamer;
   readonly warn: (text: string) => void;
 }
 
@@ -24,11 +20,8 @@ export const clientName = /^[\w-][\w.-]{0,39}$/;
 export function ownFiles({ path, security }: KeyFiles, file: string): GridSecurity {
   const files = securityFiles(path, security, file);
   if (files.cert !== files.ca && files.key !== authorityKeyOf(files.ca)) return files;
-  const name = JSON.stringify(file);
-  throw gridError(
-    "option.invalid",
-    `Cannot use the name ${name}: ${files.ca} is that of the authority`,
-  );
+  const why = `${files.ca} is that of the authority`;
+  throw gridError("option.invalid", `Cannot use the name ${JSON.stringify(file)}: ${why}`);
 }
 
 /** Replaces a file in one step, so that a box never reads half of it. */

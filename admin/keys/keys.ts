@@ -89,11 +89,8 @@ export async function revokeKeys(
   const files = await keyFilesOf(grid, warn);
   const { box } = readBox(name);
   if (box === undefined && !clientName.test(name)) {
-    const found = JSON.stringify(name);
-    throw gridError(
-      "option.invalid",
-      `Cannot revoke ${found}, expected the address of a box or a client's name`,
-    );
+    const expected = "expected the address of a box or a client's name";
+    throw gridError("option.invalid", `Cannot revoke ${JSON.stringify(name)}, ${expected}`);
   }
   const owner = box === undefined
     ? { role: "control", name } as const
@@ -110,34 +107,22 @@ export async function revokeKeys(
 }
 
 async function keyFilesOf(given: CheckedGrid | string, warn: KeyFiles["warn"]): Promise<KeyFiles> {
-  const { path, grid, nameOption } = typeof given === "string"
-    ? await checkGridFile("write keys for", given)
-    : given;
-  const { security } = grid;
+  const checked = typeof given === "string" ? await checkGridFile("write keys for", given) : given;
+  const { path, grid: { security } } = checked;
   if (security === undefined) {
-    throw gridError(
-      "grid.invalid",
-      `Cannot write keys for grid ${
-        JSON.stringify(path)
-      }: it does not say where; add ${securityExample}`,
-    );
+    const cannot = `Cannot write keys for grid ${JSON.stringify(path)}`;
+    throw gridError("grid.invalid", `${cannot}: it does not say where; add ${securityExample}`);
   }
+  const refuse = (why: string) => gridError("grid.invalid", `Cannot write keys: ${why}`);
   const places = securityFiles(path, security, "{name}");
   if (new Set([...Object.values(places), authorityKeyOf(places.ca)]).size < 4) {
-    throw gridError(
-      "grid.invalid",
-      `Cannot write keys: "security" has one file for two purposes, expected ${securityExample}`,
-    );
+    throw refuse(`"security" has one file for two purposes, expected ${securityExample}`);
   }
   for (const key of ["ca", "cert", "key"] as const) {
     const isOwn = key !== "ca";
-    if (security[key].includes("{name}") !== isOwn) {
-      const found = `security.${key} is ${JSON.stringify(security[key])}`;
-      throw gridError(
-        "grid.invalid",
-        `Cannot write keys: ${found}, expected a path ${isOwn ? "with" : "without"} {name}`,
-      );
-    }
+    if (security[key].includes("{name}") === isOwn) continue;
+    const found = `security.${key} is ${JSON.stringify(security[key])}`;
+    throw refuse(`${found}, expected a path ${isOwn ? "with" : "without"} {name}`);
   }
-  return { path, grid, security, nameOption, warn };
+  return { ...checked, security, warn };
 }

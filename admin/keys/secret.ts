@@ -71,11 +71,8 @@ function secretOf(grid: Grid): Content<string> | undefined {
 export function findSecret(grid: Grid): string | undefined {
   const found = secretOf(grid);
   if (found?.isChecked !== false) return found?.value;
-  try {
-    writeSumFile(join(gridFolder(grid.file), name), found.value, ownerOnly);
-  } catch {
-    // A box with a data folder of its own must start even if that of the grid is read-only.
-  }
+  // A box with a data folder of its own must start even if that of the grid is read-only.
+  unlessThrown(() => writeSumFile(join(gridFolder(grid.file), name), found.value, ownerOnly));
   return found.value;
 }
 

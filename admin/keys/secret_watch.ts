@@ -47,8 +47,6 @@ function findObstacle({ file }: Grid): string | undefined {
   const unaware = ifThere(() => [...Deno.readDirSync(home)])?.find(({ name, isFile }) =>
     !isFile && isLocked(join(home, name, "journal")) && !isLocked(join(home, name))
   );
-  return unaware &&
-    `the box in ${
-      join(home, unaware.name)
-    } would not notice one, since it is older or has the secret turned off`;
+  const why = "would not notice one, since it is older or has the secret turned off";
+  return unaware && `the box in ${join(home, unaware.name)} ${why}`;
 }

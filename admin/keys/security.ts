@@ -16,9 +16,10 @@ import { NoteThrottle } from "../../transport/throttle.ts";
 import type { TlsKeys, TlsOptions } from "../../transport/tls.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { exists } from "../../box/if_there.ts";
-import { gridError, hasCode } from "../error.ts";
+import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
 import { fileNameOf } from "../folders.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 /** The name of the client whose certificate commands use by default. */
 export const clientDefault = "client";
@@ -99,22 +100,15 @@ export async function requireCertificate(
   const refuse = (problem: string) =>
     gridError("keys.unusable", `Cannot use certificates: ${problem}`);
   const certificatesIn = (path: string) => {
-    try {
-      const texts = readPem(path).match(/-----BEGIN [^]*?-----END [^-]*-----/g) ?? [""];
-      return texts.map((text) => new X509Certificate(text));
-    } catch (error) {
-      throw hasCode(error, "keys.unreadable") ? error : refuse(`${path} is not a certificate`);
-    }
+    const texts = readPem(path).match(/-----BEGIN [^]*?-----END [^-]*-----/g) ?? [];
+    const [first, ...rest] = unlessThrown(() => texts.map((text) => new X509Certificate(text))) ?? [];
+    if (first === undefined) throw refuse(`${path} is not a certificate`);
+    return [first, ...rest] as const;
   };
   const authorities = certificatesIn(ca);
   const [own, ...between] = certificatesIn(cert);
-  if (own === undefined) throw refuse(`${cert} is not a certificate`);
-  let isPair = false;
-  try {
-    isPair = own.checkPrivateKey(createPrivateKey(readPem(key)));
-  } catch (error) {
-    if (hasCode(error, "keys.unreadable")) throw error;
-  }
+  const privateKey = readPem(key);
+  const isPair = unlessThrown(() => own.checkPrivateKey(createPrivateKey(privateKey)));
   if (!isPair) throw refuse(`${key} is not the private key of ${cert}`);
   // Deno cannot check all kinds of signatures, but can check those of ovid keys.
   const mayHaveSigned = authorities.some(({ publicKey }) =>
@@ -143,13 +137,9 @@ export function namesWithCertificates(file: string, security: GridSecurity): str
   if (index < 0) return [];
   const [before = "", ...after] = (steps[index] ?? "").split(mark);
   const fixedLength = before.length + after.join("").length;
-  let entries: Deno.DirEntry[];
-  try {
-    entries = [...Deno.readDirSync(`${steps.slice(0, index).join("/")}/`)];
-  } catch {
-    // There is no such folder yet, or this user may not list it.
-    return [];
-  }
+  const folder = `${steps.slice(0, index).join("/")}/`;
+  // There may be no such folder yet, or this user may not list it.
+  const entries = unlessThrown(() => [...Deno.readDirSync(folder)]) ?? [];
   return entries.flatMap(({ name: entry, isFile }) => {
     const name = entry.slice(before.length).slice(0, (entry.length - fixedLength) / after.length);
     if (name === "" || [before, ...after].join(name) !== entry) return [];
@@ -189,11 +179,7 @@ export function readPem(path: string): string {
     // Text around a certificate may be in any code page.
     return decodeSavedText(Deno.readFileSync(path), path, { onGuess() {} });
   } catch (error) {
-    throw gridError(
-      "keys.unreadable",
-      `Cannot read ${path}, which "security" names: ${
-        describeFileError(error)
-      }; ovid keys GRID writes it`,
-    );
+    const why = `${describeFileError(error)}; ovid keys GRID writes it`;
+    throw gridError("keys.unreadable", `Cannot read ${path}, which "security" names: ${why}`);
   }
 }

@@ -10,7 +10,7 @@ import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import { replicaPartOf, roleOf, wholeType } from "../../core/grid/parts.ts";
 import { piecesOf, recordsOf } from "../../core/host/records/image.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { exists, ifThere } from "../../box/if_there.ts";
+import { exists, namesIn, textIfThere } from "../../box/if_there.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { decodeWriter, type Manifest, readWriters } from "../../box/journal/manifest_file.ts";
@@ -37,8 +37,7 @@ export async function findLegacyAgents(
 ): Promise<readonly string[] | undefined> {
   const record = readGridRecord(journal);
   if (record?.legacyAgents ?? record?.emptyStart) return record.legacyAgents;
-  const files = ifThere(() => [...Deno.readDirSync(journal)]) ?? [];
-  if (!files.some(({ name }) => /^journal-\d+$/.test(name))) return undefined;
+  if (!namesIn(journal).some((name) => /^journal-\d+$/.test(name))) return undefined;
   const services = written?.draft.services;
   const last = record && parseGrid(record.version.text, grid.file, { services });
   const entries = [...(last?.grid ?? grid).agents.values()];
@@ -76,7 +75,7 @@ export async function legacyAgentsIn(
 /** Since 0.2.0, a box keeps a reserve, its backup has version 2, and its manifest names formats. */
 function hasLaterFiles(journal: string, writers: Manifest): boolean {
   const box = dirname(journal);
-  const marker = ifThere(() => Deno.readTextFileSync(join(dirname(box), markerName)));
+  const marker = textIfThere(join(dirname(box), markerName));
   return exists(join(box, reserveName)) || marker === markerText(2) ||
     Object.values(writers).some((writer) => decodeWriter(writer).format !== undefined);
 }

@@ -14,7 +14,6 @@ import { agentsOf, byPresentNames } from "../../core/grid/grid.ts";
 import { discarding } from "../../core/host/records/discard.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { BoxLog, BoxOptions, Deployment } from "../../box/box_options.ts";
-import type { GridRecord } from "../../box/journal/grid_record.ts";
 import type { OpenedJournal } from "../../box/journal/journal.ts";
 import {
   requireAtHome,
@@ -23,10 +22,9 @@ import {
   unnamedIn,
 } from "../../box/journal/manifest.ts";
 import { readEntered } from "../../box/journal/version.ts";
-import { silent } from "../../box/telemetry/logger.ts";
-import { askBox, type Asker } from "../change/ask_box.ts";
+import { askBox } from "../change/ask_box.ts";
 import { claimData } from "../data_owner.ts";
-import { activitiesFor, deploy, type DeployOptions } from "../deploy.ts";
+import { deploy, type DeployOptions, deployVersion } from "../deploy.ts";
 import { beginReplicas, requireNew } from "./first_start.ts";
 import { folderNames } from "../folders.ts";
 import type { LoadedGrid } from "../load.ts";
@@ -50,19 +48,16 @@ import { versionOf } from "../versions.ts";
 type Images = Map<AgentId, DurableImage>;
 
 /** A box that is about to start. Most of this is as in `StartBoxOptions`. */
-export interface Start extends DeployOptions, Partial<Pick<StageDriverOptions, "onNews">> {
-  readonly box: BoxId;
+export interface Start
+  extends
+    DeployOptions,
+    Pick<StageDriverOptions, "asker" | "onNews">,
+    Pick<Starting, "box" | "record" | "listen" | "isNew" | "join"> {
   /** Its data folder, and the journal in it. */
   readonly folder: string;
   readonly journal: OpenedJournal;
   readonly witnesses: Witnesses;
-  /** What the folder says of its grid. */
-  readonly record: GridRecord | undefined;
-  readonly asker: Asker;
-  readonly listen: Starting["listen"];
-  readonly log?: BoxLog;
-  readonly isNew?: boolean | undefined;
-  readonly join?: boolean | undefined;
+  readonly log: BoxLog;
   readonly dataFolder?: string | undefined;
   readonly claimData?: boolean | string | undefined;
 }
@@ -85,7 +80,7 @@ export async function firstDeployment(
   own: Deployment,
   start: Start,
 ): Promise<Deployment & Pick<BoxOptions, "stageDriver">> {
-  const { box, journal, record, asker, log = silent, onNews } = start;
+  const { box, journal, asker, log } = start;
   const loaded = await withOwnPlacement(file, start);
   if (loaded !== file) own = await deploy(loaded, box, start);
   // An agent may have had such a name before there were config agents.
@@ -101,15 +96,12 @@ export async function firstDeployment(
   const fileVersion = versionOf(loaded);
   const question = { fingerprint: fileVersion.fingerprint, boxes: loaded.grid.boxes };
   const startingPoint = await findStartingPoint({
+    ...start,
     ...disk,
     file: loaded,
     version: fileVersion,
     images: journal.images,
-    record,
-    join: start.join,
-    isNew: start.isNew ?? false,
     ask: (other, told) => askBox(other, asker, { ...question, told }),
-    listen: start.listen,
   });
   const { runs, kept, stored: { progress } } = startingPoint;
   if (kept !== undefined) log.warn(describeKept(kept, progress?.change.number ?? 0, loaded.path));
@@ -138,11 +130,8 @@ export async function firstDeployment(
   for (const aside of foldersSetAside(disk.folder)) log.error(describeSetAside(aside));
   const blank = { ...start, journal: { ...journal, images: new Map() } };
   const stageDriver = new BoxStageDriver({
+    ...start,
     ...disk,
-    gatewayHost: start.gatewayHost,
-    activities: start.activities,
-    loadRemotely: start.loadRemotely,
-    legacyAgents: start.legacyAgents,
     file: loaded,
     journal: journal.journal,
     release: start.join === true ? undefined : () => startFromFile(loaded, own, blank),
@@ -152,11 +141,8 @@ export async function firstDeployment(
     stages,
     first,
     founded: stage?.founded ?? new Set(),
-    asker,
     hasNoData: journal.images.size === 0,
     left: unnamedIn({ images: journal.images, grid: first.grid }),
-    log,
-    onNews,
   });
   return { ...stageDriver.first, stageDriver };
 }
@@ -177,12 +163,8 @@ function knownAtStart(
   // A start that has failed leaves an empty journal, and no record.
   const isEmpty = journal.isNew || (record === undefined && journal.images.size === 0);
   const emptyStart = isEmpty ? { id: crypto.randomUUID(), at: Date.now() } : record?.emptyStart;
-  const known = new KnownGrid(
-    box,
-    join(folder, "journal"),
-    { ...own, addresses, emptyStart },
-    record,
-  );
+  const present = { ...own, addresses, emptyStart };
+  const known = new KnownGrid(box, join(folder, "journal"), present, record);
   // At once, since the start makes the data look like those of a later release.
   known.update({ legacyAgents: legacyAgents?.() ?? witness?.legacyAgents });
   if (record !== undefined && isLearned && witness !== undefined) known.join(witness, true);
@@ -191,8 +173,7 @@ function knownAtStart(
 
 /** Starts a version that runs in place of the file. `isNew` was meant for that file. */
 async function startKept(running: LoadedGrid, { kept }: StartingPoint, start: Start) {
-  const activities = activitiesFor(running.grid, start.activities);
-  const plain = await deploy(running, start.box, { ...start, activities });
+  const plain = await deployVersion(running, start.box, start);
   const isNew = start.isNew === true && kept?.isHeard === false;
   return await startFromFile(running, plain, { ...start, isNew });
 }
@@ -204,19 +185,15 @@ async function startFromFile(
   start: Start,
   changed?: readonly string[],
 ): Promise<Deployment> {
-  const { box, folder, isNew = false, log = silent } = start;
+  const { box, folder, isNew = false, log } = start;
   const { grid, definitions } = loaded;
   const images = byPresentNames(start.journal.images, grid);
   requireOwnData(own, images, start);
   if (start.dataFolder === undefined) {
     const names = changed && [...changed as BoxId[], ...grid.boxes].flatMap(folderNames);
     const counts = (name: string) => names?.includes(name) ?? true;
-    const warnings = await requireAtHome(join(folder, "journal"), {
-      grid,
-      box,
-      definitions,
-      images,
-    }, counts);
+    const data = { grid, box, definitions, images };
+    const warnings = await requireAtHome(join(folder, "journal"), data, counts);
     for (const text of warnings.values()) log.warn(text);
   }
   warnOfUnnamed(own, images, start);
@@ -231,11 +208,10 @@ async function startInStage(
   { stored, isLearned }: StartingPoint,
   start: Start & { readonly known: KnownGrid },
 ): Promise<Deployment> {
-  const { box, journal: { journal, images: onDisk }, known: { record }, log = silent } = start;
+  const { box, journal: { journal, images: onDisk }, known: { record }, log } = start;
   const { progress } = stored;
   const { grid, definitions } = stage.loaded;
-  const activities = activitiesFor(grid, start.activities);
-  const plain = await deploy(stage.loaded, box, { ...start, activities });
+  const plain = await deployVersion(stage.loaded, box, start);
   if (progress === undefined || progress.stage === standingBy) return plain;
   const { discardedOf, endedIn, founding, markReplicas, pastOf } = await import(
     "../change/stage_data.ts"
@@ -254,15 +230,12 @@ async function startInStage(
   journal.append(discarding(discarded));
   for (const id of discarded) onDisk.delete(id);
   const isNew = start.isNew === true && isFinished(progress) && !isLearned;
-  const { deployment, beginning } = founding(
-    await begin(plain, images, { ...start, isNew }),
-    stage,
-    {
-      box,
-      stored,
-      hasTakenPart: (replica) => hasTakenPart(replica, definitions, images),
-    },
-  );
+  const begun = await begin(plain, images, { ...start, isNew });
+  const { deployment, beginning } = founding(begun, stage, {
+    box,
+    stored,
+    hasTakenPart: (replica) => hasTakenPart(replica, definitions, images),
+  });
   markReplicas(disk, [own.grid, ...stage.earlier], grid, beginning);
   return deployment;
 }
@@ -295,7 +268,7 @@ async function storeStartingPoint(
 }
 
 async function begin(deployment: Deployment, images: Images, start: Start): Promise<Deployment> {
-  const { box, folder, isNew = false, log = silent, witnesses } = start;
+  const { box, folder, isNew = false, log, witnesses } = start;
   const grid = await beginReplicas(
     deployment,
     { box, folder: join(folder, "journal"), images, isNew, warn: (text) => log.warn(text) },
@@ -313,7 +286,7 @@ function requireOwnData({ grid }: Deployment, images: Images, start: Start): voi
   requireUndivided(folder, { grid, box }, images.keys());
 }
 
-function warnOfUnnamed({ grid }: Deployment, images: Images, { folder, log = silent }: Start) {
+function warnOfUnnamed({ grid }: Deployment, images: Images, { folder, log }: Start) {
   const unnamed = unnamedIn({ images, grid }).join(", ");
   if (unnamed === "") return;
   log.warn(`keeps the data of ${unnamed}, which the grid file no longer names, in ${folder}`);

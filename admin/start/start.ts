@@ -119,15 +119,8 @@ export async function startBox(
   options: StartBoxOptions = {},
 ): Promise<RunningBox> {
   const loaded = typeof grid === "string" ? await loadGrid(grid) : grid;
-  return runningBox(
-    await Box.start(
-      await prepareBox(
-        loaded,
-        findOwnBox(loaded, box, options) ?? boxOf(loaded.grid, box),
-        options,
-      ),
-    ),
-  );
+  const own = findOwnBox(loaded, box, options) ?? boxOf(loaded.grid, box);
+  return runningBox(await Box.start(await prepareBox(loaded, own, options)));
 }
 
 /** The box that `text` names: one of the grid file, one of the version that it has run, or any that is to join. */
@@ -194,7 +187,7 @@ export async function prepareBox(
   // Before the modules of activities run, so that the spans of their first requests are redacted too.
   const telemetry = await openTelemetry(box);
   const legacy = await findLegacyAgents(join(folder, "journal"), loaded);
-  const deploying = { ...options, activities, legacyAgents: () => legacy };
+  const deploying = { ...options, log, activities, legacyAgents: () => legacy };
   // Before anything is written, since a refused first start must not count as one.
   const own = await deploy(loaded, box, deploying);
   await using opened = new AsyncDisposableStack();
@@ -227,12 +220,8 @@ export async function prepareBox(
     async listen(contact) {
       const address = mesh.addressOf(box);
       const waits = () => log.info(`waits for ${address}: an old connection holds the port`);
-      const port = await listenWhenFree(
-        mesh.transport,
-        address,
-        new AbortController().signal,
-        waits,
-      );
+      const { signal: never } = new AbortController();
+      const port = await listenWhenFree(mesh.transport, address, never, waits);
       const first = awaitFirstContact(port, contact, namesNoReplica(join(folder, "journal")));
       listener = first.listener;
       return await first.heard;

@@ -14,12 +14,7 @@ import { inSeconds } from "../../box/telemetry/metrics/histogram.ts";
 export async function openTelemetry(box: BoxId): Promise<BoxTelemetry | undefined> {
   if (!hasTelemetry()) return undefined;
   redactSpans();
-  return measure(box, await import("@opentelemetry/api"));
-}
-
-type Api = typeof import("@opentelemetry/api");
-
-function measure(box: BoxId, api: Api): BoxTelemetry {
+  const api = await import("@opentelemetry/api");
   const meter = api.metrics.getMeter("ovid");
   const here = { "ovid.box": box };
   const metrics = exporterTo(meter, box);

@@ -62,7 +62,9 @@ export class ChildGrid implements TestGrid {
   readonly client: TestGrid["client"] = (agent, options) => {
     this.#stopped.signal.throwIfAborted();
     const boxes = lookUp("agent", agent, this.#local.homes).map(this.address);
-    return this.#keep(new AgentClient({ transport: nodeTcp, ...options, agent, boxes }));
+    const client = new AgentClient<never>({ transport: nodeTcp, ...options, agent, boxes });
+    this.#clients.push(client);
+    return client;
   };
 
   readonly kill: TestGrid["kill"] = async (box, signal = "SIGKILL") => {
@@ -87,11 +89,6 @@ export class ChildGrid implements TestGrid {
     return this.stop();
   }
 
-  #keep<Client extends { close(): Promise<void> }>(client: Client): Client {
-    this.#clients.push(client);
-    return client;
-  }
-
   #spawn(box: string, flags: readonly string[]): void {
     this.#stopped.signal.throwIfAborted();
     const args = [
@@ -113,10 +110,8 @@ export class ChildGrid implements TestGrid {
     for (let problem; (problem = await this.#problemOf(box)) !== undefined;) {
       if (child.end !== undefined || performance.now() > endsAt) {
         const why = child.end ?? `it is not ready after ${deadlineMs} ms: ${problem}`;
-        throw gridError(
-          "start.failed",
-          [`Cannot start box ${box}: ${why}`, ...child.lines].join("\n"),
-        );
+        const lines = [`Cannot start box ${box}: ${why}`, ...child.lines];
+        throw gridError("start.failed", lines.join("\n"));
       }
       await pause(lookMs, this.#stopped.signal);
       this.#stopped.signal.throwIfAborted();
@@ -150,8 +145,6 @@ function lookUp<T>(what: string, name: string, known: ReadonlyMap<string, T>): T
   const found = known.get(name);
   if (found !== undefined) return found;
   const names = [...known.keys()].join(", ") || "none";
-  throw gridError(
-    "option.invalid",
-    `Cannot find ${what} ${JSON.stringify(name)}: the grid has ${names}`,
-  );
+  const cannot = `Cannot find ${what} ${JSON.stringify(name)}`;
+  throw gridError("option.invalid", `${cannot}: the grid has ${names}`);
 }

@@ -33,7 +33,7 @@ export interface LoadOptions {
    * Whether the file is bundled with everything it imports, so that it is read again each time. By default the runtime
    * imports it.
    */
-  readonly bundled?: boolean;
+  readonly bundled?: boolean | undefined;
   /**
    * The files that this program has tried to import. The runtime remembers their code, and their failures, so they are
    * bundled. Gets the others.

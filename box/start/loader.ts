@@ -44,7 +44,7 @@ export interface LoaderOptions extends LoadOptions {
   /** The types that come with Ovid, by name. No plugin can replace them, except for `gateway`. */
   readonly builtIns: ReadonlyMap<string, AgentDefinition>;
   /** Further folders with plugins, in order; files there may import from anywhere. */
-  readonly pluginFolders?: readonly string[];
+  readonly pluginFolders?: readonly string[] | undefined;
   /** How messages name options, in a program that offers them under other names. */
   readonly nameOption?: OptionNamer;
   /** Whether plugins are run at all; default true. */
@@ -53,7 +53,7 @@ export interface LoaderOptions extends LoadOptions {
    * How to run plugins in sandboxes: all of them, or those of agents that ask for it; `ignored` runs these without one.
    * Default: there are no sandboxes, and a type that asks for one is refused.
    */
-  readonly sandbox?: SandboxOptions & { readonly all: boolean } | "ignored";
+  readonly sandbox?: SandboxOptions & { readonly all: boolean } | "ignored" | undefined;
   /**
    * Gets each type that only `sandbox.all` puts in a sandbox, and that imports parts of Ovid which sandboxes lack. It is
    * then left out. By default it is an error. With this, such types are not meant to run, and may declare any device.

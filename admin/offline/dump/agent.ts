@@ -48,10 +48,6 @@ export function findAgent(
   }
   const attrs = type === found.type ? found.attrs : found.attrs["agent"] as AgentEntry["attrs"];
   const entry = { id, type, attrs, box: found.box, routes: new Map() };
-  return {
-    entry,
-    definition,
-    hasFormer: grid.agents.has(formerOf(id)),
-    services: written?.draft.services,
-  };
+  const hasFormer = grid.agents.has(formerOf(id));
+  return { entry, definition, hasFormer, services: written?.draft.services };
 }
