@@ -121,8 +121,6 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   /** Why boxes with a link cannot answer inspections, by their places. */
   readonly #uninspectable = new Map<number, string>();
   readonly #head: string;
-  /** The places of the boxes that can read the trace of a question. */
-  readonly #takesTraces = new Set<number>();
   readonly #warnings = new Set<string>();
   readonly #questions = new ById<Question>();
   readonly #session = newSession(this.#questions);
@@ -199,9 +197,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     question: AgentQuestion<ProtocolOf<A>, K> & { readonly type: K },
     options?: QuestionOptions,
   ): Promise<AgentAnswer<ProtocolOf<A>, K>> {
-    return new Promise<AnyMessage>((answer, fail) => {
-      this.#open(question as AnyMessage, options, answer, fail);
-    }) as Promise<AgentAnswer<ProtocolOf<A>, K>>;
+    return this.#ask(question as AnyMessage, options) as Promise<AgentAnswer<ProtocolOf<A>, K>>;
   }
 
   /**
@@ -250,13 +246,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   /** Asks all questions of a list or a count. Each has its own deadline, so a long scan goes on while it makes progress. */
   async #complete<Result>(call: ListCall<Result>, options: QuestionOptions = {}): Promise<Result> {
     let step = call.next();
-    while (!step.done) {
-      const question = step.value;
-      const result = await new Promise<AnyMessage>((answer, fail) =>
-        this.#open(question, options, answer, fail)
-      );
-      step = call.next(result);
-    }
+    while (!step.done) step = call.next(await this.#ask(step.value, options));
     return step.value;
   }
 
@@ -273,9 +263,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const question = { ...fields, type } as AnyMessage;
     const problem = validateInspection(question);
     if (problem !== undefined) throw new OperationError(true, problem.why, "invalid");
-    const { type: _, ...result } = await new Promise<AnyMessage>((answer, fail) =>
-      this.#open(question, options, answer, fail)
-    );
+    const { type: _, ...result } = await this.#ask(question, options);
     return result as Results[T];
   }
 
@@ -318,6 +306,10 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   /** Does what `close` does, at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  #ask(question: AnyMessage, options: QuestionOptions | undefined): Promise<AnyMessage> {
+    return new Promise((answer, fail) => this.#open(question, options, answer, fail));
   }
 
   #open(
@@ -406,14 +398,15 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
 
   /** Returns whether the link has taken the question. */
   #send(question: Question, place: number): boolean {
-    const [link, served] = [this.#links.all[place]?.link, this.#served.get(place)];
+    const { link, welcome } = this.#links.all[place] ?? {};
+    const served = this.#served.get(place);
     if (link === undefined || served === undefined) return false;
     const kind = kindOf(question.type, served);
     if (question.sent === 0) {
       question.kind = question.idempotencyKey === undefined ? kind : "request";
       if (question.kind !== "plain") question.stamp = this.#clock.wallNow();
     }
-    const trace = question.trace && this.#takesTraces.has(place) ? question.trace : undefined;
+    const trace = question.trace && welcome?.spans === true ? question.trace : undefined;
     const head = trace === undefined
       ? this.#head
       : `${formatFrame({ kind: "trace", trace }, "grid")}\n${this.#head}`;
@@ -519,9 +512,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     }
   }
 
-  #linked(place: number, { serves, subscribes, inspects, spans }: Welcome): void {
-    if (spans === true) this.#takesTraces.add(place);
-    else this.#takesTraces.delete(place);
+  #linked(place: number, { serves, subscribes, inspects }: Welcome): void {
     const lack = inspects === false
       ? `has no agent ${this.#options.agent} with entities or work; a service such as Gobby has neither`
       : "runs an earlier release of Ovid, which cannot list or inspect; upgrade it";

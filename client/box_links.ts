@@ -29,12 +29,12 @@ export interface BoxLink {
   /** The name of the box in the grid, once it is known. */
   box: string | undefined;
   /** Undefined once the link has ended for good. */
-  link: ClientLink | undefined;
+  link?: ClientLink | undefined;
   /** Why it cannot be used; undefined if it can. */
   problem: string | undefined;
   /** The latest one of its connection; undefined while it has none. */
-  welcome: Welcome | undefined;
-  moves: Moves | undefined;
+  welcome?: Welcome | undefined;
+  moves?: Moves | undefined;
   isDormant: boolean;
 }
 
@@ -125,16 +125,7 @@ export class BoxLinks {
       this.#options;
     const problem = `${address} does not answer`;
     const place = this.#all.length;
-    const own: BoxLink = {
-      place,
-      address,
-      box,
-      link: undefined,
-      problem,
-      welcome: undefined,
-      moves: undefined,
-      isDormant: false,
-    };
+    const own: BoxLink = { place, address, box, problem, isDormant: false };
     this.#all.push(own);
     own.link = new ClientLink({
       transport,
@@ -168,7 +159,9 @@ export class BoxLinks {
     own.box = box;
     const [, ...twins] = this.#all.filter((each) => each.link !== undefined && each.box === box);
     for (const twin of twins.filter((each) => !this.#isGiven(each))) {
-      this.#retire(twin);
+      const wasUsable = twin.problem === undefined;
+      this.#end(twin);
+      if (wasUsable) this.#options.down(twin);
       if (this.#latest !== undefined) this.#options.moved?.(this.#latest);
     }
   }
@@ -248,12 +241,6 @@ export class BoxLinks {
       if (this.#isGiven(each)) each.isDormant = true;
       else this.#end(each);
     }
-  }
-
-  #retire(own: BoxLink): void {
-    const wasUsable = own.problem === undefined;
-    this.#end(own);
-    if (wasUsable) this.#options.down(own);
   }
 
   #end(own: BoxLink): void {

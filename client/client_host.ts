@@ -1,7 +1,7 @@
 // An agent that lives in a program, as a client of boxes. It is the same agent as within a grid, so that the
 // simulator's results hold here as well. Around it there are links, and one timer.
 
-import type { AgentEntry, Grid } from "../core/grid/grid.ts";
+import type { Grid } from "../core/grid/grid.ts";
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
@@ -151,10 +151,14 @@ export class ClientHost {
 
   /** Ends the agent and its links. */
   async close(): Promise<void> {
+    this.#stop();
+    await this.#links.close();
+  }
+
+  #stop(): void {
     this.#closed = true;
     this.#due.close();
     this.#silence?.stop();
-    await this.#links.close();
   }
 
   #linkTo(address: string): Readonly<BoxLink> | undefined {
@@ -201,12 +205,9 @@ export class ClientHost {
       else this.#send(outgoing.box, outgoing);
     }
     // If the agent fails, so does the client: anything requested may have happened.
-    if (fault !== undefined) {
-      this.#closed = true;
-      this.#due.close();
-      this.#silence?.stop();
-      return this.#options.broken(messageOf(fault.error));
-    }
+    if (fault === undefined) return;
+    this.#stop();
+    this.#options.broken(messageOf(fault.error));
   }
 
   #send(address: string, envelope: Envelope): void {
@@ -235,14 +236,10 @@ export class ClientHost {
 }
 
 function gridOf(id: AgentId, { definition, attrs, peers, peerType }: ClientHostOptions): Grid {
-  const entries = Object.entries(peers).map(([name, address]): AgentEntry => ({
-    id: agentId(name),
-    type: peerType,
-    box: address as BoxId,
-    attrs: {},
-    routes: new Map(),
-  }));
-  const self = { id, type: definition.type, box: here, attrs, routes: new Map() };
-  const agents = new Map([self, ...entries].map((entry) => [entry.id, entry]));
+  const others = Object.entries(peers).map(([name, address]) => (
+    { id: agentId(name), type: peerType, box: address as BoxId, attrs: {} }
+  ));
+  const entries = [{ id, type: definition.type, box: here, attrs }, ...others];
+  const agents = new Map(entries.map((entry) => [entry.id, { ...entry, routes: new Map() }]));
   return { file: "", agents, boxes: [here], plugins: new Map() };
 }

@@ -35,6 +35,7 @@ import {
   type ElectOptions,
   follow,
   type GobbyPermit,
+  type Kit,
   type RunCoordinator,
   semaphore,
   within,
@@ -114,6 +115,7 @@ export interface GobbyClientOptions {
 export class GobbyClient implements AsyncDisposable {
   readonly #channel: GobbyChannel;
   readonly #locks: Locks;
+  readonly #kit: Kit;
   readonly #openGroup: () => GroupClient;
   #group: GroupClient | undefined;
 
@@ -125,6 +127,7 @@ export class GobbyClient implements AsyncDisposable {
     this.#openGroup = () => new GroupClient({ replicas, ...shared });
     this.#channel = new GobbyChannel({ name, servers, sessionTtlMs, ...shared });
     this.#locks = new Locks(this.#channel);
+    this.#kit = { client: this, channel: this.#channel };
   }
 
   /** The name by which servers know this client. */
@@ -168,13 +171,8 @@ export class GobbyClient implements AsyncDisposable {
     options: PutOptions = {},
   ): Promise<{ revision: number; version: number }> {
     const { ephemeral = false, ttlMs } = options;
-    const operation = {
-      kind: "put",
-      key,
-      value,
-      ...ttlMs !== undefined && { ttlMs },
-      ...conditionOf(options),
-    };
+    const expiry = ttlMs !== undefined && { ttlMs };
+    const operation = { kind: "put", key, value, ...expiry, ...conditionOf(options) };
     const { revision, version } = ephemeral
       ? await this.#channel.askWithSession(operation, ["stored"], options)
       : await this.#channel.ask(operation, ["stored"], options);
@@ -218,15 +216,12 @@ export class GobbyClient implements AsyncDisposable {
 
   /** All entries whose keys begin with `prefix`, page by page, each page as of when it was read. */
   async *prefix(prefix: string, options: RangeOptions = {}): AsyncGenerator<KeyEntry, void> {
-    let { after } = options;
     while (true) {
-      const page = await this.range({ prefix }, {
-        ...options,
-        ...after === undefined ? {} : { after },
-      });
+      const page = await this.range({ prefix }, options);
       yield* page.entries;
-      after = page.entries.at(-1)?.key;
+      const after = page.entries.at(-1)?.key;
       if (!page.more || after === undefined) return;
+      options = { ...options, after };
     }
   }
 
@@ -408,40 +403,27 @@ export class GobbyClient implements AsyncDisposable {
    * ```
    */
   async elect(name: string, options: ElectOptions = {}): Promise<GobbyLock> {
-    return await elect(this, this.#giveBack, name, options);
+    return await elect(this.#kit, name, options);
   }
 
   /** Waits for one of the `n` places of a semaphore. */
   async semaphore(name: string, n: number, options: GobbyOptions = {}): Promise<GobbyPermit> {
     const late = `Semaphore ${JSON.stringify(name)} had no free place`;
-    return await within(
-      this.#channel.clock,
-      options,
-      late,
-      (limits) => semaphore(this, this.#giveBack, name, n, limits),
-    );
+    return await within(this.#kit, options, late, (limits) => semaphore(this.#kit, name, n, limits));
   }
 
   /** Waits until `n` clients wait at this barrier. An open barrier stays open, so use a new name each time. */
   async barrier(name: string, n: number, options: GobbyOptions = {}): Promise<void> {
     const late = `Barrier ${JSON.stringify(name)} did not open`;
-    await within(
-      this.#channel.clock,
-      options,
-      late,
-      (limits) => barrier(this, this.#giveBack, name, n, limits),
-    );
+    await within(this.#kit, options, late, (limits) => barrier(this.#kit, name, n, limits));
   }
 
   /** The clients that hold a lock, by the `name` of their options. */
   async holders(key: string, options: GobbyOptions = {}): Promise<readonly LockHolder[]> {
     const { holders } = await this.#channel.ask({ kind: "getLock", key }, ["lock"], options);
     return await Promise.all(holders.map(async ({ session, token, mode }) => {
-      const owner = await this.#channel.ask(
-        { kind: "getSession", session },
-        ["session", "refused"],
-        options,
-      );
+      const operation = { kind: "getSession", session };
+      const owner = await this.#channel.ask(operation, ["session", "refused"], options);
       // A session may have ended meanwhile.
       return { client: owner.kind === "session" ? nameOf(owner.client) : "", token, mode };
     }));
@@ -501,9 +483,6 @@ export class GobbyClient implements AsyncDisposable {
   ): Promise<number> {
     return await this.#replicated.reconfigure(replicas, options);
   }
-
-  readonly #giveBack: GobbyChannel["giveBack"] = (operation, session) =>
-    this.#channel.giveBack(operation, session);
 
   get #replicated(): GroupClient {
     return this.#group ??= this.#openGroup();

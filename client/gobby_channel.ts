@@ -123,10 +123,8 @@ export class GobbyChannel {
     options: AskOptions = {},
   ): Promise<GobbyOutcome<Kind>> {
     const { deadlineMs, signal } = options;
-    return expect(
-      (await this.#makeRequest(operation, false, { deadlineMs, signal })).result,
-      kinds,
-    );
+    const { result } = await this.#makeRequest(operation, false, { deadlineMs, signal });
+    return expect(result, kinds);
   }
 
   /** Requests a stale read. */
@@ -248,9 +246,7 @@ export class GobbyChannel {
     }
   }
 
-  #onSessionState(
-    { state, session: number }: { state: SessionRecord["state"]; session: number },
-  ): void {
+  #onSessionState({ state, session: number }: ReturnType<typeof readSession>): void {
     if (this.#record?.number !== number) {
       if (state === "lost" || state === "closed") return;
       this.#record = { number, ttlMs: this.#sessionTtlMs, state, end: new AbortController() };
@@ -285,16 +281,9 @@ function expect<Kind extends GobbyResult["kind"]>(
   result: GobbyResult,
   kinds: readonly Kind[],
 ): GobbyOutcome<Kind> {
-  if (isOneOf(result, kinds)) return result;
+  if (kinds.some((kind) => kind === result.kind)) return result as GobbyOutcome<Kind>;
   if (result.kind === "refused") throw new RefusedError(result);
   throw new TypeError(
     `Gobby answered ${JSON.stringify(result.kind)}, expected ${kinds.join(" or ")}`,
   );
-}
-
-function isOneOf<Kind extends GobbyResult["kind"]>(
-  result: GobbyResult,
-  kinds: readonly Kind[],
-): result is GobbyOutcome<Kind> {
-  return kinds.some((kind) => kind === result.kind);
 }

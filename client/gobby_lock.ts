@@ -81,13 +81,8 @@ export class Locks {
     // No `await` unless it must wait, so that later calls of the program do not overtake it.
     const claim = this.#claims.has(key) ? await this.#claimInTurn(key, options) : this.#claim(key);
     const leftMs = Math.max(0, Math.ceil(until - this.#channel.clock.now()));
-    const operation = {
-      kind: "acquire",
-      key,
-      mode,
-      waitMs: leftMs,
-      ...lockDelayMs !== undefined && { lockDelayMs },
-    };
+    const delay = lockDelayMs !== undefined && { lockDelayMs };
+    const operation = { kind: "acquire", key, mode, waitMs: leftMs, ...delay };
     const kinds = ["acquired", "waitCancelled"] as const;
     try {
       const result = await this.#channel.askWithSession(operation, kinds, { signal });
@@ -158,14 +153,8 @@ export class Locks {
     const release = () =>
       claim.released ??= this.#channel.giveBack({ kind: "release", key, token }, session)
         .finally(() => this.#drop(key, claim));
-    return {
-      key,
-      token,
-      session,
-      release,
-      signal: session.signal,
-      [Symbol.asyncDispose]: release,
-    };
+    const { signal } = session;
+    return { key, token, session, release, signal, [Symbol.asyncDispose]: release };
   }
 }
 

@@ -4,7 +4,6 @@
 import type { EventTarget, KeyRange } from "../agents/gobby/machine/operation.ts";
 import type { GobbyOutcome } from "../agents/gobby/machine/result.ts";
 import type { KeyEntry } from "../agents/gobby/machine/event.ts";
-import type { Clock } from "../transport/clock.ts";
 import { longestMs, possibleMs } from "./durations.ts";
 import type { GobbyChannel } from "./gobby_channel.ts";
 import { CompactedError, SessionError } from "./gobby_error.ts";
@@ -20,8 +19,10 @@ import type { GobbySession } from "./gobby_session.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import type { GobbyWatch, WatchOptions } from "./gobby_watch.ts";
 
-/** How recipes release what they hold, see {@linkcode GobbyChannel}. */
-type GiveBack = GobbyChannel["giveBack"];
+/** What a recipe works with. It releases what it holds through the channel. */
+export type Kit = { readonly client: Ingredients; readonly channel: GobbyChannel };
+
+type Limits = Pick<GobbyOptions, "signal">;
 
 /** The operations that recipes need, as a GobbyClient has them. */
 export interface Ingredients {
@@ -95,8 +96,7 @@ export function coordinate(client: Ingredients, prefix: string): RunCoordinator 
 
 /** Waits to become the leader. */
 export async function elect(
-  client: Ingredients,
-  giveBack: GiveBack,
+  { client, channel }: Kit,
   name: string,
   { value = client.id, ...options }: ElectOptions,
 ): Promise<GobbyLock> {
@@ -105,7 +105,7 @@ export async function elect(
   let resigned: Promise<void> | undefined;
   // Both are requested at once, and carried out in this order.
   const resign = async () => {
-    const deleted = giveBack({ kind: "delete", key: name, fence }, lock.session);
+    const deleted = channel.giveBack({ kind: "delete", key: name, fence }, lock.session);
     await Promise.all([deleted, lock.release()]);
   };
   const release = () => resigned ??= resign();
@@ -125,18 +125,13 @@ export async function elect(
  * Waits for one of `n` places. Waiting clients queue for a lock. Only the client that holds the lock looks for a free
  * place, so a release wakes only that client.
  */
-export async function semaphore(
-  client: Ingredients,
-  giveBack: GiveBack,
-  name: string,
-  n: number,
-  limits: Pick<GobbyOptions, "signal">,
-): Promise<GobbyPermit> {
+export async function semaphore(kit: Kit, name: string, n: number, limits: Limits): Promise<GobbyPermit> {
+  const { client } = kit;
   requireCount(n);
   const place = placeOf("semaphore", name);
   const turn = await client.lock(`${place}/queue`, { ...limits, inTurn: true });
   try {
-    const { key, revision, session, leave } = await stand(client, giveBack, place, limits);
+    const { key, revision, session, leave } = await stand(kit, place, limits);
     try {
       const target = { kind: "prefix", prefix: `${place}/`, only: "keys" } as const;
       await until(client, target, { session, ...limits, change: "keyDeleted" }, async (patient) => {
@@ -157,17 +152,12 @@ export async function semaphore(
 }
 
 /** Waits until `n` clients wait. The last one to come opens the barrier, and only that wakes the others. */
-export async function barrier(
-  client: Ingredients,
-  giveBack: GiveBack,
-  name: string,
-  n: number,
-  limits: Pick<GobbyOptions, "signal">,
-): Promise<void> {
+export async function barrier(kit: Kit, name: string, n: number, limits: Limits): Promise<void> {
+  const { client } = kit;
   requireCount(n);
   // Each waiting client has a key below this one. This key itself exists once the barrier is open.
   const place = placeOf("barrier", name);
-  const { session, leave } = await stand(client, giveBack, place, limits);
+  const { session, leave } = await stand(kit, place, limits);
   const isOpen = async (patient: GobbyOptions) => {
     if (await client.get(place, patient) !== undefined) return true;
     const { count } = await client.range({ prefix: `${place}/` }, { ...patient, limit: 1 });
@@ -206,10 +196,10 @@ function placeOf(recipe: "semaphore" | "barrier", name: string): string {
  * @throws {OperationError} if it has not ended by then; the message begins with `late`.
  */
 export async function within<T>(
-  clock: Clock,
+  { channel: { clock } }: Kit,
   { signal, deadlineMs }: GobbyOptions,
   late: string,
-  recipe: (limits: Pick<GobbyOptions, "signal">) => Promise<T>,
+  recipe: (limits: Limits) => Promise<T>,
 ): Promise<T> {
   if (deadlineMs === undefined) return await recipe(signal === undefined ? {} : { signal });
   const limit = new AbortController();
@@ -226,12 +216,7 @@ export async function within<T>(
 }
 
 /** Puts an own key below another key. */
-async function stand(
-  client: Ingredients,
-  giveBack: GiveBack,
-  place: string,
-  options: GobbyOptions,
-) {
+async function stand({ client, channel }: Kit, place: string, options: GobbyOptions) {
   const session = await client.session(options);
   const key = `${place}/${crypto.randomUUID()}`;
   try {
@@ -239,11 +224,11 @@ async function stand(
     // If the session was lost meanwhile, the key belongs to a new session, which the put has opened.
     if (session.over) throw new SessionError("lost", session.number);
     let left: Promise<void> | undefined;
-    const leave = () => left ??= giveBack({ kind: "delete", key }, session);
+    const leave = () => left ??= channel.giveBack({ kind: "delete", key }, session);
     return { key, revision, session, leave };
   } catch (error) {
     // The key may exist all the same, and would take up a place.
-    void giveBack({ kind: "delete", key });
+    void channel.giveBack({ kind: "delete", key });
     throw error;
   }
 }
@@ -283,23 +268,17 @@ async function until(
 export async function* follow(
   client: Ingredients,
   key: string,
-  limits: Pick<GobbyOptions, "signal">,
+  limits: Limits,
 ): AsyncGenerator<KeyEntry | undefined, void> {
   while (true) {
     // A page has a revision even if the key does not exist. The key itself comes first in it.
-    const page = await client.range({ prefix: key }, {
-      ...limits,
-      limit: 1,
-      deadlineMs: longestMs,
-    });
+    const patient = { ...limits, deadlineMs: longestMs };
+    const page = await client.range({ prefix: key }, { ...patient, limit: 1 });
     yield page.entries.find((entry) => entry.key === key);
     const from = page.revision + 1;
     try {
-      for await (
-        const event of client.watch({ kind: "key", key, only: "keys" }, { ...limits, from })
-      ) {
-        yield event.kind === "keyStored" ? event.entry : undefined;
-      }
+      const events = client.watch({ kind: "key", key, only: "keys" }, { ...limits, from });
+      for await (const event of events) yield event.kind === "keyStored" ? event.entry : undefined;
       return;
     } catch (error) {
       // The watch has missed events, so read the key again.

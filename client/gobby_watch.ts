@@ -38,7 +38,7 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
   #next: number | undefined;
   #over = false;
   #failure: { readonly error: unknown } | undefined;
-  #wakeups: (() => void)[] = [];
+  readonly #wakeups: (() => void)[] = [];
   readonly #abort = () => this.#stop({ error: this.#signal?.reason });
 
   /** Made by `GobbyClient.watch`. */
@@ -122,13 +122,11 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
   }
 
   #begin(): void {
-    this.#id = this.#channel.watch(
-      { target: this.#target, from: this.#next, oneShot: this.#oneShot },
-      {
-        hear: (message) => this.#onMessage(message),
-        end: (error) => this.#stop(error && { error }),
-      },
-    );
+    const wanted = { target: this.#target, from: this.#next, oneShot: this.#oneShot };
+    this.#id = this.#channel.watch(wanted, {
+      hear: (message) => this.#onMessage(message),
+      end: (error) => this.#stop(error && { error }),
+    });
   }
 
   #suspend(): void {
@@ -150,8 +148,6 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
   }
 
   #wake(): void {
-    const wakeups = this.#wakeups;
-    this.#wakeups = [];
-    for (const wake of wakeups) wake();
+    for (const wake of this.#wakeups.splice(0)) wake();
   }
 }

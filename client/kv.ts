@@ -40,7 +40,6 @@ export class KvClient {
    */
   async put(key: string, value: string, options?: InvokeOptions): Promise<void> {
     const result = await this.#invokeOperation({ kind: "put", key, value }, options);
-    if (result.kind === "full") throw fullError;
     if (result.kind !== "stored") throw strange(result.kind);
   }
 
@@ -58,21 +57,18 @@ export class KvClient {
     value: string,
     options?: InvokeOptions,
   ): Promise<boolean> {
-    const result = await this.#invokeOperation(
-      { kind: "cas", key, expected: expected ?? null, value },
-      options,
-    );
-    if (result.kind === "full") throw fullError;
+    const operation = { kind: "cas", key, expected: expected ?? null, value };
+    const result = await this.#invokeOperation(operation, options);
     if (result.kind !== "stored" && result.kind !== "differs") throw strange(result.kind);
     return result.kind === "stored";
   }
 
   async #invokeOperation(operation: Json, options?: InvokeOptions) {
-    return readKvResult(await this.#group.invoke(operation, options));
+    const result = readKvResult(await this.#group.invoke(operation, options));
+    if (result.kind === "full") throw new RangeError("The store is full, and nothing was stored");
+    return result;
   }
 }
-
-const fullError = new RangeError("The store is full, and nothing was stored");
 
 function strange(kind: string): TypeError {
   return new TypeError(

@@ -72,10 +72,8 @@ export function formatReport(
   served: Served,
   report: OpenReport,
 ): string | undefined {
-  const copy = withReport(
-    readJson(formatTagged(question, served, 0, Infinity)) as AnyMessage,
-    report,
-  );
+  const tagged = readJson(formatTagged(question, served, 0, Infinity)) as AnyMessage;
+  const copy = withReport(tagged, report);
   return validateMessageBytes(copy) === undefined ? JSON.stringify(copy) : undefined;
 }
 

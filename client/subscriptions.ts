@@ -173,21 +173,15 @@ export class Subscriptions {
   }
 
   #fail(readers: Readers | undefined, why: string): void {
-    const error = new OperationError(true, `Cannot subscribe to ${this.#options.agent}: ${why}`);
-    for (const inbox of readers?.inboxes.keys() ?? []) inbox.fail(error);
+    for (const inbox of readers?.inboxes.keys() ?? []) inbox.fail(this.#error(why));
   }
 
   #late(): OperationError {
-    const { agent, links } = this.#options;
-    const reasons = [
-      "there was no answer in time",
-      ...links.problems,
-      ...this.#openRefusals(),
-    ];
-    return new OperationError(
-      true,
-      `Cannot subscribe to ${agent}: ${reasons.join("; ")}`,
-      "timeout",
-    );
+    const reasons = [...this.#options.links.problems, ...this.#openRefusals()];
+    return this.#error(["there was no answer in time", ...reasons].join("; "), "timeout");
+  }
+
+  #error(why: string, code?: "timeout"): OperationError {
+    return new OperationError(true, `Cannot subscribe to ${this.#options.agent}: ${why}`, code);
   }
 }
