@@ -23,6 +23,7 @@ import { messageOf } from "../../core/error.ts";
 import { indexNamesOf } from "../../core/contract/index_fields.ts";
 import { print, printError } from "../shell/output.ts";
 import { asFlag } from "../shell/flag_name.ts";
+import { mapValues } from "../../core/data/record.ts";
 
 export const command: Command = {
   name: "agents",
@@ -74,30 +75,19 @@ function list(found: readonly KnownAgent[]): string {
 function describe({ name, definition, file }: KnownAgent): string {
   const { doc, version, ports = {}, routes = [], timers = [], devices = [], protocol, on } =
     definition;
-  const lines = [
-    `${name}, version ${version}${file === undefined ? ", built in" : `, from ${file}`}`,
-    "",
-    doc,
-  ];
+  const origin = file === undefined ? "built in" : `from ${file}`;
+  const lines = [`${name}, version ${version}, ${origin}`, "", doc];
   const section = (title: string, rows: readonly string[]) => {
-    if (rows.length > 0) lines.push("", `${title}:`, ...rows.map((row) => `  ${row}`));
+    if (rows.length > 0) lines.push("", ...titled(`${title}:`, rows));
   };
   section("Attrs", fieldRows(definition.attrs));
   section("Ports", Object.entries(ports).map(([port, meaning]) => `${port}  ${meaning}`));
   section("Routes", routes);
-  const message = (
-    type: string,
-    schema: Schema<unknown>,
-  ) => [type, ...fieldRows(schema).map((row) => `  ${row}`)];
-  const entries = Object.entries(protocol);
-  section(
-    "Takes",
-    entries.filter(([type]) => type in on).flatMap(([type, schema]) => message(type, schema)),
-  );
-  section(
-    "Sends only",
-    entries.filter(([type]) => !(type in on)).flatMap(([type, schema]) => message(type, schema)),
-  );
+  const messages = (isTaken: boolean) =>
+    Object.entries(protocol).filter(([type]) => type in on === isTaken)
+      .flatMap(([type, schema]) => titled(type, fieldRows(schema)));
+  section("Takes", messages(true));
+  section("Sends only", messages(false));
   const answered = (types: Readonly<Record<string, string>> = {}) =>
     inColumns(Object.entries(types).map(([type, answer]) => [type, `answered by ${answer}`]));
   section("Requests", answered(definition.requests));
@@ -110,22 +100,19 @@ function describe({ name, definition, file }: KnownAgent): string {
   section("Activities", Object.entries(definition.activities ?? {}).flatMap(describeActivity));
   section("Timers", timers);
   section("Devices", devices);
-  section(
-    "Durable",
-    definition.record === undefined ? [] : fieldRows(definition.record, "records"),
-  );
+  if (definition.record !== undefined) section("Durable", fieldRows(definition.record, "records"));
   return lines.join("\n");
 }
 
+const titled = (title: string, rows: readonly string[]): string[] =>
+  [title].concat(rows.map((row) => `  ${row}`));
+
 function describeActivity([name, declared]: [string, ActivityDeclaration]): string[] {
   const { input, output, queue, ...options } = { ...activityDefaults, ...declared };
-  const part = (title: string, schema: Schema<unknown>) => [
-    `  ${title}`,
-    ...fieldRows(schema).map((row) => `    ${row}`),
-  ];
+  const parts = [...titled("input", fieldRows(input)), ...titled("output", fieldRows(output))];
   const limits = Object.entries(options).map(([option, value]) => `${option} ${value}`);
   if (queue !== undefined) limits.push(`queue.concurrency ${queue.concurrency ?? 1}`);
-  return [`${name}  ${limits.join(", ")}`, ...part("input", input), ...part("output", output)];
+  return titled(`${name}  ${limits.join(", ")}`, parts);
 }
 
 // One row for each property of an object schema; for any other schema, one row with its type.
@@ -160,12 +147,13 @@ export function typeOf(schema: Record<string, unknown>): string {
 function asJson({ name, definition, file }: KnownAgent) {
   const { version, doc, ports = {}, routes = [], timers = [], devices = [], protocol, on, attrs } =
     definition;
+  const jsonOf = (schema: Schema<unknown>) => toJsonSchema(schema) ?? null;
   return {
     name,
     file: file ?? null,
     version,
     doc,
-    attrs: toJsonSchema(attrs) ?? null,
+    attrs: jsonOf(attrs),
     ports,
     routes,
     timers,
@@ -176,21 +164,14 @@ function asJson({ name, definition, file }: KnownAgent) {
     index: indexNamesOf(definition) ?? null,
     sortable: definition.sortable ?? [],
     unique: definition.unique ?? [],
-    activities: Object.fromEntries(
-      Object.entries(definition.activities ?? {}).map(([name, { input, output, ...options }]) => {
-        const schemas = {
-          input: toJsonSchema(input) ?? null,
-          output: toJsonSchema(output) ?? null,
-        };
-        const queue = options.queue && { queue: { concurrency: options.queue.concurrency ?? 1 } };
-        return [name, { ...schemas, ...activityDefaults, ...options, ...queue }];
-      }),
-    ),
-    messages: Object.fromEntries(
-      Object.entries(protocol).map(([type, schema]) => {
-        return [type, { taken: type in on, body: toJsonSchema(schema) ?? null }];
-      }),
-    ),
+    activities: mapValues(definition.activities ?? {}, ({ input, output, ...options }) => ({
+      input: jsonOf(input),
+      output: jsonOf(output),
+      ...activityDefaults,
+      ...options,
+      ...options.queue && { queue: { concurrency: options.queue.concurrency ?? 1 } },
+    })),
+    messages: mapValues(protocol, (schema, type) => ({ taken: type in on, body: jsonOf(schema) })),
   };
 }
 
@@ -217,11 +198,7 @@ export async function findAgents(
   const failed = new Map<string, string>();
   if (call.has("no-plugins")) return { found: [...found.values()], failed };
   const folder = call.value("plugins");
-  const options = {
-    builtIns,
-    sandbox: readSandbox(call),
-    ...folder === undefined ? {} : { pluginFolders: [folder] },
-  };
+  const options = { builtIns, sandbox: readSandbox(call), pluginFolders: folder ? [folder] : [] };
   const names = await namesOf(grid);
   // First the types that the grid uses, some of them by path, then those that it could use.
   const { types, errors } = await loadTypes(names, { ...options, nameOption: asFlag });

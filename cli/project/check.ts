@@ -23,7 +23,6 @@ import {
 } from "../shell/command.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { gridFlags, readGridFile } from "../grid/file.ts";
-import type { SimulationFile } from "../../sim/simulate/simulation_file.ts";
 import { sandboxFlags } from "../grid/sandbox.ts";
 import { warnOfExpiry } from "../grid/security.ts";
 import { checkActivities } from "./check_activities.ts";
@@ -84,11 +83,9 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
     const folder = given.value("data");
     const accepted = given.value("accept-loss")?.split(",") ?? [];
     const until = readUntil(given);
-    if (until !== undefined && folder === undefined) {
-      throw new UsageError("Cannot use --until without --data FOLDER");
-    }
-    if (accepted.length > 0 && folder === undefined) {
-      throw new UsageError("Cannot use --accept-loss without --data FOLDER");
+    const needsData = ["until", "accept-loss"].find((flag) => given.value(flag) !== undefined);
+    if (needsData !== undefined && folder === undefined) {
+      throw new UsageError(`Cannot use --${needsData} without --data FOLDER`);
     }
     const trusted = given.has("run-plugins") || folder !== undefined;
     // The file may be untrusted, so its plugins run in sandboxes by default.
@@ -102,8 +99,11 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
     // Only --sandbox asks whether they can run in one.
     const skipped = given.has("sandbox") ? undefined : new Set<string>();
     const file = await readGridFile(path, call, runPlugins, undefined, skipped);
-    const { problems: simulation, notRun } = runPlugins
-      ? await judgeSimulation(path, file, trusted)
+    // Most grids have no simulation, and need not wait for the simulator to load.
+    const simulator = runPlugins && file.draft.simulation !== undefined &&
+      await import("../../sim/simulate/simulation_file.ts");
+    const { problems: simulation, notRun } = simulator
+      ? await simulator.readSimulation(path, file, trusted)
       : { problems: [], notRun: [] };
     const activities = await checkActivities(path, file, call, {
       runModules: trusted,
@@ -117,10 +117,7 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
       ...aging,
       ...checkDefinitions(file),
       ...await checkTasks(file.loaded),
-    ].sort(
-      compareProblems,
-    );
-    const { lookUp } = file;
+    ].sort(compareProblems);
     // Boxes ignore the simulation, but an error in it is an error in the file.
     const isWhole = simulation.length + activities.problems.length === 0;
     const running = file.grid && hasCopies(file.draft) ? runningVersionOf(file.grid) : undefined;
@@ -140,11 +137,8 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
           "ovid: plugins ran in a sandbox; --run-plugins runs those that you trust without one",
         );
       }
-      if (grid !== undefined) {
-        const summary = () =>
-          [summariseGrid(grid, lookUp), ...describePlacements(draft)].join("\n");
-        print(call.has("expand") ? formatGrid(grid) : summary());
-      }
+      if (grid && call.has("expand")) print(formatGrid(grid));
+      else if (grid) print([summariseGrid(grid, file.lookUp), ...describePlacements(draft)].join("\n"));
       printVerdicts(data);
       for (const report of fields) print(describeFields(report, "--accept-loss"));
       const left = [...skipped ?? [], ...notRun, ...activities.notRun];
@@ -227,25 +221,12 @@ async function readData(
   const definitions = definitionsOf(file.loaded);
   const fields = new FieldCheck(grid, definitions);
   const data = await checkData(folder, { grid, definitions, unchecked, fields }, printError);
-  const acceptsAny = (loss: string): boolean =>
-    fields.reports([loss]).some(({ changes }) =>
-      changes.some(({ verdict }) => verdict === "accepted")
-    );
-  for (const loss of accepted.filter((loss) => !acceptsAny(loss))) {
+  for (const loss of accepted) {
+    const changes = fields.reports([loss]).flatMap((report) => report.changes);
+    if (changes.some(({ verdict }) => verdict === "accepted")) continue;
     warnIgnored("accept-loss", `on ${quote(loss)}: no entity loses that field`);
   }
   return { data, fields: fields.reports(accepted) };
-}
-
-async function judgeSimulation(
-  path: string,
-  file: GridFile,
-  runModules: boolean,
-): Promise<Pick<SimulationFile, "problems" | "notRun">> {
-  // Most grids have no simulation, and need not wait for the simulator to load.
-  if (file.draft.simulation === undefined) return { problems: [], notRun: [] };
-  const { readSimulation } = await import("../../sim/simulate/simulation_file.ts");
-  return await readSimulation(path, file, runModules);
 }
 
 // Plugins by the names that the grid uses, which may be paths.

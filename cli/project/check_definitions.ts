@@ -70,9 +70,8 @@ function unsendableParts(type: string, shape: AgentShape): Finding[] {
 
 function misspeltOptions(type: string, shape: AgentShape): Finding[] {
   return unknownOptionsOf(shape).map((name) => ({
-    found: `is ${quote(type)}, whose definition has the unknown option ${
-      quote(name)
-    }, which is ignored`,
+    found: `is ${quote(type)}, whose definition has the unknown option ${quote(name)}, ` +
+      "which is ignored",
     wanted: "",
     hint: perhaps(name, agentOptions),
   }));

@@ -3,7 +3,7 @@
 import { dirname, join, toFileUrl } from "@std/path";
 import { foldersAbove, isFolder } from "../../box/if_there.ts";
 import { type Fields, Projects } from "../../box/plugins/project.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import { isPath } from "../../box/plugins/own_files.ts";
 
@@ -16,10 +16,8 @@ export async function writeTypesConfig(file: string, folder: string): Promise<st
   await Deno.mkdir(installed === undefined ? nodeTypes : dirname(nodeTypes), { recursive: true });
   if (installed !== undefined) await Deno.symlink(installed, nodeTypes);
   else {
-    await Deno.writeTextFile(
-      join(nodeTypes, "package.json"),
-      '{ "name": "@types/node", "version": "24.0.0" }',
-    );
+    const manifest = '{ "name": "@types/node", "version": "24.0.0" }';
+    await Deno.writeTextFile(join(nodeTypes, "package.json"), manifest);
     await Deno.writeTextFile(join(nodeTypes, "index.d.ts"), 'declare module "node:*";');
   }
   const config = join(folder, "deno.json");
@@ -30,11 +28,7 @@ export async function writeTypesConfig(file: string, folder: string): Promise<st
 function configText(projects: Projects, file: string): string {
   const ours = isBuilt ? typesConfig() : configFile();
   const importsOf = (config: string) =>
-    Object.fromEntries(
-      Object.entries(fieldsOf(projects.read(config)?.imports)).map((
-        [name, target],
-      ) => [name, absolute(target, config)]),
-    );
+    mapValues(fieldsOf(projects.read(config)?.imports), (target) => absolute(target, config));
   const isOffered = ([name]: [string, unknown]) =>
     /^(ovid|@std\/assert$)/.test(name) || (/^zod/.test(name) && !projects.mayHaveOwnZod(file));
   const maps = projects.above(file, "deno.json", "deno.jsonc").toReversed().map(importsOf);

@@ -16,9 +16,8 @@ export function checkWork(
     const why = validateWork(definition, work);
     if (why === undefined) continue;
     const { entity } = work.origin;
-    const first = `${
-      entity === undefined ? "" : `, first for entity ${JSON.stringify(entity)}`
-    }: ${why}`;
+    const where = entity === undefined ? "" : `, first for entity ${JSON.stringify(entity)}`;
+    const first = `${where}: ${why}`;
     kinds.getOrInsert(`${work.kind} ${nameOf(work)}`, { total: 0, first }).total++;
   }
   if (kinds.size === 0) return undefined;
@@ -26,8 +25,6 @@ export function checkWork(
     kinds,
     ([kind, { total, first }]) => `${kind} is pending ${count(total, "time")}${first}`,
   );
-  return (
-    `Cannot end the pending work of agent ${agent}: ${found.join("; ")}. ` +
-    "Keep the old handlers, and accept the old inputs, until that work has ended"
-  );
+  const advice = "Keep the old handlers, and accept the old inputs, until that work has ended";
+  return `Cannot end the pending work of agent ${agent}: ${found.join("; ")}. ${advice}`;
 }

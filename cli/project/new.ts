@@ -6,7 +6,7 @@ import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { isReserved } from "../../core/grid/gateway.ts";
-import { exists } from "../../box/if_there.ts";
+import { exists, foldersAbove } from "../../box/if_there.ts";
 import { gridSchema } from "../../core/config/schema.ts";
 import { drawSecret } from "../../transport/secret.ts";
 import { withDraft } from "../shell/files.ts";
@@ -47,10 +47,7 @@ const templates: { readonly [kind in "typed" | "text"]: Template } = {
   },
 };
 
-interface NewFile {
-  readonly name: string;
-  readonly text: string | Uint8Array;
-}
+type NewFile = readonly [name: string, content: string | Uint8Array];
 
 /** The JSON Schema of grid files, by which editors complete and check them. */
 const schemaName = "grid.schema.json";
@@ -73,7 +70,7 @@ async function filesOf(name: string, template: Template): Promise<NewFile[]> {
     // In the executable, the name of the folder stands in front.
     const found = file.pathname.slice(file.pathname.lastIndexOf(template.name));
     const text = await Deno.readTextFile(file);
-    return { name: own(found), text: own(movePorts(text).replace("../../docs/", "./")) };
+    return [own(found), own(movePorts(text).replace("../../docs/", "./"))] as const;
   }));
 }
 
@@ -93,16 +90,16 @@ function configText(): string {
 /** The files that all agents of a folder share. */
 function sharedFiles(needsConfig: boolean): NewFile[] {
   const shapes = Array.from(builtIns, ([type, definition]) => ({ ...definition, type }));
-  const schema = { name: schemaName, text: jsonText(gridSchema(shapes)) };
+  const schema: NewFile = [schemaName, jsonText(gridSchema(shapes))];
   // A single executable contains everything the files import, with its types, and ignores deno.json.
   // One made by `deno compile` has no files for an editor to read.
   const types = isBuilt && !Deno.build.standalone ? { "deno.config": typesConfig() } : {};
-  const editor = { name: editorName, text: jsonText({ "deno.enable": true, ...types }) };
+  const editor: NewFile = [editorName, jsonText({ "deno.enable": true, ...types })];
   if (isBuilt) return [schema, editor];
-  return needsConfig ? [schema, editor, { name: "deno.json", text: configText() }] : [schema];
+  return needsConfig ? [schema, editor, ["deno.json", configText()]] : [schema];
 }
 
-async function newAgent(name: string, call: Call): Promise<number> {
+async function newAgent(name: string, call: Call): Promise<string[]> {
   if (call.has("agents")) {
     throw new UsageError("Cannot use --agents for an agent, expected it for a lab");
   }
@@ -112,16 +109,16 @@ async function newAgent(name: string, call: Call): Promise<number> {
   const folder = resolve(into);
   // An existing deno.json decides where `ovid` is found.
   const config = isBuilt ? undefined : findConfig(folder);
-  const isMissing = (file: NewFile) => !exists(join(folder, file.name));
+  const isMissing = ([file]: NewFile) => !exists(join(folder, file));
   const own = await filesOf(name, template);
-  const there = own.filter((file) => !isMissing(file)).map((file) => file.name).join(", ");
+  const there = own.filter((file) => !isMissing(file)).map(([file]) => file).join(", ");
   if (there !== "") throw new UsageError(`Cannot write agent ${name}: ${there} is there already`);
   const files = [...own, ...sharedFiles(config === undefined).filter(isMissing)];
   await writeFiles(folder, files);
   const { message, boxFlags } = template;
   const place = into === "." ? "" : `${into.replace(/\/$/, "")}/`;
-  print([
-    ...files.map((file) => `wrote ${place}${file.name}`),
+  return [
+    ...files.map(([file]) => `wrote ${place}${file}`),
     ...config === undefined ? [] : [`${config} says where "ovid" is found`],
     "",
     ...isBuilt
@@ -137,36 +134,32 @@ async function newAgent(name: string, call: Call): Promise<number> {
       "and while it runs, in another terminal:",
       `  ovid send ./${name}.json ${name} '${JSON.stringify(message)}'`,
     ],
-  ].join("\n"));
-  return exitCodes.fine;
+  ];
 }
 
 /** Writes all files, or none. */
 async function writeFiles(folder: string, files: readonly NewFile[]): Promise<void> {
   await Deno.mkdir(folder, { recursive: true });
   await withDraft({ dir: folder, prefix: ".new-" }, async (draft) => {
-    for (const { name, text } of files) {
+    for (const [name, text] of files) {
       for (const place of [draft, folder]) {
         await Deno.mkdir(dirname(join(place, name)), { recursive: true });
       }
       const bytes = typeof text === "string" ? new TextEncoder().encode(text) : text;
       await Deno.writeFile(join(draft, name), bytes);
     }
-    for (const { name } of files) await Deno.rename(join(draft, name), join(folder, name));
+    for (const [name] of files) await Deno.rename(join(draft, name), join(folder, name));
   });
 }
 
 function requireName(name: string): void {
+  const refuse = (why: string) =>
+    new UsageError(`Cannot name an agent ${JSON.stringify(name)}, ${why}`);
   const [, folder = "", last = ""] = /^(.*)\/([^/]*)$/.exec(name) ?? [];
-  if (last !== "") {
-    throw new UsageError(
-      `Cannot name an agent ${JSON.stringify(name)}, did you mean ${last} --into ${folder || "/"}?`,
-    );
-  }
+  if (last !== "") throw refuse(`did you mean ${last} --into ${folder || "/"}?`);
   if (!/^[a-z][a-z0-9_]{0,63}$/.test(name) || /_(test|bench|invariant)$/.test(name)) {
-    throw new UsageError(
-      `Cannot name an agent ${JSON.stringify(name)}, expected a to z, 0 to 9 and _, ` +
-        "a letter first, and no _test, _bench or _invariant at the end",
+    throw refuse(
+      "expected a to z, 0 to 9 and _, a letter first, and no _test, _bench or _invariant at the end",
     );
   }
   if (builtIns.has(name) && isReserved(name)) {
@@ -176,13 +169,12 @@ function requireName(name: string): void {
 
 /** The deno.json that Deno would use for the files of a folder. */
 function findConfig(folder: string): string | undefined {
-  for (let here = folder;; here = dirname(here)) {
-    for (const name of ["deno.json", "deno.jsonc"]) {
-      if (exists(join(here, name))) return join(here, name);
-    }
-    if (dirname(here) === here) return undefined;
-  }
+  return [folder, ...foldersAbove(folder)]
+    .flatMap((each) => [join(each, "deno.json"), join(each, "deno.jsonc")]).find(exists);
 }
+
+/** Each writes its files, and returns the lines to print. */
+const writers = new Map([["service", newService], ["agent", newAgent], ["lab", newLab]]);
 
 export const command: Command = {
   name: "new",
@@ -201,7 +193,7 @@ ovid new lab writes a folder NAME with an assignment, which ovid grade grades an
 servers of a chatroom, in any language; with --agents, they write agents, and simulations are the tests.
 
 Existing files are never overwritten: exit code 2.`,
-  words: ["service", "agent", "lab"],
+  words: [...writers.keys()],
   operands: [2, 2],
   alternatives: [["typed", "text", "agents"]],
   flags: {
@@ -219,16 +211,14 @@ Existing files are never overwritten: exit code 2.`,
   },
   async run(call) {
     const [what = "", name = ""] = call.operands;
-    if (what === "service") return await newService(name, call);
-    if (what === "lab") return await newLab(name, call);
-    if (what !== "agent") {
-      throw new UsageError(unknownWord(what, what, ["service", "agent", "lab"]));
-    }
-    return await newAgent(name, call);
+    const write = writers.get(what);
+    if (write === undefined) throw new UsageError(unknownWord(what, what, [...writers.keys()]));
+    print((await write(name, call)).join("\n"));
+    return exitCodes.fine;
   },
 };
 
-async function newService(path: string, call: Call): Promise<number> {
+async function newService(path: string, call: Call): Promise<string[]> {
   const flag = ["typed", "text", "agents"].find((each) => call.has(each));
   if (flag !== undefined) throw new UsageError(`Cannot use --${flag} for a service`);
   const folder = isAbsolute(path) ? path : join(call.value("into") ?? ".", path);
@@ -243,8 +233,8 @@ async function newService(path: string, call: Call): Promise<number> {
     throw new UsageError(`Cannot write service ${name}: ${files} is there already`);
   }
   const files = [...texts, [VENDORED, await ownArchive()] as const];
-  await writeFiles(folder, files.map(([name, text]) => ({ name, text })));
-  print([
+  await writeFiles(folder, files);
+  return [
     ...files.map(([file]) => `wrote ${join(folder, file)}`),
     "",
     "Next:",
@@ -254,8 +244,7 @@ async function newService(path: string, call: Call): Promise<number> {
     "  npm run dev",
     "and while it runs, in another terminal:",
     `  ${curlLine(name)}`,
-  ].join("\n"));
-  return exitCodes.fine;
+  ];
 }
 
 /** The name is that of a package, an agent and its type, and a part of a URL. */
@@ -270,7 +259,7 @@ function requireServiceName(name: string): void {
   }
 }
 
-async function newLab(name: string, call: Call): Promise<number> {
+async function newLab(name: string, call: Call): Promise<string[]> {
   if (call.has("typed") || call.has("text")) {
     throw new UsageError("Cannot use --typed or --text for a lab, expected them for an agent");
   }
@@ -289,13 +278,12 @@ async function newLab(name: string, call: Call): Promise<number> {
       `ovid grade ${word} --process SUBMISSION/process`,
       `ovid pack ${word} --gradescope`,
     ];
-  print([
+  return [
     ...files.map((file) => `wrote ${join(folder, file)}`),
     "",
     "Next:",
     ...next.map((line) => `  ${line}`),
-  ].join("\n"));
-  return exitCodes.fine;
+  ];
 }
 
 /** The files of a lab, by their names: copies of examples, or new texts. */

@@ -6,6 +6,8 @@ import { exists } from "../../box/if_there.ts";
 import { printError } from "../shell/output.ts";
 import { configFile, isBuilt, programFolder, version } from "../shell/self.ts";
 import { packageArchive } from "./tar.ts";
+import { inDraft } from "../../admin/draft.ts";
+import { tmpdir } from "node:os";
 
 /** The name of the archive, as npm writes it. The executable has it among its files. */
 export const ARCHIVE = `ovid-${version}.tgz`;
@@ -40,15 +42,12 @@ async function filesOf(folder: string): Promise<Map<string, Uint8Array>> {
 
 async function packClone(root: string): Promise<Uint8Array> {
   printError("Packing Ovid for the project, which takes about half a minute");
-  const folder = await Deno.makeTempDir({ prefix: "ovid-pack-" });
-  try {
+  return await inDraft({ dir: tmpdir(), prefix: "ovid-pack-" }, async (folder) => {
     const { success, stderr } = await new Deno.Command(Deno.execPath(), {
       args: ["run", "--allow-all", "tools/npm/pack.ts", "--out", join(folder, "npm")],
       cwd: root,
     }).output();
     if (!success) throw new Error(`Cannot pack ${root}: ${new TextDecoder().decode(stderr)}`);
     return await Deno.readFile(join(folder, ARCHIVE));
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
+  });
 }

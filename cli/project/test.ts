@@ -13,6 +13,8 @@ import { wantsColour } from "../shell/log.ts";
 import { checkCommand, testCommand, type ToolCommand } from "../shell/self.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { print, printError } from "../shell/output.ts";
+import { inDraft } from "../../admin/draft.ts";
+import { tmpdir } from "node:os";
 
 export const command: Command = {
   name: "test",
@@ -48,20 +50,17 @@ import vitest are left to it; if there are no others, the project's vitest runs 
       printError(`Left to vitest: ${left.join(", ")}; run npx vitest run`);
     }
     if (Deno.build.standalone && (!vitest || call.has("check"))) return await runAlone(files, call);
-    if (call.has("check") && await checkTypes(paths) !== 0) return exitCodes.failure;
-    if (vitest) return await runTool(vitest) === 0 ? exitCodes.fine : exitCodes.failure;
+    if (call.has("check") && await checkTypes(paths) !== exitCodes.fine) return exitCodes.failure;
+    if (vitest) return await runTool(vitest);
     if (files.length === 0) {
-      const found = `no ${left.length > 0 ? "other " : ""}test in ${
-        paths.join(", ")
-      }, expected a file NAME_test.ts`;
+      const what = left.length > 0 ? "other test" : "test";
+      const found = `no ${what} in ${paths.join(", ")}, expected a file NAME_test.ts`;
       printError(call.has("check") ? `All types are right; ${found}` : `Found ${found}`);
       return call.has("check") ? exitCodes.fine : exitCodes.failure;
     }
     const flags = filter === undefined ? [] : [`--filter=${filter}`];
-    const code = files.some(mayLoadPackages)
-      ? await runInProject(files, flags)
-      : await runTool(testCommand([...flags, ...left.length > 0 ? files : paths]));
-    return code === 0 ? exitCodes.fine : exitCodes.failure;
+    if (files.some(mayLoadPackages)) return await runInProject(files, flags);
+    return await runTool(testCommand([...flags, ...left.length > 0 ? files : paths]));
   },
 };
 
@@ -70,12 +69,8 @@ async function runAlone(files: readonly string[], call: Call): Promise<number> {
   if (call.has("check")) {
     throw new UsageError("Cannot use --check: this executable has no compiler inside");
   }
-  const filter = call.value("filter");
-  const fine = await runTests(files, {
-    ...filter === undefined ? {} : { filter },
-    load: (file) => importDefault(resolve(file), "test"),
-    print,
-  });
+  const load = (file: string) => importDefault(resolve(file), "test");
+  const fine = await runTests(files, { filter: call.value("filter") ?? "", load, print });
   return fine ? exitCodes.fine : exitCodes.failure;
 }
 
@@ -83,12 +78,9 @@ async function checkTypes(paths: readonly string[]): Promise<number> {
   const scripts = (await findTests(paths, /\.[cm]?tsx?$/)).map((file) => resolve(file));
   const user = scripts.find((file) => needsOf(file).packages);
   if (user === undefined) return await runTool(checkCommand(paths));
-  const folder = await Deno.makeTempDir({ prefix: "ovid-types-" });
-  try {
+  return await inDraft({ dir: tmpdir(), prefix: "ovid-types-" }, async (folder) => {
     return await runTool(checkCommand(scripts, await writeTypesConfig(user, folder)));
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
+  });
 }
 
 /** Such a test works only in vitest's own runner. */
@@ -101,11 +93,8 @@ function vitestCommand(tests: readonly string[], filter?: string): ToolCommand |
   const folder = tests[0] && new Projects().installed("vitest", resolve(tests[0]));
   if (!folder) return undefined;
   const flags = filter === undefined ? [] : ["--testNamePattern", RegExp.escape(filter)];
-  return {
-    command: "node",
-    args: [join(folder, "vitest.mjs"), "run", ...flags, ...tests],
-    env: {},
-  };
+  const args = [join(folder, "vitest.mjs"), "run", ...flags, ...tests];
+  return { command: "node", args, env: {} };
 }
 
 /** Whether a test imports packages, or names a grid whose plugins may. */
@@ -120,9 +109,8 @@ function mayLoadPackages(test: string): boolean {
  * a module for each that loads it as a plugin is loaded, under the same path in another folder: it prints that path.
  */
 async function runInProject(files: readonly string[], flags: readonly string[]): Promise<number> {
-  const mirror = await Deno.realPath(await Deno.makeTempDir({ prefix: "ovid-test-" }));
   const loader = new URL("../../box/plugins/import.ts", import.meta.url);
-  try {
+  return await inDraft({ dir: Deno.realPathSync(tmpdir()), prefix: "ovid-test-" }, async (mirror) => {
     // Deno runs no tests in a node_modules, where the examples of the npm package are.
     const mirrored = (path: string) =>
       join(mirror, resolve(path).replaceAll("/node_modules", "/_node_modules"));
@@ -141,9 +129,7 @@ await importFromProject(${JSON.stringify(resolve(files[index] ?? ""))});`,
       );
     }
     return await runTool(testCommand([...flags, ...modules]), cwd);
-  } finally {
-    await Deno.remove(mirror, { recursive: true });
-  }
+  });
 }
 
 async function runTool({ command, args, env }: ToolCommand, cwd = "."): Promise<number> {
@@ -151,7 +137,7 @@ async function runTool({ command, args, env }: ToolCommand, cwd = "."): Promise<
   const plain = wantsColour(Deno.stderr) ? {} : { NO_COLOR: "1" };
   const child = new Deno.Command(command, { args, cwd, env: { ...env, ...plain } }).spawn();
   using _signals = onStopSignals(() => child.kill("SIGTERM"));
-  return (await child.status).code;
+  return (await child.status).success ? exitCodes.fine : exitCodes.failure;
 }
 
 export interface RunTestsOptions {
@@ -225,12 +211,10 @@ export async function runTests(
   }
   const fine = count.failed === 0 && files.length > 0;
   const ms = Math.round(performance.now() - start);
-  const rest = [
-    ...count.ignored > 0 ? [` | ${count.ignored} ignored`] : [],
-    ...count.filtered > 0 ? [` | ${count.filtered} filtered out`] : [],
-  ].join("");
-  const verdict = fine ? "ok" : "FAILED";
-  print(`\n${verdict} | ${count.passed} passed | ${count.failed} failed${rest} (${ms}ms)\n`);
+  const parts = [fine ? "ok" : "FAILED", `${count.passed} passed`, `${count.failed} failed`];
+  if (count.ignored > 0) parts.push(`${count.ignored} ignored`);
+  if (count.filtered > 0) parts.push(`${count.filtered} filtered out`);
+  print(`\n${parts.join(" | ")} (${ms}ms)\n`);
   return fine;
 }
 
@@ -259,13 +243,9 @@ async function collect(load: () => Promise<unknown>): Promise<Test[]> {
 function readTest(args: readonly unknown[]): Test {
   const options = fieldsOf(args.find((arg) => typeof arg === "object"));
   const name = [...args, options.name].find((arg) => typeof arg === "string");
-  const act = [...args, options.fn].find(isAct);
+  const act = [...args, options.fn].find((arg): arg is Act => typeof arg === "function");
   if (act === undefined) throw new TypeError(`Cannot run test ${name}, expected a function`);
   return { name: name ?? act.name, ignore: options.ignore === true, act };
-}
-
-function isAct(value: unknown): value is Act {
-  return typeof value === "function";
 }
 
 async function failureOf(name: string, act: Act): Promise<string | undefined> {
