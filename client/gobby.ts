@@ -409,7 +409,12 @@ export class GobbyClient implements AsyncDisposable {
   /** Waits for one of the `n` places of a semaphore. */
   async semaphore(name: string, n: number, options: GobbyOptions = {}): Promise<GobbyPermit> {
     const late = `Semaphore ${JSON.stringify(name)} had no free place`;
-    return await within(this.#kit, options, late, (limits) => semaphore(this.#kit, name, n, limits));
+    return await within(
+      this.#kit,
+      options,
+      late,
+      (limits) => semaphore(this.#kit, name, n, limits),
+    );
   }
 
   /** Waits until `n` clients wait at this barrier. An open barrier stays open, so use a new name each time. */

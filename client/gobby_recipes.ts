@@ -125,7 +125,12 @@ export async function elect(
  * Waits for one of `n` places. Waiting clients queue for a lock. Only the client that holds the lock looks for a free
  * place, so a release wakes only that client.
  */
-export async function semaphore(kit: Kit, name: string, n: number, limits: Limits): Promise<GobbyPermit> {
+export async function semaphore(
+  kit: Kit,
+  name: string,
+  n: number,
+  limits: Limits,
+): Promise<GobbyPermit> {
   const { client } = kit;
   requireCount(n);
   const place = placeOf("semaphore", name);

@@ -2,7 +2,7 @@
 // The box through which a question first goes decides which, and all later copies keep to that.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
-import { readFailure, isRefusal } from "../core/messages/failure.ts";
+import { isRefusal, readFailure } from "../core/messages/failure.ts";
 import { wholeMs } from "../core/messages/deadline.ts";
 import { readJson } from "../core/data/json.ts";
 import { validateMessageBytes } from "../core/data/lengths.ts";

@@ -14,7 +14,8 @@ async function planOf(example: string, change, both = (_agents) => {}) {
   both(agents);
   const from = await loadGrid(path, { content: { agents } });
   change(agents);
-  return (await applyGrid(from, await loadGrid(path, { content: { agents } }), { plan: true })).plan;
+  return (await applyGrid(from, await loadGrid(path, { content: { agents } }), { plan: true }))
+    .plan;
 }
 
 Deno.test("applyGrid() refuses to remove an agent that another one asks by name", async () => {

@@ -106,7 +106,8 @@ export class ApplyRun implements AsyncDisposable {
   /** Finds out what the boxes run. It is `unknown` only if none answers, and the two files are the same grid. */
   survey(): Promise<Reachable> {
     const { planned } = this.#options;
-    const isOfOld = ({ boxes }: Need) => boxes.every((box) => planned.from.grid.boxes.includes(box));
+    const isOfOld = ({ boxes }: Need) =>
+      boxes.every((box) => planned.from.grid.boxes.includes(box));
     return this.#until((waitedMs) => {
       if (!this.#isSettled(waitedMs)) return;
       const seen = this.#seen();

@@ -31,12 +31,12 @@ function write(target: ChainTarget, rows: Iterable<readonly [string, string | nu
 
 function rowsAt(folder: string, time: number) {
   return openBackup(folder, { until: new Date(time), dir: tmpdir() }, (opened) => {
-  using open = new DisposableStack();
-  const view = open.adopt(
-    viewStore(join(opened, "a_1", "journal"), store.name),
-    (view) => view.close(),
-  );
-  return new Map(rowsIn(view).map(([, key, value]) => [key, value]));
+    using open = new DisposableStack();
+    const view = open.adopt(
+      viewStore(join(opened, "a_1", "journal"), store.name),
+      (view) => view.close(),
+    );
+    return new Map(rowsIn(view).map(([, key, value]) => [key, value]));
   });
 }
 

@@ -46,7 +46,9 @@ export class Donors {
     for (const [name, at] of this.#unreadable) {
       if (this.#now() > at + unreadableMs) this.#unreadable.delete(name);
     }
-    for (const [group, { donor }] of this.#choices) this.#choices.set(group, { donor, attempts: 0 });
+    for (const [group, { donor }] of this.#choices) {
+      this.#choices.set(group, { donor, attempts: 0 });
+    }
   }
 
   /** Whether a cut needs no other donors. */

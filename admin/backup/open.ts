@@ -41,7 +41,10 @@ export async function openBackup<T>(
     refuseChain(backup);
     if (until === undefined || !isFolder(backup)) return await read(backup);
     const why = "it is no continuous backup, and has only one moment. Leave out the time";
-    throw gridError("restore.no_point", `Cannot choose a point of ${JSON.stringify(backup)}: ${why}`);
+    throw gridError(
+      "restore.no_point",
+      `Cannot choose a point of ${JSON.stringify(backup)}: ${why}`,
+    );
   }
   await requireWhole(backup);
   const place = findPoint(backup, chainsIn(backup), until?.getTime());

@@ -93,7 +93,12 @@ export class Peers {
       size: () => present().grid.boxes.length,
       unsure: () => {
         const ofFile = present().keepsVersion ? file.grid.boxes : [];
-        const all = new Set([...unlinked(), ...this.#differing, ...this.#disputes.keys(), ...ofFile]);
+        const all = new Set([
+          ...unlinked(),
+          ...this.#differing,
+          ...this.#disputes.keys(),
+          ...ofFile,
+        ]);
         return [...all].filter((box) => box !== this.#options.box);
       },
       missing: () => present().standsBy ? [] : unlinked().filter((box) => this.#knows(box)),

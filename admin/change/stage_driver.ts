@@ -34,7 +34,7 @@ import type { ActivitiesByAgent } from "../../box/devices/activities.ts";
 import { earlyMsMax } from "../../box/links/post.ts";
 import { dismiss, enrolMore, readManifest } from "../../box/journal/manifest.ts";
 import { readEntered, writeEntered } from "../../box/journal/version.ts";
-import { stewarded, deployVersion } from "../deploy.ts";
+import { deployVersion, stewarded } from "../deploy.ts";
 import type { LoadedGrid } from "../load.ts";
 import { hasOnly, shareFolder } from "../shared_folder.ts";
 import { versionOf } from "../versions.ts";
@@ -369,14 +369,17 @@ export class BoxStageDriver implements StageDriver {
     const whole = stewarded(next, attrs, progress);
     this.#options.known.enterStage(progress, agentsOf(this.#running.grid, box));
     await enrolMore(folder, { ...next, box });
-    await this.#box?.regrid({ ...whole, discarded: record.hasOwnPast ? [] : step.discarded }, () => {
-      this.#running = next;
-      this.#attrs = attrs;
-      this.progress = progress;
-      this.#waits = false;
-      this.#kept = undefined;
-      switched();
-    });
+    await this.#box?.regrid(
+      { ...whole, discarded: record.hasOwnPast ? [] : step.discarded },
+      () => {
+        this.#running = next;
+        this.#attrs = attrs;
+        this.progress = progress;
+        this.#waits = false;
+        this.#kept = undefined;
+        switched();
+      },
+    );
     const discarded = [...new Set([...step.discarded, ...record.hasOwnPast ? ended : []])];
     if (record.hasOwnPast && discarded.length > 0) {
       await setAside(discarded, record, this.#options);

@@ -144,7 +144,9 @@ function unknownRight({ nameOption }: KeyFiles, name: string, cert: string): str
 /** The names and addresses under which the gateways of a box serve. */
 function gatewayHosts(grid: Grid, box: string): string[] {
   const hosts = [...grid.agents.values()]
-    .filter((agent) => agent.box === box && (agent.type === "gobby_gateway" || isGatewayEntry(agent)))
+    .filter((agent) =>
+      agent.box === box && (agent.type === "gobby_gateway" || isGatewayEntry(agent))
+    )
     .flatMap(({ attrs: { hostname = "127.0.0.1", hosts = [] } }) => [hostname, hosts].flat());
   // These two stand for all addresses of a machine.
   return hosts.map(String).filter((host) => host !== "0.0.0.0" && host !== "::");

@@ -62,9 +62,7 @@ export class ChildGrid implements TestGrid {
   readonly client: TestGrid["client"] = (agent, options) => {
     this.#stopped.signal.throwIfAborted();
     const boxes = lookUp("agent", agent, this.#local.homes).map(this.address);
-    const client = new AgentClient<never>({ transport: nodeTcp, ...options, agent, boxes });
-    this.#clients.push(client);
-    return client;
+    return this.#keep(new AgentClient({ transport: nodeTcp, ...options, agent, boxes }));
   };
 
   readonly kill: TestGrid["kill"] = async (box, signal = "SIGKILL") => {
@@ -87,6 +85,11 @@ export class ChildGrid implements TestGrid {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  #keep<Client extends { close(): Promise<void> }>(client: Client): Client {
+    this.#clients.push(client);
+    return client;
   }
 
   #spawn(box: string, flags: readonly string[]): void {

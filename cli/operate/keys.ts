@@ -12,7 +12,7 @@ import { clientDefault } from "../../admin/keys/security.ts";
 import { count } from "../../core/config/wording.ts";
 import { rights } from "../../transport/identity.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
-import { type Command, exitCodes, UsageError, oneWordOf } from "../shell/command.ts";
+import { type Command, exitCodes, oneWordOf, UsageError } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
 
 export const command: Command = {

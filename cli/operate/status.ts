@@ -28,7 +28,7 @@ import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
 import { describeBackup, lastBackupIn } from "./last_backup.ts";
 import { type Look, lookAt } from "./running_grid.ts";
-import { type Reported, WholeStatus, reportsIn } from "./whole_status.ts";
+import { type Reported, reportsIn, WholeStatus } from "./whole_status.ts";
 import { countPending, inSeconds, type LineOf, listPending, pointToWork } from "./pending.ts";
 import { describeAnswer, lacksAt, throwingIn, troublesAt, troublesOf } from "./troubles.ts";
 import { warningsOf } from "./warnings.ts";

@@ -50,7 +50,11 @@ export function warningsOf(
     ...areBoxesFine ? boxes.flatMap(warnOfReplicas) : [],
     ...boxes.flatMap(warnOfDisk),
     ...backup?.overdue
-      ? [{ kind: "backup" as const, summary: "The backup is overdue", text: describeBackup(backup) }]
+      ? [{
+        kind: "backup" as const,
+        summary: "The backup is overdue",
+        text: describeBackup(backup),
+      }]
       : [],
   ];
 }
@@ -71,7 +75,9 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
   const warnings: Warning[] = [];
   const add = (kind: Warning["kind"], finding: string, advice: string, amount?: number) => {
     const summary = `${agent} ${finding}`;
-    if (amount !== 0) warnings.push({ kind, agent, amount, summary, text: `${summary}: ${advice}` });
+    if (amount !== 0) {
+      warnings.push({ kind, agent, amount, summary, text: `${summary}: ${advice}` });
+    }
   };
   const sum = (read: (says: AgentStatus) => unknown) =>
     parts.reduce((total, { says }) => total + (Number(read(says)) || 0), 0);
@@ -108,7 +114,8 @@ function warnOfReplicas({ replicas = [] }: BoxStatus): Warning[] {
   return replicas.flatMap(({ group, leading }) => {
     if (leading === undefined || leading.up >= leading.members) return [];
     const summary = `${describeGroup(group)} has only ${leading.up} of ${leading.members} replicas`;
-    const advice = "see which are missing with ovid status --parts, and read the logs of their boxes";
+    const advice =
+      "see which are missing with ovid status --parts, and read the logs of their boxes";
     return [{ kind: "replica", summary, text: `${summary}: ${advice}` }];
   });
 }

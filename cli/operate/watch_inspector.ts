@@ -1,7 +1,7 @@
 // Answers the questions of the page of `ovid watch`: health, traffic, entities, failing work, and actions on work.
 
 import { AgentClient } from "../../client/agent_client.ts";
-import { OperationError, describeOutcome } from "../../core/messages/operation_error.ts";
+import { describeOutcome, OperationError } from "../../core/messages/operation_error.ts";
 import { countAll, fillPage } from "../../client/pages.ts";
 import { messageOf } from "../../core/error.ts";
 import { largestCounts } from "../../core/messages/list_steps.ts";
@@ -168,7 +168,10 @@ async function act(client: AgentClient, question: Question & { type: "work" }): 
   };
 }
 
-function describeFailure(error: unknown, asked: { type: string; agent?: string | undefined }): string {
+function describeFailure(
+  error: unknown,
+  asked: { type: string; agent?: string | undefined },
+): string {
   if (!(error instanceof OperationError)) return messageOf(error);
   const { why, refusal } = error.reasons;
   const reason = refusal === undefined ? why : `${asked.agent} refused: ${refusal}`;

@@ -138,7 +138,9 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
         );
       }
       if (grid && call.has("expand")) print(formatGrid(grid));
-      else if (grid) print([summariseGrid(grid, file.lookUp), ...describePlacements(draft)].join("\n"));
+      else if (grid) {
+        print([summariseGrid(grid, file.lookUp), ...describePlacements(draft)].join("\n"));
+      }
       printVerdicts(data);
       for (const report of fields) print(describeFields(report, "--accept-loss"));
       const left = [...skipped ?? [], ...notRun, ...activities.notRun];

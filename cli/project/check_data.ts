@@ -9,10 +9,10 @@ import { configAgentOn, fingerprintOf, type Progress, standingBy } from "../../c
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
-import { attrsOf, type AgentInstance } from "../../core/host/handlers/instance.ts";
+import { type AgentInstance, attrsOf } from "../../core/host/handlers/instance.ts";
 import { isLedgerRecord, ledgerField, workIn } from "../../core/host/records/ledger.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { messageOf, assert } from "../../core/error.ts";
+import { assert, messageOf } from "../../core/error.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";

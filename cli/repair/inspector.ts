@@ -1,7 +1,7 @@
 // What `ovid entities`, `ovid entity` and `ovid work` share: their flags, and their link to the agent as an operator.
 
 import { AgentClient } from "../../client/agent_client.ts";
-import { OperationError, describeOutcome } from "../../core/messages/operation_error.ts";
+import { describeOutcome, OperationError } from "../../core/messages/operation_error.ts";
 import {
   type Inspections,
   type InspectionType,

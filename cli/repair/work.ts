@@ -13,10 +13,18 @@ import {
 } from "../../core/messages/inspection.ts";
 import { readJsonInput } from "../../core/json_input.ts";
 import { pastable } from "../grid/next_command.ts";
-import { type Call, type Command, exitCodes, UsageError, oneWordOf } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, oneWordOf, UsageError } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
 import { Progress } from "../shell/progress.ts";
-import { exampleShop, type Inspector, inspectorFlags, nextPageFlags, openInspector, pagingFlags, readPaging } from "./inspector.ts";
+import {
+  exampleShop,
+  type Inspector,
+  inspectorFlags,
+  nextPageFlags,
+  openInspector,
+  pagingFlags,
+  readPaging,
+} from "./inspector.ts";
 import { tableOfWork } from "./work_text.ts";
 import { nameWork } from "../operate/pending.ts";
 import { userInfo } from "node:os";

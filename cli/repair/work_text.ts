@@ -3,7 +3,7 @@
 import { inColumns } from "../../core/config/wording.ts";
 import type { WorkView } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
-import { shortError, nameWork } from "../operate/pending.ts";
+import { nameWork, shortError } from "../operate/pending.ts";
 
 const statusWords = {
   waiting: "waiting",

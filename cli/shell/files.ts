@@ -117,6 +117,9 @@ export async function untilStopped<T>(work: (signal: AbortSignal) => Promise<T>)
 }
 
 /** Lets `write` fill a new folder, and move it or its files to their places. Not even a signal leaves the folder behind. */
-export function withDraft<T>(place: DraftPlace, write: (draft: string, signal: AbortSignal) => Promise<T>): Promise<T> {
+export function withDraft<T>(
+  place: DraftPlace,
+  write: (draft: string, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   return untilStopped((signal) => inDraft({ ...place, signal }, (draft) => write(draft, signal)));
 }

@@ -34,7 +34,11 @@ export function* dumpLines(
     using open = new DisposableStack();
     let count = 0;
     try {
-      const states = statesAt(agent, { group, single: groups.length > 1 ? undefined : single }, open);
+      const states = statesAt(
+        agent,
+        { group, single: groups.length > 1 ? undefined : single },
+        open,
+      );
       const progress = () => `dumped ${count} of ${states.size} entities of ${name}`;
       for (const key of states.keys()) {
         yield lineOf(agent, key, states, options);

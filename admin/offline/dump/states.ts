@@ -2,7 +2,14 @@
 // are applied in memory.
 
 import { NoMajority, type OfflineOptions } from "../../../agents/group/offline.ts";
-import { requireRunnable, loadOffline, openStates, type States, type Entities, statesIn } from "../../../agents/stored_states.ts";
+import {
+  type Entities,
+  loadOffline,
+  openStates,
+  requireRunnable,
+  type States,
+  statesIn,
+} from "../../../agents/stored_states.ts";
 import { layoutOf, positionOf } from "../../../agents/replicated/log/journal.ts";
 import { DraftStores } from "../../../agents/replicated/restore/draft_stores.ts";
 import {

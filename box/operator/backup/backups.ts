@@ -47,7 +47,11 @@ export function backupService(parts: BackupsParts): OperatorService {
       hear({ id, call, input }) {
         void run(session, String(call), input).then(
           (result) => ({ result }),
-          (why) => ({ error: messageOf(why), kind: kindOf(why), isUnavailable: isUnavailable(why) }),
+          (why) => ({
+            error: messageOf(why),
+            kind: kindOf(why),
+            isUnavailable: isUnavailable(why),
+          }),
         ).then((outcome) => send({ type: "backup_answer", id, ...outcome } as AnyMessage));
       },
       close: () => session.close(),

@@ -98,7 +98,9 @@ function requireQuery(definition: AgentDefinition, ask: AnyMessage): void {
     throw new Refusal(invalidAt("ask", `${name} is not a query, ${hint}`));
   }
   if (Object.hasOwn(ask, keyedBy)) {
-    throw new Refusal(invalidAt("ask", `leave out ${keyedBy}, which the list fills in for each entity`));
+    throw new Refusal(
+      invalidAt("ask", `leave out ${keyedBy}, which the list fills in for each entity`),
+    );
   }
 }
 
