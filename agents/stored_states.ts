@@ -69,10 +69,11 @@ export function openStates(
   // The replica of a machine is its own agent.
   const log = agent === instance.definition ? undefined : application;
   const ledger = (log && ledgerOf(journalIn(log).durable)) ?? instance.ledger;
-  const whole = log ? requireRunnable(agent, log) : fieldsOf(instance.state).durable;
   // The replicas of early releases have their entities in the log, and no store.
-  const data = log && whole !== undefined ? undefined : instance.stores[0];
+  const logged = log && requireRunnable(agent, log);
+  const data = logged === undefined ? instance.stores[0] : undefined;
   if (data?.hasEntities) return { states: statesIn(data.entities), ledger };
+  const whole = log ? logged : fieldsOf(instance.state).durable;
   if (agent.keyedBy === undefined) return { states: new Map([[null, whole]]), ledger };
   return { states: whole instanceof Map ? whole : new Map(), ledger };
 }

@@ -198,7 +198,8 @@ virtualTimeTest(
     await using gobby = place.client({ transport, sessionTtlMs: 3_600_000 });
     const [done, stop] = [new Set<string>(), new AbortController()];
     const noAnswer = () => new Promise<void>(() => {});
-    barrier(gobby, noAnswer, "b", 1, {}).then(() => done.add("barrier"));
+    const kit = { client: gobby, channel: { giveBack: noAnswer } };
+    barrier(kit, "b", 1, {}).then(() => done.add("barrier"));
     await clock.eventually("that the barrier opens", () => done.has("barrier"));
     const job = () => {
       transport.cut();

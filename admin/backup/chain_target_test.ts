@@ -283,6 +283,6 @@ Deno.test("a chain that is given in place of its backup gets a clear error", asy
   using workspace = new Workspace();
   const { path } = await chainOf(workspace.path, [10]);
   for (const use of [openBackup, listPoints]) {
-    await assertRejects(() => use(path), OvidError, "Name the folder that contains it");
+    await assertRejects(() => use(path, {}), OvidError, "Name the folder that contains it");
   }
 });

@@ -48,11 +48,10 @@ function health(...boxes: (Partial<BoxStatus> | "down")[]): Health {
     return { box, status: { type: "status", box, version: "1", ...figures, ...lists, ...told } };
   });
   const grid = { agents: new Map(entries.map((each) => [each.id, each])) };
-  const found = healthOf(
-    { answers, grid, remarks: [] },
-    (name, agent) => `ovid ${name} GRID ${agent}`,
-  );
-  assertEquals(asText(answers, grid).match(/(?<=^! |^warning: ).*/gm) ?? [], textsOf(found));
+  const look = { answers, grid, remarks: [] };
+  const lineOf = (name, agent) => `ovid ${name} GRID ${agent}`;
+  const found = healthOf(look, lineOf);
+  assertEquals(asText(look, lineOf, false).match(/(?<=^! |^warning: ).*/gm) ?? [], textsOf(found));
   return found;
 }
 

@@ -3,6 +3,7 @@ import { accountOf, Accounts } from "../../tests/rigs/stored.ts";
 import { EntityCheck } from "./check_entities.ts";
 import { checkRows } from "./check_store.ts";
 import { findDuplicates } from "./check_unique.ts";
+import { openStates } from "../../agents/stored_states.ts";
 
 const parts = { index: ({ notes }) => ({ notes }), unique: ["notes"] };
 
@@ -31,7 +32,8 @@ Deno.test("check --data names the duplicates that an upgrade makes", () => {
   const upgrade = (old) => ({ ...old, notes: old.notes.map((note) => note.toLowerCase()) });
   agent.restart(accountOf({ ...parts, version: 2, upgrade }));
   const check = new EntityCheck(agent.definition, {});
-  checkRows(agent.host.instanceOf("agent"), agent.definition, check, undefined);
+  const instance = agent.host.instanceOf("agent");
+  checkRows(instance, openStates(instance, agent.definition).states, check, () => {});
   const { fault, entities } = check.verdictFor("agent");
   const problem = 'notes "x" must be unique, but 2 entities have it';
   assertMatch(fault, /has 1 duplicate value in/);

@@ -110,7 +110,11 @@ class Site implements AsyncDisposable {
   }
 
   status = () =>
-    asText(Array.from(this.#boxes, ([n, box]) => ({ box: at(n), status: box.status() })));
+    asText({
+      answers: Array.from(this.#boxes, ([n, box]) => ({ box: at(n), status: box.status() })),
+      grid: { agents: new Map() },
+      remarks: [],
+    }, (name, ...operands) => `ovid ${name} GRID ${operands.join(" ")}`);
 
   says = (words: string) => eventually(words, () => this.status().includes(words));
 
