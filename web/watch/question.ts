@@ -4,6 +4,7 @@ import { z } from "zod";
 import { workActions } from "../../core/messages/inspection.ts";
 import { textOperators } from "../../core/messages/list_text.ts";
 import { batchSize } from "./protocol.ts";
+import type { Json } from "../../core/data/data.ts";
 
 const text = z.string();
 const paged = { agent: text, limit: z.number(), after: text.optional() };
@@ -37,7 +38,7 @@ export const questionSchema = z.discriminatedUnion("type", [
     agent: text,
     action: z.enum(workActions),
     items: z.array(z.object({ work: text, key: text.exactOptional() })).max(batchSize).readonly(),
-    value: z.json().exactOptional(),
+    value: (z.json() as z.ZodType<Json>).exactOptional(),
     ifFailing: z.boolean().exactOptional(),
   }),
 ]);
