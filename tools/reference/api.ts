@@ -54,12 +54,9 @@ async function apiBlocks(
     }
     return sectionOf(name, declaration);
   });
-  const others = [...exported].filter(([name]) => !names.includes(name))
-    .sort(([a], [b]) => a.localeCompare(b, "en"))
-    .map(([name, declaration]) =>
-      `- \`${name}\`: ${oneLine(commentOf(declaration).split("\n\n")[0])}`
-    );
-  return { main: [contents, ...sections].join("\n\n"), others: others.join("\n") };
+  const others = [...exported.keys()].filter((name) => !names.includes(name))
+    .sort((a, b) => a.localeCompare(b, "en")).map((name) => `\`${name}\``);
+  return { main: [contents, ...sections].join("\n\n"), others: others.join(", ") };
 }
 
 /** What is used of a symbol in the output of `deno doc --json`. Lines count from 0. */
