@@ -1,5 +1,5 @@
 // The generated parts of docs/reference/api/, a page for each entry point. `deno doc` says what that exports, and where each export is
-// declared. Those that a service uses get a section with their members, and the others one line.
+// declared. Those that a service uses get a section with their members, and the others are only named.
 
 import { fromFileUrl } from "@std/path";
 import ts from "typescript";
