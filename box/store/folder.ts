@@ -210,9 +210,12 @@ export class FileStore implements Store {
     }
   }
 
-  /** Closes the file until the next read. */
+  /** Closes its connections until the next read. {@linkcode file} stays open, since a view may hold locks. */
   release(): void {
-    this.close();
+    this.#endCommits();
+    this.#filters.clear();
+    this.#reader?.close();
+    this.#reader = undefined;
     this.#hasFile = true;
   }
 
@@ -232,12 +235,11 @@ export class FileStore implements Store {
     this.#database = undefined;
   }
 
+  /** No other connection of this process may go on using the file. */
   close(): void {
-    this.#endCommits();
-    this.#filters.clear();
-    this.#reader?.close();
+    this.release();
     this.#file?.close();
-    this.#reader = this.#file = undefined;
+    this.#file = undefined;
     this.#hasFile = false;
   }
 }
@@ -390,6 +392,8 @@ export class StoreFolder implements Stores {
     this.#salvaging.add(name);
     const done = this.#withoutWriter(store, () => Promise.resolve(store.release()))
       .then(() => draftSalvaged(store.path, store.meta, { ...options, signal }))
+      // The salvage has closed its own handle of the file, so the reader has to take its locks again.
+      .finally(() => store.release())
       .finally(() => this.#rewrites.delete(name));
     const ended = done.catch(() => {
       this.#salvaging.delete(name);

@@ -16,8 +16,8 @@ export interface Pages {
   rowsOn(number: number): NonNullable<RecoveredRow>[];
   /** The rows of a B-tree, in order. */
   readTree(root: number): Generator<RecoveredRow, void>;
-  /** Throws if a page that has failed can be read now. Its rows must not count as lost. */
-  confirmBadPages(): void;
+  /** Returns false if a page that has failed can be read now. Its rows must not count as lost. */
+  confirmBadPages(): boolean;
 }
 
 /** @param onRead Is told the size of each page before that is read, and may throw. */
@@ -147,7 +147,9 @@ export function pagesOf(file: Deno.FsFile, onRead?: (bytes: number) => void): Pa
     readTree,
     rowsOn: (number) => readCells(number).filter((cell) => Array.isArray(cell)),
     confirmBadPages() {
-      if (unreadable.values().some(tryRead)) throw new Error("some reads have failed for a while");
+      const failed = [...unreadable];
+      unreadable.clear();
+      return failed.filter(tryRead).length === 0;
     },
   };
 }

@@ -138,7 +138,7 @@ function serve(parts: typeof threadParts): Service<SalvageRequest, Salvaged> {
       const salvaged = parts.copyTables({ ...parts, ...request }, pages, draft);
       draft.exec("commit; pragma journal_mode = wal");
       // The disk has just taken the draft, so it works now.
-      pages.confirmBadPages();
+      if (!pages.confirmBadPages()) throw new Error("some reads have failed for a while");
       return salvaged;
     } finally {
       file.close();

@@ -12,13 +12,16 @@ import { lostValue } from "../../store/row_lines.ts";
 import { type Comparison, judgeRows } from "../../store/salvage_table.ts";
 import { loadModules, type SqliteReader } from "../../store/sqlite.ts";
 import type { Cursor } from "./protocol.ts";
-import { type Page, type Slice, sliceOf } from "./scan.ts";
+import { type Page, type Slice, sliceMax, sliceOf } from "./scan.ts";
 
 /** The sizes of the pages that are tried. A long one may meet damage in both B-trees, at different keys. */
 const pageSizes = [256, 8];
 
 /** How many pages of the file one slice adds to a {@linkcode RowFinder}. */
 const indexedPagesMax = 256;
+
+/** Page 1 has only the schema. */
+const firstRowPage = 2;
 
 /**
  * Finds the rows of a file by their checksums, without its B-trees. The file may change meanwhile: a row that has moved is
@@ -27,26 +30,42 @@ const indexedPagesMax = 256;
 export class RowFinder {
   readonly #pages: Pages;
   readonly #places = new (loadModules().DatabaseSync)(":memory:");
-  /** The first page that `#places` lacks. Page 1 has only the schema. */
-  #next = 2;
+  /** The first page that `#places` lacks. */
+  #next = firstRowPage;
 
   constructor(file: Deno.FsFile) {
     this.#pages = pagesOf(file);
-    this.#places.exec("create table place (sum, page, primary key (sum, page)) without rowid");
+    this.#places.exec("create table place (sum, page, length, primary key (sum, page)) without rowid");
   }
 
-  /** The rows of the pages that have these checksums. Undefined while more calls are needed to index the file. */
-  find(checksums: readonly number[]): Iterable<RecoveredRow> | undefined {
-    const insert = this.#places.prepare("insert or ignore into place values (?, ?)");
-    for (let left = indexedPagesMax; this.#next <= this.#pages.count; this.#next++) {
-      if (left-- === 0) return undefined;
-      for (const [, checksum, value] of this.#pages.rowsOn(this.#next)) {
-        if (value) insert.run(checksum, this.#next);
-      }
-    }
+  /** The length of the value with this checksum; 0 if it is not indexed. */
+  lengthOf(checksum: number): number {
+    const found = this.#places.prepare("select length from place where sum = ?").get(checksum);
+    return (found as { length: number } | undefined)?.length ?? 0;
+  }
+
+  /** Yields the rows of the pages that have these checksums. Returns false if some may lack, and it must be called again. */
+  *find(checksums: readonly number[]): Generator<RecoveredRow, boolean> {
+    if (this.#indexMore()) return false;
     const sql = `select distinct page from place where sum in (${checksums})`;
     const places = this.#places.prepare(sql).all() as { page: number }[];
-    return places.values().flatMap(({ page }) => this.#pages.rowsOn(page));
+    for (const { page } of places) yield* this.#pages.rowsOn(page);
+    if (this.#pages.confirmBadPages()) return true;
+    // The page that has failed only for a while may have a part of any row.
+    this.#next = firstRowPage;
+    return false;
+  }
+
+  /** Returns false if all pages are indexed already. */
+  #indexMore(): boolean {
+    if (this.#next > this.#pages.count) return false;
+    const insert = this.#places.prepare("insert or ignore into place values (?, ?, ?)");
+    for (const end = this.#next + indexedPagesMax; this.#next < end; this.#next++) {
+      for (const [, checksum, value] of this.#pages.rowsOn(this.#next)) {
+        if (value) insert.run(checksum, this.#next, String(value).length);
+      }
+    }
+    return true;
   }
 
   close(): void {
@@ -71,10 +90,10 @@ export function scanDamagedSlice(store: FileStore, cursor: Cursor, finder: RowFi
   if (page === undefined) {
     throw storeError(store.path, `table ${table} has lost rows whose keys are unknown`);
   }
-  const values = provenValues(reader, table, page.keys, finder);
-  if (values === undefined) return { lines: "", next: cursor };
-  return sliceOf(cursor, page, (key) => {
-    const value = values.get(key);
+  const proven = provePage(reader, table, page, finder);
+  if (proven === undefined) return { lines: "", next: cursor };
+  return sliceOf(cursor, proven, (key) => {
+    const value = proven.values.get(key);
     if (table !== "meta" || isDerived(table, key)) return value;
     // Beside the metadata and the digest, this table has only notes without a value.
     if (key !== metaKey) return value && "";
@@ -105,28 +124,40 @@ function pageAt(reader: SqliteReader, { table, from }: Cursor): Page | undefined
 
 const isKey = (key: unknown): key is string => typeof key === "string" && !/[\t\n]/.test(key);
 
-/** The value of each row, or the mark of a lost one; undefined while the finder is not ready. */
-function provenValues(
+/**
+ * As much of a page as fits a slice, with the value of each row, or the mark of a lost one. Undefined while the finder is
+ * not ready. Of the later rows only the checksums are compared, since they may explain a wrong key.
+ */
+function provePage(
   reader: SqliteReader,
   table: Table,
-  keys: readonly string[],
+  page: Page,
   finder: RowFinder,
-): Map<string, string> | undefined {
+): Page & { readonly values: Map<string, string> } | undefined {
   const { checksumOf } = loadModules();
   const values = new Map<string, string>();
   const unsound: RecoveredRow[] = [];
   const gaps: Comparison["gaps"] = { rows: [], checksums: [] };
   const comparison: Comparison = { gaps, unmatched: [], unlisted: new Map() };
-  for (const key of keys) {
+  const keys: string[] = [];
+  const needed = new Set<unknown>();
+  let length = 0;
+  for (const key of page.keys) {
+    const fits = length < sliceMax.length;
     const find = (columns: string) =>
       unlessDamaged(() => reader.unchecked(`select ${columns} where key = ?`, key));
-    const [checksum, value] = find(`checksum, value from ${table}`)?.[0] ?? [];
+    const [checksum, value] = find(`checksum, ${fits ? "value" : "''"} from ${table}`)?.[0] ?? [];
     const entries = reader.hasChecksumTables ? find(`checksum from ${table}_checksums`) : undefined;
     const listed = entries?.[0]?.[0];
-    if (typeof value === "string" && checksumOf(key, value) === checksum) {
+    if (fits) {
+      keys.push(key);
+      needed.add(listed);
+      length += Math.max(String(value).length, finder.lengthOf(Number(listed)));
+    }
+    if (typeof value === "string" && (!fits || checksumOf(key, value) === checksum)) {
       values.set(key, value);
       if (listed === checksum) continue;
-      comparison.unlisted.set(key, Number(checksum));
+      if (Number.isSafeInteger(checksum)) comparison.unlisted.set(key, Number(checksum));
     } else if (typeof value === "string") unsound.push([key, null, value]);
     if (Number.isSafeInteger(listed)) comparison.unmatched.push([key, Number(listed)]);
     else if (entries?.length !== 0) {
@@ -136,14 +167,13 @@ function provenValues(
   }
   let isReady = true;
   function* candidates(checksums: readonly number[]) {
-    const found = finder.find(checksums);
-    isReady = found !== undefined;
     yield* unsound;
-    yield* found ?? [];
+    isReady = yield* finder.find(checksums.filter((checksum) => needed.has(checksum)));
   }
   for (const [key, verdict] of judgeRows(comparison, { candidates, checksumOf, lostChecksum })) {
     if (verdict.kind === "found") values.set(key, verdict.value);
     if (verdict.kind === "lost") values.set(key, `${lostValue} ${verdict.checksum ?? ""}`.trim());
   }
-  return isReady ? values : undefined;
+  const last = keys.length < page.keys.length ? keys.at(-1) : page.last;
+  return isReady ? { keys, last, values } : undefined;
 }

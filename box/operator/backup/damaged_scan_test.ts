@@ -11,12 +11,12 @@ import { FileStore } from "../../store/folder.ts";
 import { isMarkedLost, parseLine } from "../../store/row_lines.ts";
 import { RowFinder, scanDamagedSlice } from "./damaged_scan.ts";
 import type { Cursor } from "./protocol.ts";
-import { scanSlice } from "./scan.ts";
+import { scanSlice, sliceMax } from "./scan.ts";
 
 const pageBytes = 4096;
 
-function scanEntities(store: FileStore): Change[] {
-  const finder = new RowFinder(store.file);
+function scanEntities(store: FileStore, file = store.file): Change[] {
+  const finder = new RowFinder(file);
   let lines = "";
   for (let cursor: Cursor = { table: "entity", from: "" }; cursor.table === "entity";) {
     const slice = unlessDamaged(() => scanSlice(store, cursor)) ??
@@ -55,6 +55,7 @@ Deno.test("after a zeroed page or a wrong bit in a key, a scan has each row righ
     assert(found.every((row) => isMarkedLost(row) || row[2] === rows.get(row[1])));
     return found.filter(isMarkedLost).length;
   });
+  store.close();
   assert(losses.includes(0) && losses.includes(1));
 });
 
@@ -72,12 +73,42 @@ for (const tree of ["sqlite_autoindex_entity_1", "entity", "entity_checksums"]) 
     const end = store.reader.unchecked(sql, tree)[0][0] * pageBytes;
     store.release();
     Deno.writeFileSync(store.path, Deno.readFileSync(store.path).fill(0, end - pageBytes, end));
-    const found = scanEntities(store);
+    const { file } = store;
+    let reads = 0;
+    const found = scanEntities(store, {
+      statSync: () => file.statSync(),
+      seekSync: (at, mode) => file.seekSync(at, mode),
+      readSync(bytes) {
+        if (++reads <= 100) throw new Error("the disk fails for a while");
+        return file.readSync(bytes);
+      },
+    });
     store.close();
     assertEquals(found.filter(isMarkedLost).length, 0);
     assertEquals(found, rows);
   });
 }
+
+Deno.test("a scan of a damaged store reads no more values than fit a slice", () => {
+  using workspace = new Workspace();
+  const store = new FileStore(workspace.path, "store-a.sqlite");
+  store.commit([..."abcdef"].map((key) => ["entity", key, key.repeat(sliceMax.length / 2)]));
+  const { reader, file } = store;
+  const read = reader.unchecked.bind(reader);
+  let length = 0;
+  reader.unchecked = (...query) => {
+    const rows = read(...query);
+    length += rows[0][1]?.length ?? 0;
+    return rows;
+  };
+  const finder = new RowFinder(file);
+  const { next } = scanDamagedSlice(store, { table: "entity", from: "" }, finder);
+  assertEquals([length, next.from], [sliceMax.length, "b\x01"]);
+  store.release();
+  assert(file.statSync().isFile, "closing the file would drop the locks of views");
+  finder.close();
+  store.close();
+});
 
 Deno.test("a scan of an unavailable store fails, and marks no row as lost", () => {
   using workspace = new Workspace();
