@@ -44,8 +44,8 @@ export async function requireBegun(
   if (members.length === 0) return;
   for (const former of grid.agents.values().filter(({ type }) => roleOf(type) === "former")) {
     const name = groupOf(former.id);
-    if (await hasBegun(loaded, name, members)) continue;
-    if ((await dataOf(loaded, former.box)).has(former.id)) throw refuse(notMoved(name, isNew));
+    if (await pastOf(loaded, name, members) === "begun") continue;
+    if ((await dataOf(loaded, former.box))?.has(former.id)) throw refuse(notMoved(name, isNew));
   }
   if (members.some(({ box }) => exists(dataFolder(path, box)))) return;
   throw refuse(`its replicas have no data yet; use ${isNew} for the first start only`);
@@ -54,43 +54,41 @@ export async function requireBegun(
 /**
  * Whether a grid whose boxes are all on this machine has gained an agent with replicas, which may then start as new.
  *
- * @param mayLackFolders Whether a box without a journal counts as new. Otherwise it may have lost the agent's data.
+ * @param atStart The grid with which the command has started. A replica of it that has no journal may have lost its data.
  */
-export async function hasAddedGroup(loaded: LoadedGrid, mayLackFolders: boolean): Promise<boolean> {
+export async function hasAddedGroup(loaded: LoadedGrid, atStart: Grid): Promise<boolean> {
   const members = strangersIn(loaded.grid, loaded.definitions);
-  if (!mayLackFolders && !members.every(({ box }) => hasJournal(loaded, box))) return false;
-  for (const name of new Set(members.map(({ id }) => groupOf(id)))) {
-    if (name === "" || await hasBegun(loaded, name, members)) continue;
-    const replicas = members.filter(({ id }) => groupOf(id) === name);
-    if (mayLackFolders || await haveNeverRun(loaded, replicas)) return true;
+  const isAddedSince = ({ id }: AgentEntry) => !atStart.agents.has(id);
+  if (!members.every((each) => isAddedSince(each) || hasJournal(loaded, each.box))) return false;
+  for (const [name, replicas] of Map.groupBy(members, ({ id }) => groupOf(id))) {
+    if (name === "") continue;
+    const past = await pastOf(loaded, name, members);
+    if (past === "none" || (past === "unknown" && replicas.every(isAddedSince))) return true;
   }
   return false;
 }
 
-/** A replica that has already waited for its group may have lost its disk before, and an unreadable journal proves nothing. */
-async function haveNeverRun(loaded: LoadedGrid, replicas: readonly AgentEntry[]): Promise<boolean> {
-  for (const { id, box } of replicas) {
-    const images = await readData(realFiles, journalOf(loaded, box)).catch(() => undefined);
-    if (images === undefined || byPresentNames(images, loaded.grid).has(id)) return false;
-  }
-  return true;
-}
-
-/** Whether the folders of this machine show that a replica of the agent `name` has taken part in its group. */
-async function hasBegun(
+/**
+ * Whether the folders of this machine show that a replica of the agent `name` has taken part in its group, or that none has
+ * ever run. One that has only waited for its group may have lost its disk before, and an unreadable journal proves nothing.
+ */
+async function pastOf(
   loaded: LoadedGrid,
   name: string,
   members: readonly AgentEntry[],
-): Promise<boolean> {
+): Promise<"begun" | "none" | "unknown"> {
   const replicas = members.filter(({ id }) => groupOf(id) === name);
   // Mostly this spares reading the journals.
   const heard = replicas.flatMap(({ box }) => readHeard(journalOf(loaded, box)));
-  if (heard.some((id) => groupOf(id) === name)) return true;
+  if (heard.some((id) => groupOf(id) === name)) return "begun";
   const { hasTakenPart } = await loadStoredReplica();
+  let mayHaveRun = false;
   for (const each of replicas) {
-    if (hasTakenPart(each, loaded.definitions, await dataOf(loaded, each.box))) return true;
+    const images = await dataOf(loaded, each.box);
+    if (images !== undefined && hasTakenPart(each, loaded.definitions, images)) return "begun";
+    mayHaveRun ||= images?.has(each.id) ?? true;
   }
-  return false;
+  return mayHaveRun ? "unknown" : "none";
 }
 
 const journalOf = ({ path }: LoadedGrid, box: BoxId): string =>
@@ -102,10 +100,10 @@ function hasJournal(loaded: LoadedGrid, box: BoxId): boolean {
   return exists(folder) && [...Deno.readDirSync(folder)].some(({ isFile }) => isFile);
 }
 
-/** A box reports itself what is wrong with its journal. */
-async function dataOf(loaded: LoadedGrid, box: BoxId): Promise<Images> {
-  const images = await readData(realFiles, journalOf(loaded, box)).catch(() => []);
-  return byPresentNames(images, loaded.grid);
+/** Undefined if the journal cannot be read. Its box reports what is wrong with it. */
+async function dataOf(loaded: LoadedGrid, box: BoxId): Promise<Images | undefined> {
+  const images = await readData(realFiles, journalOf(loaded, box)).catch(() => undefined);
+  return images && byPresentNames(images, loaded.grid);
 }
 
 /**

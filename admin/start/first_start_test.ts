@@ -14,8 +14,8 @@ Deno.test("a group whose journal folders were emptied does not count as added", 
       definitions: new Map([["replica", { replica: {}, attrs: anything }]]),
     };
     Deno.mkdirSync(join(dataFolder(loaded.path, replica.box), "journal"), { recursive: true });
-    assertEquals(await hasAddedGroup(loaded, false), false);
-    assertEquals(await hasAddedGroup(loaded, true), true);
+    assertEquals(await hasAddedGroup(loaded, loaded.grid), false);
+    assertEquals(await hasAddedGroup(loaded, { agents: new Map() }), true);
   } finally {
     Deno.removeSync(folder, { recursive: true });
   }

@@ -17,7 +17,7 @@ export class RemoteModules implements AsyncDisposable {
   /** The latest of each file. Agents that name the same module share its variables. */
   readonly #modules = new Map<string, PinnedModule>();
   /** By their definitions. */
-  readonly #plugins = new WeakMap<object, PinnedModule>();
+  readonly #plugins = new WeakMap<object, Promise<PinnedModule>>();
   readonly #current = new WeakMap<ActivityCode, { program: Program }>();
   #ids = 0;
   /** The signals that modules listen for. */
@@ -36,9 +36,8 @@ export class RemoteModules implements AsyncDisposable {
   }
 
   readonly load: RemoteLoader = async (file, declared, { definition, source, bundle }) => {
-    const plugin = this.#plugins.get(definition) ??
-      this.#pin(source.file, bundle ? { bundle } : await textsOf(source.file));
-    this.#plugins.set(definition, plugin);
+    const pin = async () => this.#pin(source.file, bundle ? { bundle } : await textsOf(source.file));
+    const plugin = await this.#plugins.getOrInsertComputed(definition, pin);
     return await this.#load(plugin, this.#pin(file, await textsOf(file)), declared);
   };
 

@@ -43,7 +43,7 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
   settleFolder(path);
   const { loaded: { grid, definitions }, boxes, isChanged } = await versionEntered(loaded);
   const startsAsNew = async (file: LoadedGrid, isChanged: boolean) =>
-    call.has("new") || !isChanged && await hasAddedGroup(file, call.has("watch"));
+    call.has("new") || !isChanged && await hasAddedGroup(file, loaded.grid);
   let isNew = await startsAsNew(loaded, isChanged);
   if (!isNew && !isChanged) await requireBegun(loaded);
   if (usesSecret(call)) makeSecret(grid);
