@@ -22,7 +22,12 @@ export class OvidError extends Error {
  * @throws {Error} if `condition` is false.
  */
 export function assert(condition: boolean, belief: string): asserts condition {
-  if (!condition) throw new Error(`Broken belief: ${belief}`);
+  if (!condition) throw Object.assign(new Error(`Broken belief: ${belief}`), { isAssertion: true });
+}
+
+/** Whether {@linkcode assert} has thrown this. That ends the box, even if an activity has led to it. */
+export function isBrokenBelief(error: unknown): boolean {
+  return readField(error, "isAssertion") === true;
 }
 
 /** The stack of any thrown value, with its message. */

@@ -79,11 +79,9 @@ export function storeError(place: string, why: string, cause?: unknown): OvidErr
   });
 }
 
-const unavailableStart = "Cannot use the store";
-
 /** The error for a store that may be sound, but that its machine cannot open, read or write now. */
 export function unavailableError(place: string, why: string, cause?: unknown): OvidError {
-  return new OvidError("store.unavailable", `${unavailableStart} "${place}": ${why}`, { cause });
+  return new OvidError("store.unavailable", `Cannot use the store "${place}": ${why}`, { cause });
 }
 
 export const isUnavailable = (error: unknown): boolean =>
@@ -93,12 +91,9 @@ export const isUnavailable = (error: unknown): boolean =>
 export const isStoreError = (error: unknown): boolean =>
   (error instanceof OvidError && error.code === "store.corrupt") || isUnavailable(error);
 
-/** The event under which such an error is logged. Of another box's error, only the message is known. */
+/** The event under which such an error is logged. */
 export function faultEventOf(error: unknown): string {
-  const isSound = typeof error === "string"
-    ? error.startsWith(unavailableStart)
-    : isUnavailable(error);
-  return isSound ? "store.unavailable" : "store.damaged";
+  return isUnavailable(error) ? "store.unavailable" : "store.damaged";
 }
 
 /** The cause of the error for a write that was refused for lack of room. */

@@ -6,6 +6,7 @@
 
 import type { AsyncLocalStorage } from "node:async_hooks";
 import { importBlob } from "../plugins/import_blob.ts";
+import { isBrokenBelief } from "../../core/error.ts";
 
 export type Catcher = (error: unknown) => void;
 
@@ -71,11 +72,6 @@ export function catcherOf(event: Event): Catcher | undefined {
   return event instanceof ErrorEvent && thrown !== undefined && thrown.error === event.error
     ? thrown.catcher
     : catchers?.getStore();
-}
-
-/** Whether one of Ovid's assertions has failed. That ends the box, even if an activity has led to it. */
-export function isBrokenBelief(error: unknown): boolean {
-  return error instanceof Error && /^Broken belief: /.test(error.message);
 }
 
 // At the first activity code, since Node's library takes long to load; and for good, since strays may outlive their box.

@@ -296,12 +296,12 @@ function takeFromHost(module: string, names: readonly string[]): string {
 export function describeBuildError(error: unknown, folder: string): string {
   const { errors } = fieldsOf(error) as { errors?: readonly Message[] };
   if (errors === undefined || errors.length === 0) return messageOf(error);
-  return errors.map(({ text, location }) => {
+  return errors.map(({ text, detail, location }) => {
     if (location === null) return text;
     const { file, line, column, lineText } = location;
     // The bundler counts columns from 0; everyone else counts from 1.
     const place = `${resolve(folder, file)}:${line}:${column + 1}`;
     const caret = `${" ".repeat(column)}^`;
-    return `${withPlace(text, place)}\n  ${lineText}\n  ${caret}`;
+    return `${withPlace(detail ?? text, place)}\n  ${lineText}\n  ${caret}`;
   }).join("\n");
 }

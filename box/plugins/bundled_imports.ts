@@ -24,7 +24,8 @@ export function resolveImport(resolver: Resolver, args: OnResolveArgs, on: Platf
 /** The bundler's answer for an import that was not found. */
 export function notFound({ kind }: OnResolveArgs, error: unknown): OnResolveResult {
   // Packages try optional dependencies with `require`, so that fails only when it runs.
-  return kind === "require-call" ? missing(error) : { errors: [{ text: messageOf(error) }] };
+  if (kind === "require-call") return missing(error);
+  return { errors: [{ text: messageOf(error), detail: error }] };
 }
 
 /** A module that throws the error when it runs. */

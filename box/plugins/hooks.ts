@@ -8,7 +8,7 @@ import Module, {
   stripTypeScriptTypes,
 } from "node:module";
 import { fromFileUrl } from "@std/path";
-import { messageOf, unlessThrown } from "../../core/error.ts";
+import { unlessThrown } from "../../core/error.ts";
 import { exists } from "../if_there.ts";
 import { cachedText } from "./deno_cache.ts";
 import { isInstalled, positionIn, realPath } from "./project.ts";
@@ -215,7 +215,7 @@ function imported(specifier: string, importer: string, byRuntime: () => string):
     // A query makes another instance of a module.
     return admit(module, isPath(specifier) ? /[?#].*/.exec(specifier)?.[0] : "");
   } catch (error) {
-    throw new Error(withPlace(messageOf(error), placeOf(specifier, importer)));
+    throw new Error(withPlace(error, placeOf(specifier, importer)));
   }
 }
 

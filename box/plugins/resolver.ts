@@ -31,8 +31,15 @@ export type Resolved =
 /** The conditions by which a package's `exports` are chosen. */
 export type Conditions = readonly [platform: "node" | "browser", how: "import" | "require"];
 
+/** The error for an import that leads to no module. */
+class ImportError extends Error {
+  constructor(readonly specifier: string, readonly why: string, place?: string) {
+    super(`Cannot import ${JSON.stringify(specifier)}${place ? ` at ${place}` : ""}: ${why}`);
+  }
+}
+
 /** The error for a package that is not installed. */
-export class MissingPackage extends Error {}
+export class MissingPackage extends ImportError {}
 
 /** The commands that install packages, by the lock file that they write. */
 const installers = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn", "bun.lock": "bun" };
@@ -84,10 +91,8 @@ export class Resolver {
     const file = firstScript(baseUrl === undefined ? [] : [join(baseUrl, specifier)]);
     const { pattern = "*" } = matchAlias(specifier, aliases) ?? {};
     if (file !== undefined || pattern === "*") return file;
-    throw new MissingPackage(
-      `${cannotImport(specifier)}: ${JSON.stringify(pattern)} in the "paths" of ${config} ` +
-        "leads to no file; correct the import or the alias",
-    );
+    const why = `${JSON.stringify(pattern)} in the "paths" of ${config} leads to no file`;
+    throw new MissingPackage(specifier, `${why}; correct the import or the alias`);
   }
 
   /** The file that a package's field `browser` puts in the place of another. */
@@ -125,7 +130,7 @@ export class Resolver {
       if (URL.canParse(target)) return this.#byUrl(new URL(target), importer);
       const module = this.#belowBaseUrl(specifier, importer);
       if (module !== undefined) return { module };
-      throw new Error(`${cannotImport(target)}: it names no package`);
+      throw new ImportError(target, "it names no package");
     }
     const isOwn = request.registry === undefined && !this.isPackaged(importer);
     if (isOwn && isZod(request) && !this.projects.mayHaveOwnZod(importer)) {
@@ -143,7 +148,7 @@ export class Resolver {
       return { external: specifier };
     }
     const [advice = this.#advice(request, importer, mapping)] = this.projects.problems;
-    throw new MissingPackage(`${cannotImport(specifier)}: ${advice}`);
+    throw new MissingPackage(specifier, advice);
   }
 
   /** Whether a module belongs to a package, and not to the user. */
@@ -175,10 +180,7 @@ export class Resolver {
     if (url.protocol === "file:") return { module: scriptAt(fromFileUrl(url)) };
     if (!isRemote(url.href)) return { external: url.href };
     if (cachedText(url.href) === undefined) {
-      throw new Error(
-        `${cannotImport(url.href)}: Deno has not downloaded it; ` +
-          `run \`deno cache ${importer}\``,
-      );
+      throw new ImportError(url.href, `Deno has not downloaded it; run \`deno cache ${importer}\``);
     }
     locksOfCached.set(url.href, this.#lockOf(importer));
     return { module: url.href };
@@ -303,25 +305,17 @@ function isZod({ name, subpath }: PackageRequest): boolean {
   return name === "zod" && (subpath === "" || subpath === "/v4");
 }
 
-/** A message with the place of the import that it is about. */
-export function withPlace(message: string, place: string): string {
-  const [head] = /^Cannot import "[^"]*"(?=:)/.exec(message) ?? [message];
-  return `${head} at ${place}${message.slice(head.length)}`;
-}
-
-function cannotImport(specifier: string): string {
-  return `Cannot import ${JSON.stringify(specifier)}`;
+/** The message of an error, with the place of the import that it is about. */
+export function withPlace(error: unknown, place: string): string {
+  if (!(error instanceof ImportError)) return `${messageOf(error)} at ${place}`;
+  return new ImportError(error.specifier, error.why, place).message;
 }
 
 /** What Ovid's own import map makes of a bare name, if it has it. */
 function runtimes(specifier: string): string | undefined {
-  try {
-    const url = import.meta.resolve(specifier);
-    // Once there are hooks, the runtime takes an unknown name for a path.
-    return url === new URL(specifier, import.meta.url).href ? undefined : url;
-  } catch {
-    return undefined;
-  }
+  const url = unlessThrown(() => import.meta.resolve(specifier));
+  // Once there are hooks, the runtime takes an unknown name for a path.
+  return url && url === new URL(specifier, import.meta.url).href ? undefined : url;
 }
 
 /** The first of these paths that means a file. Aliases for declarations and into node_modules only concern types. */
@@ -343,7 +337,7 @@ function moduleIn(folder: string, manifest: Fields, subpath: string, wanted: Con
     const path = isBrowsers ? join(folder, browser) : folder + (subpath || "/");
     return Deno.realPathSync(createRequire(inside).resolve(path));
   } catch {
-    throw new Error(`${cannotImport(specifier)}: there is no such module in ${folder}`);
+    throw new ImportError(specifier, `there is no such module in ${folder}`);
   }
 }
 
@@ -352,7 +346,6 @@ function exported(specifier: string, importer: string, wanted: Conditions): stri
   try {
     return fromFileUrl(moduleResolve(specifier, toFileUrl(importer), new Set(wanted), false));
   } catch (error) {
-    const why = messageOf(error).replace(/ imported from .*/s, "");
-    throw new Error(`${cannotImport(specifier)}: ${why}`);
+    throw new ImportError(specifier, messageOf(error).replace(/ imported from .*/s, ""));
   }
 }

@@ -30,10 +30,15 @@ export class PluginSource {
   /** The error's message, with the place in the plugin where it was thrown, if any: `boom at /own/plugin.ts:3:7`. */
   messageOf(error: unknown): string {
     const message = this.#inOwnFiles(messageOf(error));
-    const place = this.#placeIn(this.stackOf(error));
+    const place = this.placeOf(error);
     // A syntax error carries its own position.
     const known = place === undefined || /:\d+:\d+\b/.test(message);
     return known ? message : `${message} at ${place}`;
+  }
+
+  /** Where in the plugin's folder the error was thrown, if it was: `/own/plugin.ts:3:7`. @internal */
+  placeOf(error: unknown): string | undefined {
+    return this.#placeIn(this.stackOf(error));
   }
 
   /** The error's message and stack, after the place in the plugin where it was thrown. */

@@ -4,8 +4,8 @@ import { readError, writeError } from "./errors.ts";
 
 Deno.test("a lack of files or memory, or a lock, is no damage to a store", () => {
   const verdictsOf = (why: string) => {
-    const { code, message } = readError("a", why);
-    return [code, faultEventOf(message), writeError("a", why).code];
+    const error = readError("a", why);
+    return [error.code, faultEventOf(error), writeError("a", why).code];
   };
   for (
     const why of [

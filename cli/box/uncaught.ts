@@ -2,9 +2,9 @@
 // Ovid's code and that of the grid, so an error need not be traced to an activity to be survived.
 
 import type { BoxLog, BoxOptions } from "../../box/box_options.ts";
-import { catcherOf, isBrokenBelief, thrownIn, uncaughtEvents } from "../../box/devices/strays.ts";
+import { catcherOf, thrownIn, uncaughtEvents } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, isBrokenBelief } from "../../core/error.ts";
 
 /** Of the sources, or of the bundled program. */
 const ovidFolder = import.meta.url.replace(/(cli\/box\/)?[^/]*$/, "");
@@ -53,22 +53,16 @@ export function logStrayFailures(
     const error = thrownIn(event);
     const plugins = [...sources?.values() ?? []];
     // The folder of a plugin may have activity code too.
-    const isOfAgent = plugins.some((source) =>
-      source.messageOf(error).includes(` at ${source.file}:`)
-    );
+    const isOfAgent = plugins.some((each) => each.placeOf(error)?.startsWith(`${each.file}:`));
     if (isSurviving && !isOfAgent && !isOvidsFailure(error)) return;
-    const texts = plugins.map((source) => source.messageOf(error));
-    const text = texts.find((each) => / at .*:\d+:\d+$/.test(each));
+    const text = plugins.find((each) => each.placeOf(error) !== undefined)?.messageOf(error);
     if (text === undefined) {
       return log.error(`ends, because no code handles this failure: ${messageOf(error)}`);
     }
     event.preventDefault();
     log.error(`failed after a handler had returned: ${text}; agents cannot use promises`);
   };
-  for (const kind of uncaughtEvents) addEventListener(kind, see);
-  return {
-    [Symbol.dispose]() {
-      for (const kind of uncaughtEvents) removeEventListener(kind, see);
-    },
-  };
+  const over = new AbortController();
+  for (const kind of uncaughtEvents) addEventListener(kind, see, { signal: over.signal });
+  return { [Symbol.dispose]: () => over.abort() };
 }

@@ -1,5 +1,6 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { isOvidsFailure } from "./uncaught.ts";
+import { assert } from "../../core/error.ts";
 
 Deno.test("isOvidsFailure() holds for assertions, and for stacks with only Ovid's code", () => {
   const [own, users, system] = [
@@ -11,10 +12,12 @@ Deno.test("isOvidsFailure() holds for assertions, and for stacks with only Ovid'
     Object.assign(new Error(message), {
       stack: [message, ...files.map((file) => `    at f (${file}:1:2)`)].join("\n"),
     });
-  const ours = [at("x", system, own), at("Broken belief: x", own, users)];
+  const assertion = assertThrows(() => assert(false, "x"));
+  assertion.stack = at("x", own, users).stack;
+  const ours = [at("x", system, own), assertion];
   const others = [
     at("x", system),
-    at("x", own, users),
+    at("Broken belief: x", own, users),
     at("x", own, "blob:null/1"),
     "text",
     undefined,

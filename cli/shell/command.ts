@@ -306,7 +306,8 @@ function unknownFlag(arg: string, flags: readonly Flag[]): UsageError {
     return new UsageError(`Unknown flag ${arg}, expected -- before it if it is a value`);
   }
   const name = arg.replace(/^-+/, "").replace(/=.*/s, "");
-  return new UsageError(unknownWord(`flag ${arg}`, name, flags.filter(({ doc }) => doc !== "")));
+  const shown = flags.filter(({ doc }) => doc !== "");
+  return new UsageError(unknownWord(`flag ${arg}`, name, shown, [], "--"));
 }
 
 /** The arguments before `--`. */
@@ -336,13 +337,13 @@ export function unknownWord(
   word: string,
   known: readonly (string | { readonly name: string })[],
   more: readonly string[] = [],
+  dashes = "",
 ): string {
   const shown = known.map((each) => typeof each === "string" ? each : each.name);
   const all = [...shown, ...more];
   const nearest = all.length === 0 ? undefined : closestString(word, all);
   const isNear = nearest !== undefined &&
     levenshteinDistance(word, nearest) <= Math.max(1, Math.ceil(word.length / 3));
-  const dashes = what.startsWith("flag") ? "--" : "";
   if (isNear) return `Unknown ${what}, did you mean ${dashes}${nearest}`;
   return `Unknown ${what}, expected one of ${shown.map((name) => dashes + name).join(", ")}`;
 }

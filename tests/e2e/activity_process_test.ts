@@ -51,7 +51,7 @@ const acts = {
   closed: () => new Promise((done) => dropped((socket) => socket.on("close", () => { done(); throw "closed"; }))),
   lazy: () => import(URL.createObjectURL(new Blob([""], { type: "text/javascript" }))),
   deno: () => Deno.exit(7), node: () => process.exit(7), named: () => exit(7),
-  belief: () => setTimeout(() => { throw new Error("Broken belief: all is well"); }),
+  belief: () => setTimeout(() => { throw Object.assign(new Error("Broken belief: all is well"), { isAssertion: true }); }),
 };
 export default { work: async (key) => (await loaded, await acts[key](), "${version}") };`;
 

@@ -67,7 +67,7 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
       Object.entries(messages).map(([name, { body }]) => [name, schemaOf(body, () => [])]),
     ),
     init() {
-      throw new Error(`Broken belief: ${shape.type} runs in its sandbox`);
+      throw new TypeError(`Cannot start ${shape.type} outside its sandbox`);
     },
     on: Object.fromEntries(taken.map((name) => [name, () => undefined])),
   };

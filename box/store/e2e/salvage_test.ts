@@ -1,6 +1,6 @@
 // Damage that the seeded soak of tests/nightly/damage_soak_test.ts rarely or never draws.
 
-import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { encodeData } from "../../../core/data/data.ts";
 import { isFinished } from "../../../core/host/records/answer_table.ts";
 import { newLedger } from "../../../core/host/records/ledger.ts";
@@ -138,9 +138,9 @@ Deno.test("a salvage gives up a page only if it stays unreadable", () => {
   };
   const reader = pagesOf({ readSync, seekSync() {}, statSync: () => ({ size: 8192 }) });
   assertEquals([...reader.readTree(2)], [null]);
-  reader.confirmBadPages();
+  assertEquals(reader.confirmBadPages(), true);
   isFailing = false;
-  assertThrows(reader.confirmBadPages, Error, "failed for a while");
+  assertEquals(reader.confirmBadPages(), false);
 });
 
 Deno.test("a slice of the scrub ends early if its rows are slow to read", async () => {

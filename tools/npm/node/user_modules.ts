@@ -146,7 +146,7 @@ function importsByUrl(resolver: Resolver, urlOf: (file: string) => string): esbu
         try {
           return kind === "entry-point" ? { path } : place(path, importer, type !== undefined);
         } catch (error) {
-          return { errors: [{ text: messageOf(error) }] };
+          return { errors: [{ text: messageOf(error), detail: error }] };
         }
       });
     },
