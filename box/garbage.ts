@@ -3,6 +3,7 @@
 
 import type { Random } from "../core/random.ts";
 import type { Listener, Transport } from "../transport/transport.ts";
+import { wrapAccepted } from "../transport/opening.ts";
 
 /** How garbage is collected. */
 export interface Collector {
@@ -50,15 +51,10 @@ export class Garbage {
 
   /** Wraps `listener` to count the connections that it accepts. */
   counted(listener: Listener): Listener {
-    return {
-      address: listener.address,
-      accept: async () => {
-        const connection = await listener.accept();
-        if (connection !== undefined) this.#accepted++;
-        return connection;
-      },
-      close: () => listener.close(),
-    };
+    return wrapAccepted(listener, (connection) => {
+      this.#accepted++;
+      return connection;
+    });
   }
 
   /** Called several times a second. */

@@ -59,9 +59,12 @@ const stableMs = 1000;
 export async function keepDialling(options: DialOptions, signal: AbortSignal): Promise<void> {
   const { clock } = options;
   let failures = 0;
+  const failed = (error: unknown): undefined => {
+    if (failures === 0 && !signal.aborted) options.failed(error);
+  };
   while (!signal.aborted) {
     await options.turns?.take();
-    const connection = signal.aborted ? undefined : await attempt(options, signal, failures === 0);
+    const connection = signal.aborted ? undefined : await dialInTime(options, signal).catch(failed);
     options.turns?.give();
     if (signal.aborted) return connection?.close();
     const began = clock.now();
@@ -77,21 +80,18 @@ export function redialMs(failures: number, redialMsMax: number, random: Random):
   return longest * (0.5 + random() / 2);
 }
 
-async function attempt(
-  options: DialOptions,
+/** Dials once. It gives up after `dialMs`, or when `signal` aborts. */
+export async function dialInTime(
+  { dial, dialMs, clock }: Pick<DialOptions, "dial" | "dialMs" | "clock">,
   signal: AbortSignal,
-  first: boolean,
-): Promise<Connection | undefined> {
+): Promise<Connection> {
   const limit = new AbortController();
   const abort = () => limit.abort(new Error("stopped"));
-  const late = () => limit.abort(new Error(`no answer within ${options.dialMs} ms`));
-  const timer = options.clock.startTimer(options.dialMs, late);
+  const late = () => limit.abort(new Error(`no answer within ${dialMs} ms`));
+  const timer = clock.startTimer(dialMs, late);
   signal.addEventListener("abort", abort);
   try {
-    return await options.dial(limit.signal);
-  } catch (error) {
-    if (first && !signal.aborted) options.failed(error);
-    return undefined;
+    return await dial(limit.signal);
   } finally {
     timer.stop();
     signal.removeEventListener("abort", abort);

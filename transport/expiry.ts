@@ -3,6 +3,7 @@
 
 import type { Duplex } from "node:stream";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
+import { unlessThrown } from "../core/error.ts";
 
 /** What is wrong with the dates of a certificate, such as `has expired on ...`; undefined if it is valid now. */
 export function validateDates(validFrom: string, validTo: string): string | undefined {
@@ -16,12 +17,8 @@ export function validateDates(validFrom: string, validTo: string): string | unde
 /** Says so if a certificate has expired. One from the future may be valid by the clock of the other end. */
 export async function validateOwnDates(cert: string): Promise<string | undefined> {
   const { X509Certificate } = await import("node:crypto");
-  try {
-    return validateDates("", new X509Certificate(cert).validTo);
-  } catch {
-    // The handshake reports what is not a certificate.
-    return undefined;
-  }
+  // The handshake reports what is not a certificate.
+  return unlessThrown(() => validateDates("", new X509Certificate(cert).validTo));
 }
 
 /** Whether the code of an error is the one that Deno has for most problems of a certificate. */

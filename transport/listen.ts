@@ -5,6 +5,7 @@ import { isInUse, isRefused, isUntried } from "./address.ts";
 import { type Clock, systemClock } from "./clock.ts";
 import { pause } from "./pause.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
+import { dialInTime } from "./dial.ts";
 
 /** How long the system holds a port; Linux holds it for 60 s. */
 const heldMsMax = 65_000;
@@ -92,18 +93,12 @@ async function isServed(
   signal: AbortSignal,
   clock: Clock,
 ): Promise<boolean> {
-  const end = new AbortController();
-  const stop = () => end.abort();
-  signal.addEventListener("abort", stop);
-  const timer = clock.startTimer(refusedMsMax, stop);
+  const dial = (limit: AbortSignal) => transport.dial(address, limit);
   try {
-    (await transport.dial(address, end.signal)).close();
+    (await dialInTime({ dial, dialMs: refusedMsMax, clock }, signal)).close();
     return true;
   } catch (error) {
     // A program that speaks another protocol is one, too.
-    return end.signal.aborted || !(isRefused(error) || isUntried(error));
-  } finally {
-    timer.stop();
-    signal.removeEventListener("abort", stop);
+    return !isRefused(error) && !isUntried(error);
   }
 }

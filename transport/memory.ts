@@ -62,30 +62,21 @@ export class MemoryNetwork implements Transport {
     }
     const there = new Pipe(this.#limits);
     const back = new Pipe(this.#limits);
-    listener.offer(new MemoryConnection(`memory:${++this.#dials}`, there, back));
-    return new MemoryConnection(address, back, there);
+    listener.offer(connectionOver(`memory:${++this.#dials}`, there, back));
+    return connectionOver(address, back, there);
   }
 }
 
-class MemoryConnection implements Connection {
-  #closed = false;
-
-  constructor(readonly remote: string, readonly incoming: Pipe, readonly outgoing: Pipe) {}
-
-  read(): Promise<Uint8Array | undefined> {
-    return this.incoming.read();
-  }
-
-  write(bytes: Uint8Array): Promise<void> {
-    return this.outgoing.write(bytes);
-  }
-
-  close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.incoming.abandon();
-    this.outgoing.end();
-  }
+function connectionOver(remote: string, incoming: Pipe, outgoing: Pipe): Connection {
+  return {
+    remote,
+    read: () => incoming.read(),
+    write: (bytes) => outgoing.write(bytes),
+    close() {
+      incoming.abandon();
+      outgoing.end();
+    },
+  };
 }
 
 // One direction. The reader still gets what was written before the end, as with TCP after an orderly close.
@@ -94,7 +85,6 @@ class Pipe {
   readonly #chunks: Uint8Array[] = [];
   #bytes = 0;
   #ended = false;
-  #abandoned = false;
   #wakeReader: (() => void) | undefined;
   #wakeWriter: (() => void) | undefined;
 
@@ -103,13 +93,12 @@ class Pipe {
   }
 
   async read(): Promise<Uint8Array | undefined> {
-    while (this.#chunks.length === 0 && !this.#ended && !this.#abandoned) {
+    while (this.#chunks.length === 0 && !this.#ended) {
       await new Promise<void>((resolve) => this.#wakeReader = resolve);
     }
     // Takes a turn of the event loop, as a real socket does. Otherwise two agents in one process that answer each other
     // would keep every timer from firing.
     await new Promise((resolve) => setImmediate(resolve));
-    if (this.#abandoned) return undefined;
     const chunk = this.#chunks.shift();
     if (chunk === undefined) return undefined;
     const piece = chunk.subarray(0, this.#limits.readBytesMax);
@@ -121,7 +110,7 @@ class Pipe {
 
   async write(bytes: Uint8Array): Promise<void> {
     for (let done = 0; done < bytes.length;) {
-      if (this.#ended || this.#abandoned) throw new Error("Cannot write: the connection is closed");
+      if (this.#ended) throw new Error("Cannot write: the connection is closed");
       const room = this.#limits.pipeBytesMax - this.#bytes;
       if (room <= 0) {
         await new Promise<void>((resolve) => this.#wakeWriter = resolve);
@@ -143,15 +132,12 @@ class Pipe {
 
   /** The reader has closed, so remaining data is dropped. */
   abandon(): void {
-    this.#abandoned = true;
     this.#chunks.length = 0;
-    this.#wake();
+    this.end();
   }
 
   #wake(): void {
-    const [reader, writer] = [this.#wakeReader, this.#wakeWriter];
-    this.#wakeReader = this.#wakeWriter = undefined;
-    reader?.();
-    writer?.();
+    this.#wakeReader?.();
+    this.#wakeWriter?.();
   }
 }

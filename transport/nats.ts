@@ -12,6 +12,7 @@ import { messageOf } from "../core/error.ts";
 import { addressError, refusedError } from "./address.ts";
 import { pause } from "./pause.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
+import { QueueListener } from "./queue_listener.ts";
 
 /** The options of {@linkcode NatsTransport}. */
 export interface NatsOptions {
@@ -60,16 +61,14 @@ export class NatsTransport implements Transport {
 
   async listen(address: string): Promise<Listener> {
     const exact = address.replace(/:0$/, () => `:${49152 + Math.floor(Math.random() * 16384)}`);
-    const listener = new NatsListener(exact, () => this.#connected());
     try {
       const hub = await this.#connected();
       // A server cannot reserve a subject: two boxes that start at the same moment could both have it.
       if (await hub.hasListener(subjectOf(exact))) throw new Deno.errors.AddrInUse();
-      await listener.subscribe();
+      return await listenAt(exact, () => this.#connected());
     } catch (error) {
       throw addressError("listen on", exact, error);
     }
-    return listener;
   }
 
   async dial(address: string, signal: AbortSignal): Promise<Connection> {
@@ -140,16 +139,16 @@ class Hub {
   readonly client: NatsConnection;
   // Begins with the name of this connection, so that nothing meant for an earlier one arrives.
   readonly #inbox = createInbox("ovid");
-  readonly #streams = new Map<string, Stream>();
+  readonly streams = new Map<string, Stream>();
   /** When each other connection to the server last had a beat. */
-  readonly #beats = new Map<string, number>();
+  readonly beats = new Map<string, number>();
   #opened = 0;
 
   private constructor(client: NatsConnection) {
     this.client = client;
     client.closed().then((error) => {
       const lost = new Error(`lost the NATS server: ${error ? error.message : "closed"}`);
-      for (const stream of this.#streams.values()) stream.finish(lost);
+      for (const stream of this.streams.values()) stream.finish(lost);
     });
   }
 
@@ -181,10 +180,10 @@ class Hub {
       hub.hear(`${hub.#inbox}.*`, (message) => hub.#takeMessage(message)).ready,
       hub.hear(beatSubject, ({ reply = "" }) => {
         // The latest come last.
-        hub.#beats.delete(reply);
-        hub.#beats.set(reply, performance.now());
-        const [oldest = ""] = hub.#beats.keys();
-        if (hub.#beats.size > beatsMax) hub.#beats.delete(oldest);
+        hub.beats.delete(reply);
+        hub.beats.set(reply, performance.now());
+        const [oldest = ""] = hub.beats.keys();
+        if (hub.beats.size > beatsMax) hub.beats.delete(oldest);
       }).ready,
     ]).catch(async (error) => {
       await client.close();
@@ -212,15 +211,8 @@ class Hub {
   /** Opens a stream to the end with the subject `to`. */
   open(remote: string, to: string): Stream {
     const subject = `${this.#inbox}.${++this.#opened}`;
-    const stream = new Stream(remote, to, {
-      send: (to, message) => {
-        if (!this.client.isClosed()) this.client.publish(to, message, { reply: subject });
-      },
-      pieceBytes: () => Math.min(pieceBytesMax, this.payloadBytes - headerBytes),
-      aliveAt: (inbox) => this.#beats.get(inbox),
-      closed: () => this.#streams.delete(subject),
-    });
-    this.#streams.set(subject, stream);
+    const stream = new Stream(this, subject, remote, to);
+    this.streams.set(subject, stream);
     stream.grant(roomBytes);
     return stream;
   }
@@ -251,13 +243,15 @@ class Hub {
   }
 
   beat(): void {
-    if (!this.client.isClosed()) {
-      this.client.publish(beatSubject, undefined, { reply: this.#inbox });
-    }
+    this.send(this.#inbox, beatSubject);
+  }
+
+  send(from: string, to: string, message?: Uint8Array): void {
+    if (!this.client.isClosed()) this.client.publish(to, message, { reply: from });
   }
 
   #takeMessage(message: Msg): void {
-    const stream = this.#streams.get(message.subject);
+    const stream = this.streams.get(message.subject);
     if (stream !== undefined) stream.take(message);
     // The other end may not know yet that this one is closed.
     else if (message.reply && message.data[0] !== end) {
@@ -266,81 +260,56 @@ class Hub {
   }
 }
 
-class NatsListener implements Listener {
-  readonly address: string;
-  readonly #connected: () => Promise<Hub>;
-  readonly #waiting: Connection[] = [];
-  #hub: Hub | undefined;
-  #accepting: PromiseWithResolvers<Connection | undefined> | undefined;
-  #unsubscribe = () => {};
-  readonly #end = Promise.withResolvers<void>();
-  #closed = false;
+/** Resolves when the server knows of the listener. That subscribes again after each loss of the server. */
+async function listenAt(address: string, connected: () => Promise<Hub>): Promise<Listener> {
+  const closed = Promise.withResolvers<void>();
+  const queue = new QueueListener(address, closed.resolve);
+  let unsubscribe = () => {};
+  let isSubscribed = false;
+  let isClosed = false;
 
-  constructor(address: string, connected: () => Promise<Hub>) {
-    this.address = address;
-    this.#connected = connected;
+  function offer(hub: Hub, message: Msg): void {
+    const { reply = "", data: [kind] } = message;
+    // A dial that was given up may end after it has reached this subject.
+    if (reply === "" || kind !== room || queue.waiting.length >= backlogMax) return;
+    const stream = hub.open(reply, reply);
+    stream.take(message);
+    queue.offer(stream);
   }
 
-  /** Begins to take connections, and resolves when the server knows it. */
-  async subscribe(): Promise<void> {
-    const hub = await this.#connected();
-    if (this.#closed) return;
-    const { stop, ready } = hub.hear(subjectOf(this.address), (offer) => this.#offer(hub, offer));
-    this.#unsubscribe = stop;
+  async function subscribe(): Promise<void> {
+    const hub = await connected();
+    if (isClosed) return;
+    const { stop, ready } = hub.hear(subjectOf(address), (message) => offer(hub, message));
+    unsubscribe = stop;
     await ready;
-    this.#hub = hub;
+    isSubscribed = true;
     hub.client.closed().then(() => {
-      this.#hub = undefined;
-      this.#accepting?.reject(new Error("lost the NATS server"));
-      this.#accepting = undefined;
+      isSubscribed = false;
+      queue.interrupt(new Error("lost the NATS server"));
     });
   }
 
-  async accept(): Promise<Connection | undefined> {
-    // Once the caller tries again, the server may be back, and may be lost again meanwhile.
-    while (!this.#closed && this.#hub === undefined) {
-      await Promise.race([this.subscribe(), this.#end.promise]);
-    }
-    const first = this.#waiting.shift();
-    if (first !== undefined || this.#closed) return first;
-    this.#accepting = Promise.withResolvers();
-    return await this.#accepting.promise;
-  }
-
-  close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.#end.resolve();
-    this.#unsubscribe();
-    for (const connection of this.#waiting.splice(0)) connection.close();
-    this.#accepting?.resolve(undefined);
-  }
-
-  #offer(hub: Hub, message: Msg): void {
-    const { reply = "", data: [kind] } = message;
-    // A dial that was given up may end after it has reached this subject.
-    if (reply === "" || kind !== room || this.#waiting.length >= backlogMax) return;
-    const stream = hub.open(reply, reply);
-    stream.take(message);
-    const accepting = this.#accepting;
-    this.#accepting = undefined;
-    if (accepting === undefined) this.#waiting.push(stream);
-    else accepting.resolve(stream);
-  }
-}
-
-interface StreamOwner {
-  send(to: string, message: Uint8Array): void;
-  /** How many bytes of the stream fit into a message. */
-  pieceBytes(): number;
-  /** When the other end last had a beat. */
-  aliveAt(inbox: string): number | undefined;
-  closed(): void;
+  await subscribe();
+  return {
+    address,
+    async accept() {
+      // Once the caller tries again, the server may be back, and may be lost again meanwhile.
+      while (!isClosed && !isSubscribed) await Promise.race([subscribe(), closed.promise]);
+      return await queue.accept();
+    },
+    close() {
+      isClosed = true;
+      unsubscribe();
+      queue.close();
+    },
+  };
 }
 
 class Stream implements Connection {
   readonly remote: string;
-  readonly #owner: StreamOwner;
+  readonly #hub: Hub;
+  readonly #subject: string;
   readonly #opened = Promise.withResolvers<void>();
   /** The subject of the other end, which its first message tells. */
   #to: string;
@@ -361,10 +330,11 @@ class Stream implements Connection {
   #wakeReader: (() => void) | undefined;
   #wakeWriter: (() => void) | undefined;
 
-  constructor(remote: string, to: string, owner: StreamOwner) {
+  constructor(hub: Hub, subject: string, remote: string, to: string) {
     this.remote = remote;
     this.#to = to;
-    this.#owner = owner;
+    this.#hub = hub;
+    this.#subject = subject;
     this.#opened.promise.catch(() => {});
   }
 
@@ -379,7 +349,7 @@ class Stream implements Connection {
   }
 
   get aliveAt(): number | undefined {
-    return this.#owner.aliveAt(this.#inbox);
+    return this.#hub.beats.get(this.#inbox);
   }
 
   async read(): Promise<Uint8Array | undefined> {
@@ -404,7 +374,8 @@ class Stream implements Connection {
       if (this.#over || this.#closed) {
         throw this.#error ?? new Error("Cannot write: the connection is closed");
       }
-      const piece = bytes.subarray(done, done + Math.min(this.#room, this.#owner.pieceBytes()));
+      const length = Math.min(this.#room, pieceBytesMax, this.#hub.payloadBytes - headerBytes);
+      const piece = bytes.subarray(done, done + length);
       if (piece.length === 0) {
         await new Promise<void>((resolve) => this.#wakeWriter = resolve);
         continue;
@@ -420,7 +391,7 @@ class Stream implements Connection {
     this.#closed = true;
     if (!this.#over || this.#error !== undefined) this.#send(end);
     this.#chunks.length = 0;
-    this.#owner.closed();
+    this.#hub.streams.delete(this.#subject);
     this.#wake();
   }
 
@@ -466,15 +437,13 @@ class Stream implements Connection {
   }
 
   #send(kind: number, body?: Uint8Array): void {
-    this.#owner.send(this.#to, frameOf(kind, this.#sent, body));
+    this.#hub.send(this.#subject, this.#to, frameOf(kind, this.#sent, body));
     this.#sent = this.#sent + 1 >>> 0;
   }
 
   #wake(): void {
-    const [reader, writer] = [this.#wakeReader, this.#wakeWriter];
-    this.#wakeReader = this.#wakeWriter = undefined;
-    reader?.();
-    writer?.();
+    this.#wakeReader?.();
+    this.#wakeWriter?.();
   }
 }
 

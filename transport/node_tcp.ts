@@ -1,6 +1,7 @@
 // TCP by node:net, for programs that run on Node as well as on Deno. It behaves like tcp.ts, a little slower.
 
 import type { Buffer } from "node:buffer";
+import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { addressError, formatAddress, parseAddress, refusedError } from "./address.ts";
@@ -27,51 +28,33 @@ export const nodeTcp: Transport = {
 /** Makes a server listen at `address`. The caller gives the listener its connections. */
 export async function listenWith(server: Server, address: string): Promise<QueueListener> {
   const { hostname, port } = parseAddress(address);
-  try {
-    await new Promise<void>((done, fail) => {
-      // The listener stays: later errors, such as too few descriptors for one accept, would otherwise end the program.
-      server.on("error", fail);
-      server.listen(port, hostname, () => done());
-    });
-  } catch (error) {
-    throw addressError("listen on", address, error);
-  }
+  await new Promise<void>((done, fail) => {
+    // The listener stays: later errors, such as too few descriptors for one accept, would otherwise end the program.
+    server.on("error", (error) => fail(addressError("listen on", address, error)));
+    server.listen(port, hostname, () => done());
+  });
   const bound = server.address() as AddressInfo;
   const exact = formatAddress({ hostname: bound.address, port: bound.port });
   return new QueueListener(exact, () => server.close());
 }
 
 /** Connects a socket to `address`; it is paused. */
-export function dialSocket(address: string, signal: AbortSignal): Promise<Socket> {
-  return new Promise((done, fail) => {
-    const { hostname, port } = parseAddress(address);
-    if (signal.aborted) return fail(addressError("dial", address, signal.reason));
-    const socket = new Socket();
-    const settle = (act: () => void) => {
-      signal.removeEventListener("abort", abort);
-      socket.removeAllListeners();
-      act();
-    };
-    const abort = () =>
-      settle(() => {
-        socket.on("error", () => {});
-        socket.destroy();
-        fail(addressError("dial", address, signal.reason));
-      });
-    signal.addEventListener("abort", abort);
-    socket.once("error", (error) => settle(() => fail(addressError("dial", address, error))));
-    socket.once("connect", () =>
-      settle(() => {
-        const isOwn = socket.localPort === socket.remotePort &&
-          socket.localAddress === socket.remoteAddress;
-        if (!isOwn) return done(socket);
-        // A normal close would block the port for a minute, although a box is meant to listen there.
-        socket.resetAndDestroy();
-        fail(addressError("dial", address, refusedError()));
-      }));
-    socket.pause();
-    socket.connect(port, hostname);
-  });
+export async function dialSocket(address: string, signal: AbortSignal): Promise<Socket> {
+  const { hostname, port } = parseAddress(address);
+  // An error after the dial was given up would otherwise end the program.
+  const socket = new Socket().on("error", () => {}).pause();
+  try {
+    signal.throwIfAborted();
+    await once(socket.connect(port, hostname), "connect", { signal });
+  } catch (error) {
+    socket.destroy();
+    throw addressError("dial", address, signal.aborted ? signal.reason : error);
+  }
+  const { localAddress, localPort, remoteAddress, remotePort } = socket;
+  if (localPort !== remotePort || localAddress !== remoteAddress) return socket;
+  // It is connected to itself. A normal close would block the port for a minute, although a box is meant to listen there.
+  socket.resetAndDestroy();
+  throw addressError("dial", address, refusedError());
 }
 
 /** A socket that is read piece by piece. It is paused while much waits to be read, so that the system holds the rest back. */

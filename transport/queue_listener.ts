@@ -4,7 +4,7 @@ import type { Connection, Listener } from "./transport.ts";
 
 export class QueueListener implements Listener {
   readonly waiting: Connection[] = [];
-  #accepting: ((connection: Connection | undefined) => void) | undefined;
+  #accepting: PromiseWithResolvers<Connection | undefined> | undefined;
   #closed = false;
 
   constructor(readonly address: string, readonly onClose: () => void) {}
@@ -14,13 +14,19 @@ export class QueueListener implements Listener {
     const accepting = this.#accepting;
     this.#accepting = undefined;
     if (accepting === undefined) this.waiting.push(connection);
-    else accepting(connection);
+    else accepting.resolve(connection);
   }
 
   accept(): Promise<Connection | undefined> {
     const first = this.waiting.shift();
     if (first !== undefined || this.#closed) return Promise.resolve(first);
-    return new Promise((resolve) => this.#accepting = resolve);
+    return (this.#accepting = Promise.withResolvers()).promise;
+  }
+
+  /** Rejects the accept that waits, if one does. */
+  interrupt(error: Error): void {
+    this.#accepting?.reject(error);
+    this.#accepting = undefined;
   }
 
   close(): void {
@@ -28,6 +34,6 @@ export class QueueListener implements Listener {
     this.#closed = true;
     this.onClose();
     for (const connection of this.waiting.splice(0)) connection.close();
-    this.#accepting?.(undefined);
+    this.#accepting?.resolve(undefined);
   }
 }

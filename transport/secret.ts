@@ -2,8 +2,8 @@
 // it answers a random number of the other end with a keyed hash. Nothing is encrypted. An attacker who can neither read
 // nor change traffic on the machine's own network learns nothing and cannot join.
 
-import type { Identity } from "./identity.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
+import { OpeningConnection, wrapAccepted } from "./opening.ts";
 
 const verb = "secret";
 const lineBytesMax = 256;
@@ -32,20 +32,15 @@ export function withSecret(
     if (found === undefined) return connection;
     const prove = provers.get(found) ?? proverOf(found);
     provers.set(found, prove);
-    return new OpeningConnection(connection, (opening) => open(opening, address, prove));
+    const opening = new Opening(connection);
+    const over = open(opening, address, prove).then((trusted) => ({ trusted, rest: opening.rest }));
+    return new OpeningConnection(connection, over);
   };
   return {
     dial: async (address, signal) => opened(await transport.dial(address, signal), address, askBox),
     async listen(address): Promise<Listener> {
       const listener = await transport.listen(address);
-      return {
-        address: listener.address,
-        async accept() {
-          const connection = await listener.accept();
-          return connection && opened(connection, listener.address, answerBox);
-        },
-        close: () => listener.close(),
-      };
+      return wrapAccepted(listener, (connection) => opened(connection, listener.address, answerBox));
     },
   };
 }
@@ -56,12 +51,8 @@ function proverOf(secret: string): Prove {
   const key = crypto.subtle.importKey("raw", bytes, algorithm, false, ["sign"]);
   // A proof holds for one direction of one connection to one address, so it cannot be relayed to another box.
   return async (...words) => {
-    const signed = await crypto.subtle.sign(
-      "HMAC",
-      await key,
-      utf8.encoder.encode(words.join(" ")),
-    );
-    return new Uint8Array(signed).toHex();
+    const text = utf8.encoder.encode(words.join(" "));
+    return new Uint8Array(await crypto.subtle.sign("HMAC", await key, text)).toHex();
   };
 }
 
@@ -128,58 +119,5 @@ class Opening {
     if (first !== verb) return undefined;
     this.rest = this.rest.slice(end + 1);
     return words;
-  }
-}
-
-/** A connection that carries data once its opening is over. */
-class OpeningConnection implements Connection {
-  readonly remote: string;
-  readonly local?: string;
-  /** Undefined until the opening is over. */
-  trusted: boolean | undefined;
-  readonly #connection: Connection;
-  #opening: Promise<void> | undefined;
-  #rest: Uint8Array | undefined;
-
-  /** @param open Returns whether to trust the other end. */
-  constructor(connection: Connection, open: (opening: Opening) => Promise<boolean>) {
-    this.remote = connection.remote;
-    if (connection.local !== undefined) this.local = connection.local;
-    this.#connection = connection;
-    const opening = new Opening(connection);
-    this.#opening = open(opening).then((trusted) => {
-      this.trusted = trusted;
-      if (opening.rest.length > 0) this.#rest = opening.rest;
-      this.#opening = undefined;
-    });
-    // Reads and writes report the failure.
-    this.#opening.catch(() => {});
-  }
-
-  /** Known only after the handshake of the other transport, which may still go on. */
-  get identity(): Identity | undefined {
-    return this.#connection.identity;
-  }
-
-  get aliveAt(): number | undefined {
-    return this.#connection.aliveAt;
-  }
-
-  read(): Promise<Uint8Array | undefined> {
-    if (this.#opening !== undefined) return this.#opening.then(() => this.read());
-    const rest = this.#rest;
-    if (rest === undefined) return this.#connection.read();
-    this.#rest = undefined;
-    return Promise.resolve(rest);
-  }
-
-  write(bytes: Uint8Array): Promise<void> {
-    return this.#opening === undefined
-      ? this.#connection.write(bytes)
-      : this.#opening.then(() => this.#connection.write(bytes));
-  }
-
-  close(): void {
-    this.#connection.close();
   }
 }

@@ -4,6 +4,7 @@ import { addressError, formatAddress, parseAddress, refusedError } from "./addre
 import { pause } from "./pause.ts";
 import { countSocketEvent } from "./socket_events.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
+import { unlessThrown } from "../core/error.ts";
 
 // A buffer grows when a read fills it. Thousands of unidentified peers may connect, and most send nothing.
 const readBytesMin = 1 << 10;
@@ -104,11 +105,8 @@ class TcpConnection implements Connection {
     this.#connection = connection;
     this.remote = formatAddress(connection.remoteAddr as Deno.NetAddr);
     this.local = formatAddress(connection.localAddr as Deno.NetAddr);
-    try {
-      connection.setNoDelay(true);
-    } catch {
-      // The connection is broken already; the first read will report it.
-    }
+    // If the connection is broken already, the first read will report it.
+    unlessThrown(() => connection.setNoDelay(true));
   }
 
   async read(): Promise<Uint8Array | undefined> {

@@ -27,17 +27,11 @@ export type NoFrame =
   | { readonly kind: "malformed"; readonly reason: string }
   | { readonly kind: "web"; readonly reason: string };
 
-/**
- * How a broadcast begins on the wire of a grid. GoOvid writes `chatroom`, and also reads `msg chatroom`. Ovid
- * understands both, whichever one this is.
- */
-export const broadcastVerb: "chatroom" | "msg chatroom" = "chatroom";
-
 /** The largest agent id and port that GoOvid can read: it parses them as signed numbers of 16 bits. */
 export const foreignNumberMax = 32767;
 
-const messageWord = "chatroom";
-const webRequest = /^[A-Z]+ \S+ HTTP\/\d/;
+/** How a broadcast begins on the wire of a grid. GoOvid and Ovid also read `msg chatroom`. */
+const broadcastVerb = "chatroom";
 /** A `traceparent` of W3C Trace Context. */
 const tracePattern = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
 const decimal = /^\d{1,5}$/;
@@ -62,7 +56,7 @@ export function validateWireVersion(theirs: unknown, ours = wireVersion): string
 
 /** Whether a line is the first of an HTTP request. Its sender must not get to send another line. */
 export function isWebRequest(line: string): boolean {
-  return webRequest.test(line);
+  return /^[A-Z]+ \S+ HTTP\/\d/.test(line);
 }
 
 /**
@@ -88,7 +82,7 @@ export function parseFrame(line: string, dialect: Dialect): Frame | NoFrame {
   switch (verb) {
     case "msg":
       return rest.startsWith("chatroom ")
-        ? parseBroadcast(line, rest.slice(messageWord.length + 1))
+        ? parseBroadcast(line, rest.slice(broadcastVerb.length + 1))
         : parseText(line, rest);
     case "mail":
       return parseMail(line, rest);
@@ -186,7 +180,7 @@ export function formatFrame(frame: Frame, dialect: Dialect): string {
   if (frame.kind === "trace") return `trace ${frame.trace}`;
   const { from, to, message } = frame.envelope;
   // From an agent named "chatroom", a `msg` would be read as a broadcast.
-  return isText(message) && from !== messageWord
+  return isText(message) && from !== broadcastVerb
     ? textHead(from, to, message.port) + flat(message.text)
     : mailHead(from, to) + JSON.stringify(message);
 }
@@ -276,12 +270,7 @@ function parseMail(line: string, rest: string): Frame | NoFrame {
   if (message === undefined) {
     return malformed(line, "carries no message, expected a JSON object with a type");
   }
-  return mailFrame(
-    line,
-    rest.slice(0, first),
-    rest.slice(first + 1, second),
-    message,
-  );
+  return mailFrame(line, rest.slice(0, first), rest.slice(first + 1, second), message);
 }
 
 function parseMessage(text: string): AnyMessage | undefined {

@@ -2,55 +2,14 @@
 // grid it belongs to. Their connections wait, and the mesh accepts them later, with nothing missing.
 
 import type { Json } from "../../core/data/data.ts";
-import type { Identity } from "../identity.ts";
 import type { Connection, Listener } from "../transport.ts";
 import { parseFrame } from "../wire.ts";
+import { OpeningConnection } from "../opening.ts";
 
 /** How many connections wait here. Further ones wait in the system. */
 const waitingMax = 64;
 
 export type Hello = { readonly [key: string]: Json | undefined };
-
-/** A connection whose first bytes have been looked at. */
-class Peeked implements Connection {
-  readonly remote: string;
-  readonly local?: string;
-  readonly #connection: Connection;
-  #first: Promise<Uint8Array | undefined> | undefined;
-
-  constructor(connection: Connection, first: Promise<Uint8Array | undefined>) {
-    this.remote = connection.remote;
-    if (connection.local !== undefined) this.local = connection.local;
-    this.#connection = connection;
-    this.#first = first;
-  }
-
-  get trusted(): boolean | undefined {
-    return this.#connection.trusted;
-  }
-
-  get identity(): Identity | undefined {
-    return this.#connection.identity;
-  }
-
-  get aliveAt(): number | undefined {
-    return this.#connection.aliveAt;
-  }
-
-  read(): Promise<Uint8Array | undefined> {
-    const first = this.#first;
-    this.#first = undefined;
-    return first ?? this.#connection.read();
-  }
-
-  write(bytes: Uint8Array): Promise<void> {
-    return this.#connection.write(bytes);
-  }
-
-  close(): void {
-    this.#connection.close();
-  }
-}
 
 export class EarlyListener implements Listener {
   readonly address: string;
@@ -93,7 +52,8 @@ export class EarlyListener implements Listener {
       if (connection === undefined) return;
       if (!this.#isEarly) return void this.#waiting.add(connection);
       const first = connection.read();
-      const peeked = new Peeked(connection, first);
+      const opening = first.then((rest) => ({ rest, trusted: connection.trusted }));
+      const peeked = new OpeningConnection(connection, opening);
       this.#waiting.add(peeked);
       first.then((bytes) => {
         const hello = this.#isEarly ? helloIn(bytes) : undefined;

@@ -4,7 +4,7 @@
 // Lines leave in order until the link is congested. Ordinary lines then wait, and urgent ones overtake them. The system's
 // buffers hold megabytes, where nothing can overtake, so two boxes also tell each other how much they have read.
 
-import { assert } from "../../core/error.ts";
+import { assert, messageOf } from "../../core/error.ts";
 import { Backlog, type Share } from "./backlog.ts";
 import type { Clock, ClockTimer } from "../clock.ts";
 import { blockCharacters, LineQueue } from "./line_queue.ts";
@@ -194,7 +194,7 @@ export class Link {
       try {
         bytes = await this.#connection.read();
       } catch (error) {
-        return this.close(`reading failed: ${error instanceof Error ? error.message : error}`);
+        return this.close(`reading failed: ${messageOf(error)}`);
       }
       if (this.#closed) return;
       if (bytes === undefined) {
@@ -258,7 +258,7 @@ export class Link {
         this.#backlog.release(this.#share, block.length);
       }
     } catch (error) {
-      this.close(`writing failed: ${error instanceof Error ? error.message : error}`);
+      this.close(`writing failed: ${messageOf(error)}`);
     }
     this.#writing = false;
   }

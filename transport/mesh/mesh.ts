@@ -75,17 +75,14 @@ export class Mesh {
     this.#clock = clock;
     this.#limits = { ...meshLimitsDefault, backlog: new Backlog(), ...options.limits };
     this.#turns = new DialTurns(this.#limits.dialsMax);
-    this.#notes = new NoteThrottle(
-      noteEveryMs,
-      (event, detail) => events.note(event, detail),
-      clock,
-    );
+    this.#notes = new NoteThrottle(noteEveryMs, events.note.bind(events), clock);
     this.#pingLine = formatFrame({ kind: "ping", box: self }, dialect);
     this.#helloLine = dialect === "grid" ? this.#hello() : undefined;
-    for (const box of boxes) {
-      if (box !== self) this.#peers.set(box, newPeer(self, box, dialect));
-    }
+    this.follow(boxes);
     this.#owner = {
+      dialect,
+      clock,
+      limits: this.#limits,
       admit: (session, box, by) => this.#admit(session, box, by),
       knows: (box) => box === self || this.#peers.has(box),
       admitClient: (session, client) => this.#admitClient(session, client),
@@ -150,10 +147,8 @@ export class Mesh {
 
   #listen(transport: Transport, address: string): Promise<Listener> {
     return listenWhenFree(transport, address, this.#end.signal, () => {
-      this.#note("listen.waits", undefined, {
-        address,
-        reason: "an old connection holds the port",
-      });
+      const reason = "an old connection holds the port";
+      this.#note("listen.waits", undefined, { address, reason });
     }, this.#clock);
   }
 
@@ -242,11 +237,12 @@ export class Mesh {
 
   /** Tells each linked box the time of day. */
   tellTime(): void {
-    for (const { session } of this.#peers.values()) {
-      if (session?.up && session.kind === "ovid") {
-        session.link.send(this.#hello(this.#time()), true);
-      }
-    }
+    for (const { link } of this.#ovidSessions()) link.send(this.#hello(this.#time()), true);
+  }
+
+  #ovidSessions(): Session[] {
+    const all = [...this.#peers.values()].flatMap(({ session }) => session ?? []);
+    return all.filter(({ up, kind }) => up && kind === "ovid");
   }
 
   /** How long each linked peer has been silent, in milliseconds. */
@@ -258,9 +254,7 @@ export class Mesh {
 
   /** Measures the round trip to each linked box, and waits at most `ms` for it. */
   async measure(ms: number): Promise<void> {
-    const waiting = [...this.#peers.values()].flatMap(({ session }) =>
-      session?.up && session.kind === "ovid" ? [session] : []
-    );
+    const waiting = this.#ovidSessions();
     for (const session of waiting) {
       session.roundTripMs = undefined;
       session.link.send(this.#hello({ echo: this.#clock.now() }), true);
@@ -380,15 +374,7 @@ export class Mesh {
   // Uses a connection until it ends.
   async #open(connection: Connection, peer: Peer | undefined, isEntrance = false): Promise<void> {
     if (this.#end.signal.aborted) return connection.close();
-    const { dialect } = this.#options;
-    const session = new Session(
-      connection,
-      peer?.box,
-      dialect,
-      this.#limits,
-      this.#owner,
-      this.#clock,
-    );
+    const session = new Session(connection, peer?.box, this.#owner);
     this.#sessions.add(session);
     if (isEntrance) this.#entered.add(session);
     if (peer === undefined) {
@@ -513,12 +499,8 @@ export class Mesh {
   #dropped(session: Session, lines: number): void {
     const peer = this.#peerOf(session);
     if (peer !== undefined) peer.counts.refused += lines;
-    const to: Record<string, string> = session.client === undefined ? {} : { to: session.client };
-    this.#note("mail.dropped", session.box, {
-      ...to,
-      lines,
-      reason: "other readers need the room",
-    });
+    const { box, client: to } = session;
+    this.#note("mail.dropped", box, { ...to && { to }, lines, reason: "other readers need the room" });
   }
 
   #closed(session: Session, reason: string): void {

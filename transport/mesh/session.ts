@@ -50,8 +50,11 @@ const silentLooks = 3;
 /** How a peer identifies itself, for the first time or again after a wait. */
 export type Claim = "hello" | "hello again" | "ping";
 
-/** The owner's callbacks. None follow `closed`; `up` comes once, before `heard` and `content`. */
+/** The owner's settings and callbacks. No callbacks follow `closed`; `up` comes once, before `heard` and `content`. */
 export interface SessionOwner {
+  readonly dialect: Dialect;
+  readonly limits: SessionLimits;
+  readonly clock: Clock;
   /**
    * The peer claims to be `box`, by a hello or only by a ping. Either sets `session.box` and greets, or returns why
    * not, or after how many milliseconds to ask again.
@@ -85,12 +88,10 @@ export class Session {
   /** The client at the far end, if it is not a box. */
   client: AgentId | undefined;
   readonly link: Link;
-  readonly #connection: Connection;
-  readonly #dialect: Dialect;
+  /** What the peer has proved. */
+  readonly credentials: Proof;
   readonly #frames: FrameReader;
-  readonly #limits: SessionLimits;
   readonly #owner: SessionOwner;
-  readonly #clock: Clock;
   readonly #pingFrom: number;
   #kind: PeerKind | undefined;
   #hello: Json | undefined;
@@ -106,21 +107,12 @@ export class Session {
   #heartbeat: readonly string[] | undefined;
   #timer: ClockTimer | undefined;
 
-  constructor(
-    connection: Connection,
-    box: BoxId | undefined,
-    dialect: Dialect,
-    limits: SessionLimits,
-    owner: SessionOwner,
-    clock: Clock,
-  ) {
+  constructor(connection: Connection, box: BoxId | undefined, owner: SessionOwner) {
+    const { dialect, limits, clock } = owner;
     this.box = box;
-    this.#connection = connection;
-    this.#dialect = dialect;
+    this.credentials = connection;
     this.#frames = new FrameReader(dialect);
-    this.#limits = limits;
     this.#owner = owner;
-    this.#clock = clock;
     const held = box !== undefined && dialect === "grid";
     this.#pingFrom = held ? clock.now() + limits.foreignPingMs : 0;
     this.link = new Link(connection, limits, {
@@ -139,11 +131,6 @@ export class Session {
     return this.#kind;
   }
 
-  /** What the peer has proved. */
-  get credentials(): Proof {
-    return this.#connection;
-  }
-
   /** The contents of the peer's hello. */
   get hello(): Json | undefined {
     return this.#hello;
@@ -155,7 +142,7 @@ export class Session {
 
   /** Whether a heartbeat may be a `ping`; otherwise it must be a `hello`. */
   get pingable(): boolean {
-    return this.#kind === "ovid" || this.#clock.now() >= this.#pingFrom;
+    return this.#kind === "ovid" || this.#owner.clock.now() >= this.#pingFrom;
   }
 
   #end(reason: string): void {
@@ -166,7 +153,7 @@ export class Session {
 
   #within(ms: number, otherwise: () => void): void {
     this.#timer?.stop();
-    this.#timer = this.#clock.startTimer(ms, otherwise);
+    this.#timer = this.#owner.clock.startTimer(ms, otherwise);
   }
 
   /** Like `#within`, in several waits: a process that was held up reads what has arrived between two of them. */
@@ -188,9 +175,10 @@ export class Session {
     if (this.box !== undefined && this.up && lines.length === 1 && lines[0]?.startsWith("ping ")) {
       this.#heartbeat = lines;
     }
+    const { strangerBytesMax } = this.#owner.limits;
     const known = this.box !== undefined || this.client !== undefined;
-    if (!known && this.link.bytesIn > this.#limits.strangerBytesMax) {
-      this.link.close(`it did not say who it is within ${this.#limits.strangerBytesMax} bytes`);
+    if (!known && this.link.bytesIn > strangerBytesMax) {
+      this.link.close(`it did not say who it is within ${strangerBytesMax} bytes`);
     }
   }
 
@@ -228,8 +216,8 @@ export class Session {
     if (this.#kind !== undefined || this.#spoke) return;
     this.#spoke = true;
     // GoOvid may send content before its ping, Ovid never does. The numeric dialect has no hello.
-    if (this.#dialect === "numeric" || this.#early.length > 0) return this.#decide("foreign");
-    this.#inLooks(this.#limits.helloMs, () => this.#decide("foreign"));
+    if (this.#owner.dialect === "numeric" || this.#early.length > 0) return this.#decide("foreign");
+    this.#inLooks(this.#owner.limits.helloMs, () => this.#decide("foreign"));
   }
 
   #pingedByClient(): void {
@@ -240,7 +228,7 @@ export class Session {
 
   // Counts checks, not time: a process that was held up reads what has arrived between two checks.
   #watchSilence(bytesIn: number, look: number): void {
-    const { clientSilenceMs } = this.#limits;
+    const { clientSilenceMs } = this.#owner.limits;
     this.#within(clientSilenceMs / (silentLooks + 1), () => {
       const isSilent = this.link.bytesIn === bytesIn;
       if (isSilent && look === silentLooks) {
@@ -270,11 +258,11 @@ export class Session {
       this.#owner.greeted(this);
     }
     this.#decide("ovid");
-    const { time } = hello;
+    const { time, read, echo, echoed } = hello;
     if (this.up && Number.isSafeInteger(time)) this.#owner.time(this, Number(time));
-    if (typeof hello["read"] === "number") this.link.acknowledged(hello["read"]);
-    if (typeof hello["echo"] === "number") this.#owner.echo(this, hello["echo"]);
-    if (typeof hello["echoed"] === "number") this.roundTripMs = this.#clock.now() - hello["echoed"];
+    if (typeof read === "number") this.link.acknowledged(read);
+    if (typeof echo === "number") this.#owner.echo(this, echo);
+    if (typeof echoed === "number") this.roundTripMs = this.#owner.clock.now() - echoed;
   }
 
   // A client says hello once, before anything else, and always speaks Ovid.
@@ -314,7 +302,7 @@ export class Session {
     if (content.kind !== "mail" || content.envelope.from !== this.client) {
       return this.link.close("a client may send nothing but mail in its own name");
     }
-    const problem = validateRight(this.#connection, "write");
+    const problem = validateRight(this.credentials, "write");
     // The box checks the rights for an inspection, and answers with a failure.
     if (problem !== undefined && !isInspection(content.envelope.message.type)) {
       this.#owner.note(this, "client.refused", { client: content.envelope.from, reason: problem });
@@ -332,7 +320,7 @@ export class Session {
 
   // Whether the peer is, or now becomes, `box`. If not, the link is closed, or `retry` is called later.
   #isFrom(box: string, claim: Claim, retry: () => void): boolean {
-    const impostor = validateBox(this.#connection, box);
+    const impostor = validateBox(this.credentials, box);
     const problem = impostor ??
       (this.box === undefined
         ? this.#owner.admit(this, box, claim)
