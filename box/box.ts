@@ -235,11 +235,11 @@ export class Box {
   }
 
   #createDevices(network: Network): Devices {
-    const { box, grid, starter, out, interactive, filesFolder } = this.#options;
+    const { box, starter, out, interactive, filesFolder } = this.#options;
     return new Devices({
       ...network,
       self: box,
-      boxes: grid.boxes,
+      boxes: () => this.#options.grid.boxes,
       activities: {
         codeOf: (agent) => activitiesOf(agent, this.#options),
         emitterOf: (agent) => this.host.declaredBy(agent),
@@ -249,7 +249,6 @@ export class Box {
       out: out ?? standardOutput(this.#log),
       interactive: interactive ?? false,
       filesFolder,
-      date: () => new Date(this.#clock.wallNow()),
       event: (agent, event) => this.deviceEvent(agent, event),
       end: () => this.#end.resolve({ why: "closed" }),
     });
@@ -452,7 +451,6 @@ export class Box {
     options.limiter?.follow(options);
     this.#links.follow(grid);
     this.#time.follow();
-    this.#devices.follow(grid.boxes);
     this.#mesh.follow(wholeGridOf(options).boxes);
     this.#post.follow(wholeGridOf(options));
     this.#clients.follow();

@@ -2,6 +2,7 @@
 // the modes of the files in there do not matter. The umask stays as it is, since activities share it.
 
 import { unlessThrown } from "../core/error.ts";
+import { writeAll } from "./streams.ts";
 
 /** The modes for new folders, and for new files outside of such folders. Windows ignores them. */
 export const ownerOnly = { folder: 0o700, file: 0o600 } as const;
@@ -46,7 +47,5 @@ export function writeOwnerOnly(path: string, text: string, { append = false } = 
   const how = append ? { append } : { write: true, truncate: true };
   using file = Deno.openSync(path, { ...how, create: true, mode: ownerOnly.file });
   if (!append) restrictToOwner(path);
-  for (let rest = new TextEncoder().encode(text); rest.length > 0;) {
-    rest = rest.subarray(file.writeSync(rest));
-  }
+  writeAll(file, text);
 }

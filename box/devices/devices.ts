@@ -2,7 +2,7 @@
 // their own.
 
 import { type DeviceEvent, type DeviceOutput, httpLimits } from "../../core/contract/devices.ts";
-import type { AgentId, BoxId } from "../../core/id.ts";
+import type { AgentId } from "../../core/id.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";
 import { ActivityRunner, type ActivityRunnerOptions } from "./activities.ts";
@@ -117,8 +117,6 @@ export interface DevicesOptions
   /** The folder for files; undefined for a box without a data folder, whose file outputs fail. */
   readonly filesFolder: string | undefined;
   readonly event: (agent: AgentId, event: DeviceEvent) => void;
-  /** The wall clock, for files with timestamped lines. */
-  readonly date: () => Date;
 }
 
 /** Carries out the agents' device outputs. */
@@ -133,7 +131,7 @@ export class Devices {
     this.#options = options;
     this.#files = new FileDevice({
       folder: options.filesFolder,
-      date: options.date,
+      date: () => new Date(options.clock.wallNow()),
       event: (agent, event) => options.event(agent, { device: "file", event }),
     });
     this.#processes = new Processes({
@@ -174,11 +172,6 @@ export class Devices {
   async flush(idleMsMax?: number): Promise<void> {
     await this.#files.flush();
     await this.#options.out.flush(idleMsMax, this.#options.clock);
-  }
-
-  /** The grid has these boxes from now on. */
-  follow(boxes: readonly BoxId[]): void {
-    this.#processes.follow(boxes);
   }
 
   /** Closes the port of an agent that has ended, and aborts its activities. */

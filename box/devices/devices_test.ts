@@ -15,15 +15,14 @@ async function carryOut(...batches: readonly (readonly FileOutput[])[]) {
   const devices = new Devices({
     activities: { codeOf: () => undefined, emitterOf: () => undefined, stray() {} },
     out: new TextWriter((bytes) => Promise.resolve(bytes.length)),
-    clock: new TestClock(),
+    clock: Object.assign(new TestClock(), { wallNow: () => 0 }),
     interactive: false,
     filesFolder: folder,
-    ...{ self: boxA, boxes: [], starter: undefined, end() {} },
+    ...{ self: boxA, boxes: () => [], starter: undefined, end() {} },
     ...{ transport: new MemoryNetwork(), backlog: new Backlog(), note() {} },
     event: (_agent, { device, event }) => {
       if (device === "file") failed.push(event.reason);
     },
-    date: () => new Date(0),
   });
   try {
     for (const outputs of batches) {

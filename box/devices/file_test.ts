@@ -4,13 +4,13 @@ import { assert, assertEquals } from "@std/assert";
 import { join } from "@std/path";
 import type { FileOutput } from "../../core/contract/devices.ts";
 import { agentId } from "../../core/id.ts";
-import { type DeviceFile, type DeviceFiles, FileDevice, realDeviceFiles } from "./file.ts";
+import { type DeviceFiles, FileDevice } from "./file.ts";
 
 const agent = agentId("a");
 const append = (text: string, path = "f"): FileOutput => ({ type: "append", path, text });
 const write = (...lines: readonly string[]): FileOutput => ({ type: "write", path: "f", lines });
 
-type Operation = keyof DeviceFiles | keyof DeviceFile;
+type Operation = keyof DeviceFiles | keyof Deno.FsFile;
 
 /** Real files whose operation number `failAt` fails; a failed write has written half of its bytes. */
 class FailingFiles implements DeviceFiles {
@@ -20,25 +20,23 @@ class FailingFiles implements DeviceFiles {
 
   constructor(readonly failAt: number) {}
 
-  makeFolder = (folder: string) =>
-    this.#act("makeFolder", () => realDeviceFiles.makeFolder(folder));
-  rename = (from: string, to: string) =>
-    this.#act("rename", () => realDeviceFiles.rename(from, to));
-  remove = (path: string) => this.#act("remove", () => realDeviceFiles.remove(path));
+  mkdir = (folder: string, options) => this.#act("mkdir", () => Deno.mkdir(folder, options));
+  rename = (from: string, to: string) => this.#act("rename", () => Deno.rename(from, to));
+  remove = (path: string) => this.#act("remove", () => Deno.remove(path));
 
-  open = (path: string, how: "append" | "new") =>
-    this.#act("open", async (): Promise<DeviceFile> => {
-      const file = await realDeviceFiles.open(path, how);
+  open = (path: string, options: Deno.OpenOptions) =>
+    this.#act("open", async () => {
+      const file = await Deno.open(path, options);
       this.handles++;
       return {
-        size: () => this.#act("size", () => file.size()),
+        stat: () => this.#act("stat", () => file.stat()),
         write: (bytes) => {
           const half = bytes.subarray(0, Math.ceil(bytes.length / 2));
           return this.#act("write", () => file.write(half), () => file.write(half));
         },
         truncate: (bytes) => this.#act("truncate", () => file.truncate(bytes)),
-        sync: () => this.#act("sync", () => file.sync()),
-        close: () => {
+        syncData: () => this.#act("syncData", () => file.syncData()),
+        [Symbol.dispose]: () => {
           this.handles--;
           file.close();
         },
@@ -137,7 +135,7 @@ Deno.test("FileDevice: whatever operation fails, a change is made whole or not a
       assertEquals(Object.keys(folder).filter((name) => name !== "f"), []);
     }
   }
-  assertEquals([...failed].sort(), ["makeFolder", "open", "rename", "size", "sync", "write"]);
+  assertEquals([...failed].sort(), ["mkdir", "open", "rename", "stat", "syncData", "write"]);
 });
 
 Deno.test("FileDevice: what finds no room before the disk fails, and what comes later does not", async () => {

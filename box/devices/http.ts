@@ -7,24 +7,18 @@ import { messageOf } from "../../core/error.ts";
 import type { PortRules } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
-import type { Backlog } from "../../transport/mesh/backlog.ts";
-import type { Clock } from "../../transport/clock.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
 import { NoteThrottle } from "../../transport/throttle.ts";
-import type { Listener, Transport } from "../../transport/transport.ts";
+import type { Listener } from "../../transport/transport.ts";
 import { HttpCapacity, openFilesMax, Quota } from "./http_capacity.ts";
 import type { HttpConnection, HttpPort } from "./http_connection.ts";
+import type { Network } from "../links/network.ts";
 
-export interface HttpServersOptions {
-  readonly transport: Transport;
-  readonly clock: Clock;
+export interface HttpServersOptions extends Network {
   readonly limits: HttpLimits;
   /** How many files the box may have open; by default what the system says. */
   readonly filesMax?: number;
-  /** Shared with the box's other queues of unread output. */
-  readonly backlog: Backlog;
   readonly event: (agent: AgentId, event: HttpEvent) => void;
-  readonly note: (event: string, detail: string) => void;
 }
 
 /** The servers of the agents of one box. */
@@ -43,26 +37,21 @@ export class HttpServers {
   }
 
   takeOutput(agent: AgentId, output: HttpOutput): void {
-    if (output.type !== "listen") {
-      this.#servers.get(agent)?.takeOutput(output);
-      return;
-    }
+    if (output.type !== "listen") return this.#servers.get(agent)?.takeOutput(output);
     if (this.#isClosed) return;
     const before = this.stop(agent);
-    const { hostname, port } = output;
     const { limits, filesMax } = this.#options;
     const server = new HttpServer({
       ...this.#options,
       capacity: this.#capacity ??= new HttpCapacity(limits, filesMax ?? openFilesMax()),
-      address: formatAddress({ hostname, port }),
+      address: formatAddress(output),
       rules: output,
       event: (event) => {
         if (this.#servers.get(agent) === server) this.#options.event(agent, event);
       },
       nextId: () => ++this.#exchanges,
-    });
+    }, before);
     this.#servers.set(agent, server);
-    server.start(before);
   }
 
   /** Closes the server of an agent; its port is free once this resolves. */
@@ -104,15 +93,12 @@ class HttpServer {
   /** Set while the server closes. */
   #emptied: (() => void) | undefined;
   #listener: Listener | undefined;
-  #serving: Promise<void> | undefined;
+  readonly #serving: Promise<void>;
   readonly #closing = new AbortController();
 
-  constructor(options: HttpServerOptions) {
-    this.#options = options;
-  }
-
   /** Starts serving once `before` resolves. */
-  start(before: Promise<void>): void {
+  constructor(options: HttpServerOptions, before: Promise<void>) {
+    this.#options = options;
     this.#serving = before.then(() => this.#serve());
   }
 
@@ -144,10 +130,8 @@ class HttpServer {
     if (this.#closing.signal.aborted) return;
     let listener: Listener;
     try {
-      const { signal } = this.#closing;
-      listener = await listenWhenFree(transport, address, signal, () => {
-        note("http.waits", `an old connection holds ${address}`);
-      }, clock);
+      const waits = () => note("http.waits", `an old connection holds ${address}`);
+      listener = await listenWhenFree(transport, address, this.#closing.signal, waits, clock);
     } catch (error) {
       const reason = messageOf(error);
       note("http.failed", reason);
@@ -183,21 +167,16 @@ class HttpServer {
   }
 
   #makePort(): HttpPort {
-    const { limits, backlog, capacity, rules, nextId, event, note, clock } = this.#options;
+    const { limits, capacity, event, note, clock } = this.#options;
     const notes = new NoteThrottle(
       noteEveryMs,
       (name, detail) => note(name, `${fieldsOf(detail).text}`),
       clock,
     );
     return {
-      clock,
-      limits,
-      backlog,
-      capacity,
+      ...this.#options,
       requests: capacity.requests(),
       bodies: new Quota(limits.allBodiesBytes, "bytes of bodies"),
-      rules,
-      nextId,
       ask: (request, connection) => {
         this.#exchanges.set(request.id, connection);
         event({ type: "request", ...request });

@@ -2,7 +2,7 @@
 // the other, and all connections together leave the box the files that it needs for its journal and its links.
 
 import type { HttpLimits } from "../../core/contract/devices.ts";
-import { assert } from "../../core/error.ts";
+import { assert, unlessThrown } from "../../core/error.ts";
 import {
   type HttpProblem,
   httpProblems,
@@ -16,12 +16,8 @@ const filesKept = 512;
 
 /** How many files this process may have open; `Infinity` where the system does not say. Deno raises it to the hard limit. */
 export function openFilesMax(): number {
-  try {
-    const limits = Deno.readTextFileSync("/proc/self/limits");
-    return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
-  } catch {
-    return Infinity;
-  }
+  const limits = unlessThrown(() => Deno.readTextFileSync("/proc/self/limits")) ?? "";
+  return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
 }
 
 /** An amount of which there is only so much. */

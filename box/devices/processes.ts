@@ -26,8 +26,8 @@ export interface StartedBox {
 
 export interface ProcessesOptions {
   readonly self: BoxId;
-  /** All boxes of the grid. */
-  readonly boxes: readonly BoxId[];
+  /** All boxes that the grid has now. */
+  readonly boxes: () => readonly BoxId[];
   /** Undefined if this box cannot start others, as inside a program. */
   readonly starter: BoxStarter | undefined;
   readonly event: (agent: AgentId, event: ProcessEvent) => void;
@@ -37,16 +37,11 @@ export interface ProcessesOptions {
 
 /** The boxes that the agents of one box have started. */
 export class Processes {
-  #options: ProcessesOptions;
-  readonly #started = new Map<BoxId, StartedBox>();
+  readonly #options: ProcessesOptions;
+  readonly #started = new Map<string, StartedBox>();
 
   constructor(options: ProcessesOptions) {
     this.#options = options;
-  }
-
-  /** The grid has these boxes from now on. */
-  follow(boxes: readonly BoxId[]): void {
-    this.#options = { ...this.#options, boxes };
   }
 
   takeOutput(agent: AgentId, output: ProcessOutput): void {
@@ -66,9 +61,9 @@ export class Processes {
   /** Returns why the box was not started; undefined if it was. */
   #start(agent: AgentId, name: string, loss: number): string | undefined {
     const { self, boxes, starter, event } = this.#options;
-    const box = boxes.find((each) => each === name);
+    const box = boxes().find((each) => each === name);
     if (starter === undefined) return "this box starts no others";
-    if (box === undefined) return `expected one of ${boxes.join(", ")}`;
+    if (box === undefined) return `expected one of ${boxes().join(", ")}`;
     if (box === self) return "it is this very box";
     if (this.#started.has(box)) return "it runs already";
     let started: StartedBox;
@@ -87,11 +82,8 @@ export class Processes {
   }
 
   #kill(name: string): string | undefined {
-    for (const [box, started] of this.#started) {
-      if (box !== name) continue;
-      started.kill();
-      return undefined;
-    }
-    return "it was not started from here, or has ended";
+    const started = this.#started.get(name);
+    if (started === undefined) return "it was not started from here, or has ended";
+    started.kill();
   }
 }

@@ -34,7 +34,7 @@ function bench({ starts = true } = {}) {
   };
   const processes = new Processes({
     self: b1,
-    boxes: [b1, b2, b3],
+    boxes: () => [b1, b2, b3],
     starter: starts ? { start } : undefined,
     event: (_agent, event) => events.push(event),
     end: () => acts.push("end"),

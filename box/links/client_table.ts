@@ -27,6 +27,7 @@ import {
   validateRight,
 } from "../../transport/identity.ts";
 import type { Guest } from "../box_options.ts";
+import { RecentMap } from "../recent_map.ts";
 
 /** Receives the mail for a client. */
 export type Receive = (from: AgentId, message: AnyMessage) => void;
@@ -55,7 +56,7 @@ interface Receiver {
 /** What a client has proved, and what it has said in its hello. */
 type Caller = Proof & { readonly hello?: unknown };
 
-/** How many departed clients are remembered. */
+/** How many departed clients are remembered, at least. */
 const leftMax = 10_000;
 
 /** How much of the name that an operator claims is logged. */
@@ -63,12 +64,10 @@ const claimLengthMax = 100;
 
 export class ClientTable {
   #options: ClientTableOptions;
-  readonly #receivers = new Map<AgentId, Receive>();
-  readonly #proofs = new Map<AgentId, Caller>();
+  readonly #clients = new Map<AgentId, { readonly receive: Receive; readonly proof: Caller }>();
   /** Those that run inside this program. */
   readonly inProcess = new Set<AgentId>();
-  /** Clients that left most recently, oldest first. */
-  readonly #left = new Set<string>();
+  readonly #left = new RecentMap<string, true>(leftMax);
   /** The agents of this box that clients have written to, by name. */
   readonly #agents = new Map<AgentId, Receiver>();
 
@@ -80,13 +79,13 @@ export class ClientTable {
   follow(grid: Grid): AgentId[] {
     this.#options = { ...this.#options, grid };
     this.#agents.clear();
-    const displaced = [...this.#receivers.keys()].filter((id) => this.#isAgents(id));
+    const displaced = [...this.#clients.keys()].filter((id) => this.#isAgents(id));
     for (const id of displaced) this.leave(id);
     return displaced;
   }
 
   has(id: AgentId): boolean {
-    return this.#receivers.has(id);
+    return this.#clients.has(id);
   }
 
   /**
@@ -95,11 +94,10 @@ export class ClientTable {
    * @param proof Decides its rights. Default: it has all.
    */
   enter(id: AgentId, receive: Receive, proof: Caller = {}): string | undefined {
-    if (this.#isAgents(id) || this.#receivers.has(id)) {
+    if (this.#isAgents(id) || this.#clients.has(id)) {
       return `its name ${JSON.stringify(id)} is taken`;
     }
-    this.#receivers.set(id, receive);
-    this.#proofs.set(id, proof);
+    this.#clients.set(id, { receive, proof });
     return undefined;
   }
 
@@ -125,16 +123,13 @@ export class ClientTable {
 
   /** Whether a client of this name is here, or left recently. */
   hasBeen(id: string): boolean {
-    return this.#receivers.has(id as AgentId) || this.#left.has(id);
+    return this.#clients.has(id as AgentId) || this.#left.get(id) === true;
   }
 
   leave(id: AgentId): void {
-    this.#receivers.delete(id);
-    this.#proofs.delete(id);
+    this.#clients.delete(id);
     this.inProcess.delete(id);
-    this.#left.add(id);
-    if (this.#left.size <= leftMax) return;
-    for (const oldest of this.#left) return void this.#left.delete(oldest);
+    this.#left.set(id, true);
   }
 
   /** Delivers a client's mail to an agent of this box, or tells the client why that agent does not take it. */
@@ -181,7 +176,7 @@ export class ClientTable {
   }
 
   #proofOf(client: AgentId): Caller {
-    return this.#proofs.get(client) ?? { trusted: false };
+    return this.#clients.get(client)?.proof ?? { trusted: false };
   }
 
   /** Why a client may not send any other message; undefined if it may. */
@@ -221,7 +216,7 @@ export class ClientTable {
 
   /** Mail for a client, if it is still here. */
   tell({ from, to, message }: Envelope): void {
-    this.#receivers.get(to)?.(message.type === failureType ? failureSender(from) : from, message);
+    this.#clients.get(to)?.receive(message.type === failureType ? failureSender(from) : from, message);
   }
 
   /**

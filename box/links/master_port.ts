@@ -3,12 +3,13 @@
 
 import type { Answer } from "../../core/messages/membership.ts";
 import { messageOf } from "../../core/error.ts";
-import type { Backlog, Share } from "../../transport/mesh/backlog.ts";
-import type { Clock } from "../../transport/clock.ts";
+import type { Share } from "../../transport/mesh/backlog.ts";
 import { validateRight } from "../../transport/identity.ts";
 import { LineDecoder } from "../../transport/lines.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
-import type { Connection, Listener, Transport } from "../../transport/transport.ts";
+import type { Connection, Listener } from "../../transport/transport.ts";
+import type { Network } from "./network.ts";
+import { isWebRequest } from "../../transport/wire.ts";
 
 /** The lowest port that a master may use: those below are for links between boxes. */
 export const masterPortMin = 10_000;
@@ -19,15 +20,10 @@ export const mastersMax = 64;
 /** The longest command, in bytes. */
 export const commandBytesMax = 1024 * 1024;
 
-export interface MasterPortOptions {
-  readonly transport: Transport;
+export interface MasterPortOptions extends Network {
   readonly port: number;
-  readonly clock: Clock;
   /** Answers a command; broadcasts and crashes have been carried out when it returns. */
   readonly command: (line: string) => Answer;
-  /** Shared with the box's other queues of unread output. */
-  readonly backlog: Backlog;
-  readonly note: (event: string, detail: string) => void;
 }
 
 /** How much is answered at once: a few bytes of commands may ask for the log a thousand times. */
@@ -98,17 +94,14 @@ export class MasterPort {
       });
       const master = { connection, share };
       this.#masters.add(master);
-      if (this.#masters.size > mastersMax) this.#dropOldest();
+      const [oldest = master] = this.#masters;
+      if (this.#masters.size > mastersMax) {
+        note("master.dropped", `more than ${mastersMax} masters`);
+        this.#masters.delete(oldest);
+        oldest.connection.close();
+      }
       this.#track(this.#serve(master));
     }
-  }
-
-  #dropOldest(): void {
-    const [oldest] = this.#masters;
-    if (oldest === undefined) return;
-    this.#options.note("master.dropped", `more than ${mastersMax} masters`);
-    this.#masters.delete(oldest);
-    oldest.connection.close();
   }
 
   async #serve(master: Master): Promise<void> {
@@ -136,7 +129,7 @@ export class MasterPort {
     let replies = "";
     for (const line of lines) {
       // A web page in a browser on this machine must not be able to post `crash` here.
-      if (/^[A-Z]+ \S+ HTTP\/\d/.test(line)) throw new Error("The line is an HTTP request");
+      if (isWebRequest(line)) throw new Error("The line is an HTTP request");
       if (line.trim() === "") continue;
       const { reply } = this.#options.command(line);
       if (reply !== undefined) replies += `${reply}\n`;

@@ -3,6 +3,7 @@
 import { inStretches } from "../../box/turns.ts";
 import { messageOf } from "../../core/error.ts";
 import { printableLines } from "../../core/text/escape.ts";
+import { writeText } from "../../box/streams.ts";
 
 const chunkLength = 64 * 1024;
 
@@ -32,9 +33,8 @@ export async function streamLines(lines: Iterable<string | undefined>): Promise<
 
 /** Returns false if the reader has gone. */
 async function write(text: string): Promise<boolean> {
-  const bytes = new TextEncoder().encode(printableLines(text));
   try {
-    for (let at = 0; at < bytes.length;) at += await Deno.stdout.write(bytes.subarray(at));
+    await writeText(Deno.stdout, printableLines(text));
     return true;
   } catch (error) {
     if (error instanceof Deno.errors.BrokenPipe) return false;

@@ -1,10 +1,10 @@
 // Reads lines from standard input, and the control lines that a parent sends to its boxes.
 
 import { printableLines } from "../../core/text/escape.ts";
-import { LineDecoder } from "../../transport/lines.ts";
+import { readLines, writeAll } from "../../box/streams.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 
-/** The longest line of standard input, in bytes. */
-export const inputBytesMax = 1024 * 1024;
+export { readLines, writeAll };
 
 /** The bytes of standard input, or of a connection, as they arrive. Deno's own streams would add 3 ms to each start. */
 export async function* standardInput(
@@ -17,29 +17,6 @@ export async function* standardInput(
     yield buffer.slice(0, count);
   }
 }
-
-/** Writes a whole text before it returns. */
-export function writeAll(output: { writeSync(bytes: Uint8Array): number }, text: string): void {
-  let rest = new TextEncoder().encode(text);
-  while (rest.length > 0) rest = rest.subarray(output.writeSync(rest));
-}
-
-/**
- * The lines of a stream of bytes; the last one may lack its line feed.
- *
- * @throws {SyntaxError} for a line that is too long or not UTF-8.
- */
-export async function* readLines(stream: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  const decoder = new LineDecoder(inputBytesMax);
-  for await (const bytes of stream) {
-    const { lines, problem } = decoder.push(bytes);
-    yield* lines;
-    if (problem !== undefined) throw new SyntaxError(`Cannot read standard input: ${problem}`);
-  }
-  if (decoder.unfinished) yield* decoder.push(lineFeed).lines;
-}
-
-const lineFeed: Uint8Array = new TextEncoder().encode("\n");
 
 /** What {@linkcode typedLines} may do besides reading lines. */
 export interface TypedOptions {
@@ -57,10 +34,8 @@ export async function* typedLines(
   { interrupt, ...options }: TypedOptions = {},
 ): AsyncGenerator<string> {
   // Loaded late: most programs have no terminal.
-  const [{ createInterface }, { stdin: input, stdout: output }] = await Promise.all([
-    import("node:readline"),
-    import("node:process"),
-  ]);
+  const { createInterface } = await import("node:readline");
+  const { stdin: input, stdout: output } = await import("node:process");
   const terminal = createInterface({ input, output, prompt, ...options });
   if (interrupt !== undefined) terminal.on("SIGINT", interrupt);
   // After Ctrl-D during a command there must be no further prompt.
@@ -114,11 +89,9 @@ export function formatControl(control: Control): string {
  * @throws {SyntaxError} if it is not a {@linkcode Control}.
  */
 export function parseControl(line: string): Control {
-  const value: unknown = JSON.parse(line);
-  if (typeof value === "object" && value !== null) {
-    if ("line" in value && typeof value.line === "string") return { line: value.line };
-    if ("eof" in value && value.eof === true) return { eof: true };
-    if ("drain" in value && value.drain === true) return { drain: true };
-  }
+  const fields = fieldsOf(JSON.parse(line));
+  if (typeof fields.line === "string") return { line: fields.line };
+  if (fields.eof === true) return { eof: true };
+  if (fields.drain === true) return { drain: true };
   throw new SyntaxError(`Cannot read control line ${JSON.stringify(line.slice(0, 80))}`);
 }

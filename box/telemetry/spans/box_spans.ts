@@ -8,7 +8,7 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { Envelope } from "../../../core/messages/envelope.ts";
 import type { SpanMaker } from "../../../core/messages/trace_context.ts";
 import { formatTraceparent } from "../../../core/messages/traceparent.ts";
-import { KeptTraces } from "./kept_traces.ts";
+import { RecentMap } from "../../recent_map.ts";
 import { errorStatus, serverKind, startSpan } from "./runtime.ts";
 
 /** How many messages a step's span names. Later ones get a span only if they belong to a trace. */
@@ -18,7 +18,8 @@ const namedMailMax = 32;
 const exchangesMax = 50_000;
 
 export class BoxSpans implements SpanMaker {
-  readonly kept: KeptTraces = new KeptTraces();
+  /** The traces of pending work. Work that ends on another box is never deleted here. */
+  readonly kept: RecentMap<string, string> = new RecentMap(100_000);
   readonly #here: { readonly "ovid.box": BoxId };
   readonly #exchanges = new Map<string, Span>();
   /** The spans of the messages of this step. */
