@@ -41,6 +41,7 @@ import type { Sandboxes } from "./isolation/sandbox/sandboxes.ts";
 import { type BoxStatus, describeHold, statusOf } from "./operator/status.ts";
 import { TimeOfDay } from "./time_of_day.ts";
 import type { Network } from "./links/network.ts";
+import type { OperatedBox } from "./operator/service.ts";
 
 /** How long a closing box waits for a reader that has stopped reading its output. */
 const lastOutputMs = 1000;
@@ -79,6 +80,7 @@ export class Box {
   /** What the disk held at the start; empty once the agents are built. */
   readonly #images: OpenedJournal["images"];
   #options: BoxOptions;
+  readonly #operated: OperatedBox;
   readonly #journal: Journal;
   readonly #lineage: Lineage;
   /** Why agents were stopped, for the status. */
@@ -120,10 +122,11 @@ export class Box {
     this.#log = log;
     this.#clock = clock;
     this.#startedAt = clock.now();
-    this.#time = new TimeOfDay(clock, log, () => this.#options);
+    const present = () => this.#options;
+    this.#time = new TimeOfDay(clock, log, present);
     this.#journal = journal;
     this.#images = byPresentNames(images, grid, options.box);
-    this.#lineage = new Lineage(options, this.#images.keys());
+    this.#lineage = new Lineage(present, this.#images.keys());
     const whole = wholeGridOf(options);
     const definitions = this.#definitions = new Map(options.definitions);
     options.limiter?.follow(options);
@@ -149,7 +152,7 @@ export class Box {
     };
     const { failed } = this.#driverEvents();
     this.#peers = new Peers(network, {
-      options: () => this.#options,
+      options: present,
       seed,
       log,
       garbage: this.#garbage,
@@ -174,12 +177,11 @@ export class Box {
     });
     this.#metrics = new Metrics(options, network, () => this.status());
     this.host.meter = this.#metrics.meter;
-    const parts = { host: this.host, mesh: this.#mesh, clientTable, clock, deliver };
+    this.#operated = { options: present, host: this.host, driver: () => this.#driver, clock };
+    const parts = { ...this.#operated, mesh: this.#mesh, clientTable, deliver };
     this.#clients = new Clients({
       ...parts,
       restored: () => this.#lineage.origin.hello.restored,
-      options: () => this.#options,
-      driver: () => this.#driver,
       status: () => this.status(),
     });
     this.#post = new Post({ ...options, ...parts, lineage: this.#lineage, dropped, failed }, whole);
@@ -445,7 +447,7 @@ export class Box {
     const { grid } = options;
     for (const [type, definition] of next.definitions) this.#definitions.set(type, definition);
     this.#sandboxes?.follow(grid, next.sandboxes?.types ?? new Map());
-    this.#lineage.follow(options);
+    this.#lineage.follow();
     this.#logger.follow(options);
     this.#metrics.follow(options, this.#definitions);
     options.limiter?.follow(options);
@@ -483,26 +485,17 @@ export class Box {
   /** The condition of the box and its agents. */
   status(): BoxStatus {
     return statusOf({
-      options: this.#options,
+      ...this.#operated,
       startedAt: this.#startedAt,
-      now: this.#clock.now(),
-      host: this.host,
-      driver: this.#driver,
       mesh: this.#mesh,
       journal: this.#journal,
       backup: this.#clients.lastPoint.age,
       room: this.#room,
       requests: this.#metrics.meter.status(),
-      heard: this.#lineage.heard.names,
-      founders: this.#lineage.founders.names,
-      objections: [
-        ...this.#lineage.objections.values(),
-        ...this.#lineage.outdated.objections,
-        ...this.#driver.upkeep?.objections ?? [],
-      ],
+      lineage: this.#lineage,
       failures: this.#failures,
       overloadedSandboxes: this.#sandboxes?.overloaded(this.#clock.now()) ?? [],
-      clock: this.#time.offset,
+      offset: this.#time.offset,
       isLinked: this.#links.isOver,
     });
   }

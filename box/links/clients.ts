@@ -6,25 +6,21 @@ import { configAgentOn, gridTextLengthMax } from "../../core/grid/change.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
-import type { Host } from "../../core/host/host.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
-import type { Clock } from "../../transport/clock.ts";
 import { validateBox, validateOperator } from "../../transport/identity.ts";
 import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { ClientCaller } from "../../transport/mesh/mesh_options.ts";
 import { backupService } from "../operator/backup/backups.ts";
 import { wholeCopyService } from "../operator/backup/legacy/whole_copies.ts";
 import { LastPoint } from "../operator/backup/last_point.ts";
-import type { BoxOptions } from "../box_options.ts";
 import { compactionService } from "../operator/compaction/compactions.ts";
-import type { Driver } from "../driver.ts";
 import { Follower, welcomeFollower } from "./followers.ts";
 import { withAgents } from "../operator/grid_status.ts";
 import type { ClientTable } from "./client_table.ts";
 import { wholeGridOf } from "../regrid.ts";
 import type { BoxStatus } from "../operator/status.ts";
 import { Tracing } from "../telemetry/tracing.ts";
-import { openSession, type OperatorService, type OperatorSession } from "../operator/service.ts";
+import { openSession, type OperatorService, type OperatorSession, type OperatedBox } from "../operator/service.ts";
 
 /** How long a status waits for the round trips to other boxes. */
 const roundTripMsMax = 200;
@@ -33,14 +29,9 @@ const roundTripMsMax = 200;
 const forConfigAgents: readonly string[] = ["ovid.inquire", "ovid.standBy", "ovid.propose"];
 
 /** The parts of a box that serve its clients. */
-export interface ClientsParts {
-  /** With the grid that the box runs at the time of the call. */
-  readonly options: () => BoxOptions;
-  readonly host: Host;
-  readonly driver: () => Driver;
+export interface ClientsParts extends OperatedBox {
   readonly mesh: Mesh;
   readonly clientTable: ClientTable;
-  readonly clock: Clock;
   readonly status: () => BoxStatus;
   /** The name of the restore that the box's data come from, if any. */
   readonly restored: () => string | undefined;
@@ -76,7 +67,7 @@ export class Clients {
       watch: (saw) => host.observer = saw,
     });
     this.#services = {
-      backsUp: backupService({ ...parts, lastPoint: this.lastPoint }),
+      backsUp: backupService(parts, this.lastPoint),
       backup: wholeCopyService(options()),
       compact: compactionService(parts),
     };
@@ -84,9 +75,9 @@ export class Clients {
 
   /** Lets a client in, and answers it if its hello asks for the status. Returns the reason if it must be refused. */
   admit(to: AgentId, caller: ClientCaller): string | undefined {
-    const { options, host, mesh, clientTable, clock, status } = this.#parts;
+    const { options, mesh, clientTable, status } = this.#parts;
     const tell = (message: AnyMessage) => this.#tell(to, message);
-    const follower = new Follower(caller.hello, { options, host, now: () => clock.now(), tell });
+    const follower = new Follower(caller.hello, { ...this.#parts, tell });
     const taken = clientTable.enter(to, (from, message) => {
       follower.guide();
       mesh.sendToClient(to, { from, to, message });
@@ -124,15 +115,13 @@ export class Clients {
   /** What the hello to a client that is let in says besides. */
   welcome(hello: Json | undefined): { readonly [key: string]: Json } {
     const options = this.#parts.options();
-    const { steward: configAgent, describes, backsUp, backup, compact, starts, client } = fieldsOf(
-      hello,
-    );
+    const { steward, describes, backsUp, backup, compact, starts, client } = fieldsOf(hello);
     const { box, grid: { boxes }, stageDriver, addressOf = (id) => id } = options;
     const isMember = stageDriver?.standsBy === false;
     return {
       ...welcomeFollower(hello, options, this.#parts.restored()),
-      ...configAgent === true && { steward: configAgent, at: addressOf(box) },
-      ...configAgent === true && describes === true && isMember &&
+      ...steward === true && { steward, at: addressOf(box) },
+      ...steward === true && describes === true && isMember &&
         stageDriver.running.version.text.length <= gridTextLengthMax && {
         running: stageDriver.running.version,
         addresses: Object.fromEntries(boxes.map((each) => [each, addressOf(each)])),

@@ -8,7 +8,6 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { whereaboutsOf, whereaboutsType } from "../../core/grid/proxies.ts";
 import { takesSubscribers } from "../../core/messages/events.ts";
 import { type AgentEntry, isOn } from "../../core/grid/grid.ts";
-import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { movedType, type Moves } from "../../core/messages/moves.ts";
 import { proxyOn, roleOf, wholeType } from "../../core/grid/parts.ts";
@@ -16,15 +15,12 @@ import type { Served } from "../../core/contract/definition.ts";
 import { servedBy } from "../../core/messages/served.ts";
 import type { BoxOptions } from "../box_options.ts";
 import { describeAbsence, movesFor } from "./moves.ts";
+import type { OperatedBox } from "../operator/service.ts";
 
 /** How often a client is told at most. */
 const tellMs = 500;
 
-export interface FollowerOptions {
-  /** With the grid that the box runs at the time of the call. */
-  readonly options: () => BoxOptions;
-  readonly host: Pick<Host, "stateOf">;
-  readonly now: () => number;
+export interface FollowerOptions extends OperatedBox {
   /** Sends the client a message of the box itself. */
   readonly tell: (message: AnyMessage) => void;
 }
@@ -82,9 +78,9 @@ export class Follower {
   guide(): void {
     const proxy = this.#proxy;
     if (proxy === undefined) return;
-    const { options, host, now, tell } = this.#parts;
-    if (now() < this.#silentUntil) return;
-    this.#silentUntil = now() + tellMs;
+    const { options, host, clock, tell } = this.#parts;
+    if (clock.now() < this.#silentUntil) return;
+    this.#silentUntil = clock.now() + tellMs;
     const { box, grid } = options();
     const state = host.stateOf(proxy.id);
     const known = state && whereaboutsOf(proxy, state, grid);

@@ -20,15 +20,12 @@ export class Lineage {
   readonly origin: Origin;
   founders: Founders;
   readonly outdated: OutdatedPeers;
-  readonly #box: BoxId;
-  /** What the user calls the option `isNew`. */
-  readonly #isNewName: string;
-  readonly #stageDriver: BoxOptions["stageDriver"];
+  readonly #options: () => BoxOptions;
   readonly #objections = new Map<BoxId, string>();
 
   /** @param stored The agents that have data on the disk. */
-  constructor(options: BoxOptions, stored: Iterable<AgentId>) {
-    const { box, grid, definitions, journal, stageDriver, nameOption = asInCode } = options;
+  constructor(options: () => BoxOptions, stored: Iterable<AgentId>) {
+    const { box, grid, definitions, journal, stageDriver } = options();
     const folder = journal?.folder;
     // A box from before a restore must not tell the others of its changes either.
     const isChanged = stageDriver?.progress !== undefined && !stageDriver.standsBy;
@@ -36,21 +33,18 @@ export class Lineage {
       const definition = definitions.get(grid.agents.get(id)?.type ?? "");
       return definition?.replica !== undefined || definition?.type === "vr_client";
     });
-    this.#box = box;
-    this.#stageDriver = stageDriver;
-    this.#isNewName = nameOption("isNew");
+    this.#options = options;
     this.heard = new HeardReplicas(grid, box, folder);
     this.outdated = new OutdatedPeers(options);
     this.origin = new Origin(folder, hasReplicatedData);
-    this.founders = new Founders(folder, replicasOf(options));
+    this.founders = new Founders(folder, replicasOf(options()));
   }
 
   /** Goes by another grid from now on, and by what the files say now. */
-  follow(options: BoxOptions): void {
-    const { box, grid, journal } = options;
-    this.outdated.follow(options);
+  follow(): void {
+    const { box, grid, journal } = this.#options();
     this.heard = new HeardReplicas(grid, box, journal?.folder);
-    this.founders = new Founders(journal?.folder, replicasOf(options));
+    this.founders = new Founders(journal?.folder, replicasOf(this.#options()));
   }
 
   /** What the box tells another when they link. */
@@ -77,10 +71,11 @@ export class Lineage {
   }
 
   #objectionTo(peer: BoxId, hello: Json | undefined): string | undefined {
-    const foreign = this.#stageDriver?.meet(peer, hello);
+    const { box, stageDriver, nameOption = asInCode } = this.#options();
+    const foreign = stageDriver?.meet(peer, hello);
     if (foreign !== undefined) return foreign;
-    if (!this.origin.meet(hello)) return describeOrigin(peer, this.#isNewName);
+    if (!this.origin.meet(hello)) return describeOrigin(peer, nameOption("isNew"));
     const rival = this.founders.meet(hello);
-    return rival && describeRival(this.#box, peer, rival, this.#isNewName);
+    return rival && describeRival(box, peer, rival, nameOption("isNew"));
   }
 }

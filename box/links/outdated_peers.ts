@@ -29,14 +29,9 @@ export class OutdatedPeers {
   readonly #peers = new Set<BoxId>();
   /** The peers for which mail was dropped; a subset of `#peers`. */
   readonly #refused = new Set<BoxId>();
-  #options: BoxOptions;
+  readonly #options: () => BoxOptions;
 
-  constructor(options: BoxOptions) {
-    this.#options = options;
-  }
-
-  /** Goes by another grid from now on. */
-  follow(options: BoxOptions): void {
+  constructor(options: () => BoxOptions) {
     this.#options = options;
   }
 
@@ -59,8 +54,8 @@ export class OutdatedPeers {
   /** Whether to drop this mail to or from `peer`. The first refusal on each link is logged. */
   refuses(peer: BoxId, { from, to }: Envelope): boolean {
     if (!this.#peers.has(peer)) return false;
-    if (!runsGroup(this.#options, from) || !runsGroup(this.#options, to)) return false;
-    if (!this.#refused.has(peer)) this.#options.log?.error(describeRefusal(peer));
+    if (!runsGroup(this.#options(), from) || !runsGroup(this.#options(), to)) return false;
+    if (!this.#refused.has(peer)) this.#options().log?.error(describeRefusal(peer));
     this.#refused.add(peer);
     return true;
   }

@@ -5,7 +5,19 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { validateOperator } from "../../transport/identity.ts";
 import type { ClientCaller } from "../../transport/mesh/mesh_options.ts";
-import type { StageDriver } from "../box_options.ts";
+import type { StageDriver, BoxOptions } from "../box_options.ts";
+import type { Host } from "../../core/host/host.ts";
+import type { Driver } from "../driver.ts";
+import type { Clock } from "../../transport/clock.ts";
+
+/** The parts of a box that operators work on. */
+export interface OperatedBox {
+  /** With the grid that the box runs at the time of the call. */
+  readonly options: () => BoxOptions;
+  readonly host: Host;
+  readonly driver: () => Driver;
+  readonly clock: Clock;
+}
 
 export interface OperatorSession {
   hear(message: AnyMessage): void;

@@ -5,7 +5,6 @@ import { z } from "zod";
 import { type AgentStatus, awaitsField } from "../../core/contract/agent.ts";
 import { agentsOf, type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import type { ClockOffset } from "../../core/grid/grid_clock.ts";
-import type { Host } from "../../core/host/host.ts";
 import type { AgentId } from "../../core/id.ts";
 import { asInCode } from "../../core/text/option_name.ts";
 import { agentOfGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
@@ -13,13 +12,14 @@ import type { Infer } from "../../core/schema/schema.ts";
 import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { DiskRoom } from "../disk_room.ts";
-import type { Driver } from "../driver.ts";
 import { gridStatusOf, makeGridSchema } from "./grid_status.ts";
 import { leadingField, storeFaultField } from "../../core/host/status.ts";
 import type { Journal } from "../journal/journal.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";
 import { describeOffset } from "../time_of_day.ts";
 import { rulesOf } from "../../core/contract/compatibility.ts";
+import type { OperatedBox } from "./service.ts";
+import type { Lineage } from "../links/lineage.ts";
 
 /** Makes the schema of {@linkcode BoxStatus}, for programs that receive it. A box need not build it. */
 export function makeStatusSchema() {
@@ -108,21 +108,15 @@ interface Schemas {
 export type BoxStatus = Infer<Schemas["status"]>;
 
 /** The parts of a running box that its status describes. */
-interface BoxParts {
-  readonly options: BoxOptions;
+interface BoxParts extends OperatedBox {
   readonly startedAt: number;
-  readonly now: number;
-  readonly host: Host;
-  readonly driver: Pick<Driver, "held" | "syncMs" | "syncAgeMs">;
   readonly mesh: Pick<Mesh, "links">;
   readonly journal: Pick<Journal, "bytesSinceSnapshot" | "snapshotBytes">;
   readonly room: Pick<DiskRoom, "level" | "description" | "freeBytes" | "storeBytes">;
   readonly backup: BoxStatus["backup"];
   readonly requests: BoxStatus["requests"];
-  readonly heard: readonly AgentId[];
-  readonly founders: readonly AgentId[];
-  readonly objections: readonly string[];
-  readonly clock: ClockOffset | undefined;
+  readonly lineage: Lineage;
+  readonly offset: ClockOffset | undefined;
   readonly overloadedSandboxes: readonly AgentId[];
   /** Why agents were stopped. */
   readonly failures: ReadonlyMap<string, string>;
@@ -147,13 +141,17 @@ function excusesThrows({ agents }: Grid, name: string): boolean {
 }
 
 /** Describes a running box. */
-export function statusOf(
-  { options, startedAt, now, isLinked, heard, founders, failures, clock, ...parts }: BoxParts,
-): BoxStatus {
+export function statusOf(parts: BoxParts): BoxStatus {
+  const { host, mesh, journal, lineage, startedAt, isLinked, failures, offset } = parts;
+  const { heard: { names: heard }, founders: { names: founders } } = lineage;
+  const options = parts.options();
+  const driver = parts.driver();
+  const now = parts.clock.now();
   const { box, grid, definitions, version = "" } = options;
-  const { host, driver, mesh, journal: { bytesSinceSnapshot, snapshotBytes } } = parts;
   const objections = [
-    ...parts.objections,
+    ...lineage.objections.values(),
+    ...lineage.outdated.objections,
+    ...driver.upkeep?.objections ?? [],
     ...options.stageDriver?.objections ?? [],
     ...options.activityPool?.objections ?? [],
   ];
@@ -225,7 +223,7 @@ export function statusOf(
     ),
     replicas,
     ...troubles[0] && { disk: troubles[0].name },
-    journalBytes: bytesSinceSnapshot + snapshotBytes,
+    journalBytes: journal.bytesSinceSnapshot + journal.snapshotBytes,
     ...freeBytes < Infinity && { storeBytes, freeBytes },
     ...parts.backup && { backup: parts.backup },
     heard,
@@ -237,7 +235,7 @@ export function statusOf(
       ...options.legacyRemark ? [options.legacyRemark] : [],
       ...options.holdWork ? [describeHold(options)] : [],
     ],
-    ...clock && { clock: { aheadMs: clock.aheadMs, trouble: describeOffset(clock) } },
+    ...offset && { clock: { aheadMs: offset.aheadMs, trouble: describeOffset(offset) } },
     ...running && { grid: running },
     links: links.map(({ peer, up, roundTripMs = null, queuedCharacters }) => (
       { peer, up, roundTripMs, queuedCharacters }

@@ -15,6 +15,7 @@ import type { AgentId } from "../../core/id.ts";
 import { outline } from "../../core/data/outline.ts";
 import { formatAddress } from "../../transport/address.ts";
 import type { ClientCaller } from "../../transport/mesh/mesh_options.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 /** Which mail a tracer wants. A message must match every filter that is given. */
 export interface TraceFilter {
@@ -81,14 +82,8 @@ export function processSpace(): string {
     () => Deno.readTextFileSync("/proc/sys/kernel/random/boot_id").trim(),
     () => Deno.readLinkSync("/proc/self/ns/pid"),
   ];
-  return parts.map((read) => {
-    try {
-      return read();
-    } catch {
-      // Only Linux has these files, and programs may lack the permission.
-      return "";
-    }
-  }).join(" ");
+  // Only Linux has these files, and programs may lack the permission.
+  return parts.map((read) => unlessThrown(read) ?? "").join(" ");
 }
 
 export interface TracingOptions {

@@ -2,36 +2,19 @@
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { messageOf, OvidError } from "../../../core/error.ts";
-import type { Host } from "../../../core/host/host.ts";
 import { isStoreError, isUnavailable } from "../../../core/store.ts";
-import type { Clock } from "../../../transport/clock.ts";
-import type { BoxOptions } from "../../box_options.ts";
 import type { Driver } from "../../driver.ts";
 import { realFiles } from "../../journal/files.ts";
-import { readRestored } from "../../journal/origin.ts";
 import { readData } from "../../journal/recovery.ts";
 import { DamagedFiles } from "./damaged_files.ts";
-import {
-  describeEmptyStart,
-  describeGrid,
-  describeReplicas,
-  describeStores,
-  findStateless,
-} from "./description.ts";
+import { describeReplicas } from "./description.ts";
 import { Hold } from "./hold.ts";
 import { type CallName, type CallSchemas, makeCallSchemas } from "./protocol.ts";
 import { type Handlers, Salvaging, Session, type Source } from "./session.ts";
-import type { OperatorService } from "../service.ts";
+import type { OperatorService, OperatedBox } from "../service.ts";
+import type { LastPoint } from "./last_point.ts";
 
-/** The parts of a box that a backup reads. */
-export interface BackupsParts extends Pick<Source, "lastPoint"> {
-  readonly options: () => BoxOptions;
-  readonly host: Host;
-  readonly driver: () => Driver;
-  readonly clock: Clock;
-}
-
-export function backupService(parts: BackupsParts): OperatorService {
+export function backupService(box: OperatedBox, lastPoint: LastPoint): OperatorService {
   let source: Source | undefined;
   let schemas: CallSchemas | undefined;
   async function run(session: Handlers, call: string, input: unknown): Promise<object> {
@@ -40,7 +23,7 @@ export function backupService(parts: BackupsParts): OperatorService {
     return await session[call as CallName](schemas[call as CallName][0].parse(input) as never);
   }
   return (send) => {
-    source ??= sourceOf(parts);
+    source ??= sourceOf(box, lastPoint);
     if (source === undefined) return "this box keeps its data in memory";
     const session = new Session(source);
     return {
@@ -73,35 +56,22 @@ async function replaceFiles(driver: Driver, folder: string): Promise<boolean> {
 }
 
 /** Undefined for a box that keeps its data in memory. */
-function sourceOf({ options, host, driver, clock, lastPoint }: BackupsParts): Source | undefined {
+function sourceOf(box: OperatedBox, lastPoint: LastPoint): Source | undefined {
+  const { options, host, driver, clock } = box;
   const { journal, freeze, folder } = options().journal ?? {};
   const stores = journal?.stores?.folder;
   if (!journal || !freeze || !stores || folder === undefined) return undefined;
-  const named = () => journal.stores?.named ?? new Set<string>();
-  const replicas = () => describeReplicas(host, clock.now());
   return {
+    ...box,
     folder,
     start: crypto.randomUUID(),
     stores,
-    named,
-    hold: new Hold({ journal, freeze }, replicas),
+    named: () => journal.stores?.named ?? new Set(),
+    hold: new Hold({ journal, freeze }, () => describeReplicas(host, clock.now())),
     damagedFiles: new DamagedFiles(clock, (why) => {
       options().log?.warn(`a backup cannot copy this box: ${why}. Check the disk`);
       return replaceFiles(driver(), folder);
     }),
-    onDamage(store, error) {
-      const data = host.stored.keys().find((data) => data.store.name === store);
-      if (data?.group !== undefined && data.damage === undefined) data.damaged(error);
-    },
     lastPoint,
-    clock,
-    describe: () => ({
-      ...describeGrid(options()),
-      origin: readRestored(folder) ?? "",
-      emptyStart: describeEmptyStart(options()),
-      stateless: findStateless(host),
-      replicas: replicas(),
-      stores: describeStores(host, stores, named()),
-    }),
   };
 }

@@ -12,13 +12,15 @@ import type { AgentId } from "../../../core/id.ts";
 import { builtInTypes } from "../../start/built_ins.ts";
 import type { BoxOptions } from "../../box_options.ts";
 import { readFounders } from "../../journal/founders.ts";
-import { type StoreFolder, storePrefixOf } from "../../store/folder.ts";
+import { storePrefixOf } from "../../store/folder.ts";
 import type { Description } from "./protocol.ts";
 import { isUnavailable } from "../../../core/store.ts";
+import { readRestored } from "../../journal/origin.ts";
+import type { Source } from "./session.ts";
 
-export function describeGrid(
-  options: BoxOptions,
-): Omit<Description, "origin" | "replicas" | "stores"> {
+export function describeBox(source: Source): Description {
+  const { host, clock, folder } = source;
+  const options = source.options();
   const { box, grid, definitions, stageDriver, addressOf = (id) => id } = options;
   const groups = groupsOf(options);
   const replicas = new Set(groups.flat());
@@ -46,10 +48,15 @@ export function describeGrid(
     groups: groups.map((group) => (
       { name: groupName(group), replicas: group.map(({ id, box }) => ({ id, box })) }
     )),
+    origin: readRestored(folder) ?? "",
+    emptyStart: describeEmptyStart(options),
+    stateless: findStateless(host),
+    replicas: describeReplicas(host, clock.now()),
+    stores: describeStores(source),
   };
 }
 
-export function describeEmptyStart(
+function describeEmptyStart(
   { box, grid, journal, stageDriver }: BoxOptions,
 ): Description["emptyStart"] {
   const start = stageDriver?.running.emptyStart;
@@ -64,7 +71,7 @@ export function describeEmptyStart(
 }
 
 /** The agents of a box that have no durable state, and have never had pending work or an answer to remember. */
-export function findStateless(host: Host): AgentId[] {
+function findStateless(host: Host): AgentId[] {
   return host.agents.filter((id) => {
     const instance = host.instanceOf(id);
     return instance?.status === "running" && roleOf(instance.entry.type) === undefined &&
@@ -96,17 +103,13 @@ export function describeReplicas(host: Host, now: number): Description["replicas
   });
 }
 
-export function describeStores(
-  host: Host,
-  folder: StoreFolder,
-  named: ReadonlySet<string>,
-): Description["stores"] {
+function describeStores({ host, stores, named }: Source): Description["stores"] {
   const inUse = new Map(
     host.stored.entries().map(([data, agent]) => [data.store.name, { data, agent }]),
   );
   // The agent of a store may have failed, or have replaced it since the snapshot.
   const byPrefix = Map.groupBy(host.agents, storePrefixOf);
-  return [...named].flatMap((name) => {
+  return [...named()].flatMap((name) => {
     const { data, agent: user } = inUse.get(name) ?? {};
     // A restored replica begins an unfinished copy again.
     if (data?.bookmark !== undefined) return [];
@@ -116,7 +119,7 @@ export function describeStores(
       agent: user ?? (other === undefined ? agent : undefined),
       damage: data?.group && data.damage,
       isUnavailable: isUnavailable(data?.fault),
-      end: folder.changeLogs.endOf(name),
+      end: stores.changeLogs.endOf(name),
     };
   });
 }

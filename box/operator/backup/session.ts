@@ -3,7 +3,7 @@
 import { basename } from "@std/path";
 import { messageOf, OvidError } from "../../../core/error.ts";
 import { isStoreError, isUnavailable, unlessDamaged } from "../../../core/store.ts";
-import type { Clock, ClockTimer } from "../../../transport/clock.ts";
+import type { ClockTimer } from "../../../transport/clock.ts";
 import { fileName as recordName, readGridRecord } from "../../journal/grid_record.ts";
 import { fileName as manifestName, readWriters } from "../../journal/manifest_file.ts";
 import type { SyncedFile } from "../../journal/journal.ts";
@@ -22,6 +22,9 @@ import {
   type ResultOf,
 } from "./protocol.ts";
 import { lendRow, scanSlice, type Slice, withMoment } from "./scan.ts";
+import type { OperatedBox } from "../service.ts";
+import { Deadline } from "../../../transport/deadline.ts";
+import { describeBox } from "./description.ts";
 
 /** How long the files of a cut stay open without a read. They take room on the disk, also after the box has removed them. */
 const unreadMsMax = 60_000;
@@ -30,20 +33,16 @@ const unreadMsMax = 60_000;
 export class Salvaging extends Error {}
 
 /** What the sessions of a box share. */
-export interface Source {
+export interface Source extends OperatedBox {
   readonly folder: string;
   /** Tells this start of the box from all others. */
   readonly start: string;
   readonly stores: StoreFolder;
   readonly hold: Hold<Description["replicas"]>;
   readonly lastPoint: Pick<LastPoint, "record">;
-  readonly clock: Clock;
   readonly damagedFiles: DamagedFiles;
-  /** Lets the replica of a store begin its repair. */
-  onDamage(store: string, error: unknown): void;
   /** The stores that the snapshot names. */
   named(): ReadonlySet<string>;
-  describe(): Description;
 }
 
 export type Handlers = {
@@ -57,14 +56,17 @@ export class Session implements Handlers {
   #scanned: Uint8Array = new Uint8Array();
   /** Ends this session's part in the hold. */
   #holding: ClockTimer | undefined;
-  #cut: { files: OpenFile[]; open: DisposableStack; timer?: ClockTimer } | undefined;
+  #cut: { files: OpenFile[]; open: DisposableStack } | undefined;
+  /** Closes the files of a cut that the backup has stopped reading. */
+  readonly #unread: Deadline;
 
   constructor(source: Source) {
     this.#source = source;
+    this.#unread = new Deadline(() => this.close(), source.clock);
   }
 
   describe(): Description {
-    return this.#source.describe();
+    return describeBox(this.#source);
   }
 
   subscribe({ store, reader }: InputOf<"subscribe">): ResultOf<"subscribe"> {
@@ -77,23 +79,16 @@ export class Session implements Handlers {
     // The scan may have seen a transaction that the log is still to get. No cut may come before that one.
     if (next === undefined) await store.writing;
     this.#scanned = new TextEncoder().encode(lines);
-    return { ...this.scanned({ at: 0 }), bytes: this.#scanned.length, next, damage, moment };
+    return { ...partOf(this.#scanned, 0), next, damage, moment };
   }
 
   scanned({ at }: InputOf<"scanned">): ResultOf<"scanned"> {
-    return { base64: this.#scanned.subarray(at, at + partBytes).toBase64() };
+    return { base64: partOf(this.#scanned, at).base64 };
   }
 
   row(input: InputOf<"row">): ResultOf<"row"> {
     const value = unlessDamaged(() => lendRow(this.#store(input.store), input));
-    if (value === undefined) return {};
-    const bytes = new TextEncoder().encode(value);
-    return {
-      found: {
-        base64: bytes.subarray(input.at, input.at + partBytes).toBase64(),
-        bytes: bytes.length,
-      },
-    };
+    return value === undefined ? {} : { found: partOf(new TextEncoder().encode(value), input.at) };
   }
 
   changes({ store, reader, from, to }: InputOf<"changes">): ResultOf<"changes"> {
@@ -110,7 +105,7 @@ export class Session implements Handlers {
     if (this.#holding !== holding) throw new Error("its disk has not synced in time");
     const { small, leftOut } = smallFilesIn(folder);
     const files = this.#open([...held, ...small]);
-    this.#keepFiles();
+    this.#unread.set(unreadMsMax);
     const description = this.describe();
     // A replica's state may be ahead of its disk. So its log begins no later than it says now, and reaches at least as
     // far as it said before the sync.
@@ -169,7 +164,7 @@ export class Session implements Handlers {
   /** Gives up the cut, if there is one. */
   close(): void {
     this.#endHold();
-    this.#cut?.timer?.stop();
+    this.#unread.close();
     this.#cut?.open.dispose();
     this.#cut = undefined;
     for (const finder of this.#finders.values()) finder.close();
@@ -181,7 +176,9 @@ export class Session implements Handlers {
       return scanSlice(store, cursor);
     } catch (error) {
       if (!isStoreError(error) || isUnavailable(error)) throw error;
-      this.#source.onDamage(store.name, error);
+      const data = this.#source.host.stored.keys().find((data) => data.store.name === store.name);
+      // A replica begins its repair.
+      if (data?.group !== undefined && data.damage === undefined) data.damaged(error);
       if (store.awaitsSalvage && !store.hasFailedSalvage) {
         throw new Salvaging(`it is salvaging its damaged store ${store.name}`);
       }
@@ -214,12 +211,6 @@ export class Session implements Handlers {
     this.#holding = undefined;
   }
 
-  #keepFiles(): void {
-    if (this.#cut === undefined) return;
-    this.#cut.timer?.stop();
-    this.#cut.timer = this.#source.clock.startTimer(unreadMsMax, () => this.close());
-  }
-
   #store(name: string): FileStore {
     const { named, stores } = this.#source;
     if (!named().has(name)) throw new Error(`it no longer has the store ${name}`);
@@ -229,7 +220,7 @@ export class Session implements Handlers {
   async #readPart(name: string, at: number, end: number): Promise<Uint8Array> {
     const found = this.#cut?.files.find((each) => each.name === name);
     if (found === undefined) throw new Error(`it no longer has the file ${name}`);
-    this.#keepFiles();
+    this.#unread.set(unreadMsMax);
     const { file, bytes } = found;
     const part = new Uint8Array(Math.min(partBytes, Math.min(bytes, end) - at));
     file.seekSync(at, Deno.SeekMode.Start);
@@ -243,9 +234,14 @@ export class Session implements Handlers {
   }
 }
 
+function partOf(whole: Uint8Array, at: number): { base64: string; bytes: number } {
+  return { base64: whole.subarray(at, at + partBytes).toBase64(), bytes: whole.length };
+}
+
 /** A restore can do without these files, but refuses a damaged one. */
 function smallFilesIn(folder: string): { small: SyncedFile[]; leftOut: string[] } {
-  const [small, leftOut]: [SyncedFile[], string[]] = [[], []];
+  const small: SyncedFile[] = [];
+  const leftOut: string[] = [];
   for (const [name, read] of [[manifestName, readWriters], [recordName, readGridRecord]] as const) {
     try {
       read(folder);

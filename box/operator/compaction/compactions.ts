@@ -1,22 +1,22 @@
 // Serves the clients that compact a box. Several may run at once, and the work of one ends when it leaves.
 
 import { messageOf } from "../../../core/error.ts";
-import { type CompactedBox, type Job, rewriteFiles, runPasses } from "./phases.ts";
+import { type Job, rewriteFiles, runPasses } from "./phases.ts";
 import {
   type CompactionAnswer,
   type CompactionRequest,
   makeRequestSchema,
   type PhaseReport,
 } from "./protocol.ts";
-import { type OperatorService, type OperatorSession, validateSettled } from "../service.ts";
+import { type OperatorService, type OperatorSession, validateSettled, type OperatedBox } from "../service.ts";
 
 const progressMs = 1000;
 
-export function compactionService(box: CompactedBox): OperatorService {
+export function compactionService(box: OperatedBox): OperatorService {
   return (send) => validateSettled(box.options().stageDriver) ?? sessionOf(box, send);
 }
 
-function sessionOf(box: CompactedBox, send: (answer: CompactionAnswer) => void): OperatorSession {
+function sessionOf(box: OperatedBox, send: (answer: CompactionAnswer) => void): OperatorSession {
   const id = crypto.randomUUID();
   const closed = new AbortController();
   const { signal } = closed;

@@ -1,12 +1,11 @@
 import { assertEquals } from "@std/assert";
-import { openSession } from "../service.ts";
+import { openSession, type OperatedBox } from "../service.ts";
 import { compactionService } from "./compactions.ts";
-import type { CompactedBox } from "./phases.ts";
 
 Deno.test("only a client with the secret and the right to control compacts a box", () => {
   /** The refusal, and whether the client's mail then counts as that of a compaction. */
   const attempt = (proof: object) => {
-    const compact = compactionService({ options: () => ({}) } as CompactedBox);
+    const compact = compactionService({ options: () => ({}) } as OperatedBox);
     const caller = { hello: { compact: true }, remote: "127.0.0.1:4000", ...proof };
     const opened = openSession({ compact }, () => {}, caller);
     return typeof opened === "object" ? [undefined, true] : [opened, false];

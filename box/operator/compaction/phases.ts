@@ -5,28 +5,18 @@ import type { CompactionPass } from "../../../core/contract/compaction.ts";
 import { messageOf } from "../../../core/error.ts";
 import { entryOfData, groupOf, roleOf } from "../../../core/grid/parts.ts";
 import { agentsOf } from "../../../core/grid/grid.ts";
-import type { Host } from "../../../core/host/host.ts";
 import { keptBytesOf } from "../../../core/host/disk/room.ts";
-import type { Clock } from "../../../transport/clock.ts";
-import type { BoxOptions } from "../../box_options.ts";
-import type { Driver } from "../../driver.ts";
 import { ignoreMissing } from "../../if_there.ts";
 import type { JournalStores } from "../../journal/contract.ts";
 import { realFiles, syncNames } from "../../journal/files.ts";
 import { freeBytesOf } from "../../journal/reserve.ts";
 import { storeOfFile } from "../../store/folder.ts";
 import type { PhaseReport } from "./protocol.ts";
-
-/** The parts of a box that a compaction needs. */
-export interface CompactedBox {
-  readonly options: () => BoxOptions;
-  readonly host: Host;
-  readonly driver: () => Driver;
-  readonly clock: Clock;
-}
+import type { OperatedBox } from "../service.ts";
+import { pause } from "../../../transport/pause.ts";
 
 /** One phase for one client. */
-export interface Job extends CompactedBox {
+export interface Job extends OperatedBox {
   readonly signal: AbortSignal;
   /** What the box is doing, for the operator. */
   progress: string;
@@ -41,7 +31,7 @@ const sliceBytesMax = 3_000_000;
 const stallMsMax = 15_000;
 
 async function rest({ clock, signal }: Job): Promise<void> {
-  await new Promise<void>((resolve) => clock.startTimer(pollMs, resolve));
+  await pause(pollMs, signal, clock);
   signal.throwIfAborted();
 }
 

@@ -6,6 +6,7 @@ import { type FailureCode, failureType } from "../../../core/messages/failure.ts
 import { isInspection } from "../../../core/messages/inspection.ts";
 import type { MetricsExporter } from "../telemetry.ts";
 import { Histogram } from "./histogram.ts";
+import type { BoxStatus } from "../../operator/status.ts";
 
 /** How a request has ended. With `error` a handler has failed, and with `rejected` the caller has made a mistake. */
 export type Outcome = "ok" | "error" | "overloaded" | "unavailable" | "rejected";
@@ -70,13 +71,7 @@ export class TypeCounts {
 export type Forward = MetricsExporter["forward"];
 
 /** What the status of a box says of an agent's requests. */
-export type RequestStatus = {
-  readonly agent: string;
-  readonly outcomes: { readonly [outcome: string]: number };
-  readonly latency: readonly number[];
-  readonly throwing: readonly string[];
-  readonly errors: number;
-};
+export type RequestStatus = NonNullable<BoxStatus["requests"]>[number];
 
 export class AgentCounts {
   readonly agent: string;

@@ -7,14 +7,14 @@ import type { Network } from "../../links/network.ts";
 import type { BoxStatus } from "../../operator/status.ts";
 import { type Reading, samplesOf } from "./catalog.ts";
 import { Meter } from "./meter.ts";
-import { MetricsPort } from "./port.ts";
+import { serveMetrics } from "./port.ts";
 import { formatMetrics } from "./prometheus.ts";
 
 export class Metrics {
   readonly meter: Meter;
   readonly #status: () => BoxStatus;
   readonly #network: Network;
-  #port: MetricsPort | undefined;
+  #port: { close(): Promise<void> } | undefined;
   #stopObserving: (() => void) | undefined;
 
   constructor(options: BoxOptions, network: Network, status: () => BoxStatus) {
@@ -33,8 +33,7 @@ export class Metrics {
   async start({ metrics: address, telemetry }: BoxOptions): Promise<void> {
     this.#stopObserving = telemetry?.metrics?.observe(() => samplesOf(this.#read()));
     if (address === undefined) return;
-    this.#port = new MetricsPort(this.#network, () => formatMetrics(this.#read()));
-    await this.#port.listen(address);
+    this.#port = await serveMetrics(this.#network, address, () => formatMetrics(this.#read()));
   }
 
   countSync({ telemetry }: BoxOptions, ms: number): void {
