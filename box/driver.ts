@@ -33,7 +33,7 @@ import type { DiskRoom } from "./disk_room.ts";
 import type { JournalStores } from "./journal/contract.ts";
 import type { Journal } from "./journal/journal.ts";
 import { isDiskFull } from "./journal/files.ts";
-import { DiskMonitor } from "./disk_monitor.ts";
+import { DiskWatch } from "../core/host/disk/disk_watch.ts";
 import { measureRunDelay } from "./run_delay.ts";
 import { StoreUpkeep, type UpkeepOptions } from "./store/upkeep.ts";
 import { inTurns, stretchMs, turn } from "./turns.ts";
@@ -108,7 +108,7 @@ export class Driver {
   readonly #options: DriverOptions;
   readonly #commit: CommitPath;
   readonly #budget: Budget;
-  readonly #monitor: DiskMonitor;
+  readonly #diskWatch: DiskWatch;
   /** Set while the budget is about to be renewed. */
   #renewal: ClockTimer | undefined;
   /** Whether a step is planned for the work that waits for the disk or a link. */
@@ -124,10 +124,10 @@ export class Driver {
   #busySince: number | undefined;
   #closed = false;
   /** The agents that have data here, and do not run. Snapshots carry those data unchanged. */
-  readonly #kept = new Set<AgentId>();
+  readonly kept: Set<AgentId> = new Set();
   #syncMs: number | undefined;
   #reclaim: ClockTimer | undefined;
-  readonly #flushTimers = new Set<ClockTimer>();
+  readonly #timers = new Set<ClockTimer>();
   /** The callbacks for a snapshot that has not begun yet. */
   readonly #snapshotWaiters: ((isDone: boolean) => void)[] = [];
   /** Whether the stores have reached the checkpoints of the snapshot that is being written. */
@@ -138,8 +138,14 @@ export class Driver {
   constructor(options: DriverOptions) {
     this.#options = options;
     const { journal, journal: { stores }, host, clock } = options;
-    const failed = (error: unknown) => this.#fail(error);
-    this.#monitor = new DiskMonitor({ journal, condition: host.disk, note: options.note, failed });
+    const watch = this.#diskWatch = new DiskWatch({
+      condition: host.disk,
+      note: options.note,
+      // A disk works in real time, even if the box has another clock.
+      after: (ms, act) => this.#after(ms, act, systemClock),
+      probe: (done) => void this.#guard(() => stores?.probe?.() ?? journal.commit(), done),
+    });
+    stores?.watchSnapshots?.((work) => work.finally(watch.begin("a snapshot")));
     host.unsynced.release(0);
     const budgetClock = clock === systemClock ? { ...clock, ...measureRunDelay() } : clock;
     host.limitBy(
@@ -162,8 +168,7 @@ export class Driver {
           rowsFactor: () => options.room === undefined ? 1 : rowsFactorFor(options.room),
           write: (store, changes, done) =>
             void this.#guard(
-              () =>
-                this.#monitor.time("a store", this.#flush(stores, store, changes)).catch(refusalIn),
+              () => this.#flush(stores, store, changes).catch(refusalIn),
               (why) => this.#closed || done(why ?? undefined),
             ),
           abandoned: () => this.#reached?.resolve(false),
@@ -182,7 +187,7 @@ export class Driver {
       },
       sync: (length) => {
         const begunAt = this.#syncingSince = clock.now();
-        const ended = this.#monitor.watch.begin("the journal", length);
+        const ended = watch.begin("the journal", length);
         void this.#guard(() => journal.commit(), () => {
           this.#syncMs = clock.now() - begunAt;
           options.synced?.(this.#syncMs);
@@ -245,9 +250,9 @@ export class Driver {
   boot(images: ReadonlyMap<AgentId, DurableImage>): void {
     const { host, clock, elsewhere } = this.#options;
     for (const agent of images.keys()) {
-      if (!host.agents.includes(agent) && !elsewhere?.has(agent)) this.#kept.add(agent);
+      if (!host.agents.includes(agent) && !elsewhere?.has(agent)) this.kept.add(agent);
     }
-    if (this.#options.journal.stores?.probe) this.#monitor.watch.startProbes();
+    if (this.#options.journal.stores?.probe) this.#diskWatch.startProbes();
     this.upkeep?.start();
     this.#step(() => host.boot(clock.now(), images));
   }
@@ -284,11 +289,6 @@ export class Driver {
     if (before.some((version) => version !== definition.version)) this.compact();
   }
 
-  /** The agents that have data here, and do not run. */
-  get kept(): Set<AgentId> {
-    return this.#kept;
-  }
-
   /**
    * Calls `act` once no agent waits to be rebuilt, and carries out its batch.
    *
@@ -309,7 +309,7 @@ export class Driver {
     if (agents.length === 0) return;
     const nothing = { sends: [], outputs: [], notes: [], faults: [], endings: [] };
     this.carry({ ...nothing, appends: discarding(agents) });
-    for (const agent of agents) this.#kept.delete(agent);
+    for (const agent of agents) this.kept.delete(agent);
     // All boxes get here at once, just when requests have had to wait. Their snapshots would make them wait again.
     const { least, most } = reclaimMs;
     this.#reclaim?.stop();
@@ -389,7 +389,7 @@ export class Driver {
 
   /** See `DiskWatch.ageMs`. */
   get syncAgeMs(): number {
-    return this.#monitor.watch.ageMs;
+    return this.#diskWatch.ageMs;
   }
 
   /** Stops taking inputs, waits for the disk, and releases the held effects. */
@@ -401,16 +401,15 @@ export class Driver {
 
   #stop(): void {
     this.#closed = true;
-    this.#monitor.close();
     this.#renewal?.stop();
     this.upkeep?.stop();
     this.#timer?.stop();
     this.#reclaim?.stop();
-    for (const timer of this.#flushTimers) timer.stop();
+    for (const timer of this.#timers) timer.stop();
     this.#reached?.resolve(false);
   }
 
-  #after(ms: number, act: () => void): void {
+  #after(ms: number, act: () => void, clock = this.#options.clock): void {
     const guarded = () => {
       try {
         if (!this.#closed) act();
@@ -421,16 +420,17 @@ export class Driver {
     if (this.#closed) return;
     // After a mere turn, all slices of a flush would run before the next read of a socket.
     if (ms === 0) return void socketsCaughtUp().then(guarded);
-    const timer = this.#options.clock.startTimer(ms, () => {
-      this.#flushTimers.delete(timer);
+    const timer = clock.startTimer(ms, () => {
+      this.#timers.delete(timer);
       guarded();
     });
-    this.#flushTimers.add(timer);
+    this.#timers.add(timer);
   }
 
   #flush(stores: JournalStores, store: Store, changes: readonly Change[]): Promise<void> {
     const write = () => stores.write(store, changes);
-    return this.#options.room?.flush(changes, write) ?? write();
+    const written = this.#options.room?.flush(changes, write) ?? write();
+    return written.finally(this.#diskWatch.begin("a store"));
   }
 
   /** Runs a disk operation, then its continuation. Any failure ends the box. */
@@ -506,7 +506,7 @@ export class Driver {
     // Agents may have faulted while we waited for the others' states.
     const isWhole = host.agents.every((agent) => !host.inspect(agent)?.tainted);
     // A program's own journal forgets the agents that a snapshot lacks.
-    const wouldLose = stores === undefined && this.#kept.size > 0;
+    const wouldLose = stores === undefined && this.kept.size > 0;
     if (this.#closed || !isWhole || wouldLose || (holding && !others)) {
       others?.release();
       return false;
@@ -544,7 +544,7 @@ export class Driver {
   #keptOnDisk(): Set<AgentId> {
     const { host, elsewhere } = this.#options;
     const running = new Set(host.agents.map((agent) => host.instanceOf(agent)?.diskName));
-    const names = [...this.#kept].flatMap((id) => {
+    const names = [...this.kept].flatMap((id) => {
       const agent = groupOf(id) as AgentId;
       return formerOf(agent) === id ? [agent, id] : [id];
     });

@@ -7,6 +7,7 @@ import { type DataLock, lockData } from "./data_lock.ts";
 import { isUnsyncable, makeFolderDurably } from "./replace_file.ts";
 import { ifThere } from "../if_there.ts";
 import { ownerOnly, restrictToOwner } from "../owner_only.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 
 /** A file that is open for writing. */
 export interface JournalFile {
@@ -198,12 +199,9 @@ export async function attempt<T>(step: string, path: string, act: () => Promise<
   try {
     return await act();
   } catch (error) {
-    const describe = (reason: string) => `Cannot ${step} "${path}": ${reason}`;
-    const isFull = error instanceof Error && "code" in error && error.code === "ENOSPC";
-    throw isFull
-      ? new OvidError("journal.full", describe(`the disk is full (${messageOf(error)})`), {
-        cause: error,
-      })
-      : new Error(describe(messageOf(error)), { cause: error });
+    const cannot = `Cannot ${step} "${path}"`;
+    const why = messageOf(error);
+    if (fieldsOf(error).code !== "ENOSPC") throw new Error(`${cannot}: ${why}`, { cause: error });
+    throw new OvidError("journal.full", `${cannot}: the disk is full (${why})`, { cause: error });
   }
 }

@@ -15,7 +15,7 @@ import {
   writeSnapshot,
 } from "../../core/host/journal/journal_format.ts";
 import type { DataLock } from "./data_lock.ts";
-import { StoreFolder, storeOfFile } from "../store/folder.ts";
+import { type StoreFolder, storeOfFile } from "../store/folder.ts";
 import { attempt, isDiskFull, type JournalFile, type JournalFiles, realFiles } from "./files.ts";
 import type {
   Checkpoints,
@@ -91,13 +91,12 @@ export async function openJournal(
   folder: string,
   options: JournalOptions = {},
 ): Promise<OpenedJournal> {
-  const { files = realFiles, waitingLengthMax = waitingLengthDefault } = options;
+  const { files = realFiles } = options;
   await attempt("create", folder, () => files.makeFolder(folder));
   const lock = await files.lock(folder);
   try {
-    const stores = new StoreFolder(folder);
-    const recovered = await recover(files, folder, stores, options.streams ?? false);
-    const journal = new FileJournal({ files, folder, lock, recovered, stores, waitingLengthMax });
+    const recovered = await recover(files, folder, options.streams ?? false);
+    const journal = new FileJournal(folder, lock, recovered, options);
     return { journal, ...recovered.findings, freeze: (act) => journal.freeze(act) };
   } catch (error) {
     lock.release();
@@ -125,15 +124,6 @@ interface Cut {
 interface Halt {
   readonly begun: PromiseWithResolvers<void>;
   readonly over: PromiseWithResolvers<void>;
-}
-
-interface FileJournalParts {
-  readonly files: JournalFiles;
-  readonly folder: string;
-  readonly lock: DataLock;
-  readonly recovered: Recovered;
-  readonly stores: StoreFolder;
-  readonly waitingLengthMax: number;
 }
 
 class FileJournal implements Journal {
@@ -173,13 +163,13 @@ class FileJournal implements Journal {
   #failure: Error | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor({ files, folder, lock, recovered, stores, waitingLengthMax }: FileJournalParts) {
-    this.#stores = stores;
+  constructor(folder: string, lock: DataLock, recovered: Recovered, options: JournalOptions) {
+    this.#stores = recovered.stores;
     this.#named = recovered.named;
-    this.#files = files;
+    this.#files = options.files ?? realFiles;
     this.#folder = folder;
     this.#lock = lock;
-    this.#waitingLengthMax = waitingLengthMax;
+    this.#waitingLengthMax = options.waitingLengthMax ?? waitingLengthDefault;
     this.#file = recovered.file;
     this.#chain = [...recovered.chain];
     this.#base = recovered.base;

@@ -6,8 +6,7 @@ import type { DurableImage } from "../../core/messages/envelope.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Stores } from "../../core/store.ts";
-import { storeOfFile, viewStore } from "../store/folder.ts";
+import { storeOfFile, viewStore, StoreFolder } from "../store/folder.ts";
 import type { OpenedJournal, Repair } from "./contract.ts";
 import { attempt, type JournalFile, type JournalFiles, syncNames } from "./files.ts";
 import { corrupt, FolderReader, journalPath, type Reading, snapshotPath } from "./reading.ts";
@@ -23,6 +22,7 @@ export interface JournalPart {
 export interface Recovered {
   /** What the caller of `openJournal` is told. */
   readonly findings: Omit<OpenedJournal, "journal">;
+  readonly stores: StoreFolder;
   /** The stores that the snapshot names. */
   readonly named: ReadonlySet<string>;
   /** The last journal of `chain`, open for writing. */
@@ -220,7 +220,6 @@ export async function readData(
 export async function recover(
   files: JournalFiles,
   folder: string,
-  stores: Stores,
   streams: boolean,
 ): Promise<Recovered> {
   let found = await list(files, folder);
@@ -233,6 +232,7 @@ export async function recover(
   const reader = new FolderReader(files, folder);
   const { base, snapshotBytes, chain, last, mended } = await readAll(reader, folder, found);
   const { named } = reader;
+  const stores = new StoreFolder(folder);
   const images = reader.images(stores, streams);
 
   const path = journalPath(folder, last.header.generation);
@@ -246,7 +246,8 @@ export async function recover(
       await attempt("remove", path, () => files.remove(path));
     }
     const findings = { folder, isNew, images, repaired, mended, syncsFolder };
-    return { findings, named, file, chain, base, snapshotBytes, nextSequence: last.nextSequence };
+    const { nextSequence } = last;
+    return { findings, stores, named, file, chain, base, snapshotBytes, nextSequence };
   } catch (error) {
     file.close();
     throw error;

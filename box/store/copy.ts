@@ -40,7 +40,11 @@ export class StoreCopy implements Disposable {
     lines[0] = this.#rest + lines[0];
     this.#rest = lines.pop() ?? "";
     for (const line of lines) {
-      this.#add(parseLine(line));
+      const change = parseLine(line);
+      const row: LostRow = [change[0], change[1]];
+      this.#changes.push(change);
+      if (isLoss(change)) this.#lost.set(noteOf(row), row);
+      else if (this.#lost.size > 0) this.#lost.delete(noteOf(row));
       this.#length += line.length + 100;
     }
     if (this.#length >= batchLength) this.#commit();
@@ -59,13 +63,6 @@ export class StoreCopy implements Disposable {
 
   [Symbol.dispose](): void {
     this.#store.close();
-  }
-
-  #add(change: Change): void {
-    const [table, key] = change;
-    this.#changes.push(change);
-    if (isLoss(change)) this.#lost.set(noteOf([table, key]), [table, key]);
-    else if (this.#lost.size > 0) this.#lost.delete(noteOf([table, key]));
   }
 
   #commit(): void {

@@ -1,7 +1,7 @@
 // The stores in the folder of a journal: a file `store-AGENT-ID.sqlite` for each, with SQLite's own files beside it.
 
 import { join } from "@std/path";
-import { assert, messageOf } from "../../core/error.ts";
+import { assert, messageOf, unlessThrown } from "../../core/error.ts";
 import { metaKey } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
@@ -64,14 +64,9 @@ export function viewStore(folder: string, name: string): SqliteReader {
 
 /** False if the store cannot be read. */
 function lacksChecksumTables(folder: string, name: string): boolean {
-  try {
-    const reader = new SqliteReader(pathOf(folder, name), "live");
-    reader.close();
-    return !reader.hasChecksumTables;
-  } catch (error) {
-    if (!isStoreError(error)) throw error;
-    return false;
-  }
+  const reader = unlessThrown(() => new SqliteReader(pathOf(folder, name), "live"));
+  reader?.close();
+  return reader?.hasChecksumTables === false;
 }
 
 /** A store whose file is made by its first transaction. */
@@ -343,15 +338,9 @@ export class StoreFolder implements Stores {
     const signal = AbortSignal.any([stop.signal, options.signal ?? stop.signal]);
     // An empty transaction gives a store of release 0.1.0 its checksum tables.
     const done = this.write(store, []).then(() =>
-      rewrite({
-        path: store.path,
+      rewrite(store, {
         isViewed: () => this.#viewed.includes(name),
-        observe(observer) {
-          assert(!observer || !store.observer, "a store has one rewrite at a time");
-          store.observer = observer;
-        },
         withoutWriter: (act) => this.#withoutWriter(store, act),
-        withoutReader: (act) => store.whileClosed(act),
       }, { ...options, signal })
     ).finally(() => this.#rewrites.delete(name));
     this.#rewrites.set(name, { stop, ended: done.catch(() => {}) });

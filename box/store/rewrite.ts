@@ -6,7 +6,7 @@
 // A thread reads the store through a connection of its own, so flushes go on meanwhile. Rows keep their stored checksums:
 // a new one would hide damage.
 
-import { type Change, type Table, tables } from "../../core/store.ts";
+import { type Table, tables } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
 import { exists } from "../if_there.ts";
 import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.ts";
@@ -14,6 +14,8 @@ import { isFileFault, readError } from "./errors.ts";
 import { scannerOf } from "./scrub.ts";
 import { type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
 import { type Service, Thread } from "./thread.ts";
+import { assert } from "../../core/error.ts";
+import type { FileStore } from "./folder.ts";
 
 type DraftRequest =
   /** Copies the next rows. */
@@ -38,17 +40,12 @@ export interface RewriteOptions {
   readonly onProgress?: (progress: Readonly<DraftProgress>) => void | Promise<void>;
 }
 
-/** What a rewrite needs of a store that is in use. */
-export interface RewrittenStore {
-  readonly path: string;
+/** What a rewrite needs of the other users of its store. */
+interface StoreUsers {
   /** Whether a view of this process, such as that of a backup, has the file open. */
   isViewed(): boolean;
-  /** Sets the function that is called after each transaction. */
-  observe(observer: ((changes: readonly Change[]) => Promise<unknown>) | undefined): void;
   /** Runs `act` while flushes wait, and the writer's thread has closed the file. */
   withoutWriter<T>(act: () => Promise<T>): Promise<T>;
-  /** Runs `act` while this thread has closed the file. */
-  withoutReader<T>(act: () => T): T;
 }
 
 /** The pause between two attempts to replace a file that is being read, and how often another process may prevent that. */
@@ -133,10 +130,12 @@ function serve(
 
 /** @throws {Error} if the store keeps its old file; with the code `store.corrupt` if that is damaged. */
 export async function rewrite(
-  store: RewrittenStore,
+  store: FileStore,
+  { isViewed, withoutWriter }: StoreUsers,
   { signal, onProgress }: RewriteOptions,
 ): Promise<DraftProgress> {
   const { path } = store;
+  assert(store.observer === undefined, "a store has one rewrite at a time");
   removeDraft(path);
   const thread = new Thread(serve, { ...threadParts, path, draft: draftOf(path) });
   /** The first error of any request. The draft may lack a change since then. */
@@ -158,22 +157,21 @@ export async function rewrite(
   const swap = async () => {
     await ask({ kind: "close" });
     // An agent that restarts writes from this thread, also while flushes wait.
-    if (unanswered > 0 || failure !== undefined || store.isViewed()) return undefined;
-    const old = store.withoutReader(() => replaceFileOf(path));
-    if (old !== undefined) store.observe(undefined);
+    if (unanswered > 0 || failure !== undefined || isViewed()) return undefined;
+    const old = store.whileClosed(() => replaceFileOf(path));
+    if (old !== undefined) store.observer = undefined;
     return old;
   };
   // The next slice reports an error, which must not fail the flush.
-  store.observe((changes) =>
-    ask({ kind: "changed", rows: changes.map(([table, key]) => [table, key]) }).catch(() => {})
-  );
+  store.observer = (changes) =>
+    ask({ kind: "changed", rows: changes.map(([table, key]) => [table, key]) }).catch(() => {});
   try {
     for (let attempts = 0; attempts < retries.countMax;) {
       const progress = await ask({ kind: "slice" });
       await onProgress?.(progress);
       if (!progress.isComplete) continue;
-      if (!store.isViewed()) {
-        using old = await store.withoutWriter(swap);
+      if (!isViewed()) {
+        using old = await withoutWriter(swap);
         if (old !== undefined) return await free(old).then(() => progress);
         attempts++;
       }
@@ -181,7 +179,7 @@ export async function rewrite(
     }
     throw new Error("another process has the file open");
   } finally {
-    store.observe(undefined);
+    store.observer = undefined;
     await ask({ kind: "close" }).catch(() => {});
     thread.end();
     removeDraft(path);

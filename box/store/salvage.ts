@@ -14,6 +14,7 @@ import { type Pages, pagesOf } from "./pages.ts";
 import { copySound, judgeRows, settleRest } from "./salvage_table.ts";
 import { commitTo, type Database, loadModules, openToWrite, SqliteReader } from "./sqlite.ts";
 import { type Service, Thread } from "./thread.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 interface SalvageRequest {
   readonly path: string;
@@ -199,7 +200,9 @@ export async function draftSalvaged(
   }
   requireWholeDraft(path);
   onError.move();
-  keepDamaged(path, free >= 2 * size + spareBytes);
+  ifThere(() => Deno.removeSync(damagedFileOf(path)));
+  // The file system may have no hard links.
+  if (free >= 2 * size + spareBytes) unlessThrown(() => Deno.linkSync(path, damagedFileOf(path)));
 }
 
 /** Gives the draft the name of its closed store. Returns the path of the damaged file, if that is kept. */
@@ -211,12 +214,3 @@ export function installSalvaged(path: string): string | undefined {
 }
 
 const damagedFileOf = (path: string): string => `${path}.damaged`;
-
-function keepDamaged(path: string, hasRoom: boolean): void {
-  ifThere(() => Deno.removeSync(damagedFileOf(path)));
-  try {
-    if (hasRoom) Deno.linkSync(path, damagedFileOf(path));
-  } catch {
-    // The file system may have no hard links.
-  }
-}

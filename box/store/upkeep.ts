@@ -287,17 +287,9 @@ export class StoreUpkeep {
   }
 
   /** Rejects once the box ends. */
-  #wait(ms: number): Promise<void> {
-    const { signal } = this.#stop;
-    return new Promise((resolve, reject) => {
-      signal.throwIfAborted();
-      const abort = () => (timer.stop(), reject(signal.reason));
-      const timer = this.#options.clock.startTimer(ms, () => {
-        signal.removeEventListener("abort", abort);
-        resolve();
-      });
-      signal.addEventListener("abort", abort);
-    });
+  async #wait(ms: number): Promise<void> {
+    await pause(ms, this.#stop.signal, this.#options.clock);
+    this.#stop.signal.throwIfAborted();
   }
 
   #inBackground(work: Promise<void>): void {
