@@ -1,9 +1,10 @@
 // Watches files that people edit. Editors replace files and folders come and go, so it watches the nearest folders.
 
 import { basename, dirname } from "@std/path";
-import { messageOf } from "../core/error.ts";
+import { messageOf, unlessThrown } from "../core/error.ts";
 import { startTimer, stopTimer, type Timer } from "../transport/timer.ts";
-import { ifThere, isFolder } from "./if_there.ts";
+import { isFolder } from "./if_there.ts";
+import { realPath } from "./plugins/project.ts";
 
 export interface FileWatchOptions {
   /** The paths of the files, which `check` may change. */
@@ -30,7 +31,7 @@ export class FileWatch implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closing.abort();
-    if (this.#watcher !== undefined) close(this.#watcher);
+    close(this.#watcher);
     await this.#running;
   }
 
@@ -71,9 +72,7 @@ export class FileWatch implements AsyncDisposable {
 
   /** The paths of all files, and where links lead from there: a file changes at the end of its links. */
   #places(): string[] {
-    return this.#options.files().flatMap((
-      file,
-    ) => [file, ifThere(() => Deno.realPathSync(file)) ?? file]);
+    return this.#options.files().flatMap((file) => [file, realPath(file)]);
   }
 }
 
@@ -83,10 +82,5 @@ function nearestFolder(file: string): string {
   return isFolder(folder) ? folder : nearestFolder(folder);
 }
 
-function close(watcher: Deno.FsWatcher): void {
-  try {
-    watcher.close();
-  } catch {
-    // Already closed.
-  }
-}
+/** It may be closed already. */
+const close = (watcher?: Deno.FsWatcher): void => unlessThrown(() => watcher?.close());

@@ -16,14 +16,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { foldersAbove, ifThere } from "../if_there.ts";
 import { hostModules } from "./api.ts";
-import {
-  included,
-  leftOut,
-  loadModules,
-  missing,
-  notFound,
-  resolveImport,
-} from "./bundled_imports.ts";
+import { included, leftOut, loadModules, missing, notFound, resolveImport, runBundler } from "./bundled_imports.ts";
 import { jsrUrl } from "./deno_cache.ts";
 import { isRemote, MissingPackage, Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
@@ -80,27 +73,19 @@ export const scripts: Readonly<Record<string, "ts" | "tsx" | "js" | "jsx">> = {
   ".jsx": "jsx",
 };
 
-// The whole program shares one bundler process. It is stopped when idle, so that it does not keep a box alive.
-let builds: Promise<unknown> = Promise.resolve();
-
 /**
- * Bundles the plugin `file`.
+ * Bundles the plugin at `path`.
  *
  * @throws {BundleError} if the file, or one that it imports, cannot be read or does not compile.
  */
-export function bundlePlugin(file: string, options: BundleOptions = {}): Promise<PluginBundle> {
-  const bundle = builds.then(() => build(resolve(file), options));
-  builds = bundle.catch(() => {});
-  return bundle;
-}
-
-async function build(file: string, { confined, texts }: BundleOptions): Promise<PluginBundle> {
+export async function bundlePlugin(path: string, options: BundleOptions = {}): Promise<PluginBundle> {
+  const { confined, texts } = options;
+  const file = resolve(path);
   const inputs = new Set<string>();
   const packages = new Set<string>();
   const resolver = new Resolver();
-  const esbuild = await import("esbuild");
   try {
-    const { outputFiles = [] } = await esbuild.build({
+    const { outputFiles = [] } = await runBundler({
       ...settings(file, confined !== undefined),
       plugins: [importsOf({ file, resolver, inputs, packages, texts, modules: confined })],
     });
@@ -111,8 +96,6 @@ async function build(file: string, { confined, texts }: BundleOptions): Promise<
     // Installing a missing package changes one of the project's files.
     const read = new Set([file, ...inputs, ...resolver.projects.files]);
     throw new BundleError(describeBuildError(error, dirname(file)), [...read]);
-  } finally {
-    await esbuild.stop();
   }
 }
 
@@ -123,10 +106,6 @@ const metaModule = "ovid.meta:";
 function settings(file: string, isConfined: boolean): BuildOptions {
   return {
     entryPoints: [file],
-    bundle: true,
-    write: false,
-    format: "esm",
-    platform: "neutral",
     target: "esnext",
     // Only tells the bundler what the map's paths are relative to.
     outfile: resolve(dirname(file), "plugin.js"),
@@ -135,9 +114,6 @@ function settings(file: string, isConfined: boolean): BuildOptions {
     sourcesContent: false,
     // Many packages look for a setting in the environment, which a sandbox may not read.
     define: { "import.meta": metaName, ...isConfined && { "process.env": "{}" } },
-    // Ignore any tsconfig.json nearby, as Deno does.
-    tsconfigRaw: {},
-    logLevel: "silent",
   };
 }
 

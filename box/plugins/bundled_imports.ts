@@ -2,11 +2,34 @@
 // an installed copy of Ovid.
 
 import { fromFileUrl } from "@std/path";
-import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild } from "esbuild";
+import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild, BuildOptions, BuildResult } from "esbuild";
 import { messageOf } from "../../core/error.ts";
 import { cachedText } from "./deno_cache.ts";
 import { isRemote, type Resolved, Resolver } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
+
+// The whole program shares one bundler process. It is stopped when idle, so that it does not keep a box alive.
+let builds: Promise<unknown> = Promise.resolve();
+
+const commonOptions: BuildOptions = {
+  bundle: true,
+  write: false,
+  format: "esm",
+  platform: "neutral",
+  // Ignore any tsconfig.json nearby, as Deno does.
+  tsconfigRaw: {},
+  logLevel: "silent",
+};
+
+/** Bundles into memory, after all earlier builds. */
+export function runBundler(options: BuildOptions): Promise<BuildResult> {
+  const result = builds.then(async () => {
+    const esbuild = await import("esbuild");
+    return await esbuild.build({ ...commonOptions, ...options }).finally(() => esbuild.stop());
+  });
+  builds = result.catch(() => {});
+  return result;
+}
 
 /** Where code runs, as packages name it in their `exports`. */
 export type Platform = "node" | "browser";

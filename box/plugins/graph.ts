@@ -3,7 +3,7 @@
 import { dirname } from "@std/path";
 import type { Loader, OnResolveArgs, OnResolveResult, Plugin } from "esbuild";
 import { BundleError, describeBuildError, extensionOf, scripts } from "./bundle.ts";
-import { loadModules, notFound, resolveImport } from "./bundled_imports.ts";
+import { loadModules, notFound, resolveImport, runBundler } from "./bundled_imports.ts";
 import { isRemote, requireModule, type Resolved, Resolver } from "./resolver.ts";
 
 /** Who imports what. */
@@ -49,7 +49,12 @@ export async function importGraph(files: readonly string[]): Promise<ImportGraph
       });
     },
   };
-  if (files.length > 0) await scan(files, plugin);
+  if (files[0] !== undefined) {
+    const folder = dirname(files[0]);
+    const entryPoints = [...new Set(files)].map((file, index) => ({ in: file, out: `${index}` }));
+    await runBundler({ entryPoints, outdir: folder, absWorkingDir: folder, plugins: [plugin] })
+      .catch((error) => Promise.reject(new BundleError(describeBuildError(error, folder), files)));
+  }
   const modules = new Map<string, ReadonlyMap<string, Resolved>>();
   const visit = (module: string | undefined) => {
     if (module === undefined || modules.has(module)) return;
@@ -59,27 +64,4 @@ export async function importGraph(files: readonly string[]): Promise<ImportGraph
   };
   for (const file of files) visit(file);
   return { modules, resolver };
-}
-
-async function scan(files: readonly string[], plugin: Plugin): Promise<void> {
-  const folder = dirname(files[0] ?? "/");
-  const esbuild = await import("esbuild");
-  try {
-    await esbuild.build({
-      entryPoints: [...new Set(files)].map((file, index) => ({ in: file, out: `${index}` })),
-      bundle: true,
-      write: false,
-      format: "esm",
-      platform: "neutral",
-      outdir: folder,
-      absWorkingDir: folder,
-      tsconfigRaw: {},
-      logLevel: "silent",
-      plugins: [plugin],
-    });
-  } catch (error) {
-    throw new BundleError(describeBuildError(error, folder), files);
-  } finally {
-    await esbuild.stop();
-  }
 }

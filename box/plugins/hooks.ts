@@ -56,16 +56,9 @@ export async function importWithPackages(
 }
 
 /** Imports a module as {@linkcode importWithPackages} does, with a load hook. Only one such import runs at a time. */
-export async function importRewriting(
-  url: string,
-  hook: LoadHookSync,
-): Promise<{ default?: unknown }> {
+export function importRewriting(url: string, hook: LoadHookSync): Promise<{ default?: unknown }> {
   rewriting = hook;
-  try {
-    return await importWithPackages(url);
-  } finally {
-    rewriting = undefined;
-  }
+  return importWithPackages(url).finally(() => rewriting = undefined);
 }
 
 /** Loads a module and its imports, and runs only the CommonJS files. It leaves errors to the import that follows. */

@@ -104,32 +104,33 @@ export async function importFile(
     & Pick<BundleOptions, "texts">,
 ): Promise<ImportedModule> {
   const source = new PluginSource(file);
-  return await naming(what, source, async () => {
+  try {
     if (bundled || imported?.has(file)) {
       const { bundlePlugin } = await import("./bundle.ts");
       return await importBundle(await bundlePlugin(file, { texts }), what);
     }
     imported?.add(file);
-    const module: { default?: unknown } = await importModule(file, rewriter);
-    return { value: module.default, source };
-  });
+    return { value: (await importModule(file, rewriter)).default, source };
+  } catch (error) {
+    throw loadErrorOf(error, what, source);
+  }
 }
 
 /** Runs a bundle; `what` is how error messages refer to it. */
 export async function importBundle(bundle: PluginBundle, what: string): Promise<ImportedModule> {
   const url = URL.createObjectURL(new Blob([bundle.code], { type: "text/javascript" }));
   const source = new PluginSource(bundle.file, { url, bundle });
-  return await naming(what, source, async () => {
     try {
       const { packages = [] } = bundle;
       const module: { default?: unknown } = packages.length === 0
         ? await importBlob(url)
         : await (await import("./hooks.ts")).importWithPackages(url, packages);
       return { value: module.default, source, bundle };
-    } finally {
+    } catch (error) {
+ throw loadErrorOf(error, what, source);
+ } finally {
       URL.revokeObjectURL(url);
     }
-  });
 }
 
 /** Where else a name may be that `ovid` does not have. */
@@ -156,20 +157,12 @@ function zodHint(why: string, file: string): string {
     : "";
 }
 
-async function naming(
-  what: string,
-  source: PluginSource,
-  work: () => Promise<ImportedModule>,
-): Promise<ImportedModule> {
-  try {
-    return await work();
-  } catch (error) {
-    if (error instanceof LoadError) throw error;
+function loadErrorOf(error: unknown, what: string, source: PluginSource): LoadError {
+  if (error instanceof LoadError) return error;
     const why = exists(source.file) ? plain(source.messageOf(error)) : missing(source.file);
     const hint =
       /(?:'ovid|\/(?:mod|(?:entry_)?essentials)\.[jt]s)' does not provide an export/.test(why)
         ? `; other names are in ${entryPoints}`
         : zodHint(why, source.file);
-    throw new LoadError(`${what} ${source.file}`, redact(why) + hint, { cause: error });
-  }
+  return new LoadError(`${what} ${source.file}`, redact(why) + hint, { cause: error });
 }

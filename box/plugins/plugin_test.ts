@@ -6,7 +6,7 @@ import { dirname, join, toFileUrl } from "@std/path";
 import { agentId } from "../../core/id.ts";
 import { BundleError, bundlePlugin } from "./bundle.ts";
 import { loadPlugin } from "./load.ts";
-import { PluginWatch } from "./watch.ts";
+import { watchBundles } from "./watch.ts";
 import { Folder, pluginText } from "../../tests/rigs/boxes.ts";
 import { eventually } from "../../tests/eventually.ts";
 
@@ -153,7 +153,7 @@ test("bundlePlugin() confined refuses every other import, and what a link leads 
   }
 });
 
-test("PluginWatch notices a file behind a link, and one whose folder was away for a while", async () => {
+test("watchBundles notices a file behind a link, and one whose folder was away for a while", async () => {
   using folder = new Folder();
   const target = folder.write("elsewhere/own.ts", `import "./lib/oops.ts";${pluginText("a")}`);
   const file = join(folder.path, "own.ts");
@@ -161,7 +161,7 @@ test("PluginWatch notices a file behind a link, and one whose folder was away fo
   Deno.symlinkSync(target, file);
   const told: string[] = [];
   const plugins = new Map([["own", await bundlePlugin(file)]]);
-  await using _watch = new PluginWatch({
+  await using _watch = watchBundles({
     ...{ plugins, bundle: (file) => bundlePlugin(file), quietMs: 1 },
     replace: (_type, { code }) => Promise.resolve(void told.push(code)),
     failed: (_type, reason) => void told.push(reason),

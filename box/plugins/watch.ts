@@ -18,58 +18,41 @@ export interface WatchOptions extends Pick<FileWatchOptions, "lost" | "quietMs">
 }
 
 interface Watched {
+  readonly type: string;
   bundle: PluginBundle;
   /** Includes the files of the latest attempt, since one of them may have made it fail. */
-  inputs: ReadonlySet<string>;
+  inputs: readonly string[];
   /** The last error, so that it is reported only once. */
   failure: string | undefined;
 }
 
-/** Watches plugins until it is disposed. */
-export class PluginWatch implements AsyncDisposable {
-  readonly #options: WatchOptions;
-  readonly #watched: Map<string, Watched>;
-  readonly #files: FileWatch;
+/** Watches plugins until the result is disposed. */
+export function watchBundles(options: WatchOptions): AsyncDisposable {
+  const all = Array.from(
+    options.plugins,
+    ([type, bundle]): Watched => ({ type, bundle, inputs: bundle.inputs, failure: undefined }),
+  );
+  return new FileWatch({
+    ...options,
+    files: () => all.flatMap(({ inputs }) => inputs),
+    async check(closed) {
+      for (const watched of all) if (!closed.aborted) await reloadIfChanged(watched, options);
+    },
+  });
+}
 
-  constructor(options: WatchOptions) {
-    this.#options = options;
-    this.#watched = new Map(
-      Array.from(options.plugins, ([type, bundle]) => [
-        type,
-        { bundle, inputs: new Set(bundle.inputs), failure: undefined },
-      ]),
-    );
-    this.#files = new FileWatch({
-      ...options,
-      files: () => [...this.#watched.values()].flatMap(({ inputs }) => [...inputs]),
-      check: (closed) => this.#checkFiles(closed),
-    });
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#files[Symbol.asyncDispose]();
-  }
-
-  async #checkFiles(closed: AbortSignal): Promise<void> {
-    for (const [type, watched] of this.#watched) {
-      if (closed.aborted) return;
-      try {
-        const bundle = await this.#options.bundle(watched.bundle.file, type);
-        watched.inputs = new Set(bundle.inputs);
-        const { code, map } = watched.bundle;
-        watched.failure = undefined;
-        if (bundle.code === code && bundle.map === map) continue;
-        // Also if it is refused: only a different bundle is worth another attempt.
-        watched.bundle = bundle;
-        await this.#options.replace(type, bundle);
-      } catch (error) {
-        if (error instanceof BundleError) {
-          watched.inputs = new Set([...watched.inputs, ...error.inputs]);
-        }
-        const reason = messageOf(error);
-        if (reason !== watched.failure) this.#options.failed(type, reason);
-        watched.failure = reason;
-      }
-    }
+async function reloadIfChanged(watched: Watched, options: WatchOptions): Promise<void> {
+  const { type, bundle: { file, code, map }, inputs } = watched;
+  try {
+    // It is kept also if it is refused: only a different bundle is worth another attempt.
+    const bundle = watched.bundle = await options.bundle(file, type);
+    watched.inputs = bundle.inputs;
+    watched.failure = undefined;
+    if (bundle.code !== code || bundle.map !== map) await options.replace(type, bundle);
+  } catch (error) {
+    if (error instanceof BundleError) watched.inputs = [...new Set([...inputs, ...error.inputs])];
+    const reason = messageOf(error);
+    if (reason !== watched.failure) options.failed(type, reason);
+    watched.failure = reason;
   }
 }

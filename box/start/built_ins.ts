@@ -34,11 +34,7 @@ export const builtInTypes: readonly string[] = Object.keys(loads);
 
 /** Loads the built-in types among `types`. */
 export async function loadBuiltIns(types: Iterable<string>): Promise<Map<string, AgentDefinition>> {
-  const named = [...new Set(types)].filter((type) => Object.hasOwn(loads, type));
-  const loaded = named.map(async (type) => [type, await loads[type]?.()] as const);
-  const definitions = new Map<string, AgentDefinition>();
-  for (const [type, definition] of await Promise.all(loaded)) {
-    if (definition !== undefined) definitions.set(type, definition);
-  }
-  return definitions;
+  const loading = [...new Set(types)].filter((type) => Object.hasOwn(loads, type))
+    .flatMap((type) => loads[type]?.().then((definition) => [type, definition] as const) ?? []);
+  return new Map(await Promise.all(loading));
 }

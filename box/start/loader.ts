@@ -8,7 +8,7 @@ import type { Json } from "../../core/data/data.ts";
 import { isGateway, isReserved } from "../../core/grid/gateway.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { LoadedPlugin, LoadOptions } from "../plugins/load.ts";
-import { ifThere } from "../if_there.ts";
+import { ifThere, ignoreMissing } from "../if_there.ts";
 import type { SandboxedType, SandboxOptions } from "../isolation/sandbox/type.ts";
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import { LoadError } from "../plugins/load_error.ts";
@@ -174,13 +174,8 @@ async function loadFrom(
       if (asked || skip === undefined || !await fitsWithAllOfOvid(file)) throw error;
     });
     if (bundle === undefined) return void skip?.(type);
-    const isOnlyDescribed = !asked && skip !== undefined;
-    const sandboxed = await describeConfined(
-      bundle,
-      attrs,
-      { ...sandbox, isOnlyDescribed },
-      entries,
-    );
+    const described = { ...sandbox, isOnlyDescribed: !asked && skip !== undefined };
+    const sandboxed = await describeConfined(bundle, attrs, described, entries);
     return { definition: sandboxed.definition, file, sandboxed };
   }
   const running = options.running?.get(type);
@@ -211,17 +206,9 @@ export async function listPlugins(
     if (isAllowed(file, grid.file, options.pluginFolders)) found.set(name, file);
   }
   for (const folder of pluginFolders(grid, options)) {
-    try {
-      for await (const entry of Deno.readDir(folder)) {
-        const extension = extensions.find((each) => entry.name.endsWith(each));
-        if (!entry.isFile || extension === undefined || /_(test|bench)\.[tj]s$/.test(entry.name)) {
-          continue;
-        }
-        const name = entry.name.slice(0, -extension.length);
-        if (!found.has(name)) found.set(name, join(folder, entry.name));
-      }
-    } catch (error) {
-      if (!(error instanceof Deno.errors.NotFound)) throw error;
+    for (const entry of await Array.fromAsync(Deno.readDir(folder)).catch(ignoreMissing) ?? []) {
+      const [, name] = /^(.*)(?<!_test|_bench)\.[tj]s$/.exec(entry.name) ?? [];
+      if (entry.isFile && name !== undefined) found.getOrInsert(name, join(folder, entry.name));
     }
   }
   return found;
@@ -232,14 +219,10 @@ function findFile(type: string, grid: TypeNames, options: LoaderOptions): string
   if (listed !== undefined) return resolve(dirname(grid.file), listed);
   const isPath = type.includes("/") || extensions.some((extension) => type.endsWith(extension));
   if (isPath) return findBelow(type, grid.file, options);
-  for (const folder of pluginFolders(grid, options)) {
-    for (const extension of extensions) {
-      const file = join(folder, type + extension);
-      if (ifThere(() => Deno.statSync(file))?.isFile) {
-        return findBelow(file, grid.file, options);
-      }
-    }
-  }
+  const file = pluginFolders(grid, options)
+    .flatMap((folder) => extensions.map((extension) => join(folder, type + extension)))
+    .find((file) => ifThere(() => Deno.statSync(file))?.isFile);
+  return file && findBelow(file, grid.file, options);
 }
 
 /**

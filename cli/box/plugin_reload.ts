@@ -9,7 +9,7 @@ import { importCatchingStrays } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";
 import { bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
 import { importBundle, loadBundle } from "../../box/plugins/load.ts";
-import { PluginWatch } from "../../box/plugins/watch.ts";
+import { watchBundles } from "../../box/plugins/watch.ts";
 import { bundleConfined, describeConfined } from "../../box/isolation/sandbox/type.ts";
 import { messageOf } from "../../core/error.ts";
 import { entryOfData, partType, roleOf } from "../../core/grid/parts.ts";
@@ -122,7 +122,7 @@ export function watchPlugins(
     }
   };
   void tryEntities();
-  const watch = new PluginWatch({
+  const watch = watchBundles({
     plugins,
     bundle: (file, type) => isSandboxed(type) ? bundleConfined(file) : bundlePlugin(file),
     async replace(type, bundle) {

@@ -29,18 +29,12 @@ import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { boxItself, isConfigAgent } from "../../../core/grid/change.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 
-export interface SandboxAgentOptions extends SandboxOptions {
+/** What all sandboxed agents need of their box. */
+export interface SandboxDuties {
   readonly box: BoxId;
-  readonly entry: AgentEntry;
-  readonly type: SandboxedType;
   readonly clock: Clock;
-  /** The start request, without the plugin's code and the data on disk. */
-  readonly surroundings: () => Omit<
-    StartRequest,
-    "do" | "code" | "image" | "now" | "agent" | "handlerMs"
-  >;
   /** Reads the agent's data once all of its appends are on disk. */
-  readonly read: () => Promise<DurableImage>;
+  readonly read: (agent: AgentId) => Promise<DurableImage>;
   readonly carry: (batch: Carried) => void;
   /** Mail goes to the sandbox. */
   readonly delivered?: (envelope: Envelope) => void;
@@ -51,10 +45,17 @@ export interface SandboxAgentOptions extends SandboxOptions {
   /** See `HostOptions.room`. */
   readonly room: () => Room;
   /** The agent wrote to its console. */
-  readonly said: (text: string) => void;
-  readonly revived: () => void;
+  readonly said: (agent: AgentId, text: string) => void;
+  readonly revived: (agent: AgentId) => void;
   /** The box itself failed, not the agent. */
   readonly failed: (error: unknown) => void;
+}
+
+interface SandboxAgentOptions extends SandboxOptions, SandboxDuties {
+  readonly entry: AgentEntry;
+  readonly type: SandboxedType;
+  /** The start request, without the plugin's code and the data on disk. */
+  surroundings(): Omit<StartRequest, "do" | "code" | "image" | "now" | "agent" | "handlerMs">;
 }
 
 /** An agent's durable state as a snapshot holds it; null for an agent without one. */
@@ -201,7 +202,7 @@ export class SandboxAgent {
     this.#last = undefined;
     this.#faultsAt.length = 0;
     this.#hasFaulted = false;
-    this.#running = this.#begun(await this.#options.read());
+    this.#running = this.#begun(await this.#options.read(this.#options.entry.id));
   }
 
   /** Ends the agent with its box. */
@@ -217,7 +218,7 @@ export class SandboxAgent {
   async #begun(first: DurableImage | undefined): Promise<void> {
     let image = first;
     try {
-      while (await this.#livesOn(image)) image = await this.#options.read();
+      while (await this.#livesOn(image)) image = await this.#options.read(this.#options.entry.id);
     } catch (error) {
       if (!this.#closed) this.#options.failed(error);
     } finally {
@@ -244,7 +245,7 @@ export class SandboxAgent {
     this.#hasWorked = false;
     try {
       let batch = batchOf(await this.#start(sandbox, this.#type, image), true);
-      if (this.#hasFaulted) this.#options.revived();
+      if (this.#hasFaulted) this.#options.revived(this.#options.entry.id);
       this.#carryOut(batch);
       while (!batch.ended) {
         await this.#something(batch, sandbox);
@@ -342,10 +343,7 @@ export class SandboxAgent {
   #carryOut(batch: SandboxBatch): void {
     const { box, entry, carry, said, note } = this.#options;
     const agent = entry.id;
-    for (const text of batch.said) said(text);
-    const notes = batch.notes.map(({ event, detail }): Note =>
-      detail === undefined ? { agent, event } : { agent, event, detail }
-    );
+    for (const text of batch.said) said(agent, text);
     const outputs = outputsOf(agent, batch, this.#type.definition);
     for (const refused of outputs.refused) {
       note({ agent, event: "output.refused", detail: refused });
@@ -354,18 +352,12 @@ export class SandboxAgent {
       appends: batch.appends.map((record) => ({ agent, record })),
       sends: sendsOf(agent, batch).map((envelope) => ({ box, ...envelope })),
       outputs: outputs.taken,
-      notes,
+      notes: batch.notes.map((note) => ({ ...note, agent })),
       faults: [],
       endings: batch.ended ? [agent] : [],
     });
-    for (const { text: error, entity, isOfSender } of batch.entityFaults ?? []) {
-      this.#options.fault({
-        agent,
-        error,
-        then: "rebuild",
-        ...isOfSender && { isOfSender },
-        ...entity !== undefined && { entity },
-      });
+    for (const { text: error, ...about } of batch.entityFaults ?? []) {
+      this.#options.fault({ ...about, agent, error, then: "rebuild" });
     }
     if (batch.fault === undefined) return;
     const { text, final, isOfSender } = batch.fault;

@@ -11,19 +11,13 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import { oneLine, portMax } from "../../../core/contract/text.ts";
 import type { Compatibility } from "../../../core/contract/compatibility.ts";
 import { unlessThrown } from "../../../core/error.ts";
+import type { AgentEntry, Target } from "../../../core/grid/grid.ts";
 
 /** The longest answer of a sandbox, in bytes: everything that its agent asks for in one step. */
 export const answerBytesMax = 16 * 1024 * 1024;
 
 /** How much untrusted text is shown, in characters. */
 export const textLengthMax = 4000;
-
-/** A type of agent that other agents send to, and the message types it takes; all if unknown. */
-export interface Neighbour {
-  readonly id: AgentId;
-  readonly type: string;
-  readonly box: BoxId;
-}
 
 /** Loads a plugin to describe it, validates attrs with it, and expands the entries of a composite. */
 export interface DescribeRequest {
@@ -40,15 +34,12 @@ export interface StartRequest {
   readonly agent: {
     readonly id: AgentId;
     readonly attrs: { readonly [name: string]: Json };
-    readonly routes: readonly [
-      string,
-      readonly { readonly agent: AgentId; readonly port: number }[],
-    ][];
+    readonly routes: readonly [string, readonly Target[]][];
     readonly compatibility: Compatibility | undefined;
   };
   readonly box: BoxId;
   /** All other agents of the grid. */
-  readonly others: readonly Neighbour[];
+  readonly others: readonly Pick<AgentEntry, "id" | "type" | "box">[];
   /** The message types that each agent type takes. */
   readonly takes: { readonly [type: string]: readonly string[] };
   /** An unsigned 64-bit number, as text. */
@@ -188,7 +179,7 @@ const batch = z.object({
   sends: z.array(z.object({ to: name, message: sent })),
   outputs: z.array(output),
   notes: z.array(
-    z.object({ event: z.string().max(200).transform(oneLine), detail: json.optional() }),
+    z.object({ event: z.string().max(200).transform(oneLine), detail: json.exactOptional() }),
   ),
   /** What the plugin wrote to its console; the box logs it. */
   said: z.array(boundedText).max(100),
@@ -200,8 +191,8 @@ const batch = z.object({
   entityFaults: z.array(
     z.object({
       text: boundedText,
-      entity: boundedText.optional(),
-      isOfSender: z.boolean().optional(),
+      entity: boundedText.exactOptional(),
+      isOfSender: z.boolean().exactOptional(),
     }),
   ).max(100).optional(),
   ended: z.boolean(),

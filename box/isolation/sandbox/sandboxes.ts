@@ -12,7 +12,7 @@ import { nameOfProxy } from "../../../core/grid/parts.ts";
 import { needsControl } from "../../../core/messages/inspection.ts";
 import { deriveSeed } from "../../../core/random.ts";
 import type { Elsewhere } from "../../driver.ts";
-import { type Held, SandboxAgent, type SandboxAgentOptions } from "./agent.ts";
+import { type Held, SandboxAgent, type SandboxDuties } from "./agent.ts";
 import type { SandboxedType, SandboxOptions } from "./type.ts";
 
 /** Which plugins run in sandboxes, and how. */
@@ -21,11 +21,7 @@ export interface BoxSandboxes extends SandboxOptions {
   readonly types: ReadonlyMap<string, SandboxedType>;
 }
 
-export interface SandboxesOptions extends
-  Pick<
-    SandboxAgentOptions,
-    "box" | "clock" | "carry" | "delivered" | "isDiskBehind" | "room" | "fault" | "note" | "failed"
-  > {
+export interface SandboxesOptions extends SandboxDuties {
   readonly grid: Grid;
   readonly sandboxes: BoxSandboxes;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
@@ -34,9 +30,6 @@ export interface SandboxesOptions extends
   readonly holdsWork: boolean;
   readonly isGuest: (agent: AgentId) => boolean;
   readonly takesTyped: (box: BoxId) => boolean;
-  readonly read: (agent: AgentId) => Promise<DurableImage>;
-  readonly said: (agent: AgentId, text: string) => void;
-  readonly revived: (agent: AgentId) => void;
 }
 
 function entriesOf({ grid, box, sandboxes }: SandboxesOptions): Map<AgentId, AgentEntry> {
@@ -171,9 +164,6 @@ export class Sandboxes implements Elsewhere {
         unlisted: Array.from(this.#options.grid.agents.keys(), (id) => nameOfProxy(box, id) ?? id)
           .filter((name) => !grid.agents.has(name)),
       }),
-      read: () => this.#options.read(agent),
-      said: (text) => this.#options.said(agent, text),
-      revived: () => this.#options.revived(agent),
     }, image);
   }
 }

@@ -10,7 +10,7 @@ import {
   isAgentDefinition,
   validateDefinition,
 } from "../../../core/definitions/define.ts";
-import { type Batch, faultsIn, type Input } from "../../../core/messages/envelope.ts";
+import { type Batch, type Fault, faultsIn, type Input } from "../../../core/messages/envelope.ts";
 import { stackOf } from "../../../core/error.ts";
 import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { Host } from "../../../core/host/host.ts";
@@ -49,13 +49,12 @@ const clock = performance.now.bind(performance);
 const timeOfDay = Date.now;
 const post: (text: string) => void = Reflect.get(globalThis, "postMessage").bind(globalThis);
 
-let said: string[] = [];
+const said: string[] = [];
 /** The room on the disk of the box, as of the last step. */
 let diskRoom: StepRequest["room"] = "enough";
 let unlistedAgents: readonly string[] = [];
-let running:
-  | { readonly host: Host; readonly agent: AgentId; readonly untyped: Set<BoxId> }
-  | undefined;
+let untypedBoxes: readonly BoxId[] = [];
+let running: { readonly host: Host; readonly agent: AgentId } | undefined;
 
 close();
 addEventListener("message", (event) => {
@@ -177,7 +176,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
   const { box, others, takes, seed, loss, image, now } = request;
   const { id, attrs, routes, compatibility } = request.agent;
   unlistedAgents = request.unlisted;
-  const untyped = new Set(request.untyped);
+  untypedBoxes = request.untyped;
   const entry: AgentEntry = {
     id,
     box,
@@ -212,7 +211,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
     stepMailMax: handlersMax,
     seed: BigInt(seed),
     grid: { file: "", agents, boxes: [], plugins: new Map() },
-    takesTyped: (peer) => !untyped.has(peer),
+    takesTyped: (peer) => !untypedBoxes.includes(peer),
     // An agent that is not in the grid may be a client; the box knows.
     isGuest: (other) => !agents.has(other),
     discover: (name) => unlistedAgents.includes(name),
@@ -220,7 +219,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
       !agents.has(other) && !agents.has(proxyOn(box, other)) && !unlistedAgents.includes(other),
   });
   const images = new Map(image === undefined ? [] : [[id, image]]);
-  running = { host, agent: id, untyped };
+  running = { host, agent: id };
   const batch = host.boot(now, images);
   // The start has the longer limit of loading.
   if (request.handlerMs !== undefined) limitCalls(id, request.handlerMs);
@@ -232,8 +231,7 @@ function step({ now, inputs, untyped, unlisted, room }: StepRequest): object {
   const { host } = running;
   diskRoom = room;
   unlistedAgents = unlisted;
-  running.untyped.clear();
-  for (const box of untyped) running.untyped.add(box);
+  untypedBoxes = untyped;
   const batches: Batch[] = [];
   const until = clock() + stepMs;
   let taken = 0;
@@ -254,30 +252,23 @@ function merge(batches: readonly Batch[], taken: number): object {
   const last = batches.at(-1);
   const faults = batches.flatMap(faultsIn);
   const fault = last?.faults[0] ?? faults.find(({ then }) => then === "stopped");
-  const console = said;
-  said = [];
   return {
     appends: batches.flatMap(({ appends }) => appends.map(({ record }) => record)),
     sends: batches.flatMap(({ sends }) => sends.map(({ to, message }) => ({ to, message }))),
     outputs: batches.flatMap(({ outputs }) => outputs.map(({ output }) => output)),
     notes: batches.flatMap(({ notes }) => notes.map(({ event, detail }) => ({ event, detail }))),
-    said: console,
+    said: said.splice(0),
     taken,
-    fault: fault &&
-      {
-        text: describeError(fault.error),
-        final: fault.then === "stopped",
-        isOfSender: fault.isOfSender,
-      },
-    entityFaults: faults.filter((each) => each !== fault).map(({ error, entity, isOfSender }) => ({
-      text: describeError(error),
-      entity,
-      isOfSender,
-    })),
+    fault: fault && describeFault(fault),
+    entityFaults: faults.filter((each) => each !== fault).map(describeFault),
     ended: (last?.endings.length ?? 0) > 0,
     wakeAt: last?.wakeAt,
     busy: last?.busy ?? false,
   };
+}
+
+function describeFault({ error, then, entity, isOfSender }: Fault): object {
+  return { text: describeError(error), final: then === "stopped", entity, isOfSender };
 }
 
 function describeError(error: unknown): string {
