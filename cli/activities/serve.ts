@@ -13,7 +13,7 @@ import {
 import type { BoxLog } from "../../box/box_options.ts";
 import { onActivityCode, outsideActivities } from "../../box/devices/strays.ts";
 import { messageOf, OvidError, unlessThrown } from "../../core/error.ts";
-import { makeCollector } from "../box/collector.ts";
+import { collector } from "../box/collector.ts";
 import { surviveActivities } from "../box/uncaught.ts";
 import { exitCodes } from "../shell/command.ts";
 import { version } from "../shell/self.ts";
@@ -79,7 +79,7 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
     .on("error", onBoxGone)
     .on("close", onBoxGone);
   // An idle process would keep the garbage of its start for ever.
-  setTimeout(makeCollector().collectAll, startMs);
+  setTimeout(collector.collectAll, startMs);
   await over.promise;
   return exitCodes.fine;
 }

@@ -30,7 +30,7 @@ export class Watchdog {
   }
 
   start(): Promise<unknown> {
-    return startThread((exit, { shared, places, pipe, sampleMs }) => {
+    return startThread(({ exit }, { shared, places, pipe, sampleMs }) => {
       const box = new (process.getBuiltinModule("node:net").Socket)({ fd: pipe });
       const kill = () => Deno.build.os === "windows" ? exit(0) : Deno.kill(-Deno.pid, "SIGKILL");
       // A main thread that is free exits first, and runs the listeners for that.

@@ -1,7 +1,7 @@
 // `ovid box`: one box in the foreground, or every box of a grid as a process of its own.
 
 import { addressFlags } from "../grid/addresses.ts";
-import { type Command, exitCodes } from "../shell/command.ts";
+import type { Command } from "../shell/command.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { logFormatFlag } from "../shell/log.ts";
 import { runOneBox } from "./one_box.ts";
@@ -94,8 +94,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
       join: call.has("join"),
       dataFolder: call.value("data"),
     });
-    const end = await runOneBox(runnable, own ?? requireBox(runnable.grid, box), call);
-    return end ?? exitCodes.fine;
+    return await runOneBox(runnable, own ?? requireBox(runnable.grid, box), call);
   },
 };
 

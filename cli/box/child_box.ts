@@ -13,6 +13,7 @@ import { readLogFormat } from "../shell/log.ts";
 import { passSandbox } from "../grid/sandbox.ts";
 import { selfCommand } from "../shell/self.ts";
 import { formatControl, readLines } from "../shell/terminal.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 /** How long a box may take to end before it is killed. */
 export const boxEndMsMax = 3000;
@@ -42,13 +43,10 @@ export function tellParentOfDrain(state: "needed" | "done"): void {
 }
 
 function newsIn(line: string): GridNews | undefined {
-  try {
-    const news = line.startsWith(newsMark) && JSON.parse(line.slice(newsMark.length));
-    return Array.isArray(fieldsOf(news).boxes) ? news : undefined;
-  } catch {
-    // A plugin may print anything.
-    return undefined;
-  }
+  // A plugin may print anything.
+  const parse = () => line.startsWith(newsMark) && JSON.parse(line.slice(newsMark.length));
+  const news = unlessThrown(parse);
+  return Array.isArray(fieldsOf(news).boxes) ? news : undefined;
 }
 
 /** Starts a box of the grid in file `path`. Each line of its log goes to standard error, or to `screen`, after `prefix`. */
@@ -91,9 +89,7 @@ export function startChild(
         else if (line === `${newsMark}drain done`) drained?.resolve();
         else log(prefix + line);
       }),
-      ...screen === undefined
-        ? []
-        : [forEach(process.stdout.pipeThrough(new TextDecoderStream()), screen.print)],
+      screen && forEach(process.stdout.pipeThrough(new TextDecoderStream()), screen.print),
     ]),
   };
 }
@@ -111,39 +107,21 @@ export async function stopChild({ process, control, logged }: Child): Promise<vo
   await logged;
 }
 
-function kill(process: Deno.ChildProcess): void {
-  try {
-    process.kill("SIGKILL");
-  } catch {
-    // Already ended.
-  }
-}
+/** The process may have ended already. */
+const kill = (process: Deno.ChildProcess): void => unlessThrown(() => process.kill("SIGKILL"));
 
-/** The flags of `call` that each box gets as well; `values` and `switches` name further ones, with and without a value. */
-export function passOn(
-  call: Call,
-  { values = [], switches = [] }: {
-    readonly values?: readonly string[];
-    readonly switches?: readonly string[];
-  },
-): string[] {
-  const valued = [
-    "port-offset",
-    "at",
-    "gateway-host",
-    "plugins",
-    "drop-lost",
-    "log-format",
-    ...values,
-  ];
-  const plain = ["debug", "hold-work", "insecure", "watch", ...switches];
+/** The flags with and without a value that each box gets from its parent. */
+const inherited = {
+  values: ["port-offset", "at", "gateway-host", "plugins", "drop-lost", "log-format"],
+  switches: ["debug", "hold-work", "insecure", "watch"],
+};
+
+/** Those of these flags, and of the further ones that are named, that `call` has. */
+export function passOn(call: Call, { values = [], switches = [] }: Partial<typeof inherited>): string[] {
+  const given = [...inherited.values, ...values].filter((flag) => call.value(flag) !== undefined);
   return [
-    ...valued.flatMap((flag) => {
-      const value = call.value(flag);
-      return value === undefined ? [] : `--${flag}=${value}`;
-    }),
-    ...plain.filter((flag) => call.has(flag))
-      .map((flag) => `--${flag}`),
+    ...given.map((flag) => `--${flag}=${call.value(flag)}`),
+    ...[...inherited.switches, ...switches].flatMap((flag) => call.has(flag) ? `--${flag}` : []),
     ...passSandbox(call),
   ];
 }

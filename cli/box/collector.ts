@@ -10,29 +10,20 @@ const heapBytesMaxForAll = 64 * mebibyte;
 
 type Collect = (options: { type: "major"; flavor?: "last-resort" }) => void;
 
-/** A collector that skips large heaps, and loads nothing before its first use. */
-export function makeCollector(): Collector {
-  let loaded: Promise<Collect> | undefined;
-  const run = (bytesMax: number, options: Parameters<Collect>[0]) => {
-    if (Deno.memoryUsage().heapTotal >= bytesMax) return;
-    loaded ??= loadCollector();
-    loaded.then((collect) => collect(options));
-  };
-  return {
-    collect: () => run(heapBytesMax, { type: "major" }),
-    collectAll: () => run(heapBytesMaxForAll, { type: "major", flavor: "last-resort" }),
-  };
-}
+/** The executable starts with the flag that exposes this. */
+let { gc } = globalThis as { gc?: Collect };
 
-async function loadCollector(): Promise<Collect> {
-  // The executable starts with the flag already set.
-  const { gc } = globalThis as { gc?: Collect };
-  if (gc !== undefined) return gc;
-  const [{ runInNewContext }, { setFlagsFromString }] = await Promise.all([
-    import("node:vm"),
-    import("node:v8"),
-  ]);
-  setFlagsFromString("--expose-gc");
-  const collect: unknown = runInNewContext("gc");
-  return typeof collect === "function" ? (options) => void collect(options) : () => {};
+/** Skips large heaps, and loads nothing before its first use. */
+export const collector: Collector = {
+  collect: () => collect(heapBytesMax, { type: "major" }),
+  collectAll: () => collect(heapBytesMaxForAll, { type: "major", flavor: "last-resort" }),
+};
+
+function collect(bytesMax: number, options: Parameters<Collect>[0]): void {
+  if (Deno.memoryUsage().heapTotal >= bytesMax) return;
+  if (gc === undefined) {
+    process.getBuiltinModule("node:v8").setFlagsFromString("--expose-gc");
+    gc = process.getBuiltinModule("node:vm").runInNewContext("gc");
+  }
+  gc?.(options);
 }

@@ -1,7 +1,7 @@
 // The flag `--metrics` of `ovid box`.
 
 import { formatAddress, parseAddress } from "../../transport/address.ts";
-import { type Call, UsageError } from "../shell/command.ts";
+import { type Call, badValue } from "../shell/command.ts";
 
 /**
  * The address at which a box serves its metrics; undefined without the flag.
@@ -15,10 +15,6 @@ export function readMetricsAddress(call: Call, index = 0): string | undefined {
     const { hostname, port } = parseAddress(/^\d+$/.test(text) ? `127.0.0.1:${text}` : text);
     return formatAddress({ hostname, port: port === 0 ? 0 : port + index });
   } catch {
-    throw new UsageError(
-      `Cannot use ${
-        JSON.stringify(text)
-      } for --metrics, expected a port such as 9464, or an address such as 0.0.0.0:9464`,
-    );
+    throw badValue("--metrics", text, "a port such as 9464, or an address such as 0.0.0.0:9464");
   }
 }

@@ -17,7 +17,7 @@ import { pause } from "../../transport/pause.ts";
 import { mayStartProcesses, RemoteModules } from "./remote_modules.ts";
 import { readOpenReach, readReach, usesSecret } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
-import { type Call, exitCodes, readSeed, unknownWord, UsageError } from "../shell/command.ts";
+import { type Call, exitCodes, readSeed, unknownWord, UsageError, badValue } from "../shell/command.ts";
 import { debuggerUrl, wantsDebugger } from "../shell/debugger.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { openLog, readLogFormat } from "../shell/log.ts";
@@ -25,7 +25,7 @@ import { version } from "../shell/self.ts";
 import { hangupCode, onStopSignals, terminalCodes } from "../shell/signals.ts";
 import { parseControl, readLines, standardInput } from "../shell/terminal.ts";
 import { starterOf, tellParent, tellParentOfDrain } from "./child_box.ts";
-import { makeCollector } from "./collector.ts";
+import { collector } from "./collector.ts";
 import { readMetricsAddress } from "./metrics_flag.ts";
 import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
@@ -55,34 +55,24 @@ export function readBoxFlags(call: Call): { masterPort?: number; seed: bigint; l
 function readLoss(text: string | undefined): { loss?: number } {
   if (text === undefined) return {};
   const loss = Number(text);
-  if (text.trim() === "" || !(loss >= 0 && loss <= 1)) {
-    throw new UsageError(
-      `Cannot use ${JSON.stringify(text)} for --loss, expected a number from 0 to 1`,
-    );
-  }
-  return { loss };
+  if (text.trim() !== "" && loss >= 0 && loss <= 1) return { loss };
+  throw badValue("--loss", text, "a number from 0 to 1");
 }
 
-/** Runs one box until it ends; returns undefined or an exit code. */
-export async function runOneBox(
-  loaded: LoadedGrid,
-  box: BoxId,
-  call: Call,
-): Promise<number | undefined> {
+/** Runs one box until it ends. Returns the exit code. */
+export async function runOneBox(loaded: LoadedGrid, box: BoxId, call: Call): Promise<number> {
   const { path, grid } = loaded;
   // As the first process of a container, a program without listeners ignores SIGTERM, and this can take a while.
   const starting = onStopSignals(Deno.exit);
   reapFormerChildren();
   nameService(box);
   const flags = readBoxFlags(call);
-  const isOpen = mayKnowOthers(path, box, {
-    join: call.has("join"),
-    dataFolder: call.value("data"),
-  });
+  const data = call.value("data");
+  const isOpen = mayKnowOthers(path, box, { join: call.has("join"), dataFolder: data });
   const reach = isOpen ? readOpenReach(call, grid) : readReach(call, grid);
   const supervised = call.has("supervised");
-  const folder = call.value("data") ?? dataFolder(path, box);
-  const { loaded: present } = await versionEntered(loaded, box, call.value("data"));
+  const folder = data ?? dataFolder(path, box);
+  const { loaded: present } = await versionEntered(loaded, box, data);
   const terminals = terminalsOf(present.grid, present.definitions);
   const attached = chooseTerminal(
     terminals.filter((id) => present.grid.agents.get(id)?.box === box),
@@ -113,7 +103,7 @@ export async function runOneBox(
     // A master starts all boxes from the same file, and each of its scripts with empty disks.
     join: call.has("join") || (supervised && flags.masterPort !== undefined ? false : undefined),
     onNews: supervised ? tellParent : undefined,
-    dataFolder: call.value("data"),
+    dataFolder: data,
     claimData: Deno.env.get(ownDataVariable) === "true" && exportAgain,
     version,
     out: standardOutput(log),
@@ -131,7 +121,7 @@ export async function runOneBox(
   const activities = { ...options.activities };
   const modules = await reload?.bundleActivities(present, box) ?? [];
   // Loading has left garbage. Once the box leads a group, the pause of a collection could cause an election.
-  if (Object.keys(activities).length > 0) makeCollector().collectAll();
+  if (Object.keys(activities).length > 0) collector.collectAll();
   starting[Symbol.dispose]();
   const limiter = startLimiter(log);
   const activityPool = remote.pool;
@@ -141,11 +131,7 @@ export async function runOneBox(
     attached,
     usesActivities: used.promise,
     about: `data in ${folder}`,
-    ...reload &&
-      {
-        beside: (running: Box) =>
-          reload.watchPlugins(running, { ...present, modules, activities, remote }, call, log),
-      },
+    beside: (running) => reload?.watchPlugins(running, { ...present, modules, activities, remote }, call, log),
   });
 }
 
@@ -159,7 +145,7 @@ export interface RunOptions {
   /** Resolves if the box loads activities. */
   readonly usesActivities?: Promise<void>;
   /** Starts what goes on beside the box, and ends with it. */
-  readonly beside?: (box: Box) => AsyncDisposable;
+  readonly beside?: (box: Box) => AsyncDisposable | undefined;
 }
 
 /** Runs a box until it ends by itself, by a signal, or with its parent. Returns the exit code. */
@@ -180,11 +166,7 @@ export async function runBox(
   });
   using _rejections = logStrayFailures(options);
   // A starting box may wait a minute for its port, and must be interruptible meanwhile.
-  const starting = Box.start({
-    ...options,
-    collector: makeCollector(),
-    ...groupNews(asFlag),
-  });
+  const starting = Box.start({ ...options, collector, ...groupNews(asFlag) });
   const box = await Promise.race([starting, signalled.promise]);
   if (typeof box === "number") return box;
   const address = options.addressOf?.(options.box) ?? options.box;
@@ -203,10 +185,13 @@ export async function runBox(
     await Promise.race([box.stop(), hurried.promise]);
     return code;
   };
+  // A supervised box also ends with its parent, and with the terminal's agent.
+  const ends = run.supervised ? [terminal] : [];
+  if (run.supervised && run.attached !== undefined) ends.push(box.agentEnd(run.attached));
   const code = await Promise.race([
     signalled.promise.then(handOver),
     box.ended.then((end) => codeOf(end, log)),
-    run.supervised ? terminal : new Promise<never>(() => {}),
+    ...ends.map((end) => end.then(() => exitCodes.fine)),
   ]);
   // A box that has just ended may have unsent output in a socket.
   const closing = run.supervised ? box.settle().then(() => box.close()) : box.close();
@@ -232,20 +217,12 @@ export async function isOverSoon(
   hurried: Promise<void>,
 ): Promise<boolean> {
   const over = new AbortController();
-  const late = async (signal: Promise<unknown>, ms: number) => {
-    await signal;
-    await pause(ms, over.signal);
-    return false;
-  };
-  try {
-    return await Promise.race([
-      closing.then(() => true),
-      late(signalled, closeMsMax),
-      late(hurried, hurriedMsMax),
-    ]);
-  } finally {
-    over.abort();
-  }
+  const late = Promise.race([
+    signalled.then(() => pause(closeMsMax, over.signal)),
+    hurried.then(() => pause(hurriedMsMax, over.signal)),
+  ]);
+  return await Promise.race([closing.then(() => true), late.then(() => false)])
+    .finally(() => over.abort());
 }
 
 function codeOf(end: BoxEnd, log: BoxLog): number {
@@ -255,37 +232,28 @@ function codeOf(end: BoxEnd, log: BoxLog): number {
 }
 
 // The end of input may end the agent, but not the box, whose other agents may still be in use.
-async function driveTerminal(box: Box, agent: AgentId | undefined): Promise<number> {
-  if (agent === undefined) return exitCodes.fine;
+async function driveTerminal(box: Box, agent: AgentId | undefined): Promise<void> {
+  if (agent === undefined) return;
   await box.linked;
   for await (const text of readLines(standardInput())) {
     box.deviceEvent(agent, { device: "terminal", event: { type: "line", text } });
   }
   box.deviceEvent(agent, { device: "terminal", event: { type: "eof" } });
-  return exitCodes.fine;
 }
 
-// Resolves when the parent has gone, or when the terminal's agent has ended.
-async function superviseTerminal(box: Box, agent: AgentId | undefined): Promise<number> {
-  const controls = readLines(standardInput());
-  const ended = agent === undefined
-    ? new Promise<never>(() => {})
-    : box.agentEnd(agent).then(() => exitCodes.fine);
-  const gone = (async () => {
-    // Lines wait for the links, since their answers would be lost before; the parent's end does not wait.
-    let ready: Promise<void> = box.linked;
-    for await (const line of controls) {
-      const control = parseControl(line);
-      if ("drain" in control) void box.drain().then(() => tellParentOfDrain("done"));
-      if ("drain" in control || agent === undefined) continue;
-      const event = "eof" in control
-        ? { type: "eof" } as const
-        : { type: "line", text: control.line } as const;
-      ready = ready.then(() => box.deviceEvent(agent, { device: "terminal", event }));
-    }
-    return exitCodes.fine;
-  })();
-  return await Promise.race([gone, ended]);
+// Resolves when the parent has gone.
+async function superviseTerminal(box: Box, agent: AgentId | undefined): Promise<void> {
+  // Lines wait for the links, since their answers would be lost before; the parent's end does not wait.
+  let ready: Promise<void> = box.linked;
+  for await (const line of readLines(standardInput())) {
+    const control = parseControl(line);
+    if ("drain" in control) void box.drain().then(() => tellParentOfDrain("done"));
+    if ("drain" in control || agent === undefined) continue;
+    const event = "eof" in control
+      ? { type: "eof" } as const
+      : { type: "line", text: control.line } as const;
+    ready = ready.then(() => box.deviceEvent(agent, { device: "terminal", event }));
+  }
 }
 
 /**

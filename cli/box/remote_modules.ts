@@ -55,11 +55,8 @@ export class RemoteModules implements AsyncDisposable {
   follow(code: ActivityCode, bundle: PluginBundle): void {
     const current = this.#current.get(code);
     if (current?.program.plugin.file !== bundle.file) return;
-    current.program = {
-      ...current.program,
-      id: ++this.#ids,
-      plugin: this.#pin(bundle.file, { bundle }),
-    };
+    const plugin = this.#pin(bundle.file, { bundle });
+    current.program = { ...current.program, id: ++this.#ids, plugin };
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -111,11 +108,7 @@ async function textsOf(file: string): Promise<Pick<PinnedModule, "texts" | "mani
  * debugger, which then reaches handlers and activities alike.
  */
 export function mayStartProcesses(): boolean {
-  return hasAllPermissions() && !wantsDebugger();
-}
-
-function hasAllPermissions(): boolean {
-  return (["read", "write", "net", "env", "sys", "run", "ffi"] as const).every((name) => {
+  return !wantsDebugger() && (["read", "write", "net", "env", "sys", "run", "ffi"] as const).every((name) => {
     const { state, partial } = Deno.permissions.querySync({ name });
     return state === "granted" && !partial;
   });

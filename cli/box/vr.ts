@@ -4,7 +4,6 @@ import { join } from "@std/path";
 import { GroupClient } from "../../client/group_client.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { isLoopback, parseBox } from "../../core/config/address.ts";
-import { crc32c } from "../../core/data/crc.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { messageOf } from "../../core/error.ts";
@@ -21,6 +20,7 @@ import { openLog } from "../shell/log.ts";
 import { runBox } from "./one_box.ts";
 import { readLines, standardInput, typedLines } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
+import { checksumOf } from "../../box/journal/checked_file.ts";
 
 export const command: Command = {
   name: "vr",
@@ -118,11 +118,7 @@ async function runServer(members: readonly BoxId[], call: Call): Promise<number>
   }
   const addresses = readAddresses(call, { boxes: members });
   nameService(box);
-  const home = join(
-    ".ovid",
-    "vr",
-    crc32c(new TextEncoder().encode(members.join())).toString(16).padStart(8, "0"),
-  );
+  const home = join(".ovid", "vr", checksumOf(members.join()));
   const folder = call.value("data") ?? join(home, String(id));
   const debug = Deno.env.get("DEBUG") === "1";
   const log = openLog({ debug });

@@ -9,7 +9,7 @@ import { boxesStandingBy, versionEntered } from "../../admin/change/running_vers
 import { makeSecret } from "../../admin/keys/secret.ts";
 import { isFolder } from "../../box/if_there.ts";
 import { shellWord } from "../../core/config/wording.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { requireVacant } from "../../transport/listen.ts";
 import { tcp } from "../../transport/tcp.ts";
@@ -54,7 +54,8 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
   const places = new Map(boxes.map((box, index) => [box, index]));
   const flagsFor = (box: BoxId) => {
     const metrics = readMetricsAddress(call, places.getOrInsert(box, places.size));
-    return [...flagsOf(call), ...metrics === undefined ? [] : [`--metrics=${metrics}`]];
+    const flags = passOn(call, { values: ["loss", "seed"] });
+    return metrics === undefined ? flags : [...flags, `--metrics=${metrics}`];
   };
   let count = 0;
   const start: FamilyOptions["start"] = (box, joins, onNews) => {
@@ -127,20 +128,12 @@ async function requireAddresses({ path, grid }: LoadedGrid, call: Call): Promise
   throw new Error(`${messageOf(taken.reason)}. ${advice}`, { cause: taken.reason });
 }
 
-/** The flags that every box gets, at each of its starts. */
-const flagsOf = (call: Call) => passOn(call, { values: ["loss", "seed"] });
-
 /** The terminal, unless a part of the input or output goes elsewhere. */
 function openScreen(): Screen | undefined {
   const streams = [Deno.stdin, Deno.stdout, Deno.stderr];
   if (!streams.every((stream) => stream.isTerminal())) return undefined;
-  return new Screen((text) => {
-    try {
-      writeAll(Deno.stdout, text);
-    } catch {
-      // The terminal was closed. Its signal ends the boxes, too.
-    }
-  });
+  // If the terminal was closed, its signal ends the boxes, too.
+  return new Screen((text) => unlessThrown(() => writeAll(Deno.stdout, text)));
 }
 
 async function feedTerminal(family: Family, screen: Screen | undefined): Promise<void> {

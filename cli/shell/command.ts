@@ -102,6 +102,11 @@ export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
+/** The error for a text that the user has given for a flag or an operand. */
+export function badValue(what: string, text: string, expected: string): UsageError {
+  return new UsageError(`Cannot use ${JSON.stringify(text)} for ${what}, expected ${expected}`);
+}
+
 /** Throws an error about something that the user has given, as one of usage. */
 export function blameUser(error: unknown): never {
   throw new UsageError(messageOf(error));
@@ -291,8 +296,7 @@ function checkFileFlags(
 export function wholeNumber(what: string, text: string, min: number, max: number): number {
   const number = Number(text);
   if (/^\d+$/.test(text) && number >= min && number <= max) return number;
-  const found = `Cannot use ${JSON.stringify(text)} for ${what}`;
-  throw new UsageError(`${found}, expected a whole number from ${min} to ${max}`);
+  throw badValue(what, text, `a whole number from ${min} to ${max}`);
 }
 
 /** @throws {UsageError} if it is not an unsigned 64-bit number. */

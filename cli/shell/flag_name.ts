@@ -2,31 +2,10 @@
 
 import type { OptionName, OptionNamer } from "../../core/text/option_name.ts";
 
-const flags: Readonly<Record<OptionName, string>> = {
-  agents: "--agents",
-  client: "--client",
-  config: "--config",
-  deleteData: "--delete-data",
-  everyMs: "--every",
-  fromSurvivor: "--from-survivor",
-  gatewayHost: "--gateway-host",
-  dropLost: "--drop-lost",
-  holdWork: "--hold-work",
-  identity: "--identity",
-  insecure: "--insecure",
-  isNew: "--new",
-  keepMs: "--keep",
-  lab: "--lab",
-  may: "--may",
-  model: "--model",
-  pluginFolders: "--plugins",
-  rehearseMs: "--rehearse",
-  renew: "--renew",
-  sandbox: "--sandbox",
-  timeoutMs: "--timeout",
-  verbose: "--verbose",
-  waitMs: "--wait",
-};
+/** Each other flag is the name of its option, with hyphens and without a unit. */
+const renamed: { readonly [option in OptionName]?: string } = { isNew: "new", pluginFolders: "plugins" };
 
-export const asFlag: OptionNamer = (option, value) =>
-  value === undefined ? flags[option] : `${flags[option]} ${value}`;
+export const asFlag: OptionNamer = (option, value) => {
+  const flag = renamed[option] ?? option.replace(/Ms$/, "").replace(/[A-Z]/g, "-$&").toLowerCase();
+  return value === undefined ? `--${flag}` : `--${flag} ${value}`;
+};

@@ -9,6 +9,7 @@ import { constants } from "node:os";
 import process from "node:process";
 import { Writable } from "node:stream";
 import { UsageError } from "./command.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 const markVariable = "OVID_GUARD";
 
@@ -121,9 +122,5 @@ export function isProgram(name: string): boolean {
 
 /** Sends a signal to a process group; 0 only checks for it. Returns whether the group exists. */
 function tell(group: number, signal: "SIGTERM" | "SIGKILL" | 0): boolean {
-  try {
-    return process.kill(-group, signal);
-  } catch {
-    return false;
-  }
+  return unlessThrown(() => process.kill(-group, signal)) ?? false;
 }

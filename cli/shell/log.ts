@@ -7,7 +7,7 @@ import { dirname } from "@std/path";
 import type { BoxLog } from "../../box/box_options.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable, printableEntry } from "../../core/text/escape.ts";
-import { type Call, type Flags, UsageError } from "./command.ts";
+import { type Call, type Flags, badValue } from "./command.ts";
 import { withoutSystemCalls } from "./files.ts";
 import { printRaw } from "./output.ts";
 import { writeOwnerOnly } from "../../box/owner_only.ts";
@@ -35,8 +35,7 @@ export function readLogFormat(call: Call): LogFormat {
   const given = call.value("log-format");
   const format = given ?? (Deno.env.get("OVID_LOG_FORMAT") || "text");
   if (format === "text" || format === "json") return format;
-  const what = given === undefined ? "OVID_LOG_FORMAT" : "--log-format";
-  throw new UsageError(`Cannot use ${JSON.stringify(format)} for ${what}, expected text or json`);
+  throw badValue(given === undefined ? "OVID_LOG_FORMAT" : "--log-format", format, "text or json");
 }
 
 /** Whether to use colours: on a terminal, unless NO_COLOR is set. */

@@ -27,18 +27,8 @@ export function selfCommand(
 ): SelfCommand {
   if (isBuilt) return { command: builtExecutable(), args: [...args] };
   const main = fromFileUrl(new URL("../main.ts", import.meta.url));
-  const run = ["run", "--allow-all", "--quiet", "--no-prompt"];
-  return {
-    command: Deno.execPath(),
-    args: [
-      ...run,
-      ...runtimeFlags,
-      "--config",
-      configFile(),
-      main,
-      ...args,
-    ],
-  };
+  const run = ["run", "--allow-all", "--quiet", "--no-prompt", ...runtimeFlags];
+  return { command: Deno.execPath(), args: [...run, "--config", configFile(), main, ...args] };
 }
 
 /**
@@ -82,15 +72,8 @@ export function testCommand(args: readonly string[]): ToolCommand {
  * @param config A configuration that has the packages of their project; these may be in the user's own cache.
  */
 export function checkCommand(paths: readonly string[], config?: string): ToolCommand {
-  const own = isBuilt ? typesConfig() : configFile();
-  const command = toolCommand([
-    "check",
-    "--quiet",
-    "--no-lock",
-    "--config",
-    config ?? own,
-    ...paths,
-  ]);
+  const used = config ?? (isBuilt ? typesConfig() : configFile());
+  const command = toolCommand(["check", "--quiet", "--no-lock", "--config", used, ...paths]);
   const { DENO_DIR: _, ...env } = command.env;
   return config === undefined ? command : { ...command, env };
 }
@@ -142,10 +125,7 @@ function builtExecutable(): string {
  */
 export function settleIn(): void {
   if (!isBuilt) return;
-  try {
-    Deno.openSync(join(dirname(Deno.execPath()), "in_use")).lockSync();
-  } catch {
-    // Other executables have no such file.
-  }
+  // Other executables have no such file.
+  unlessThrown(() => Deno.openSync(join(dirname(Deno.execPath()), "in_use")).lockSync());
   for (const name of Deno.env.get("OVID_UNSET")?.split(" ") ?? []) Deno.env.delete(name);
 }

@@ -1,6 +1,7 @@
 // The signals that ask a program to end, and their exit codes.
 
 import { startThread } from "./thread.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 /** The exit code of a program that such a signal has ended. */
 export const codes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
@@ -23,15 +24,13 @@ export function isStopCode(code: number): boolean {
 
 /** Calls `stop` with the exit code of each such signal, until it is disposed. */
 export function onStopSignals(stop: (code: number, signal: Deno.Signal) => void): Disposable {
-  const listeners = stopSignals().map((signal) =>
-    [signal, () => stop(codes[signal], signal)] as const
-  );
-  for (const [signal, listener] of listeners) Deno.addSignalListener(signal, listener);
-  return {
-    [Symbol.dispose]() {
-      for (const [signal, listener] of listeners) Deno.removeSignalListener(signal, listener);
-    },
-  };
+  const listening = new DisposableStack();
+  for (const signal of stopSignals()) {
+    const listener = () => stop(codes[signal], signal);
+    Deno.addSignalListener(signal, listener);
+    listening.defer(() => Deno.removeSignalListener(signal, listener));
+  }
+  return listening;
 }
 
 export function stopSignals(): readonly (keyof typeof codes)[] {
@@ -45,12 +44,7 @@ export function stopSignals(): readonly (keyof typeof codes)[] {
 let survivesHangup: boolean | undefined;
 
 function ignoresHangup(): boolean {
-  let status;
-  try {
-    status = Deno.readTextFileSync("/proc/self/status");
-  } catch {
-    return false;
-  }
+  const status = unlessThrown(() => Deno.readTextFileSync("/proc/self/status")) ?? "";
   const [, ignored = "0"] = /^SigIgn:\s*(\w+)/m.exec(status) ?? [];
   const isIgnored = (BigInt(`0x${ignored}`) & 1n) === 1n;
   // Deno 2.9.5 forgets what it has to ignore as soon as a program listens for any signal.
@@ -74,12 +68,11 @@ export class Interruption {
    * not listen while code runs that may never end.
    */
   listen(): Disposable {
-    const listening = new DisposableStack();
-    listening.use(onStopSignals((code) => {
+    const listening = onStopSignals((code) => {
       this.code = code;
       this.#stop.abort();
-      listening.dispose();
-    }));
+      listening[Symbol.dispose]();
+    });
     return listening;
   }
 
@@ -101,7 +94,7 @@ const exitNow = Deno.exit;
 export async function leave(code: number): Promise<never> {
   if (Deno.env.get("OTEL_DENO") === "true") {
     // The export keeps this thread busy.
-    await startThread((exit, { code, afterMs }) => {
+    await startThread(({ exit }, { code, afterMs }) => {
       setTimeout(() => exit(code), afterMs);
     }, { code, afterMs: exportMsMax }).ready;
   }

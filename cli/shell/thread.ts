@@ -1,22 +1,33 @@
 // A second thread, for what must happen while the first one is busy: signals, timers and messages wait there.
 
+export type ProcessControl = { readonly exit: typeof exitProcess; readonly replace: typeof replaceProcess };
+
 /**
  * Starts a thread, which is `ready` once it has called `main`.
  *
- * @param main Gets a function that ends the whole process, and `input`. The thread gets it as text, so it cannot use
+ * @param main Gets functions that end and replace the whole process, and `input`. The thread gets it as text, so it cannot use
  * anything outside of itself.
  */
 export function startThread<T>(
-  main: (exit: (code: number) => void, input: T) => void,
+  main: (control: ProcessControl, input: T) => void,
   input: T,
 ): { readonly worker: Worker; readonly ready: Promise<unknown> } {
   const source =
-    `onmessage = ({ data }) => { onmessage = null; (${main})(${exitProcess}, data); postMessage("ready"); }`;
+    `onmessage = ({ data }) => { onmessage = null; (${main})({ exit: ${exitProcess}, replace: ${replaceProcess} }, data); postMessage("ready"); }`;
   const worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
     type: "module",
   });
   worker.postMessage(input);
   return { worker, ready: new Promise((resolve) => worker.onmessage = resolve) };
+}
+
+/** Runs a command in place of this process, which keeps its id. It returns or throws only if that fails. */
+export function replaceProcess(words: readonly string[]): void {
+  const bytes = words.map((word) => new TextEncoder().encode(`${word}\0`));
+  const addresses = bytes.map((each) => Deno.UnsafePointer.value(Deno.UnsafePointer.of(each)));
+  const execv = { parameters: ["buffer", "buffer"], result: "i32" } as const;
+  Deno.dlopen(Deno.build.os === "darwin" ? "libSystem.dylib" : "libc.so.6", { execv })
+    .symbols.execv(bytes[0] ?? null, new BigUint64Array([...addresses, 0n]));
 }
 
 /** Runs in the thread. `Deno.exit` would only end the thread. */

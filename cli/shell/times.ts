@@ -1,6 +1,6 @@
 // Flags whose values are lengths of time, or moments.
 
-import { type Call, UsageError } from "./command.ts";
+import { type Call, UsageError, badValue } from "./command.ts";
 
 const unitMs: Readonly<Record<string, number>> = {
   ms: 1,
@@ -22,7 +22,7 @@ export function readDuration(call: Pick<Call, "value">, flag: string): number | 
   if (text === undefined) return undefined;
   const ms = parseDuration(text, "ms");
   if (Number.isSafeInteger(ms)) return ms;
-  throw refuse(flag, text, ", expected milliseconds, or a time such as 10s, 5m, 12h or 7d");
+  throw badValue(`--${flag}`, text, "milliseconds, or a time such as 10s, 5m, 12h or 7d");
 }
 
 /** A warning if the time to keep points is a bare number below an hour, which was probably meant in another unit. */
@@ -60,19 +60,10 @@ export function readMoment(
   const moment = new Date(exact + (offset ?? "Z"));
   // JavaScript reads February 30 as a day in March.
   if (Number.isNaN(moment.getTime()) || new Date(`${exact}Z`).toJSON() !== `${exact}Z`) {
-    throw refuse(
-      flag,
-      text,
-      ", expected a date and time with a zone, such as 2027-01-05T14:30:00Z, or a span back from now, such as 5m",
-    );
+    const absolute = "a date and time with a zone, such as 2027-01-05T14:30:00Z";
+    throw badValue(`--${flag}`, text, `${absolute}, or a span back from now, such as 5m`);
   }
   if (zone !== undefined) return moment;
-  throw refuse(
-    flag,
-    text,
-    `: it has no time zone. Write ${local}Z for UTC, or an offset as in ${local}+01:00`,
-  );
+  const why = `it has no time zone. Write ${local}Z for UTC, or an offset as in ${local}+01:00`;
+  throw new UsageError(`Cannot use ${JSON.stringify(text)} for --${flag}: ${why}`);
 }
-
-const refuse = (flag: string, text: string, rest: string): UsageError =>
-  new UsageError(`Cannot use ${JSON.stringify(text)} for --${flag}${rest}`);

@@ -4,7 +4,7 @@
 import { keyLengthMax } from "../../core/contract/time_limit.ts";
 import { debuggerUrl } from "./debugger.ts";
 import { codes } from "./signals.ts";
-import { startThread } from "./thread.ts";
+import { type ProcessControl, startThread } from "./thread.ts";
 
 /** A function that is watched. */
 interface Subject {
@@ -90,7 +90,7 @@ interface ThreadInput extends WatchdogOptions {
 }
 
 /** Runs in the second thread, and so uses nothing outside of itself. */
-function watch(exit: (code: number) => void, input: ThreadInput): void {
+function watch({ exit, replace }: ProcessControl, input: ThreadInput): void {
   const { shared, at, codes, exitCode, restart, warningMs = Infinity } = input;
   const tickMs = 100;
   const subjects: Subject[] = [];
@@ -121,18 +121,12 @@ function watch(exit: (code: number) => void, input: ThreadInput): void {
   }
 
   /** The process keeps its id, and so needs no supervisor. */
-  function replaceProcess(
-    { report, ms }: Subject,
-    { words, variable }: Required<ThreadInput>["restart"],
-  ) {
+  function restartAfter({ report, ms }: Subject): void {
+    if (restart === undefined) return;
     const end = at.key + read(at.keyLength);
     const key = end < at.key ? undefined : String.fromCharCode(...shared.subarray(at.key, end));
-    Deno.env.set(variable, JSON.stringify({ ...report, ms, key }));
-    const bytes = words.map((word) => new TextEncoder().encode(`${word}\0`));
-    const addresses = bytes.map((each) => Deno.UnsafePointer.value(Deno.UnsafePointer.of(each)));
-    const execv = { parameters: ["buffer", "buffer"], result: "i32" } as const;
-    Deno.dlopen(Deno.build.os === "darwin" ? "libSystem.dylib" : "libc.so.6", { execv })
-      .symbols.execv(bytes[0] ?? null, new BigUint64Array([...addresses, 0n]));
+    Deno.env.set(restart.variable, JSON.stringify({ ...report, ms, key }));
+    replace(restart.words);
   }
 
   const newCall = () => ({ number: read(at.calls), since: processorMs(), ms: 0, sleptMs: 0 });
@@ -147,7 +141,7 @@ function watch(exit: (code: number) => void, input: ThreadInput): void {
     const spentMs = Math.min(call.ms, 4 * (processorMs() - call.since) + call.sleptMs);
     if (spentMs < subject.ms) return call.ms === warningMs ? say(subject, warningMs) : undefined;
     try {
-      if (restart !== undefined) replaceProcess(subject, restart);
+      restartAfter(subject);
     } finally {
       say(subject, subject.ms);
       exit(exitCode);

@@ -4,7 +4,7 @@ import { join } from "@std/path";
 import { Box } from "../../box/box.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { memoryJournal } from "../../box/journal/memory.ts";
-import { makeCollector } from "../../cli/box/collector.ts";
+import { collector } from "../../cli/box/collector.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { BoxId } from "../../core/id.ts";
@@ -37,7 +37,7 @@ async function run(call: BoxCall): Promise<void> {
     warn: (text: string) => console.error(`warn ${text}`),
     error: (text: string) => console.error(`error ${text}`),
   };
-  const collector = makeCollector();
+  const collector = collector;
   const box = await Box.start({
     box: call.box as BoxId,
     grid,
