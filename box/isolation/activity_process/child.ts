@@ -17,7 +17,6 @@ import {
   sampleMs,
   unbatching,
 } from "./protocol.ts";
-import { RecentMap } from "../../recent_map.ts";
 
 /** Attempts that share a process with no others. */
 export interface Quarantine {
@@ -87,7 +86,7 @@ export class Child {
   readonly #options: ChildOptions;
   readonly #process: ChildProcess;
   readonly #jobs = new Map<number, Job>();
-  readonly #abandoned = new RecentMap<number, Job>(limits.abandoned);
+  readonly #abandoned = new Map<number, Job>();
   readonly #loads = new Map<number, PromiseWithResolvers<void>>();
   readonly #gone: Promise<void>;
   #tickets = 0;
@@ -206,7 +205,9 @@ export class Child {
 
   #abandon(ticket: number): Job | undefined {
     const job = this.#release(ticket);
-    if (job !== undefined) this.#abandoned.set(ticket, job);
+    if (job !== undefined && this.#abandoned.set(ticket, job).size > limits.abandoned) {
+      this.#abandoned.delete(this.#abandoned.keys().next().value ?? ticket);
+    }
     return job;
   }
 
