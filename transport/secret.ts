@@ -40,7 +40,10 @@ export function withSecret(
     dial: async (address, signal) => opened(await transport.dial(address, signal), address, askBox),
     async listen(address): Promise<Listener> {
       const listener = await transport.listen(address);
-      return wrapAccepted(listener, (connection) => opened(connection, listener.address, answerBox));
+      return wrapAccepted(
+        listener,
+        (connection) => opened(connection, listener.address, answerBox),
+      );
     },
   };
 }

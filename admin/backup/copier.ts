@@ -5,7 +5,7 @@ import { assert } from "../../core/error.ts";
 import { isSameGrid } from "../../core/grid/grid_id.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import type { BoxId } from "../../core/id.ts";
-import { faultEventOf, tables } from "../../core/store.ts";
+import { tables } from "../../core/store.ts";
 import type { Cursor, ResultOf } from "../../box/operator/backup/protocol.ts";
 import { loadModules } from "../../box/store/sqlite.ts";
 import { gridError } from "../error.ts";
@@ -192,7 +192,7 @@ export class Copier implements AsyncDisposable {
     if (damage === undefined) return;
     const { box, name, agent = name, owner } = found;
     // A box of release 0.2.0 sends only the text.
-    mayBeSound ??= faultEventOf(damage) === "store.unavailable";
+    mayBeSound ??= damage.startsWith("Cannot use the store");
     const [whose, outcome] = agent === owner
       ? ["agent", ""]
       : ["replica", ", so the backup reads the other replicas"];

@@ -64,7 +64,10 @@ export class FileDevice {
     this.#waitingCharacters = characters;
     const waiting = this.#changes.getOrInsert(inside, []);
     waiting.push({ agent, append: output.type !== "write", text });
-    this.#tasks.getOrInsertComputed(inside, () => this.#work(join(folder, inside), inside, waiting));
+    this.#tasks.getOrInsertComputed(
+      inside,
+      () => this.#work(join(folder, inside), inside, waiting),
+    );
   }
 
   /** Resolves when every change so far has been carried out or has failed. */
@@ -94,7 +97,11 @@ export class FileDevice {
 }
 
 /** Only the last replacement matters, and the appends after it. */
-async function carryOut(files: DeviceFiles, path: string, changes: readonly Change[]): Promise<void> {
+async function carryOut(
+  files: DeviceFiles,
+  path: string,
+  changes: readonly Change[],
+): Promise<void> {
   const last = changes.findLastIndex(({ append }) => !append);
   const text = changes.slice(Math.max(last, 0)).map((change) => change.text).join("");
   await files.mkdir(dirname(path), { recursive: true, mode: ownerOnly.folder });

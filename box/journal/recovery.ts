@@ -6,7 +6,7 @@ import type { DurableImage } from "../../core/messages/envelope.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
-import { storeOfFile, viewStore, StoreFolder } from "../store/folder.ts";
+import { StoreFolder, storeOfFile, viewStore } from "../store/folder.ts";
 import type { OpenedJournal, Repair } from "./contract.ts";
 import { attempt, type JournalFile, type JournalFiles, syncNames } from "./files.ts";
 import { corrupt, FolderReader, journalPath, type Reading, snapshotPath } from "./reading.ts";

@@ -216,7 +216,10 @@ export class ClientTable {
 
   /** Mail for a client, if it is still here. */
   tell({ from, to, message }: Envelope): void {
-    this.#clients.get(to)?.receive(message.type === failureType ? failureSender(from) : from, message);
+    this.#clients.get(to)?.receive(
+      message.type === failureType ? failureSender(from) : from,
+      message,
+    );
   }
 
   /**

@@ -20,7 +20,12 @@ import type { ClientTable } from "./client_table.ts";
 import { wholeGridOf } from "../regrid.ts";
 import type { BoxStatus } from "../operator/status.ts";
 import { Tracing } from "../telemetry/tracing.ts";
-import { openSession, type OperatorService, type OperatorSession, type OperatedBox } from "../operator/service.ts";
+import {
+  openSession,
+  type OperatedBox,
+  type OperatorService,
+  type OperatorSession,
+} from "../operator/service.ts";
 
 /** How long a status waits for the round trips to other boxes. */
 const roundTripMsMax = 200;

@@ -5,7 +5,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { validateOperator } from "../../transport/identity.ts";
 import type { ClientCaller } from "../../transport/mesh/mesh_options.ts";
-import type { StageDriver, BoxOptions } from "../box_options.ts";
+import type { BoxOptions, StageDriver } from "../box_options.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { Driver } from "../driver.ts";
 import type { Clock } from "../../transport/clock.ts";

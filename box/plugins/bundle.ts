@@ -16,7 +16,15 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { foldersAbove, ifThere } from "../if_there.ts";
 import { hostModules } from "./api.ts";
-import { included, leftOut, loadModules, missing, notFound, resolveImport, runBundler } from "./bundled_imports.ts";
+import {
+  included,
+  leftOut,
+  loadModules,
+  missing,
+  notFound,
+  resolveImport,
+  runBundler,
+} from "./bundled_imports.ts";
 import { jsrUrl } from "./deno_cache.ts";
 import { isRemote, MissingPackage, Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
@@ -78,7 +86,10 @@ export const scripts: Readonly<Record<string, "ts" | "tsx" | "js" | "jsx">> = {
  *
  * @throws {BundleError} if the file, or one that it imports, cannot be read or does not compile.
  */
-export async function bundlePlugin(path: string, options: BundleOptions = {}): Promise<PluginBundle> {
+export async function bundlePlugin(
+  path: string,
+  options: BundleOptions = {},
+): Promise<PluginBundle> {
   const { confined, texts } = options;
   const file = resolve(path);
   const inputs = new Set<string>();

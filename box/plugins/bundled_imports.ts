@@ -2,7 +2,14 @@
 // an installed copy of Ovid.
 
 import { fromFileUrl } from "@std/path";
-import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild, BuildOptions, BuildResult } from "esbuild";
+import type {
+  BuildOptions,
+  BuildResult,
+  OnResolveArgs,
+  OnResolveResult,
+  Plugin,
+  PluginBuild,
+} from "esbuild";
 import { messageOf } from "../../core/error.ts";
 import { cachedText } from "./deno_cache.ts";
 import { isRemote, type Resolved, Resolver } from "./resolver.ts";

@@ -120,17 +120,17 @@ export async function importFile(
 export async function importBundle(bundle: PluginBundle, what: string): Promise<ImportedModule> {
   const url = URL.createObjectURL(new Blob([bundle.code], { type: "text/javascript" }));
   const source = new PluginSource(bundle.file, { url, bundle });
-    try {
-      const { packages = [] } = bundle;
-      const module: { default?: unknown } = packages.length === 0
-        ? await importBlob(url)
-        : await (await import("./hooks.ts")).importWithPackages(url, packages);
-      return { value: module.default, source, bundle };
-    } catch (error) {
- throw loadErrorOf(error, what, source);
- } finally {
-      URL.revokeObjectURL(url);
-    }
+  try {
+    const { packages = [] } = bundle;
+    const module: { default?: unknown } = packages.length === 0
+      ? await importBlob(url)
+      : await (await import("./hooks.ts")).importWithPackages(url, packages);
+    return { value: module.default, source, bundle };
+  } catch (error) {
+    throw loadErrorOf(error, what, source);
+  } finally {
+    URL.revokeObjectURL(url);
+  }
 }
 
 /** Where else a name may be that `ovid` does not have. */
@@ -159,10 +159,10 @@ function zodHint(why: string, file: string): string {
 
 function loadErrorOf(error: unknown, what: string, source: PluginSource): LoadError {
   if (error instanceof LoadError) return error;
-    const why = exists(source.file) ? plain(source.messageOf(error)) : missing(source.file);
-    const hint =
-      /(?:'ovid|\/(?:mod|(?:entry_)?essentials)\.[jt]s)' does not provide an export/.test(why)
-        ? `; other names are in ${entryPoints}`
-        : zodHint(why, source.file);
+  const why = exists(source.file) ? plain(source.messageOf(error)) : missing(source.file);
+  const hint =
+    /(?:'ovid|\/(?:mod|(?:entry_)?essentials)\.[jt]s)' does not provide an export/.test(why)
+      ? `; other names are in ${entryPoints}`
+      : zodHint(why, source.file);
   return new LoadError(`${what} ${source.file}`, redact(why) + hint, { cause: error });
 }

@@ -27,44 +27,66 @@ export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
 
 /** The notes of a box or its replicas that are always logged as warnings, and the explanation to log for each. */
 const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
-  [diskEvents.slow]: "writes on this box are late, and its leaders hand over to boxes with quicker disks",
-  [diskEvents.stalled]: "writes on this box wait, and its leaders hand over. Check the disk; the box goes on when it answers",
+  [diskEvents.slow]:
+    "writes on this box are late, and its leaders hand over to boxes with quicker disks",
+  [diskEvents.stalled]:
+    "writes on this box wait, and its leaders hand over. Check the disk; the box goes on when it answers",
   "journal.full": "the journal goes on, and grows until the disk has room for a snapshot",
-  "grid.forked": "the two boxes have taken different changes under one number; stop the one whose data are foreign",
-  "store.refused": "the journal has these changes, and the box tries again. Its agent takes mail only while they fit in memory",
-  "entity.unwritable": "the store keeps its records instead, and applies them each time that it is read",
-  "entity.outdated": "it stays as it is, and each request for it fails until upgrade() can convert it",
-  "store.damaged": "a replica fetches a copy from the others. A single box salvages the store, and only what is lost fails",
-  "store.unavailable": "a replica fetches a copy from the others. A single box opens the store again until that works",
+  "grid.forked":
+    "the two boxes have taken different changes under one number; stop the one whose data are foreign",
+  "store.refused":
+    "the journal has these changes, and the box tries again. Its agent takes mail only while they fit in memory",
+  "entity.unwritable":
+    "the store keeps its records instead, and applies them each time that it is read",
+  "entity.outdated":
+    "it stays as it is, and each request for it fails until upgrade() can convert it",
+  "store.damaged":
+    "a replica fetches a copy from the others. A single box salvages the store, and only what is lost fails",
+  "store.unavailable":
+    "a replica fetches a copy from the others. A single box opens the store again until that works",
   "store.reopened": "the store works again",
   "store.salvaging": "the box copies the sound rows of a damaged store",
   "store.salvaged": "a sound file has replaced the damaged store. Check the disk",
   "store.unsalvaged": "the box tries again. Until then, what needs the damaged rows fails or waits",
   "store.lost": "these fail until you restore a backup or drop them, as ovid status says",
   "store.dropped": "these were lost, and are deleted now",
-  "activity.set_aside": "it may be what ends the box, as by a lack of memory. It waits, and the other work goes on",
-  "replica.no_upgrade": "it votes, but cannot run the agent unless another replica has converted entities to copy",
-  "entity.unindexed": "lists have its former fields, or name it as failed, until its state or the code changes",
+  "activity.set_aside":
+    "it may be what ends the box, as by a lack of memory. It waits, and the other work goes on",
+  "replica.no_upgrade":
+    "it votes, but cannot run the agent unless another replica has converted entities to copy",
+  "entity.unindexed":
+    "lists have its former fields, or name it as failed, until its state or the code changes",
   "workflow.stuck": "the run keeps its steps, and goes on once the code is mended",
   "workflow.notice": "ovid entity shows the timeline of the run",
   "queue.old_format": "these activities wait until all boxes of the group run Ovid 0.2.0 or later",
-  "queue.sorting": "the code or the shards have changed, so the pending activities of this name wait until they are sorted into their queues",
+  "queue.sorting":
+    "the code or the shards have changed, so the pending activities of this name wait until they are sorted into their queues",
   "queue.no_value": "it stays in its queue, or shares one with all others that have no value",
   "activity.unfit": "it waits until the agent's code can run it",
-  "activity.unusable": "it does not run again by itself; mend `output`, or resolve or retry it with `ovid work`",
-  [unknownFieldEvent]: 'the schema does not name this field, and it was kept. Set unknownFields to "drop" or "keep" in the definition',
-  "request.held_back": "too many durable questions of that agent are open here, so its new ones wait. Answer or cancel some, or add shards",
-  [overloadedEvent]: "it gets more calls than it can answer, so they wait or are refused. See docs/overload.md",
+  "activity.unusable":
+    "it does not run again by itself; mend `output`, or resolve or retry it with `ovid work`",
+  [unknownFieldEvent]:
+    'the schema does not name this field, and it was kept. Set unknownFields to "drop" or "keep" in the definition',
+  "request.held_back":
+    "too many durable questions of that agent are open here, so its new ones wait. Answer or cancel some, or add shards",
+  [overloadedEvent]:
+    "it gets more calls than it can answer, so they wait or are refused. See docs/reference/overload.md",
   "answer.too_large": "its caller gets an error",
-  "state.likely_rename": 'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/upgrades.md',
-  "state.transform_skipped": "ctx.update has not transformed a nested value that equals the stored one. If the transform converts a unit, convert in the handler",
+  "state.likely_rename":
+    'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/reference/stored_data.md',
+  "state.transform_skipped":
+    "ctx.update has not transformed a nested value that equals the stored one. If the transform converts a unit, convert in the handler",
   "state.nan": "unless that is meant, apply() has misread records of an older version",
   "snapshot.refused": "the journal goes on, and grows until the agent keeps plain data",
-  "replicas.differ": "the same log has given two replicas different states. Either the code has changed under the same version, " +
+  "replicas.differ":
+    "the same log has given two replicas different states. Either the code has changed under the same version, " +
     "or apply() is not deterministic",
-  "handover.old_format": "its move waits, since the new place cannot read the format of its data. Upgrade Ovid on those boxes",
-  "handover.outdated": "its move waits, since its data are newer than its code here. Restart this box with the new version",
-  "replica.outdated": "its data are newer than its code. It keeps the log, but cannot run the agent until its box has the new version",
+  "handover.old_format":
+    "its move waits, since the new place cannot read the format of its data. Upgrade Ovid on those boxes",
+  "handover.outdated":
+    "its move waits, since its data are newer than its code here. Restart this box with the new version",
+  "replica.outdated":
+    "its data are newer than its code. It keeps the log, but cannot run the agent until its box has the new version",
 }));
 
 /** The warnings that may come once for each entity or request. */

@@ -117,7 +117,10 @@ const inherited = {
 };
 
 /** Those of these flags, and of the further ones that are named, that `call` has. */
-export function passOn(call: Call, { values = [], switches = [] }: Partial<typeof inherited>): string[] {
+export function passOn(
+  call: Call,
+  { values = [], switches = [] }: Partial<typeof inherited>,
+): string[] {
   const given = [...inherited.values, ...values].filter((flag) => call.value(flag) !== undefined);
   return [
     ...given.map((flag) => `--${flag}=${call.value(flag)}`),

@@ -1,7 +1,7 @@
 // The flag `--metrics` of `ovid box`.
 
 import { formatAddress, parseAddress } from "../../transport/address.ts";
-import { type Call, badValue } from "../shell/command.ts";
+import { badValue, type Call } from "../shell/command.ts";
 
 /**
  * The address at which a box serves its metrics; undefined without the flag.

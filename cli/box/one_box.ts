@@ -17,7 +17,14 @@ import { pause } from "../../transport/pause.ts";
 import { mayStartProcesses, RemoteModules } from "./remote_modules.ts";
 import { readOpenReach, readReach, usesSecret } from "../grid/addresses.ts";
 import { terminalsOf } from "../grid/boxes.ts";
-import { type Call, exitCodes, readSeed, unknownWord, UsageError, badValue } from "../shell/command.ts";
+import {
+  badValue,
+  type Call,
+  exitCodes,
+  readSeed,
+  unknownWord,
+  UsageError,
+} from "../shell/command.ts";
 import { debuggerUrl, wantsDebugger } from "../shell/debugger.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { openLog, readLogFormat } from "../shell/log.ts";
@@ -131,7 +138,8 @@ export async function runOneBox(loaded: LoadedGrid, box: BoxId, call: Call): Pro
     attached,
     usesActivities: used.promise,
     about: `data in ${folder}`,
-    beside: (running) => reload?.watchPlugins(running, { ...present, modules, activities, remote }, call, log),
+    beside: (running) =>
+      reload?.watchPlugins(running, { ...present, modules, activities, remote }, call, log),
   });
 }
 

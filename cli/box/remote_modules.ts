@@ -36,7 +36,8 @@ export class RemoteModules implements AsyncDisposable {
   }
 
   readonly load: RemoteLoader = async (file, declared, { definition, source, bundle }) => {
-    const pin = async () => this.#pin(source.file, bundle ? { bundle } : await textsOf(source.file));
+    const pin = async () =>
+      this.#pin(source.file, bundle ? { bundle } : await textsOf(source.file));
     const plugin = await this.#plugins.getOrInsertComputed(definition, pin);
     return await this.#load(plugin, this.#pin(file, await textsOf(file)), declared);
   };
@@ -108,8 +109,9 @@ async function textsOf(file: string): Promise<Pick<PinnedModule, "texts" | "mani
  * debugger, which then reaches handlers and activities alike.
  */
 export function mayStartProcesses(): boolean {
-  return !wantsDebugger() && (["read", "write", "net", "env", "sys", "run", "ffi"] as const).every((name) => {
-    const { state, partial } = Deno.permissions.querySync({ name });
-    return state === "granted" && !partial;
-  });
+  return !wantsDebugger() &&
+    (["read", "write", "net", "env", "sys", "run", "ffi"] as const).every((name) => {
+      const { state, partial } = Deno.permissions.querySync({ name });
+      return state === "granted" && !partial;
+    });
 }

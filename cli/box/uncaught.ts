@@ -4,7 +4,7 @@
 import type { BoxLog, BoxOptions } from "../../box/box_options.ts";
 import { catcherOf, thrownIn, uncaughtEvents } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";
-import { messageOf, isBrokenBelief } from "../../core/error.ts";
+import { isBrokenBelief, messageOf } from "../../core/error.ts";
 
 /** Of the sources, or of the bundled program. */
 const ovidFolder = import.meta.url.replace(/(cli\/box\/)?[^/]*$/, "");

@@ -7,7 +7,7 @@ import { dirname } from "@std/path";
 import type { BoxLog } from "../../box/box_options.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable, printableEntry } from "../../core/text/escape.ts";
-import { type Call, type Flags, badValue } from "./command.ts";
+import { badValue, type Call, type Flags } from "./command.ts";
 import { withoutSystemCalls } from "./files.ts";
 import { printRaw } from "./output.ts";
 import { writeOwnerOnly } from "../../box/owner_only.ts";

@@ -1,6 +1,9 @@
 // A second thread, for what must happen while the first one is busy: signals, timers and messages wait there.
 
-export type ProcessControl = { readonly exit: typeof exitProcess; readonly replace: typeof replaceProcess };
+export type ProcessControl = {
+  readonly exit: typeof exitProcess;
+  readonly replace: typeof replaceProcess;
+};
 
 /**
  * Starts a thread, which is `ready` once it has called `main`.

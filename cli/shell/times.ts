@@ -1,6 +1,6 @@
 // Flags whose values are lengths of time, or moments.
 
-import { type Call, UsageError, badValue } from "./command.ts";
+import { badValue, type Call, UsageError } from "./command.ts";
 
 const unitMs: Readonly<Record<string, number>> = {
   ms: 1,

@@ -500,7 +500,11 @@ export class Mesh {
     const peer = this.#peerOf(session);
     if (peer !== undefined) peer.counts.refused += lines;
     const { box, client: to } = session;
-    this.#note("mail.dropped", box, { ...to && { to }, lines, reason: "other readers need the room" });
+    this.#note("mail.dropped", box, {
+      ...to && { to },
+      lines,
+      reason: "other readers need the room",
+    });
   }
 
   #closed(session: Session, reason: string): void {

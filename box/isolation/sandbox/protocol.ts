@@ -192,7 +192,7 @@ const batch = z.object({
     z.object({
       text: boundedText,
       entity: boundedText.exactOptional(),
-      isOfSender: z.boolean().exactOptional(),
+      isOfSender: z.literal(true).exactOptional(),
     }),
   ).max(100).optional(),
   ended: z.boolean(),

@@ -11,7 +11,7 @@ import { describeReplicas } from "./description.ts";
 import { Hold } from "./hold.ts";
 import { type CallName, type CallSchemas, makeCallSchemas } from "./protocol.ts";
 import { type Handlers, Salvaging, Session, type Source } from "./session.ts";
-import type { OperatorService, OperatedBox } from "../service.ts";
+import type { OperatedBox, OperatorService } from "../service.ts";
 import type { LastPoint } from "./last_point.ts";
 
 export function backupService(box: OperatedBox, lastPoint: LastPoint): OperatorService {

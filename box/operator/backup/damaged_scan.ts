@@ -35,7 +35,9 @@ export class RowFinder {
 
   constructor(file: Deno.FsFile) {
     this.#pages = pagesOf(file);
-    this.#places.exec("create table place (sum, page, length, primary key (sum, page)) without rowid");
+    this.#places.exec(
+      "create table place (sum, page, length, primary key (sum, page)) without rowid",
+    );
   }
 
   /** The length of the value with this checksum; 0 if it is not indexed. */

@@ -8,7 +8,12 @@ import {
   makeRequestSchema,
   type PhaseReport,
 } from "./protocol.ts";
-import { type OperatorService, type OperatorSession, validateSettled, type OperatedBox } from "../service.ts";
+import {
+  type OperatedBox,
+  type OperatorService,
+  type OperatorSession,
+  validateSettled,
+} from "../service.ts";
 
 const progressMs = 1000;
 

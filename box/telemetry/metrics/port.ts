@@ -15,7 +15,11 @@ const owner = "metrics" as AgentId;
 const limits = { ...httpLimits, connections: 64, bodyBytes: 1024 };
 
 /** @throws {Error} if the address is not valid, or is taken. */
-export function serveMetrics(network: Network, address: string, text: () => string): Promise<HttpServers> {
+export function serveMetrics(
+  network: Network,
+  address: string,
+  text: () => string,
+): Promise<HttpServers> {
   const listening = Promise.withResolvers<HttpServers>();
   const servers: HttpServers = new HttpServers({
     ...network,
