@@ -484,6 +484,7 @@ export class Box {
 
   /** The condition of the box and its agents. */
   status(): BoxStatus {
+    const { heard, founders, objections, outdated } = this.#lineage;
     return statusOf({
       ...this.#operated,
       startedAt: this.#startedAt,
@@ -492,7 +493,9 @@ export class Box {
       backup: this.#clients.lastPoint.age,
       room: this.#room,
       requests: this.#metrics.meter.status(),
-      lineage: this.#lineage,
+      heard: heard.names,
+      founders: founders.names,
+      objections: [...objections.values(), ...outdated.objections],
       failures: this.#failures,
       overloadedSandboxes: this.#sandboxes?.overloaded(this.#clock.now()) ?? [],
       offset: this.#time.offset,

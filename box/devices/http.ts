@@ -9,16 +9,22 @@ import type { AgentId } from "../../core/id.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
 import { NoteThrottle } from "../../transport/throttle.ts";
-import type { Listener } from "../../transport/transport.ts";
+import type { Listener, Transport } from "../../transport/transport.ts";
 import { HttpCapacity, openFilesMax, Quota } from "./http_capacity.ts";
 import type { HttpConnection, HttpPort } from "./http_connection.ts";
-import type { Network } from "../links/network.ts";
+import type { Clock } from "../../transport/clock.ts";
+import type { Backlog } from "../../transport/mesh/backlog.ts";
 
-export interface HttpServersOptions extends Network {
+export interface HttpServersOptions {
+  readonly transport: Transport;
+  readonly clock: Clock;
   readonly limits: HttpLimits;
   /** How many files the box may have open; by default what the system says. */
   readonly filesMax?: number;
+  /** Shared with the box's other queues of unread output. */
+  readonly backlog: Backlog;
   readonly event: (agent: AgentId, event: HttpEvent) => void;
+  readonly note: (event: string, detail: string) => void;
 }
 
 /** The servers of the agents of one box. */

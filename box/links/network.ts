@@ -31,7 +31,6 @@ export function linksOf(
 /** What the mesh, the devices and the master port share. */
 export interface Network {
   readonly transport: Transport;
-  /** The limit of all of the box's queues of unread output. */
   readonly backlog: Backlog;
   readonly clock: Clock;
   readonly note: (event: string, detail: string) => void;

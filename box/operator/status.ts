@@ -19,7 +19,6 @@ import { type AgentCondition, readinessOf } from "./readiness.ts";
 import { describeOffset } from "../time_of_day.ts";
 import { rulesOf } from "../../core/contract/compatibility.ts";
 import type { OperatedBox } from "./service.ts";
-import type { Lineage } from "../links/lineage.ts";
 
 /** Makes the schema of {@linkcode BoxStatus}, for programs that receive it. A box need not build it. */
 export function makeStatusSchema() {
@@ -115,7 +114,9 @@ interface BoxParts extends OperatedBox {
   readonly room: Pick<DiskRoom, "level" | "description" | "freeBytes" | "storeBytes">;
   readonly backup: BoxStatus["backup"];
   readonly requests: BoxStatus["requests"];
-  readonly lineage: Lineage;
+  readonly heard: readonly AgentId[];
+  readonly founders: readonly AgentId[];
+  readonly objections: readonly string[];
   readonly offset: ClockOffset | undefined;
   readonly overloadedSandboxes: readonly AgentId[];
   /** Why agents were stopped. */
@@ -142,15 +143,13 @@ function excusesThrows({ agents }: Grid, name: string): boolean {
 
 /** Describes a running box. */
 export function statusOf(parts: BoxParts): BoxStatus {
-  const { host, mesh, journal, lineage, startedAt, isLinked, failures, offset } = parts;
-  const { heard: { names: heard }, founders: { names: founders } } = lineage;
+  const { host, mesh, journal, heard, founders, startedAt, isLinked, failures, offset } = parts;
   const options = parts.options();
   const driver = parts.driver();
   const now = parts.clock.now();
   const { box, grid, definitions, version = "" } = options;
   const objections = [
-    ...lineage.objections.values(),
-    ...lineage.outdated.objections,
+    ...parts.objections,
     ...driver.upkeep?.objections ?? [],
     ...options.stageDriver?.objections ?? [],
     ...options.activityPool?.objections ?? [],

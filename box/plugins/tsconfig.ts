@@ -3,7 +3,12 @@
 import { dirname, join, resolve } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
 import { isFolder } from "../if_there.ts";
-import type { Projects } from "./project.ts";
+
+/** The files of a project. */
+export interface ConfigReader {
+  read(file: string): Readonly<Record<string, unknown>> | undefined;
+  installed(name: string, importer: string): string | undefined;
+}
 
 /** What a tsconfig.json says about imports. All paths are absolute. */
 export interface Aliases {
@@ -15,7 +20,7 @@ export interface Aliases {
 }
 
 /** The aliases of the file `config`. */
-export function readAliases(config: string, reader: Projects): Aliases {
+export function readAliases(config: string, reader: ConfigReader): Aliases {
   const files = withExtended(config, reader);
   const option = (name: string) =>
     files.map((file) => ({
@@ -52,7 +57,7 @@ export function matchAlias(
 }
 
 /** A file and those that it extends. Earlier ones override later ones. */
-function withExtended(file: string, reader: Projects, seen = new Set<string>()): string[] {
+function withExtended(file: string, reader: ConfigReader, seen = new Set<string>()): string[] {
   if (seen.has(file)) return [];
   seen.add(file);
   const bases = [reader.read(file)?.extends ?? []].flat().reverse()
@@ -60,7 +65,7 @@ function withExtended(file: string, reader: Projects, seen = new Set<string>()):
   return [file, ...bases.flatMap((base) => withExtended(base, reader, seen))];
 }
 
-function findExtended(name: string, file: string, reader: Projects): string | undefined {
+function findExtended(name: string, file: string, reader: ConfigReader): string | undefined {
   const [, packageName, subpath = name] = /^((?:@[^/]+\/)?[^./][^/]*)\/?(.*)/.exec(name) ?? [];
   const folder = packageName === undefined ? dirname(file) : reader.installed(packageName, file);
   if (folder === undefined) return undefined;

@@ -6,7 +6,7 @@
 // A thread reads the store through a connection of its own, so flushes go on meanwhile. Rows keep their stored checksums:
 // a new one would hide damage.
 
-import { type Table, tables } from "../../core/store.ts";
+import { type Change, type Table, tables } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
 import { exists } from "../if_there.ts";
 import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.ts";
@@ -15,7 +15,6 @@ import { scannerOf } from "./scrub.ts";
 import { type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
 import { type Service, Thread } from "./thread.ts";
 import { assert } from "../../core/error.ts";
-import type { FileStore } from "./folder.ts";
 
 type DraftRequest =
   /** Copies the next rows. */
@@ -38,6 +37,13 @@ export interface RewriteOptions {
   readonly signal?: AbortSignal;
   /** Called after each slice, and while a reader delays the end. If it throws, the store keeps its file. */
   readonly onProgress?: (progress: Readonly<DraftProgress>) => void | Promise<void>;
+}
+
+/** What a rewrite needs of a store that is in use. */
+interface RewrittenStore {
+  readonly path: string;
+  observer: ((changes: readonly Change[]) => Promise<unknown>) | undefined;
+  whileClosed<T>(act: () => T): T;
 }
 
 /** What a rewrite needs of the other users of its store. */
@@ -130,7 +136,7 @@ function serve(
 
 /** @throws {Error} if the store keeps its old file; with the code `store.corrupt` if that is damaged. */
 export async function rewrite(
-  store: FileStore,
+  store: RewrittenStore,
   { isViewed, withoutWriter }: StoreUsers,
   { signal, onProgress }: RewriteOptions,
 ): Promise<DraftProgress> {

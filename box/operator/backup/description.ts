@@ -12,13 +12,21 @@ import type { AgentId } from "../../../core/id.ts";
 import { builtInTypes } from "../../start/built_ins.ts";
 import type { BoxOptions } from "../../box_options.ts";
 import { readFounders } from "../../journal/founders.ts";
-import { storePrefixOf } from "../../store/folder.ts";
+import { type StoreFolder, storePrefixOf } from "../../store/folder.ts";
 import type { Description } from "./protocol.ts";
 import { isUnavailable } from "../../../core/store.ts";
 import { readRestored } from "../../journal/origin.ts";
-import type { Source } from "./session.ts";
+import type { OperatedBox } from "../service.ts";
 
-export function describeBox(source: Source): Description {
+/** A box with a journal on a disk. */
+export interface DurableBox extends OperatedBox {
+  readonly folder: string;
+  readonly stores: StoreFolder;
+  /** The stores that the snapshot names. */
+  named(): ReadonlySet<string>;
+}
+
+export function describeBox(source: DurableBox): Description {
   const { host, clock, folder } = source;
   const options = source.options();
   const { box, grid, definitions, stageDriver, addressOf = (id) => id } = options;
@@ -103,7 +111,7 @@ export function describeReplicas(host: Host, now: number): Description["replicas
   });
 }
 
-function describeStores({ host, stores, named }: Source): Description["stores"] {
+function describeStores({ host, stores, named }: DurableBox): Description["stores"] {
   const inUse = new Map(
     host.stored.entries().map(([data, agent]) => [data.store.name, { data, agent }]),
   );

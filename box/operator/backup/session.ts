@@ -7,7 +7,7 @@ import type { ClockTimer } from "../../../transport/clock.ts";
 import { fileName as recordName, readGridRecord } from "../../journal/grid_record.ts";
 import { fileName as manifestName, readWriters } from "../../journal/manifest_file.ts";
 import type { SyncedFile } from "../../journal/journal.ts";
-import type { FileStore, StoreFolder } from "../../store/folder.ts";
+import type { FileStore } from "../../store/folder.ts";
 import { loadModules } from "../../store/sqlite.ts";
 import type { DamagedFiles } from "./damaged_files.ts";
 import { RowFinder, scanDamagedSlice } from "./damaged_scan.ts";
@@ -22,9 +22,8 @@ import {
   type ResultOf,
 } from "./protocol.ts";
 import { lendRow, scanSlice, type Slice, withMoment } from "./scan.ts";
-import type { OperatedBox } from "../service.ts";
 import { Deadline } from "../../../transport/deadline.ts";
-import { describeBox } from "./description.ts";
+import { describeBox, type DurableBox } from "./description.ts";
 
 /** How long the files of a cut stay open without a read. They take room on the disk, also after the box has removed them. */
 const unreadMsMax = 60_000;
@@ -33,16 +32,12 @@ const unreadMsMax = 60_000;
 export class Salvaging extends Error {}
 
 /** What the sessions of a box share. */
-export interface Source extends OperatedBox {
-  readonly folder: string;
+export interface Source extends DurableBox {
   /** Tells this start of the box from all others. */
   readonly start: string;
-  readonly stores: StoreFolder;
   readonly hold: Hold<Description["replicas"]>;
   readonly lastPoint: Pick<LastPoint, "record">;
   readonly damagedFiles: DamagedFiles;
-  /** The stores that the snapshot names. */
-  named(): ReadonlySet<string>;
 }
 
 export type Handlers = {
