@@ -4,7 +4,7 @@ import { resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
 import { count } from "../../core/config/wording.ts";
 import { printable } from "../../core/text/escape.ts";
-import { clashSvg } from "../../sim/checker/clash_svg.ts";
+import { callsSvg } from "../../sim/checker/clash_svg.ts";
 import { parseHistoryFile } from "../../sim/checker/history_file.ts";
 import type { FileHistory } from "../../sim/checker/jepsen.ts";
 import {
@@ -85,7 +85,8 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
     }
     const picture = call.value("diagram");
     if (picture !== undefined && verdict.kind === "not linearizable") {
-      await writeOutput(picture, clashSvg(verdict));
+      const [title = "", subtitle = ""] = verdictLines(verdict);
+      await writeOutput(picture, callsSvg({ ...verdict, title, subtitle }));
     } else if (picture !== undefined) printError("ovid: there is no contradiction to draw");
     if (verdict.kind === "linearizable") return exitCodes.fine;
     return verdict.kind === "unknown" ? exitCodes.failure : notLinearizable;

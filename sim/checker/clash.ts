@@ -12,7 +12,7 @@
 //   calls answered before the moment come before all calls invoked after it, and leave some state behind. From that
 //   state, the later calls can be explained.
 
-import { anyResult, type Call } from "./history.ts";
+import { anyResult, byAnswer, type Call } from "./history.ts";
 import { isInert, type Model } from "./model.ts";
 import { preparePart } from "./part.ts";
 import { explain } from "./explain.ts";
@@ -83,8 +83,7 @@ function smallestClash<S>(
   premise: Exclude<Premise, "nothing">,
 ): Clash {
   const shrinking = new Shrinking(calls, model, budget, premise);
-  const answered = calls.filter(({ returnUs }) => returnUs !== undefined)
-    .sort((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
+  const answered = byAnswer(calls);
   let end = answered.length;
   for (let start = explained; end - start > 1;) {
     const middle = (start + end) >> 1;
@@ -118,8 +117,7 @@ function latestClash<S>(
   budget: Budget,
 ): Clash | undefined {
   if (!calls.every((call) => isInert(call, model) || isToldWithoutAnswer(call, model))) return;
-  const returns = calls.flatMap(({ returnUs = [] }) => returnUs).sort((a, b) => a - b);
-  const fromUs = returns[explained] ?? 0;
+  const fromUs = byAnswer(calls)[explained]?.returnUs ?? 0;
   const middle = calls.findIndex(({ invokeUs }) => invokeUs >= fromUs);
   for (const size of windowSizes) {
     const first = middle < 0 ? calls.length - size : middle - size;

@@ -2,7 +2,6 @@
 // answer. Time runs to the right, not to scale: each invocation and each answer gets a place of its own.
 
 import type { Call } from "./history.ts";
-import { type Verdict, verdictLines } from "./linearizable.ts";
 import { formatMs } from "../world/event.ts";
 import { element, escapeXml, svgPicture } from "../../core/text/xml.ts";
 
@@ -22,12 +21,6 @@ export interface ShownCalls {
   readonly subtitle: string;
   readonly clash: readonly Call[];
   readonly others: readonly Call[];
-}
-
-/** An SVG document of a history that is not linearizable. */
-export function clashSvg(verdict: Verdict & { readonly kind: "not linearizable" }): string {
-  const [title = "", subtitle = ""] = verdictLines(verdict);
-  return callsSvg({ title, subtitle, clash: verdict.clash, others: verdict.others });
 }
 
 /** An SVG document of calls that show a mistake. */

@@ -4,7 +4,7 @@
 
 import type { Json } from "../../core/data/data.ts";
 import { type Cut, shortenerOf } from "../report/narrative/abbreviations.ts";
-import { anyResult, type Call, isObject } from "./history.ts";
+import { anyResult, byAnswer, type Call, isObject } from "./history.ts";
 import { equalJson, type Model } from "./model.ts";
 
 /** What should have happened, and what did, in words. */
@@ -48,10 +48,6 @@ export function findWrongAnswer<S>(
     { call: last, possible: [] };
   return { call, possible, ...compareAnswers(possible, call.result ?? null) };
 }
-
-const byAnswer = (calls: readonly Call[]) =>
-  calls.filter(({ returnUs }) => returnUs !== undefined)
-    .sort((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
 
 /** What some order of the calls so far has led to. */
 interface Order<S> {

@@ -24,6 +24,11 @@ export interface Call {
   readonly returnUs: number | undefined;
 }
 
+/** The calls that have answers, in the order in which those came. */
+export const byAnswer = (calls: readonly Call[]): Call[] =>
+  calls.filter(({ returnUs }) => returnUs !== undefined)
+    .sort((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
+
 /** In the place of a result: the call took effect before it returned, and any result is right. */
 export const anyResult: Json = Object.freeze({});
 

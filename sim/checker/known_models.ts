@@ -86,9 +86,9 @@ export function translate(
 }
 
 /** The same JSON with sorted keys. Two maps are equal in whatever order a program writes their keys. */
-function inKeyOrder(value: Json): Json {
+export function inKeyOrder(value: Json): Json {
   if (Array.isArray(value)) return value.map(inKeyOrder);
-  if (!isObject(value)) return value;
+  if (!isObject(value) || JSON.isRawJSON(value)) return value;
   return Object.fromEntries(
     Object.keys(value).sort().map((key) => [key, inKeyOrder(value[key] ?? null)]),
   );
@@ -250,7 +250,7 @@ const synonyms: ReadonlyMap<string, string> = new Map([
   ["unlock", "release"],
 ]);
 
-/** An operation that says no more than that it was done. */
+/** A call whose result is `done` in the words of the model, if it has one. */
 function answered(operation: Json, result: Json | undefined, done: Json): ModelCall {
   return { operation, result: result === undefined ? undefined : done };
 }
@@ -272,10 +272,7 @@ function readRegister(
   }
   if (f !== "read") return undefined;
   const found = result === null ? null : JSON.stringify(result);
-  return {
-    operation: { kind: "get", key },
-    result: result === undefined ? undefined : { kind: "value", value: found },
-  };
+  return answered({ kind: "get", key }, result, { kind: "value", value: found });
 }
 
 /** Reads a request of Maelstrom's workload lin-kv, and the answer. */

@@ -3,6 +3,7 @@
 // without an answer, it says so.
 
 import { plural } from "../../core/config/wording.ts";
+import type { Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { anyResult, type Call } from "./history.ts";
 import { findClash, type Premise } from "./clash.ts";
@@ -195,7 +196,7 @@ export function verdictLines(verdict: Verdict): string[] {
 /** The latest calls of a list. */
 function callLines(calls: readonly Call[]): string[] {
   const hidden = calls.length - shownMax;
-  const lines = calls.slice(-shownMax).map(callLine);
+  const lines = calls.slice(-shownMax).map((call) => callLine(call));
   return hidden > 0 ? [...lines, `  and ${hidden} before them`] : lines;
 }
 
@@ -206,12 +207,13 @@ function clashTitle(count: number, isSmallest: boolean): string {
 }
 
 // In the milliseconds that stories use, so that the call can be found there.
-function callLine({ client, operation, result, invokeUs, returnUs }: Call): string {
+export function callLine(call: Call, show: (value: Json) => string = JSON.stringify): string {
+  const { client, operation, result, invokeUs, returnUs } = call;
   const answer = result === undefined
     ? "no answer"
     : result === anyResult
     ? "an answer that is not judged"
-    : JSON.stringify(result);
+    : show(result);
   const until = returnUs === undefined ? "" : formatMs(returnUs);
-  return `  ${client}  ${formatMs(invokeUs)}..${until} ms  ${JSON.stringify(operation)}  ${answer}`;
+  return `  ${client}  ${formatMs(invokeUs)}..${until} ms  ${show(operation)}  ${answer}`;
 }

@@ -5,7 +5,7 @@ import { counter, type CounterOperation } from "../../agents/machine/counter.ts"
 import { kv, type KvOperation } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { anyResult, type Call } from "./history.ts";
+import { anyResult, type Call, type JsonObject } from "./history.ts";
 import { decodeData, encodeData, type Json } from "../../core/data/data.ts";
 
 /**
@@ -125,8 +125,6 @@ export function equalJson(a: Json | undefined, b: Json | undefined): boolean {
 function ownOf(object: JsonObject, key: string): Json | undefined {
   return Object.hasOwn(object, key) ? object[key] : undefined;
 }
-
-type JsonObject = { readonly [key: string]: Json | undefined };
 
 // Histories come from machines that have checked their operations against these schemas.
 const kvCall = (operation: Json): KvOperation => operation as KvOperation;

@@ -105,27 +105,24 @@ export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S>
   const states = new States(model);
   const initial = states.add(model.initial());
   const likenesses = new Map<string, number>();
-  const steps: Step[] = [];
   const drafts = usefulDrafts(calls.map((call) => {
     const passage = passageOf(call, model);
     return { call, passage, inert: isInert(call, model, passage) };
   }));
   const useful = drafts.map(({ call }) => call);
   const events = orderEvents(useful);
-  drafts.forEach(({ call, passage, inert }, index) => {
+  const steps = drafts.map(({ call, passage, inert }, index): Step => {
     const { operation, result, returnUs } = call;
     const { from } = passage;
     const named = namedBy(passage);
     const text = JSON.stringify(
       returnUs === undefined ? [operation] : [operation, result, result === anyResult],
     );
-    const likeness = likenesses.get(text) ?? likenesses.size;
-    likenesses.set(text, likeness);
-    steps.push({
+    return {
       operation,
       result,
       answered: returnUs !== undefined,
-      likeness,
+      likeness: likenesses.getOrInsert(text, likenesses.size),
       inert,
       from: typeof from !== "object" ? from : "only" in from ? "only" : "but",
       named: named === undefined ? nowhere : states.numberOf(named),
@@ -134,7 +131,7 @@ export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S>
       returnedAt: events.returnedAt[index] ?? never,
       returnUs,
       awaits: events.awaits[index] ?? [],
-    });
+    };
   });
   return {
     model,
@@ -150,13 +147,6 @@ export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S>
   };
 }
 
-interface Order {
-  readonly places: number;
-  readonly invokedAt: readonly number[];
-  readonly returnedAt: readonly number[];
-  readonly awaits: readonly (readonly number[])[];
-}
-
 /**
  * The order of invocations and answers. The order of two events in the same microsecond is unknown, so invocations are
  * taken to come before answers: calls that touch overlap, and no order is claimed that may not have been. Calls of one
@@ -166,7 +156,7 @@ interface Order {
  *
  * @param calls In the order of invocation.
  */
-function orderEvents(calls: readonly Call[]): Order {
+function orderEvents(calls: readonly Call[]) {
   const events: { readonly us: number; readonly index: number; readonly isReturn: boolean }[] = [];
   calls.forEach(({ invokeUs, returnUs }, index) => {
     events.push({ us: invokeUs, index, isReturn: false });
