@@ -69,42 +69,32 @@ Exit codes: 0 all goals are met, 1 a goal is missed or a result is void, 2 wrong
       // All temporary folders are in this one, so that nothing is left of them after Ctrl-C.
       for (const name of ["TMPDIR", "TMP"]) Deno.env.set(name, folder);
       if (name === "scale") return await scale(call, rounds ?? 3);
-      return await compare(await choose(name, rounds ?? roundsDefault), call);
+      return await compare(await choose(name), rounds ?? roundsDefault, call);
     });
   },
 };
 
-async function choose(name: string | undefined, rounds: number): Promise<Contest[]> {
+async function choose(name: string | undefined): Promise<Contest[]> {
   const { textContest, typedContest } = await import("../master/bench/streams.ts");
   const { roundTripContest } = await import("../master/bench/round_trip.ts");
   const { putsContest } = await import("../master/bench/puts.ts");
   const { startContest, memoryContest, idleContest } = await import("../master/bench/start.ts");
-  const few = Math.min(rounds, 5);
-  return [
-    textContest(selfCommand, rounds),
-    typedContest(selfCommand, rounds),
-    roundTripContest(selfCommand, rounds),
-    putsContest(selfCommand, rounds),
-    startContest(selfCommand, few),
-    memoryContest(selfCommand, few),
-    idleContest(selfCommand, few),
-  ].filter((contest) =>
-    name === undefined
-      // Only Linux reports the memory and processor time of processes.
-      ? !["memory", "idle"].includes(contest.name) || Deno.build.os === "linux"
-      : contest.name === name
-  );
+  const portable = [textContest, typedContest, roundTripContest, putsContest, startContest];
+  const all = [...portable, memoryContest, idleContest];
+  if (name !== undefined) return all.filter((contest) => contest.name === name);
+  // Only Linux reports the memory and processor time of processes.
+  return Deno.build.os === "linux" ? all : portable;
 }
 
-async function compare(chosen: readonly Contest[], call: Call): Promise<number> {
+async function compare(chosen: readonly Contest[], wanted: number, call: Call): Promise<number> {
   const { runContest } = await import("../master/bench/contest.ts");
   let isFine = true;
   for (const contest of chosen) {
     const progress = new Progress();
-    const outcome = await runContest(
-      contest,
-      (done) => progress.show(() => `${contest.name}: round ${done} of ${contest.rounds}`),
-    );
+    const rounds = Math.min(wanted, contest.roundsMax ?? Infinity);
+    const show = (done: number) =>
+      progress.show(() => `${contest.name}: round ${done} of ${rounds}`);
+    const outcome = await runContest(contest, selfCommand, rounds, show);
     progress.end();
     isFine &&= outcome.verdict === "met";
     print(call.has("json") ? JSON.stringify(outcome) : formatOutcome(contest, outcome));
@@ -113,16 +103,13 @@ async function compare(chosen: readonly Contest[], call: Call): Promise<number> 
 }
 
 async function scale(call: Call, rounds: number): Promise<number> {
-  const { formatScale, runScale } = await import("../master/bench/scale.ts");
+  const { chartSvg, formatScale, runScale } = await import("../master/bench/scale.ts");
   const progress = new Progress();
   const series = await runScale(selfCommand, rounds, (what) => progress.show(() => what));
   progress.end();
   print(call.has("json") ? JSON.stringify(series) : formatScale(series));
   const file = call.value("svg");
-  if (file !== undefined) {
-    const { chartSvg } = await import("../master/bench/scale.ts");
-    await writeOutput(file, chartSvg(series));
-  }
+  if (file !== undefined) await writeOutput(file, chartSvg(series));
   return exitCodes.fine;
 }
 

@@ -2,6 +2,8 @@
 // the time and are measured in turn, so that other work on the machine slows both equally. The result is their ratio
 // within a round.
 
+import type { Self } from "./process.ts";
+
 /** Something that can be measured again and again. */
 export interface Contender extends AsyncDisposable {
   /** One round, in the contest's unit. */
@@ -40,9 +42,10 @@ export interface Contest {
   readonly reference: number;
   /** Something simpler than the ceiling whose figure is well known; measured after each round. */
   readonly fitness?: () => Promise<number>;
-  readonly rounds: number;
-  ovid(): Promise<Contender>;
-  ceiling(): Promise<Contender>;
+  /** Limits the rounds, if each takes long. */
+  readonly roundsMax?: number;
+  ovid(self: Self): Promise<Contender>;
+  ceiling(self: Self): Promise<Contender>;
 }
 
 /** Figures of several rounds. */
@@ -53,8 +56,8 @@ export interface Spread {
 }
 
 /** What a contest came to. */
-export interface Outcome
-  extends Pick<Contest, "name" | "unit" | "more" | "wanted" | "reference" | "rounds"> {
+export interface Outcome extends Pick<Contest, "name" | "unit" | "more" | "wanted" | "reference"> {
+  readonly rounds: number;
   readonly ovid: Spread;
   readonly ceiling: Spread;
   readonly ratio: Spread;
@@ -67,17 +70,19 @@ export interface Outcome
 /** Measures both sides in turn. */
 export async function runContest(
   contest: Contest,
-  round: (done: number) => void,
+  self: Self,
+  rounds: number,
+  round?: (done: number) => void,
 ): Promise<Outcome> {
-  await using ovid = await contest.ovid();
-  await using ceiling = await contest.ceiling();
+  await using ovid = await contest.ovid(self);
+  await using ceiling = await contest.ceiling(self);
   // The first of each warms up.
   await ovid.measure();
   await ceiling.measure();
   const ours: number[] = [];
   const theirs: number[] = [];
   const fitness: number[] = [];
-  for (let count = 0; count < contest.rounds; count++) {
+  for (let count = 0; count < rounds; count++) {
     // Every second round backwards, so that none has always the better half of a busy moment.
     const turns = [
       async () => ours.push(await ovid.measure()),
@@ -85,7 +90,7 @@ export async function runContest(
     ];
     for (const turn of count % 2 === 0 ? turns : turns.toReversed()) await turn();
     if (contest.fitness !== undefined) fitness.push(await contest.fitness());
-    round(count + 1);
+    round?.(count + 1);
   }
   return judgeContest(contest, ours, theirs, fitness.length > 0 ? fitness : theirs);
 }

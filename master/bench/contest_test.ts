@@ -43,11 +43,11 @@ Deno.test("runContest measures both sides in turn, the first of each not counted
       },
     });
   const contest: Contest = {
-    ...{ ...rate, title: "", ceilingTitle: "", rounds: 2 },
+    ...{ ...rate, title: "", ceilingTitle: "" },
     ovid: side("ovid", 60),
     ceiling: side("ceiling", 100),
   };
-  const { ratio, rounds } = await runContest(contest, () => {});
+  const { ratio, rounds } = await runContest(contest, (args) => ({ command: "ovid", args }), 2);
   assertEquals([ratio.median, rounds], [0.6, 2]);
   assertEquals(turns.join(" "), "ovid ceiling ovid ceiling ceiling ovid ceiling ends ovid ends");
 });

@@ -139,18 +139,15 @@ async function groupCommit(): Promise<number> {
 }
 
 /** `ovid bench puts`. */
-export function putsContest(self: Self, rounds: number): Contest {
-  return {
-    name: "puts",
-    title: `durable puts of ${clients} clients to a kvs_replica`,
-    ceilingTitle: "a bare server that appends the same requests and syncs them in groups",
-    unit: "puts a second",
-    more: true,
-    wanted: 0.5,
-    reference: 69_000,
-    fitness: groupCommit,
-    rounds,
-    ovid: () => oneBox(self),
-    ceiling: () => bareServer(self),
-  };
-}
+export const putsContest: Contest = {
+  name: "puts",
+  title: `durable puts of ${clients} clients to a kvs_replica`,
+  ceilingTitle: "a bare server that appends the same requests and syncs them in groups",
+  unit: "puts a second",
+  more: true,
+  wanted: 0.5,
+  reference: 69_000,
+  fitness: groupCommit,
+  ovid: oneBox,
+  ceiling: bareServer,
+};

@@ -38,17 +38,14 @@ async function bareSocket(self: Self): Promise<Contender> {
 }
 
 /** `ovid bench round-trip`. */
-export function roundTripContest(self: Self, rounds: number): Contest {
-  return {
-    name: "round-trip",
-    title: "a text from an agent to one in another box, and back",
-    ceilingTitle: "the same line through a bare socket, and back",
-    unit: "µs in the median",
-    more: false,
-    wanted: 2,
-    reference: 50,
-    rounds,
-    ovid: () => rallyingBoxes(self),
-    ceiling: () => bareSocket(self),
-  };
-}
+export const roundTripContest: Contest = {
+  name: "round-trip",
+  title: "a text from an agent to one in another box, and back",
+  ceilingTitle: "the same line through a bare socket, and back",
+  unit: "µs in the median",
+  more: false,
+  wanted: 2,
+  reference: 50,
+  ovid: rallyingBoxes,
+  ceiling: bareSocket,
+};

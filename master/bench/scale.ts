@@ -6,6 +6,7 @@ import { type BenchAgent, Boxes } from "./boxes.ts";
 import { median } from "./contest.ts";
 import type { Self } from "./process.ts";
 import { type Attributes, element, escapeXml, svgPicture } from "../../core/text/xml.ts";
+import { arrivalRate } from "./streams.ts";
 
 export interface ScaleSeries {
   readonly name: string;
@@ -18,7 +19,6 @@ export interface ScaleSeries {
 const agentCounts = [1, 10, 100] as const;
 const boxCounts = [2, 4, 8, 16] as const;
 const leadMs = 300;
-const sliceMs = 800;
 
 /**
  * Boxes in a ring: each source sends to a sink in the next box. Every box has a starter, to which the terminal belongs
@@ -45,20 +45,11 @@ function ring(boxes: number, pairs: number): BenchAgent[][] {
 /** Messages a second that arrive in a grid of `boxes` boxes with `pairs` sources and as many sinks each. */
 async function rateOf(self: Self, boxes: number, pairs: number): Promise<number> {
   await using all = new Boxes(self, ring(boxes, pairs));
-  const count = async () => {
-    const answers = await Promise.all(all.processes.map((process) => process.ask("count")));
-    return answers.map((answer) => JSON.parse(answer) as { taken: number; now: number });
-  };
-  await count();
+  await Promise.all(all.processes.map((process) => process.ask("count")));
   await pause(leadMs);
-  const before = await count();
-  await pause(sliceMs);
-  const after = await count();
+  const rates = await Promise.all(all.processes.map(arrivalRate));
   // The first sink of each box stands for all of its box: they take turns.
-  return pairs * after.reduce((sum, { taken, now }, index) => {
-    const { taken: was = 0, now: then = 0 } = before[index] ?? {};
-    return sum + (taken - was) / (now - then) * 1000;
-  }, 0);
+  return pairs * rates.reduce((sum, rate) => sum + rate, 0);
 }
 
 /** Measures all sizes, `rounds` times each. */

@@ -59,9 +59,12 @@ async function sumOf(
   return texts.reduce((sum, text) => sum + read(text), 0);
 }
 
-/** The memory that processes have to themselves, and their shares of what they have in common, in megabytes. */
-const megabytesOf = (group: Group) =>
-  sumOf(group, "smaps_rollup", (text) => Number(/^Pss:\s+(\d+) kB$/m.exec(text)?.[1] ?? 0) / 1024);
+/** The memory that processes at rest have to themselves, and their shares of what they have in common, in megabytes. */
+async function memory(group: Group): Promise<number> {
+  await pause(restMs);
+  const kilobytes = (text: string) => Number(/^Pss:\s+(\d+) kB$/m.exec(text)?.[1] ?? 0);
+  return await sumOf(group, "smaps_rollup", kilobytes) / 1024;
+}
 
 /** The processor time that processes have had, in milliseconds. */
 const processorMs = (group: Group) =>
@@ -71,11 +74,11 @@ const processorMs = (group: Group) =>
   });
 
 /** Starts a group for each measurement; the result is how long that took, or what `measure` finds. */
-function trial(start: () => Promise<Group>, measure?: (group: Group) => Promise<number>) {
-  return (): Promise<Contender> =>
+function trial(start: (self: Self) => Promise<Group>, measure?: (group: Group) => Promise<number>) {
+  return (self: Self): Promise<Contender> =>
     Promise.resolve(contender(async () => {
       const began = performance.now();
-      await using group = await start();
+      await using group = await start(self);
       const ms = performance.now() - began;
       return await measure?.(group) ?? ms;
     }));
@@ -92,64 +95,54 @@ function idling(group: Group): Contender {
 }
 
 /** `ovid bench start`. */
-export function startContest(self: Self, rounds: number): Contest {
-  return {
-    name: "start",
-    title: `${boxes} boxes, until each sees all others alive`,
-    ceilingTitle: `${boxes} processes, until each listens`,
-    unit: "ms",
-    more: false,
-    wanted: 5,
-    reference: 219,
-    rounds,
-    ovid: trial(() => startBoxes(self)),
-    ceiling: trial(() => startBare(self, "listener")),
-  };
-}
+export const startContest: Contest = {
+  name: "start",
+  title: `${boxes} boxes, until each sees all others alive`,
+  ceilingTitle: `${boxes} processes, until each listens`,
+  unit: "ms",
+  more: false,
+  wanted: 5,
+  reference: 219,
+  roundsMax: 5,
+  ovid: trial(startBoxes),
+  ceiling: trial((self) => startBare(self, "listener")),
+};
 
 /** `ovid bench memory`. */
-export function memoryContest(self: Self, rounds: number): Contest {
-  const memory = async (group: Group) => {
-    await pause(restMs);
-    return await megabytesOf(group);
-  };
-  return {
-    name: "memory",
-    title: `${boxes} boxes that all see each other`,
-    ceilingTitle: `${boxes} processes that listen`,
-    unit: "MB",
-    more: false,
-    wanted: 2,
-    reference: 200,
-    rounds,
-    ovid: trial(() => startBoxes(self), memory),
-    ceiling: trial(() => startBare(self, "listener"), memory),
-  };
-}
+export const memoryContest: Contest = {
+  name: "memory",
+  title: `${boxes} boxes that all see each other`,
+  ceilingTitle: `${boxes} processes that listen`,
+  unit: "MB",
+  more: false,
+  wanted: 2,
+  reference: 200,
+  roundsMax: 5,
+  ovid: trial(startBoxes, memory),
+  ceiling: trial((self) => startBare(self, "listener"), memory),
+};
 
 /** `ovid bench idle`. */
-export function idleContest(self: Self, rounds: number): Contest {
-  return {
-    name: "idle",
-    title: `${boxes} boxes with nothing to do`,
-    ceilingTitle: `${boxes} processes that ping each other every ${heartbeatMs.idle} ms`,
-    unit: "ms of processor time a second",
-    more: false,
-    wanted: 2,
-    reference: 30,
-    rounds,
-    async ovid() {
-      const group = await startBoxes(self);
-      await pause(settleMs);
-      return idling(group);
-    },
-    async ceiling() {
-      const group = await startBare(self, "pinger", String(heartbeatMs.idle));
-      const { processes, ports } = group;
-      await Promise.all(
-        processes.map((process, index) => process.ask(JSON.stringify(ports.slice(0, index)))),
-      );
-      return idling(group);
-    },
-  };
-}
+export const idleContest: Contest = {
+  name: "idle",
+  title: `${boxes} boxes with nothing to do`,
+  ceilingTitle: `${boxes} processes that ping each other every ${heartbeatMs.idle} ms`,
+  unit: "ms of processor time a second",
+  more: false,
+  wanted: 2,
+  reference: 30,
+  roundsMax: 5,
+  async ovid(self) {
+    const group = await startBoxes(self);
+    await pause(settleMs);
+    return idling(group);
+  },
+  async ceiling(self) {
+    const group = await startBare(self, "pinger", String(heartbeatMs.idle));
+    const { processes, ports } = group;
+    await Promise.all(
+      processes.map((process, index) => process.ask(JSON.stringify(ports.slice(0, index)))),
+    );
+    return idling(group);
+  },
+};

@@ -18,15 +18,19 @@ interface Counted {
   readonly now: number;
 }
 
+/** Messages a second that arrive at a sink. */
+export async function arrivalRate(sink: Process): Promise<number> {
+  const before: Counted = JSON.parse(await sink.ask("count"));
+  await pause(sliceMs);
+  const after: Counted = JSON.parse(await sink.ask("count"));
+  return (after.taken - before.taken) / (after.now - before.now) * 1000;
+}
+
 /** Messages a second that arrive while a source runs. */
 async function flow(source: Process, sink: Process): Promise<number> {
   await source.say("go");
   await pause(leadMs);
-  const before: Counted = JSON.parse(await sink.ask("count"));
-  await pause(sliceMs);
-  const after: Counted = JSON.parse(await sink.ask("count"));
-  await source.say("stop");
-  return (after.taken - before.taken) / (after.now - before.now) * 1000;
+  return await arrivalRate(sink).finally(() => source.say("stop"));
 }
 
 /** Two boxes: a source in the first, its sink in the second. */
@@ -76,33 +80,27 @@ function readingAlone(): Contender {
 }
 
 /** `ovid bench text`. */
-export function textContest(self: Self, rounds: number): Contest {
-  return {
-    name: "text",
-    title: `texts of ${textLength} bytes from an agent in one box to an agent in another`,
-    ceilingTitle: "the same lines through a bare socket, written by one loop and split by another",
-    unit: "messages a second",
-    more: true,
-    wanted: 0.25,
-    reference: 2_200_000,
-    rounds,
-    ovid: () => streamingBoxes(self, "text"),
-    ceiling: () => bareSocket(self),
-  };
-}
+export const textContest: Contest = {
+  name: "text",
+  title: `texts of ${textLength} bytes from an agent in one box to an agent in another`,
+  ceilingTitle: "the same lines through a bare socket, written by one loop and split by another",
+  unit: "messages a second",
+  more: true,
+  wanted: 0.25,
+  reference: 2_200_000,
+  ovid: (self) => streamingBoxes(self, "text"),
+  ceiling: bareSocket,
+};
 
 /** `ovid bench typed`. */
-export function typedContest(self: Self, rounds: number): Contest {
-  return {
-    name: "typed",
-    title: "typed messages from an agent in one box to an agent in another, each checked",
-    ceilingTitle: "reading the same messages from JSON and checking them, without any link",
-    unit: "messages a second",
-    more: true,
-    wanted: 0.5,
-    reference: 400_000,
-    rounds,
-    ovid: () => streamingBoxes(self, "order"),
-    ceiling: () => Promise.resolve(readingAlone()),
-  };
-}
+export const typedContest: Contest = {
+  name: "typed",
+  title: "typed messages from an agent in one box to an agent in another, each checked",
+  ceilingTitle: "reading the same messages from JSON and checking them, without any link",
+  unit: "messages a second",
+  more: true,
+  wanted: 0.5,
+  reference: 400_000,
+  ovid: (self) => streamingBoxes(self, "order"),
+  ceiling: () => Promise.resolve(readingAlone()),
+};

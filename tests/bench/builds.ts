@@ -27,18 +27,17 @@ const other: Self = (args) => ({
   ],
 });
 
-const contests: readonly ((self: Self, rounds: number) => Contest)[] = [
+const contests: readonly Contest[] = [
   textContest,
   typedContest,
   roundTripContest,
   putsContest,
   startContest,
 ];
-for (const make of contests) {
-  const here = make(selfCommand, Number(rounds));
-  const there = make(other, Number(rounds));
-  const contest = { ...here, ceiling: there.ovid, reference: 0 };
-  const { name, unit, more, ovid, ceiling, ratio } = await runContest(contest, () => {});
+for (const here of contests) {
+  const contest = { ...here, ceiling: () => here.ovid(other), reference: 0 };
+  const outcome = await runContest(contest, selfCommand, Number(rounds));
+  const { name, unit, more, ovid, ceiling, ratio } = outcome;
   const speed = (value: number) => (more ? value : 1 / value).toFixed(2);
   const spread = [ratio.lowerQuartile, ratio.upperQuartile].map(speed).sort().join(" to ");
   const figures = `${Math.round(ovid.median)} and ${Math.round(ceiling.median)} ${unit}`;

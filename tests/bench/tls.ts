@@ -7,7 +7,7 @@ import { streamingBoxes } from "../../master/bench/streams.ts";
 import { selfCommand } from "../../cli/shell/self.ts";
 
 const rounds = Number(Deno.args[0] ?? 9);
-const common = { title: "with TLS", ceilingTitle: "without", rounds, reference: 0 };
+const common = { title: "with TLS", ceilingTitle: "without", reference: 0 };
 
 const contests: readonly Contest[] = [
   {
@@ -28,7 +28,7 @@ const contests: readonly Contest[] = [
 ];
 
 for (const contest of contests) {
-  const { name, unit, more, ovid, ceiling, ratio } = await runContest(contest, () => {});
+  const { name, unit, more, ovid, ceiling, ratio } = await runContest(contest, selfCommand, rounds);
   const speed = more ? ratio.median : 1 / ratio.median;
   const figures = [ovid, ceiling].map(({ median }) => Math.round(median)).join(" and ");
   console.log(`${name}: ${figures} ${unit} with TLS and without; speed ${speed.toFixed(2)}`);

@@ -106,12 +106,12 @@ export const comparisons: readonly Comparison[] = [
     title: "message to an agent in another box, and back",
     unit: "µs",
     more: false,
-    ovid: (self) => roundTripContest(self, 1).ovid(),
+    ovid: roundTripContest.ovid,
     peers: [
       {
         name: "bare socket",
         wanted: 1.15,
-        start: () => roundTripContest((args) => ({ command: "", args }), 1).ceiling(),
+        start: roundTripContest.ceiling,
       },
       { name: "Erlang", needs: { programs: ["erl"] }, start: erlangRally },
     ],
