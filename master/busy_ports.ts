@@ -4,7 +4,7 @@
 
 import { unlessThrown } from "../core/error.ts";
 import { accepts } from "./conversation.ts";
-import { realClock, retry } from "./wait.ts";
+import { until } from "./wait.ts";
 
 /** TIME_WAIT lasts 60 s on Linux, and its timers are coarse. */
 export const busyMsMax = 75_000;
@@ -30,12 +30,10 @@ export async function busyPorts(named: readonly number[], clues: LinkClues): Pro
 }
 
 /** Waits until servers can listen on these ports. Returns those where they still cannot after {@linkcode busyMsMax}. */
-export async function untilFree(ports: readonly number[], signal: AbortSignal): Promise<number[]> {
-  const areFree = () => {
-    const isBusy = closingPorts().some((port) => ports.includes(port)) || ports.some(isTaken);
-    return Promise.resolve(isBusy ? undefined : true);
-  };
-  await retry(areFree, poll, realClock.now() + busyMsMax, signal, realClock);
+export async function untilFree(ports: readonly number[], signal?: AbortSignal): Promise<number[]> {
+  const areFree = () =>
+    !closingPorts().some((port) => ports.includes(port)) && !ports.some(isTaken);
+  await until(areFree, performance.now() + busyMsMax, poll, { signal });
   return ports.filter(isTaken);
 }
 

@@ -2,9 +2,12 @@
 // since an original server serves only one master. Answers are matched to their commands by order and by verb.
 
 import { quote } from "../core/config/wording.ts";
+import { type Clock, systemClock } from "../transport/clock.ts";
+import { tcp } from "../transport/tcp.ts";
+import type { Connection } from "../transport/transport.ts";
 import { Answers } from "./answers.ts";
 import { wordsOf } from "./script.ts";
-import { type Clock, realClock, within } from "./wait.ts";
+import { within } from "./wait.ts";
 
 /** The commands that a server answers with one line each. */
 export type Verb = "get" | "alive";
@@ -30,32 +33,20 @@ const dialMsMax = 1000;
 const heldMax = 1000;
 const answerVerbs: Readonly<Record<string, Verb>> = { messages: "get", alive: "alive" };
 
-export type ServerConnection = Pick<Deno.TcpConn, "read" | "write" | "close">;
+export type ServerConnection = Pick<Connection, "read" | "write" | "close">;
 
 /** Connects to a master port; undefined if no server accepts there. */
 export async function dialMaster(
   port: number,
   hostname = host,
-  clock: Clock = realClock,
-): Promise<Deno.TcpConn | undefined> {
+  clock: Clock = systemClock,
+): Promise<Connection | undefined> {
   const giveUp = new AbortController();
   // A server that does not accept fills its backlog, and then a connection would take minutes to fail.
-  const over = new AbortController();
-  void clock.pause(dialMsMax, over.signal).then(() => over.signal.aborted || giveUp.abort());
-  try {
-    const connection = await Deno.connect({ hostname, port, signal: giveUp.signal });
-    // If no server is listening, the system may choose this very port for our end, and connect it to itself.
-    if (connection.localAddr.port === port) {
-      connection.close();
-      return undefined;
-    }
-    connection.setNoDelay(true);
-    return connection;
-  } catch {
-    return undefined;
-  } finally {
-    over.abort();
-  }
+  const timer = clock.startTimer(dialMsMax, () => giveUp.abort());
+  const connection = await tcp.dial(`${hostname}:${port}`, giveUp.signal).catch(() => undefined);
+  timer.stop();
+  return connection;
 }
 
 /** Whether a server accepts connections at a master port. */
@@ -83,7 +74,11 @@ export class Conversation {
   /** Whether the server has answered any command. */
   hasAnswered = false;
 
-  constructor(connection: ServerConnection, events: ConversationEvents, clock: Clock = realClock) {
+  constructor(
+    connection: ServerConnection,
+    events: ConversationEvents,
+    clock: Clock = systemClock,
+  ) {
     this.#connection = connection;
     this.#events = events;
     this.#clock = clock;
@@ -92,8 +87,9 @@ export class Conversation {
 
   /** Sends a command that has no answer; resolves when it has been sent. */
   tell(text: string): Promise<void> {
-    this.#write(text);
-    return this.#writing;
+    const bytes = new TextEncoder().encode(`${text}\n`);
+    const written = this.#writing.then(() => this.#connection.write(bytes));
+    return this.#writing = written.catch(() => this.#end());
   }
 
   /** Sends a command; its answer goes to the script. Resolves to the answer, or undefined if the conversation ends. */
@@ -109,12 +105,9 @@ export class Conversation {
     // One at a time: a server that has not answered one check gets no second one.
     const late = this.#owed.find(({ forScript }) => !forScript);
     if (late !== undefined && late.held.length === 0) return undefined;
-    return await within(
-      this.#request("alive", "alive", false),
-      deadline - this.#clock.now(),
-      signal,
-      this.#clock,
-    );
+    const clock = this.#clock;
+    const answer = this.#request("alive", "alive", false);
+    return await within(answer, deadline - clock.now(), { signal, clock });
   }
 
   /** The incomplete answer that the server has sent so far. Call this only when no more output is awaited. */
@@ -134,26 +127,14 @@ export class Conversation {
     this.#dropCheck();
     const { promise, resolve } = Promise.withResolvers<string | undefined>();
     this.#owed.push({ verb, forScript, held: [], settle: resolve });
-    this.#write(text);
+    void this.tell(text);
     return promise;
   }
 
-  #write(text: string): void {
-    const bytes = new TextEncoder().encode(`${text}\n`);
-    this.#writing = this.#writing.then(async () => {
-      for (let done = 0; done < bytes.length;) {
-        done += await this.#connection.write(bytes.subarray(done));
-      }
-    }).catch(() => this.#end());
-  }
-
   async #read(): Promise<void> {
-    const buffer = new Uint8Array(1 << 16);
     try {
-      while (true) {
-        const count = await this.#connection.read(buffer);
-        if (count === null) break;
-        for (const line of this.#answers.push(buffer.subarray(0, count))) this.#receive(line);
+      for (let bytes; (bytes = await this.#connection.read()) !== undefined;) {
+        for (const line of this.#answers.push(bytes)) this.#receive(line);
       }
     } catch (error) {
       if (error instanceof RangeError) this.#events.note(error.message);

@@ -1,9 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { TestClock } from "../tests/rigs/clock.ts";
-import { masterClock } from "../tests/rigs/master_clock.ts";
-import { accepts, Conversation, dialMaster } from "./conversation.ts";
+import { accepts, Conversation, dialMaster, type ServerConnection } from "./conversation.ts";
 
-const dial = (port: number) => dialMaster(port, undefined, masterClock());
+const dial = (port: number) => dialMaster(port, undefined, new TestClock());
 
 // The server's end of a conversation, played by the test.
 class Rig implements AsyncDisposable {
@@ -15,7 +14,7 @@ class Rig implements AsyncDisposable {
   #heard = "";
   #arrived = Promise.withResolvers<void>();
 
-  private constructor(mine: Deno.TcpConn, server: Deno.TcpConn) {
+  private constructor(mine: ServerConnection, server: Deno.TcpConn) {
     this.#server = server;
     this.conversation = new Conversation(mine, {
       line: (line, isAnswer) => {
@@ -23,7 +22,7 @@ class Rig implements AsyncDisposable {
         this.#arrived.resolve();
       },
       note: (text) => this.notes.push(text),
-    }, masterClock(this.#clock));
+    }, this.#clock);
   }
 
   static async open(): Promise<Rig> {

@@ -3,7 +3,7 @@
 
 import { join } from "@std/path";
 import { createHmac } from "node:crypto";
-import { type Random, randomInteger, seededRandom } from "../core/random.ts";
+import { pick, randomInteger, seededRandom } from "../core/random.ts";
 
 /** A seed that everybody may know, or one that depends on the submission and a file beside the scripts. */
 export type ScriptSeed = number | "secret";
@@ -77,17 +77,17 @@ export function drawScript(seed: bigint): DrawnScript {
     script.push(`${id} start ${count} ${firstPort + id}`);
     running.set(id, []);
   };
-  const any = () => pick(random, [...running.keys()]);
+  const any = () => pick(random, [...running.keys()]) ?? 0;
   for (let id = 0; id < count; id++) start(id);
   for (let round = 0; round < rounds; round++) {
     const down = [...Array(count).keys()].filter((id) => !running.has(id));
-    if (down.length > 0 && random() < 0.5) start(pick(random, down));
+    if (down.length > 0 && random() < 0.5) start(pick(random, down) ?? 0);
     else if (running.size > 1 && random() < 0.5) {
       const id = any();
       script.push(`${id} crash`);
       running.delete(id);
     }
-    const text = pick(random, words);
+    const text = pick(random, words) ?? "";
     script.push(`${any()} broadcast ${text}`, `sleep ${sleepMs}`);
     for (const messages of running.values()) messages.push(text);
     const id = any();
@@ -98,10 +98,4 @@ export function drawScript(seed: bigint): DrawnScript {
     );
   }
   return { script: `${script.join("\n")}\n`, expected: expected.join("\n") };
-}
-
-function pick<T>(random: Random, from: readonly T[]): T {
-  const [chosen] = from.slice(randomInteger(random, 0, from.length - 1));
-  if (chosen === undefined) throw new RangeError("There is nothing to choose from");
-  return chosen;
 }

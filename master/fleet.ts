@@ -5,18 +5,14 @@ import { readBox } from "../core/config/address.ts";
 import { oneOf, quote } from "../core/config/wording.ts";
 import { messageOf } from "../core/error.ts";
 import { accepts } from "./conversation.ts";
-import { type Platform, thisMachine } from "./platform.ts";
 import type { Launch, LaunchCommand, Launcher, ServerProcess } from "./process.ts";
-import { crashMsMax, Server } from "./server.ts";
+import type { RunOptions, ScriptRun } from "./script_run.ts";
+import { crashMsMax, Server, startMsMax } from "./server.ts";
 import type { Dialect, StartCommand } from "./script.ts";
 
-export interface FleetOptions {
+export interface FleetOptions extends RunOptions {
   readonly dialect: Dialect;
   readonly launcher: Launcher;
-  /** Default: this machine. */
-  readonly platform?: Platform | undefined;
-  /** Writes a line to standard error. */
-  readonly note: (line: string) => void;
   /** The grid file, and the canonical names of its boxes; only in the box dialect. */
   readonly gridFile?: string | undefined;
   readonly boxes?: readonly string[] | undefined;
@@ -34,12 +30,9 @@ const unsafeInFileNames = /[^\w.-]/g;
 const portMax = 65535;
 const notesMax = 1000;
 
-/** A server cannot start, through no fault of the servers. */
-export class HindranceError extends Error {}
-
 export class Fleet {
   readonly #options: FleetOptions;
-  readonly #platform: Platform;
+  readonly #run: ScriptRun;
   readonly #onLine: LineListener;
   // Keyed by the names as the script spells them, as in the original.
   readonly #servers = new Map<string, Server>();
@@ -47,9 +40,9 @@ export class Fleet {
   readonly #replaced: Server[] = [];
   readonly #noted = new Set<string>();
 
-  constructor(options: FleetOptions, onLine: LineListener) {
+  constructor(options: FleetOptions, run: ScriptRun, onLine: LineListener) {
     this.#options = options;
-    this.#platform = options.platform ?? thisMachine;
+    this.#run = run;
     this.#onLine = onLine;
   }
 
@@ -75,29 +68,27 @@ export class Fleet {
       (other === undefined ? "" : ` under this name, but as ${other.name}`);
   }
 
-  /**
-   * Starts the process of a server. It may take some time until the server can be reached.
-   *
-   * @throws {HindranceError} if the script or this machine keeps it from starting.
-   * @throws {Error} if it cannot start because of the servers themselves.
-   */
-  async start(command: StartCommand, over: AbortSignal): Promise<Server> {
+  /** Starts the process of a server, which may take some time to listen. If it cannot start, the run gets a fault. */
+  async start(command: StartCommand): Promise<Server | undefined> {
+    return await this.#start(command).catch((error) => void this.#run.fault(messageOf(error)));
+  }
+
+  async #start(command: StartCommand): Promise<Server> {
     const { box: name } = command;
     const { debug, note } = this.#options;
     const title = this.title(name);
     const canonical = this.#canonical(name);
     const port = command.port === undefined
-      ? this.#platform.freePort()
+      ? this.#run.platform.freePort()
       : command.port + (this.#options.portOffset ?? 0);
     const never = this.#whyNever(canonical, port);
     // A lab's server may fail to crash. The original master started another one all the same.
     const isLab = command.lab !== undefined;
     const why = never ?? await this.#whyNotNow(isLab ? undefined : canonical, port);
     if (why !== undefined) {
-      const message = `Cannot start ${title}: ${why}`;
       // Once a server has run, it may be in the way itself.
-      const isBlameless = never !== undefined || this.#servers.size === 0;
-      throw isBlameless ? new HindranceError(message) : new Error(message);
+      this.#run.hindered ||= never !== undefined || this.#servers.size === 0;
+      throw new Error(`Cannot start ${title}: ${why}`);
     }
     const before = this.#servers.get(name);
     if (!isLab) await before?.kill();
@@ -106,8 +97,7 @@ export class Fleet {
     // Foreign servers may take this long to notice a crash. Some that have dropped a server from their lists still
     // crash when it returns.
     if (!launch.supervised && before?.crashedAt !== undefined) {
-      const { clock } = this.#platform;
-      await clock.pause(before.crashedAt + crashMsMax - clock.now(), over);
+      await this.#run.pause(before.crashedAt + crashMsMax - this.#run.clock.now());
     }
     const process = this.#spawn(launch, debug ? (line) => note(`${name} | ${line}`) : undefined);
     const server = new Server({
@@ -115,9 +105,9 @@ export class Fleet {
       title,
       canonical,
       port,
-      platform: this.#platform,
+      run: this.#run,
       process,
-      onLine: (line, isAnswer) => this.#onLine(name, line, isAnswer),
+      line: (line, isAnswer) => this.#onLine(name, line, isAnswer),
       note: (text) => this.#noteOnce(`${title} ${text}`),
     });
     this.#servers.set(name, server);
@@ -127,44 +117,43 @@ export class Fleet {
 
   /**
    * Waits until all running servers list each other as alive, and no server that has crashed or never started: at first
-   * a server may assume that all are alive. Returns the servers that did not, and the names that they should have
-   * listed.
+   * a server may assume that all are alive.
    */
-  async untilLinked(
-    deadline: number,
-    signal: AbortSignal,
-  ): Promise<{ late: readonly Server[]; wanted: readonly string[] }> {
+  async untilLinked(): Promise<void> {
     const wanted = this.#running().map(({ canonical }) => canonical);
     // A server that we could not reach in time may still be alive to others.
-    const started = new Set(
-      this.all.filter(({ crashedAt }) => crashedAt === undefined).map(({ canonical }) => canonical),
-    );
+    const started = new Set(this.#uncrashed().map(({ canonical }) => canonical));
     const isRight = (alive: ReadonlySet<string>) =>
       wanted.every((name) => alive.has(name)) && alive.isSubsetOf(started);
-    return { late: await this.#untilListed(isRight, deadline, signal), wanted };
+    const lapse = `did not call all of ${wanted.join(", ")} alive within ${
+      startMsMax / 1000
+    } s of a start`;
+    await this.#untilListed(isRight, this.#run.clock.now() + startMsMax, lapse);
   }
 
-  /** Waits until no running server lists `gone` as alive. Returns those that still do at the deadline. */
-  async untilUnlinked(gone: Server, deadline: number, signal: AbortSignal): Promise<Server[]> {
-    return await this.#untilListed((alive) => !alive.has(gone.canonical), deadline, signal);
+  /** Waits until no running server lists `gone` as alive. */
+  async untilUnlinked(gone: Server, deadline: number): Promise<void> {
+    const lapse = `still called ${gone.name} alive ${crashMsMax / 1000} s after its crash`;
+    await this.#untilListed((alive) => !alive.has(gone.canonical), deadline, lapse);
   }
 
   /** Ends all servers. Returns the errors. */
   async end(): Promise<string[]> {
-    const signal = new AbortController().signal;
     const problems: string[] = [];
-    for (const server of this.#silenced()) {
-      if (!await accepts(server.port, this.#platform.dial)) continue;
-      const { title } = server;
-      problems.push(`${title} accepts connections on port ${server.port} again, after its crash`);
+    const usedPorts = new Set(this.#uncrashed().map(({ port }) => port));
+    for (const { title, port, survived } of this.all) {
+      if (survived || usedPorts.has(port) || !await accepts(port, this.#run.platform.dial)) {
+        continue;
+      }
+      problems.push(`${title} accepts connections on port ${port} again, after its crash`);
     }
     await Promise.all([...this.#replaced, ...this.all].map((server) => server.kill()));
     for (const problem of await this.#options.launcher.finish?.() ?? []) {
       this.#options.note(problem);
     }
-    const deadline = this.#platform.clock.now() + crashMsMax;
+    const deadline = this.#run.clock.now() + crashMsMax;
     await Promise.all(this.all.map(async (server) => {
-      if (await server.silent(deadline, signal)) return;
+      if (await server.silent(deadline)) return;
       problems.push(
         `${server.title} was left behind: port ${server.port} still accepts connections`,
       );
@@ -174,9 +163,10 @@ export class Fleet {
 
   #spawn(launch: LaunchCommand, onLine: ((line: string) => void) | undefined): ServerProcess {
     try {
-      return this.#platform.start(launch, onLine === undefined ? {} : { onLine });
+      return this.#run.platform.start(launch, { onLine });
     } catch (error) {
-      throw new HindranceError(`Cannot start a process: ${messageOf(error)}`, { cause: error });
+      this.#run.hindered = true;
+      throw new Error(`Cannot start a process: ${messageOf(error)}`, { cause: error });
     }
   }
 
@@ -187,14 +177,8 @@ export class Fleet {
     this.#options.note(text);
   }
 
-  /** The crashed servers whose ports must be closed by now. */
-  #silenced(): Server[] {
-    const ports = new Set(
-      this.all.filter(({ crashedAt }) => crashedAt === undefined).map(({ port }) => port),
-    );
-    return this.all.filter((each) =>
-      each.crashedAt !== undefined && !each.survived && !ports.has(each.port)
-    );
+  #uncrashed(): Server[] {
+    return this.all.filter(({ crashedAt }) => crashedAt === undefined);
   }
 
   #running(): Server[] {
@@ -206,17 +190,18 @@ export class Fleet {
     return /^\d+$/.test(name) ? String(Number(name)) : name;
   }
 
-  /** Waits until each running server lists the right ones as alive. Returns the servers that missed the deadline. */
+  /** Waits until each running server lists the right ones as alive. Notes the `lapse` of those that miss the deadline. */
   async #untilListed(
     isRight: (alive: ReadonlySet<string>) => boolean,
     deadline: number,
-    signal: AbortSignal,
-  ): Promise<Server[]> {
+    lapse: string,
+  ): Promise<void> {
     const running = this.#running();
     const fits = (names: readonly string[]) =>
       isRight(new Set(names.map((name) => this.#canonical(name))));
-    const inTime = await Promise.all(running.map((server) => server.lists(fits, deadline, signal)));
-    return running.filter((_, index) => !inTime[index]);
+    const inTime = await Promise.all(running.map((server) => server.lists(fits, deadline)));
+    const late = running.filter((_, index) => !inTime[index]).map(({ title }) => title).join(", ");
+    if (late !== "" && !this.#run.signal.aborted) this.#options.note(`${late} ${lapse}`);
   }
 
   #launchOf(command: StartCommand, canonical: string, masterPort: number): Launch {
@@ -236,18 +221,15 @@ export class Fleet {
 
   /** @param canonical Undefined if the server may run already. */
   async #whyNotNow(canonical: string | undefined, port: number): Promise<string | undefined> {
-    for (const other of this.all) {
-      if (other.crashedAt !== undefined || (other.canonical !== canonical && other.port !== port)) {
-        continue;
-      }
-      if (other.conversation === undefined && !await accepts(other.port, this.#platform.dial)) {
-        continue;
-      }
+    const { dial } = this.#run.platform;
+    for (const other of this.#uncrashed()) {
+      if (other.canonical !== canonical && other.port !== port) continue;
+      if (other.conversation === undefined && !await accepts(other.port, dial)) continue;
       return other.canonical === canonical
         ? "it is already running"
         : `port ${port} belongs to ${other.title}`;
     }
-    if (!await accepts(port, this.#platform.dial)) return undefined;
+    if (!await accepts(port, dial)) return undefined;
     const survivor = this.all.find((each) => each.crashedAt !== undefined && each.port === port);
     return survivor === undefined
       ? `another program accepts connections on port ${port}`

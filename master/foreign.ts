@@ -5,7 +5,14 @@
 import { basename, dirname, join, resolve } from "@std/path";
 import { quote } from "../core/config/wording.ts";
 import type { Jail } from "./jail.ts";
-import { findProcesses, killProcess, type Launcher, startServer } from "./process.ts";
+import {
+  describeEnd,
+  findProcesses,
+  killProcess,
+  type Launcher,
+  RealProcess,
+  temporaryFolder,
+} from "./process.ts";
 import { within } from "./wait.ts";
 
 // A server may leave its process group, but it usually keeps its environment.
@@ -166,56 +173,45 @@ const apart = [
 
 /** Runs ./build. Returns the error; undefined if it ended with code 0. */
 export async function runBuild(options: ContractScriptOptions): Promise<string | undefined> {
-  return await runContractScript(
-    [...options.jail?.prefix ?? [], "./build"],
-    options,
-    (code) => code === 0,
-  );
+  return await runContractScript([], "./build", options, (code) => code === 0);
 }
 
 /**
  * Runs ./stopall. Returns why it could not run or end. Its exit code is ignored, since `pkill` returns 1 for no match.
  */
-export async function runStopAll(options: ContractScriptOptions): Promise<string | undefined> {
+async function runStopAll(options: ContractScriptOptions): Promise<string | undefined> {
   const isApart = await new Deno.Command("sh", { args: ["-c", '"$@"', "sh", ...apart, "true"] })
     .output();
-  const command = [...isApart.success ? apart : [], ...options.jail?.prefix ?? [], "./stopall"];
-  return await runContractScript(command, options, (code) => code !== 126 && code !== 127);
+  const hasRun = (code: number) => code !== 126 && code !== 127;
+  return await runContractScript(isApart.success ? apart : [], "./stopall", options, hasRun);
 }
 
 async function runContractScript(
-  command: readonly string[],
-  { folder, msMax, signal = new AbortController().signal, jail }: ContractScriptOptions,
+  wrapper: readonly string[],
+  name: string,
+  { folder, msMax, signal, jail }: ContractScriptOptions,
   isFine: (exitCode: number) => boolean,
 ): Promise<string | undefined> {
-  const name = command.at(-1) ?? "";
   const why = whyNotRunnable(join(folder, name));
   if (why !== undefined) return `${name} cannot be run: ${why}`;
-  const commands = await Deno.makeTempDir({ prefix: "ovid-commands-" });
-  try {
-    for (const name of hidden) {
-      await Deno.writeTextFile(join(commands, name), findsNothing, { mode: 0o755 });
-    }
-    const [first = "", ...args] = command;
-    const script = startServer({
-      command: first,
-      args,
-      cwd: folder,
-      env: { ...localeOfServers(), PATH: `${commands}:${Deno.env.get("PATH") ?? ""}` },
-      supervised: false,
-      // Compilers print errors on either output.
-    }, { onLine: () => {} });
-    const ending = await within(script.returned, msMax, signal);
-    const { exitCode } = script;
-    const output = exitCode !== undefined && isFine(exitCode)
-      ? undefined
-      : await script.lastOutput();
-    await script.kill();
-    await jail?.sweep();
-    if (output === undefined) return undefined;
-    return `${name} ${ending ?? `did not end within ${msMax / 1000} s`}` +
-      (output === "" ? "" : `; its last words:\n${output.replaceAll(/^/gm, "  ")}`);
-  } finally {
-    await Deno.remove(commands, { recursive: true });
+  using commands = temporaryFolder("ovid-commands-");
+  for (const name of hidden) {
+    await Deno.writeTextFile(join(commands.path, name), findsNothing, { mode: 0o755 });
   }
+  const [command = "", ...args] = [...wrapper, ...jail?.prefix ?? [], name];
+  const script = new RealProcess({
+    command,
+    args,
+    cwd: folder,
+    env: { ...localeOfServers(), PATH: `${commands.path}:${Deno.env.get("PATH") ?? ""}` },
+    supervised: false,
+    // Compilers print errors on either output.
+  }, { onLine: () => {} });
+  const exit = await within(script.returned, msMax, { signal });
+  const output = exit?.signal === null && isFine(exit.code) ? undefined : await script.lastOutput();
+  await script.kill();
+  await jail?.sweep();
+  if (output === undefined) return undefined;
+  return `${name} ${exit ? describeEnd(exit) : `did not end within ${msMax / 1000} s`}` +
+    (output === "" ? "" : `; its last words:\n${output.replaceAll(/^/gm, "  ")}`);
 }

@@ -1,7 +1,7 @@
 // Grades a folder of scripts. A master runs each script, and the output is compared with the expected one. All servers
 // of a script are gone before another one gets their ports.
 
-import { join, resolve } from "@std/path";
+import { join } from "@std/path";
 import { quote } from "../core/config/wording.ts";
 import { assert, messageOf } from "../core/error.ts";
 import { compareBytes } from "../core/id.ts";
@@ -12,11 +12,12 @@ import { drawScript, numberOf } from "./drawn_script.ts";
 import { comparable, compare } from "./expected.ts";
 import { LabMaster } from "./lab_master.ts";
 import type { Lab } from "./labs.ts";
-import { Master, type Outcome, type Question } from "./master.ts";
+import { Master } from "./master.ts";
 import type { Platform } from "./platform.ts";
 import type { Worth } from "./points.ts";
 import { PortBlock } from "./port_block.ts";
-import type { Launcher } from "./process.ts";
+import { type Launcher, temporaryFolder } from "./process.ts";
+import type { Outcome, Question } from "./script_run.ts";
 import {
   findTests,
   type FoundTest,
@@ -25,10 +26,11 @@ import {
   readGridOf,
   readPoints,
 } from "./suite.ts";
-import type { ComparedLine, Report, TestRun, Verdict } from "./report.ts";
-import { gradeTests, type Job, type ScheduleOptions, weigh } from "./schedule.ts";
+import { type ComparedLine, plainRun, type Report, type TestRun, type Verdict } from "./report.ts";
+import { type Job, Schedule, type ScheduleOptions, weigh } from "./schedule.ts";
 import type { Dialect } from "./script.ts";
 import { type ReadOptions, type ReadTest, readTestFiles } from "./test_files.ts";
+import { either } from "./wait.ts";
 
 export interface GradeOptions extends ScheduleOptions, ReadOptions {
   readonly launcher: Launcher;
@@ -36,8 +38,6 @@ export interface GradeOptions extends ScheduleOptions, ReadOptions {
   readonly submission?: string;
   /** Makes the machine for a test. Default: this one. */
   readonly platform?: (dialect: Dialect, lab?: Lab) => Platform;
-  /** For each test; two minutes by default. */
-  readonly timeoutMs?: number | undefined;
   /** For each answer; for foreign servers 10 s by default, and 30 s in labs; no limit for Ovid's own. */
   readonly answerMsMax?: number | undefined;
   readonly portOffset?: number;
@@ -95,34 +95,30 @@ export async function gradeFolder(folder: string, options: GradeOptions): Promis
   ) => {
     const read = files.get(test.name);
     assert(read !== undefined, "every script has been read");
-    if (read instanceof Error) return failed(test.name, "ungraded", 0, read.message);
+    if (read instanceof Error) return plainRun(test.name, "ungraded", 0, read.message);
     const run = await grade({ ...test, ...read });
     return run === undefined ? run : withWarnings(run, read, options.launcher);
   };
   const original: Original = {
-    files: await filesOf(options.launcher),
+    files: await changeTimes(options.launcher),
     ports: options.launcher.needsPauses === true ? closingPorts() : [],
-  };
-  const optionsFor = ({ seconds }: Worth, signal: AbortSignal) => {
-    const timeoutMs = seconds === undefined ? options.timeoutMs : seconds * 1000;
-    return { ...options, timeoutMs, signal };
   };
   const openJob = (): Job | undefined => {
     const block = options.launcher.linkPorts && PortBlock.claim();
     return block && {
-      grade: (test, worth, signal) =>
-        withFiles(test, (test) => gradeInBlock(test, optionsFor(worth, signal), block)),
+      grade: (test, limits) =>
+        withFiles(test, (test) => gradeInBlock(test, { ...options, ...limits }, block)),
       [Symbol.dispose]: () => block[Symbol.dispose](),
     };
   };
-  return await gradeTests(folder, scripts, {
+  return await new Schedule(folder, scripts, {
     ...options,
     worth,
     skipped,
     openJob,
-    grade: (test, worth, signal) =>
-      withFiles(test, (test) => gradeTest(test, optionsFor(worth, signal), original)),
-  });
+    grade: (test, limits) =>
+      withFiles(test, (test) => gradeTest(test, { ...options, ...limits }, original)),
+  }).run();
 }
 
 /** Adds what is wrong with a test's files. A failure that they may have caused does not count. */
@@ -141,16 +137,12 @@ function withWarnings(
 /** Runs a test on the ports of a block; undefined if its servers cannot move there. */
 async function gradeInBlock(
   test: Test,
-  options: GradeOptions & { readonly signal: AbortSignal },
+  options: GradeOptions,
   block: PortBlock,
 ): Promise<TestRun | undefined> {
   const { launcher, platform, refused } = block.move(options.launcher);
-  const signal = AbortSignal.any([options.signal, refused]);
-  const run = await runTest(
-    test,
-    { ...options, launcher, platform: () => platform, signal },
-    "beside",
-  );
+  const moved = { launcher, platform: () => platform, signal: either(refused, options.signal) };
+  const run = await runTest(test, { ...options, ...moved }, "beside");
   return refused.aborted ? undefined : run;
 }
 
@@ -173,22 +165,8 @@ export async function readTests(
 /** The report on servers that cannot be built: no test is correct, and each says why. */
 export async function reportFailedBuild(folder: string, why: string): Promise<Report> {
   const { scripts, worth } = await readTests(folder);
-  const tests = scripts.map(({ name }) => weigh(failed(name, "error", 0, why), worth));
+  const tests = scripts.map(({ name }) => weigh(plainRun(name, "error", 0, why), worth));
   return { folder, tests, ms: 0, interrupted: false };
-}
-
-function failed(
-  name: string,
-  verdict: "error" | "ungraded",
-  ms: number,
-  problem: string,
-  notes: readonly string[] = [],
-): TestRun {
-  return { name, verdict, runs: 1, ms, faults: [problem], notes: [...notes, problem] };
-}
-
-async function filesOf({ folder }: Launcher): Promise<ChangeTimes> {
-  return folder === undefined ? new Map() : await changeTimes(folder);
 }
 
 /**
@@ -214,16 +192,20 @@ async function gradeTest(
   const busy = await waitForPorts(test, { before: original.ports, wasRefused }, options);
   if (busy.length > 0) {
     const why = `Cannot run it again: port ${busy.join(", ")} is still in use`;
-    return { ...failed(test.name, "ungraded", first.ms, why), firstRun };
+    return { ...plainRun(test.name, "ungraded", first.ms, why), firstRun };
   }
-  const before = await filesOf(launcher);
+  const before = await changeTimes(launcher);
   const second = await runTest(test, options, "pauses");
   const note =
     `Run again with the full pauses of the original master; without them: ${first.verdict}`;
   const notes = [note, ...second.notes];
   const result = { ...second, runs: 2, ms: first.ms + second.ms, notes, firstRun };
   if (second.verdict === "correct") return result;
-  const kept = keptFiles(original.files, before, await filesOf(launcher));
+  const after = await changeTimes(launcher);
+  // The files that this run has found, and that servers have written, in this run or since the first.
+  const kept = [...before.keys()].filter((path) =>
+    after.has(path) && after.get(path) !== original.files.get(path)
+  );
   return kept.length === 0 ? result : { ...result, faults: [...result.faults, describeKept(kept)] };
 }
 
@@ -241,7 +223,7 @@ async function passOfLaterYears(test: Test, options: GradeOptions): Promise<Test
 async function waitForPorts(
   { name, script }: Test,
   clues: LinkClues,
-  { portOffset = 0, onWait, signal = new AbortController().signal }: GradeOptions,
+  { portOffset = 0, onWait, signal }: GradeOptions,
 ): Promise<number[]> {
   const starts = script.matchAll(/^(?:\S+ start\w*|addReplica)(?: \d+)* (\d+)$/gm);
   const named = Array.from(starts, ([, port]) => Number(port) + portOffset);
@@ -268,14 +250,25 @@ async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<T
   const start = performance.now();
   const ms = () => performance.now() - start;
   const notes: string[] = [];
+  const failure = (verdict: Verdict, why: string) => ({
+    ...plainRun(test.name, verdict, ms(), why),
+    notes: [...notes, why],
+  });
   try {
     const { script, lab, expected: { written: expected, meant } } = test;
     const problem = lab === undefined ? options.launcher.validate?.() : undefined;
-    if (problem !== undefined) return failed(test.name, "error", ms(), problem);
+    if (problem !== undefined) return failure("error", problem);
     const lengthMax = 2 * expected.length + excessLengthMax;
-    const runOptions = { ...options, mode, lengthMax };
-    const { outcome, output } = await runScript(test, runOptions, notes);
-    const actual = comparable(output.map(({ text }) => text).join("\n"));
+    const output = new ScriptOutput(lengthMax);
+    const outcome = await runScript(test, { ...options, mode }, output, notes);
+    if (output.flood.signal.aborted) {
+      const last = quote(output.lines.at(-1)?.slice(0, 200) ?? "");
+      return failure(
+        "error",
+        `Ended after ${lengthMax} characters of output, the last line being ${last}`,
+      );
+    }
+    const actual = comparable(output.lines.join("\n"));
     const diff = compare(test.expected, actual, lab);
     const isRight = diff.every(({ side }) => side === "both");
     // Servers that do nothing also print nothing. Beside others, a script that was cut short might have printed more.
@@ -284,34 +277,17 @@ async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<T
     // The user has no file with a script that was drawn.
     const drawn = test.drawn === undefined ? [] : [`The script:\n${script.trimEnd()}`];
     const result = {
-      name: test.name,
-      verdict,
-      runs: 1,
-      ms: ms(),
+      ...plainRun(test.name, verdict, ms()),
       faults: verdict === "correct" ? [] : [...outcome.faults, ...drawn],
       notes,
       expected,
       actual,
     };
-    const questions = output.map(({ question }) => question);
-    return isRight ? result : { ...result, diff: withQuestions(diff, questions) };
+    return isRight ? result : { ...result, diff: output.withQuestions(diff) };
   } catch (error) {
-    // Everything else that can be thrown is the fault of the tests or of this machine.
-    const verdict = error instanceof FloodError ? "error" : "ungraded";
-    return failed(test.name, verdict, ms(), messageOf(error), notes);
+    // Everything that can be thrown is the fault of the tests or of this machine.
+    return failure("ungraded", messageOf(error));
   }
-}
-
-/** The servers printed without end. */
-class FloodError extends Error {}
-
-/** The differences; each actual line says what it answers. */
-function withQuestions(
-  diff: readonly DiffLine[],
-  questions: readonly (Question | undefined)[],
-): ComparedLine[] {
-  const next = questions.values();
-  return diff.map((line) => line.side === "expected" ? line : { ...line, ...next.next().value });
 }
 
 // The output may be right by chance although a server hung or survived its crash; the chatroom's original master would
@@ -328,64 +304,54 @@ function verdictOf(
   return faults.length > 0 ? "error" : "correct";
 }
 
-interface OutputLine {
-  readonly text: string;
-  readonly question: Question | undefined;
+/** What a script prints, up to a limit. */
+class ScriptOutput {
+  readonly lines: string[] = [];
+  /** Aborts when the limit is passed. */
+  readonly flood = new AbortController();
+  readonly #questions: (Question | undefined)[] = [];
+  #length = 0;
+
+  constructor(readonly lengthMax: number) {}
+
+  readonly add = (line: string, question?: Question): void => {
+    this.#length += line.length + 1;
+    if (this.#length > this.lengthMax) return this.flood.abort();
+    this.lines.push(line);
+    this.#questions.push(question);
+  };
+
+  /** The differences; each actual line says what it answers. */
+  withQuestions(diff: readonly DiffLine[]): ComparedLine[] {
+    const next = this.#questions.values();
+    return diff.map((line) => line.side === "expected" ? line : { ...line, ...next.next().value });
+  }
 }
 
 async function runScript(
   { input, script, lab, dialect }: Test,
-  options: GradeOptions & { readonly mode: Mode; readonly lengthMax: number },
+  options: GradeOptions & { readonly mode: Mode },
+  output: ScriptOutput,
   notes: string[],
-): Promise<{ outcome: Outcome; output: readonly OutputLine[] }> {
-  const { config, launcher, platform, portOffset = 0, debug = false, lengthMax } = options;
-  const pauses = options.mode === "pauses";
-  const grid = dialect === "box" ? await readGridOf(input, config, options.nameOption) : undefined;
-  const over = new AbortController();
-  const signal = options.signal === undefined
-    ? over.signal
-    : AbortSignal.any([options.signal, over.signal]);
-  const dataDir = await Deno.makeTempDir({ prefix: "ovid-grade-" });
-  const output: OutputLine[] = [];
-  let outputLength = 0;
-  try {
-    const common = {
-      launcher,
-      portOffset,
-      debug,
-      dataDir,
-      signal,
-      platform: platform?.(dialect, lab),
-      timeoutMs: options.timeoutMs,
-      answerMsMax: answerLimit(options, lab),
-      out: (text: string, question?: Question) => {
-        outputLength += text.length + 1;
-        if (outputLength > lengthMax) over.abort();
-        else output.push({ text, question });
-      },
-      note: (line: string) => {
-        if (notes.length < notesMax) notes.push(line);
-      },
-    };
-    const outcome = lab !== undefined
-      ? await new LabMaster({ ...common, lab, isSlow: pauses }).run(script)
-      : await new Master({
-        ...common,
-        dialect,
-        pauses,
-        gridFile: grid && resolve(grid.file),
-        boxes: grid?.boxes,
-      }).run(ReadableStream.from(script.split("\n")));
-    if (over.signal.aborted) {
-      const last = quote(output.at(-1)?.text.slice(0, 200) ?? "");
-      throw new FloodError(
-        `Ended after ${lengthMax} characters of output, the last line being ${last}`,
-      );
-    }
-    return { outcome, output };
-  } finally {
-    await Deno.remove(dataDir, { recursive: true });
-  }
+): Promise<Outcome> {
+  const { config, nameOption, mode } = options;
+  const pauses = mode === "pauses";
+  const grid = dialect === "box" && await readGridOf(input, config, nameOption);
+  using data = temporaryFolder("ovid-grade-");
+  const common = {
+    ...options,
+    dataDir: data.path,
+    signal: either(output.flood.signal, options.signal),
+    platform: options.platform?.(dialect, lab),
+    answerMsMax: answerLimit(options, lab),
+    out: output.add,
+    note: (line: string) => {
+      if (notes.length < notesMax) notes.push(line);
+    },
+  };
+  if (lab !== undefined) return await new LabMaster({ ...common, lab, isSlow: pauses }).run(script);
+  const lines = ReadableStream.from(script.split("\n"));
+  return await new Master({ ...common, ...grid, dialect, pauses }).run(lines);
 }
 
 function answerLimit(
@@ -399,15 +365,16 @@ function answerLimit(
 }
 
 /** The files below a folder, by path, and when each was last changed. */
-export type ChangeTimes = ReadonlyMap<string, number>;
+type ChangeTimes = ReadonlyMap<string, number>;
 
 const filesMax = 1000;
 // Not written by servers, but by the tools around them.
 const skipped = /^(\..*|node_modules|__pycache__)$/;
 
-/** The files of a folder and its subfolders, the first thousand of them. */
-export async function changeTimes(folder: string): Promise<ChangeTimes> {
+/** The files below the folder of foreign servers, the first thousand of them. */
+async function changeTimes({ folder }: Launcher): Promise<ChangeTimes> {
   const times = new Map<string, number>();
+  if (folder === undefined) return times;
   const folders = [""];
   for (const prefix of folders) {
     try {
@@ -423,21 +390,4 @@ export async function changeTimes(folder: string): Promise<ChangeTimes> {
     }
   }
   return times;
-}
-
-/**
- * The files that a run of a script found and that servers have written, in this run or since the first.
- *
- * @param original The files before the first run.
- * @param before The files before this run.
- * @param after The files after it.
- */
-export function keptFiles(
-  original: ChangeTimes,
-  before: ChangeTimes,
-  after: ChangeTimes,
-): string[] {
-  return [...before.keys()].filter((path) =>
-    after.has(path) && after.get(path) !== original.get(path)
-  );
 }

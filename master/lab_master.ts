@@ -2,14 +2,12 @@
 // What the lab's commands and answers mean is data; see labs.ts.
 
 import { quote } from "../core/config/wording.ts";
-import { messageOf } from "../core/error.ts";
-import { Fleet, type FleetOptions, HindranceError } from "./fleet.ts";
+import { Fleet, type FleetOptions } from "./fleet.ts";
 import type { Lab, LabAnswer, LabCommand, SentCommand } from "./labs.ts";
-import { type MasterOptions, type Outcome, type Question, timeoutMsDefault } from "./master.ts";
-import { thisMachine } from "./platform.ts";
 import { unknownServer } from "./saved_script.ts";
-import { sleepMsMax, strip, wordsOf } from "./script.ts";
-import { type Clock, retry } from "./wait.ts";
+import { strip, wordsOf } from "./script.ts";
+import { type Outcome, type Question, ScriptRun, timeoutMsDefault } from "./script_run.ts";
+import { until } from "./wait.ts";
 
 /** When a message that is not acknowledged is sent again. */
 const repeatMs = 2000;
@@ -26,10 +24,7 @@ const morePauseMs = 1500;
 
 const poll = { firstMs: 10, factor: 1, mostMs: 10 };
 
-export interface LabMasterOptions
-  extends
-    Omit<FleetOptions, "dialect">,
-    Pick<MasterOptions, "out" | "timeoutMs" | "answerMsMax" | "signal"> {
+export interface LabMasterOptions extends Omit<FleetOptions, "dialect"> {
   readonly lab: Lab;
   /** Uses the longest pauses that the lab's masters had, rather than the shortest. */
   readonly isSlow: boolean;
@@ -37,13 +32,8 @@ export interface LabMasterOptions
 
 export class LabMaster {
   readonly #options: LabMasterOptions;
-  readonly #clock: Clock;
+  readonly #run: ScriptRun;
   readonly #fleet: Fleet;
-  readonly #over = new AbortController();
-  readonly #signal: AbortSignal;
-  readonly #problems: string[] = [];
-  #hindered = false;
-  #isLate = false;
   /** The servers that run, as far as the script says. */
   readonly #live = new Set<string>();
   /** The servers that end at the next change. */
@@ -61,52 +51,47 @@ export class LabMaster {
   readonly #blocked = new Map<string, string | undefined>();
 
   constructor(options: LabMasterOptions) {
-    const { platform = thisMachine, signal } = options;
     this.#options = options;
-    this.#clock = platform.clock;
-    this.#signal = AbortSignal.any([this.#over.signal, ...signal === undefined ? [] : [signal]]);
+    this.#run = new ScriptRun(options);
     this.#fleet = new Fleet(
       { ...options, dialect: "numeric" },
+      this.#run,
       (server, line) => this.#receive(server, line),
     );
   }
 
   /** Runs a script to the end. No server is left running afterwards. */
   async run(script: string): Promise<Outcome> {
-    const { timeoutMs = timeoutMsDefault, signal } = this.#options;
-    this.#clock.pause(Math.min(timeoutMs, sleepMsMax), this.#signal).then(() => {
+    const { timeoutMs = timeoutMsDefault } = this.#options;
+    this.#run.pause(timeoutMs).then(() => {
       this.#end(`The script did not end within ${timeoutMs / 1000} s`);
     });
     try {
       await this.#followScript(script.split("\n").map(strip));
     } finally {
-      this.#over.abort();
+      this.#run.end("script");
       for (const problem of await this.#fleet.end()) this.#options.note(problem);
     }
-    const ended = signal?.aborted ? "signal" : this.#isLate ? "timeout" : "script";
-    const exitCode =
-      { script: this.#problems.length > 0 ? 1 : 0, timeout: 124, signal: 130 }[ended];
-    return { ended, exitCode, hindered: this.#hindered, faults: this.#problems };
+    return this.#run.outcome;
   }
 
   async #followScript(lines: readonly string[]): Promise<void> {
     const { lab } = this.#options;
     for (const [index, text] of lines.entries()) {
-      if (this.#signal.aborted) return;
+      if (this.#run.signal.aborted) return;
       if (text === "exit") {
         await this.#untilAcknowledged();
         break;
       }
       if (text === "") continue;
-      if (!await this.#execute({ line: index + 1, command: text })) return;
-      await this.#pause(this.#paceOf(lab.pauses.line));
+      await this.#execute({ line: index + 1, command: text });
+      await this.#run.pause(this.#paceOf(lab.pauses.line));
     }
     await this.#untilAnswered();
-    await this.#pause(lateOutputMs);
+    await this.#run.pause(lateOutputMs);
   }
 
-  /** Returns false if the script cannot go on. */
-  async #execute(where: Omit<Question, "server">): Promise<boolean> {
+  async #execute(where: Omit<Question, "server">): Promise<void> {
     const { lab } = this.#options;
     const all = wordsOf(where.command);
     const [id = "", verb = "", ...words] = lab.isAddressed
@@ -120,11 +105,13 @@ export class LabMaster {
     const [first = "", second = ""] = words;
     if (command === undefined) {
       this.#options.note(`Ignored line ${where.line}, ${quote(where.command)}: unknown command`);
-      return true;
+      return;
     }
     switch (command.does) {
       case "start":
-        return await this.#start(id, command, words);
+        // The original master ended here, too.
+        if (!await this.#start(id, command, words)) this.#run.end("script");
+        break;
       case "awaitAcknowledgement":
         if (!this.#acknowledged.has(first)) this.#awaited.set(first, id);
         break;
@@ -140,12 +127,11 @@ export class LabMaster {
         break;
       }
       case "sleep":
-        await this.#pause(1000 * Number(first));
+        await this.#run.pause(1000 * Number(first));
         break;
       default:
         await this.#send(command, verb, words, { ...where, server: id });
     }
-    return true;
   }
 
   async #start(
@@ -154,30 +140,27 @@ export class LabMaster {
     words: readonly string[],
   ): Promise<boolean> {
     const { lab: { name, pauses } } = this.#options;
-    if (this.#fleet.get(id) !== undefined) await this.#pause(pauses.restartMs ?? 0);
+    if (this.#fleet.get(id) !== undefined) await this.#run.pause(pauses.restartMs ?? 0);
     const port = Number(words.at(-1));
     const lab = { name, program, args: [...first, id, ...words.slice(0, -1)] };
-    try {
-      if (!Number.isInteger(port)) {
-        throw new HindranceError(`Cannot start server ${id} on port ${quote(words.at(-1) ?? "")}`);
-      }
-      const server = await this.#fleet.start({ kind: "start", box: id, port, lab }, this.#signal);
-      const readyAt = this.#clock.now() + this.#paceOf(pauses.start);
-      await server.endedBefore(readyAt, this.#signal);
-      if (await server.reach(readyAt + startGraceMs, this.#signal) === undefined) {
-        const [where, last] = [await server.misplaced(), await server.lastOutput()];
-        throw new Error(
-          `Server ${id} ${server.absence} after its start${where}${last === "" ? "" : `: ${last}`}`,
-        );
-      }
-      // Its timers are as late as its port.
-      if (this.#clock.now() > readyAt + lateMs) await this.#pause(morePauseMs);
-    } catch (error) {
-      // The original master ended here, too.
-      if (error instanceof HindranceError) this.#hindered = true;
-      if (!this.#signal.aborted) this.#noteProblem(messageOf(error));
+    const run = this.#run;
+    if (!Number.isInteger(port)) {
+      run.hindered = true;
+      run.fault(`Cannot start server ${id} on port ${quote(words.at(-1) ?? "")}`);
       return false;
     }
+    const server = await this.#fleet.start({ kind: "start", box: id, port, lab });
+    if (server === undefined) return false;
+    const readyAt = run.clock.now() + this.#paceOf(pauses.start);
+    await server.endedBefore(readyAt);
+    if (await server.reach(readyAt + startGraceMs) === undefined) {
+      const problem = `Server ${id} ${server.absence} after its start${await server.misplaced()}`;
+      const output = await server.lastOutput();
+      if (!run.signal.aborted) run.fault(output === "" ? problem : `${problem}: ${output}`);
+      return false;
+    }
+    // Its timers are as late as its port.
+    if (run.clock.now() > readyAt + lateMs) await run.pause(morePauseMs);
     this.#live.add(id);
     this.#coordinator ??= id;
     return true;
@@ -191,7 +174,7 @@ export class LabMaster {
   ): Promise<void> {
     const { command, server: named } = question;
     await this.#untilAcknowledged();
-    if (!this.#isAwaiting) await this.#pause(beforeMs);
+    if (!this.#isAwaiting) await this.#run.pause(beforeMs);
     await this.#untilAnswered();
     const isCoordinators = to === undefined && named.startsWith("-");
     if (isCoordinators) {
@@ -200,7 +183,7 @@ export class LabMaster {
         () => "there was no coordinator",
       );
     }
-    if (this.#signal.aborted) return;
+    if (this.#run.signal.aborted) return;
     const live = [...this.#live].sort((a, b) => Number(a) - Number(b));
     const server = to?.(live, words) ?? (isCoordinators ? this.#coordinator ?? "" : named);
     if (this.#fleet.get(server) === undefined) {
@@ -266,11 +249,10 @@ export class LabMaster {
   /** Waits until all awaited messages are acknowledged, and repeats them once. */
   async #untilAcknowledged(): Promise<void> {
     if (this.#awaited.size === 0) return;
-    const repeatAt = this.#clock.now() + repeatMs;
+    const repeatAt = this.#run.clock.now() + repeatMs;
     const isDone = () => this.#awaited.size === 0;
-    const done = () => Promise.resolve(isDone() || undefined);
-    await retry(done, poll, repeatAt, this.#signal, this.#clock);
-    if (this.#options.isSlow) await this.#pause(repeatAt - this.#clock.now());
+    await until(isDone, repeatAt, poll, this.#run);
+    if (this.#options.isSlow) await this.#run.pause(repeatAt - this.#run.clock.now());
     for (const [message, server] of this.#awaited) {
       const text = this.#messages.get(message);
       if (text !== undefined && !server.startsWith("-")) await this.#tellServer(server, text);
@@ -293,29 +275,18 @@ export class LabMaster {
   /** Waits for a condition. Ends the script if that takes too long. */
   async #until(holds: () => boolean, otherwise: () => string): Promise<void> {
     const { answerMsMax = Infinity } = this.#options;
-    const deadline = this.#clock.now() + answerMsMax;
-    const attempt = () => Promise.resolve(holds() || undefined);
-    if (await retry(attempt, poll, deadline, this.#signal, this.#clock) !== undefined) return;
-    if (!this.#signal.aborted) this.#end(`After ${answerMsMax / 1000} s, ${otherwise()}`);
+    const deadline = this.#run.clock.now() + answerMsMax;
+    if (await until(holds, deadline, poll, this.#run)) return;
+    if (!this.#run.signal.aborted) this.#end(`After ${answerMsMax / 1000} s, ${otherwise()}`);
   }
 
   #end(why: string): void {
-    if (this.#signal.aborted) return;
-    this.#isLate = true;
-    this.#noteProblem(why);
-    this.#over.abort();
+    if (this.#run.signal.aborted) return;
+    this.#run.fault(why);
+    this.#run.end("timeout");
   }
 
   #paceOf([quickMs, slowMs]: readonly [number, number]): number {
     return this.#options.isSlow ? slowMs : quickMs;
-  }
-
-  async #pause(ms: number): Promise<void> {
-    if (ms > 0) await this.#clock.pause(ms, this.#signal);
-  }
-
-  #noteProblem(text: string): void {
-    this.#problems.push(text);
-    this.#options.note(text);
   }
 }

@@ -18,14 +18,10 @@ export interface Lab {
   readonly isAddressed: boolean;
   /**
    * The commands of scripts by their verbs. Other verbs that begin with `crash` are like `crash`, but name a crash point,
-   * which the server reaches later.
+   * which the server reaches later. `form` has the words after the verb: IDS stands for any number of servers, and a word
+   * in quotes for itself.
    */
-  readonly commands: Readonly<Record<string, LabCommand>>;
-  /**
-   * The words after each verb, crash points included. IDS stands for any number of servers, and a word in quotes for
-   * itself.
-   */
-  readonly forms: Readonly<Record<string, string>>;
+  readonly commands: Readonly<Record<string, LabCommand & { readonly form: string }>>;
   /** The lab of later years, whose scripts look the same, and the lines for which its servers may answer otherwise. */
   readonly later?: { readonly lab: Lab; readonly differs: RegExp };
   /** What servers say, by the first word; `*` for all others. */
@@ -83,26 +79,15 @@ const bayou: Lab = {
   sign: /^\d+ +start(Server|Client) +\d+$/,
   isAddressed: true,
   commands: {
-    startServer: { does: "start", program: "server" },
-    startClient: { does: "start", program: "client" },
-    createConn: { does: "tell" },
-    breakConn: { does: "tell" },
-    retire: { does: "tell" },
-    printLog: { does: "ask" },
-    add: { does: "tell" },
-    delete: { does: "tell" },
-    get: { does: "ask" },
-  },
-  forms: {
-    startServer: "PORT",
-    startClient: "PORT",
-    createConn: "IDS",
-    breakConn: "IDS",
-    retire: "",
-    printLog: "",
-    add: "SONG URL SERVER",
-    delete: "SONG SERVER",
-    get: "SONG SERVER",
+    startServer: { form: "PORT", does: "start", program: "server" },
+    startClient: { form: "PORT", does: "start", program: "client" },
+    createConn: { form: "IDS", does: "tell" },
+    breakConn: { form: "IDS", does: "tell" },
+    retire: { form: "", does: "tell" },
+    printLog: { form: "", does: "ask" },
+    add: { form: "SONG URL SERVER", does: "tell" },
+    delete: { form: "SONG SERVER", does: "tell" },
+    get: { form: "SONG SERVER", does: "ask" },
   },
   answers: { "*": { means: "answer", prints: "line" } },
   answerWordsMin: 1,
@@ -116,22 +101,13 @@ const cops: Lab = {
   sign: /^\d+ +start(Server|Client)( +\d+){2,3}$/,
   isAddressed: true,
   commands: {
-    startServer: { does: "start", first: ["server"] },
-    startClient: { does: "start", first: ["client"] },
-    put: { does: "ask" },
-    get: { does: "ask" },
-    block: { does: "block" },
-    unblock: { does: "unblock" },
-    sleep: { does: "sleep" },
-  },
-  forms: {
-    startServer: "CLUSTERS PARTITIONS PORT",
-    startClient: "CLUSTER PARTITIONS PORT",
-    put: "KEY VALUE NUMBER",
-    get: "KEY",
-    sleep: "SECONDS",
-    block: "NUMBER SERVER",
-    unblock: "NUMBER SERVER",
+    startServer: { form: "CLUSTERS PARTITIONS PORT", does: "start", first: ["server"] },
+    startClient: { form: "CLUSTER PARTITIONS PORT", does: "start", first: ["client"] },
+    put: { form: "KEY VALUE NUMBER", does: "ask" },
+    get: { form: "KEY", does: "ask" },
+    sleep: { form: "SECONDS", does: "sleep" },
+    block: { form: "NUMBER SERVER", does: "block" },
+    unblock: { form: "NUMBER SERVER", does: "unblock" },
   },
   answers: {
     putResult: { means: "answer" },
@@ -144,6 +120,7 @@ const cops: Lab = {
 
 const toHead = (live: readonly string[]) => live.at(-1);
 const toTail = (live: readonly string[]) => live[0];
+const toKth = (live: readonly string[], [k]: readonly string[]) => live.at(-1 - Number(k));
 
 /** Chain replication (CS 5414, 2017): replicas of a playlist in a row, the newest at its head. */
 const chain: Lab = {
@@ -152,23 +129,15 @@ const chain: Lab = {
   sign: /^addReplica /,
   isAddressed: false,
   commands: {
-    addReplica: { does: "start" },
-    add: { does: "tell", isChange: true, to: toHead },
-    delete: { does: "tell", isChange: true, to: toHead },
-    snapshot: { does: "tell", isChange: true, to: toHead },
-    get: { does: "tell", to: toTail },
+    addReplica: { form: "PORT", does: "start" },
+    add: { form: "SONG URL", does: "tell", isChange: true, to: toHead },
+    delete: { form: "SONG", does: "tell", isChange: true, to: toHead },
+    get: { form: "SONG", does: "tell", to: toTail },
+    snapshot: { form: "", does: "tell", isChange: true, to: toHead },
     // `crash K` at once, `crashAfterReceiving K` and `crashAfterSending K` at the next change. K counts from the head.
-    crash: { does: "crash", to: (live, [k]) => live.at(-1 - Number(k)) },
-  },
-  forms: {
-    addReplica: "PORT",
-    add: "SONG URL",
-    delete: "SONG",
-    get: "SONG",
-    snapshot: "",
-    crash: "K",
-    crashAfterReceiving: "K",
-    crashAfterSending: "K",
+    crash: { form: "K", does: "crash", to: toKth },
+    crashAfterReceiving: { form: "K", does: "crash", to: toKth },
+    crashAfterSending: { form: "K", does: "crash", to: toKth },
   },
   answers: {
     ack: { means: "answer" },
@@ -189,25 +158,18 @@ const chat: Lab = {
   sign: /^-?\d+ +(msg|waitForAck|get chatLog|crash(P[12]a|AfterP[12]b|Decision))( |$)/,
   isAddressed: true,
   commands: {
-    start: { does: "start" },
-    msg: { does: "tell" },
-    waitForAck: { does: "awaitAcknowledgement" },
-    get: { does: "ask", beforeMs: 1000 },
+    start: { form: "N PORT", does: "start" },
+    msg: { form: "NUMBER WORD", does: "tell" },
+    waitForAck: { form: "NUMBER", does: "awaitAcknowledgement" },
+    get: { form: "'chatLog'", does: "ask", beforeMs: 1000 },
     // At once, or after the next message of a type: crashAfterP1b, crashAfterP2b, crashP1a IDS, crashP2a IDS,
     // crashDecision IDS. Only the servers IDS get that message.
-    crash: { does: "crash" },
-  },
-  forms: {
-    start: "N PORT",
-    msg: "NUMBER WORD",
-    waitForAck: "NUMBER",
-    get: "'chatLog'",
-    crash: "",
-    crashAfterP1b: "",
-    crashAfterP2b: "",
-    crashP1a: "IDS",
-    crashP2a: "IDS",
-    crashDecision: "IDS",
+    crash: { form: "", does: "crash" },
+    crashAfterP1b: { form: "", does: "crash" },
+    crashAfterP2b: { form: "", does: "crash" },
+    crashP1a: { form: "IDS", does: "crash" },
+    crashP2a: { form: "IDS", does: "crash" },
+    crashDecision: { form: "IDS", does: "crash" },
   },
   answers: {
     ack: { means: "acknowledgement" },
@@ -225,30 +187,22 @@ const commit2016: Lab = {
     /^-?\d+ +(add|delete|vote|crash(BeforeVote|AfterVote|AfterAck|VoteR(EQ|eq)|Partial(PreC|C)ommit))( |$)/,
   isAddressed: true,
   commands: {
-    start: { does: "start" },
-    add: { does: "ask", isChange: true },
-    delete: { does: "ask", isChange: true },
-    get: { does: "ask" },
-    vote: { does: "tell" },
+    start: { form: "N PORT", does: "start" },
+    add: { form: "SONG URL", does: "ask", isChange: true },
+    delete: { form: "SONG", does: "ask", isChange: true },
+    get: { form: "SONG", does: "ask" },
+    vote: { form: "'NO'", does: "tell" },
     // At once, or at the next change: crashBeforeVote, crashAfterVote and crashAfterAck for participants; crashVoteREQ
     // IDS, crashPartialPreCommit IDS and crashPartialCommit IDS for the coordinator, whose message only IDS get.
-    crash: { does: "crash" },
-  },
-  forms: {
-    start: "N PORT",
-    add: "SONG URL",
-    delete: "SONG",
-    get: "SONG",
-    vote: "'NO'",
-    crash: "",
-    crashBeforeVote: "",
-    crashAfterVote: "",
-    crashAfterAck: "",
+    crash: { form: "", does: "crash" },
+    crashBeforeVote: { form: "", does: "crash" },
+    crashAfterVote: { form: "", does: "crash" },
+    crashAfterAck: { form: "", does: "crash" },
     // Servers exist for both spellings.
-    crashVoteREQ: "IDS",
-    crashVoteReq: "IDS",
-    crashPartialPreCommit: "IDS",
-    crashPartialCommit: "IDS",
+    crashVoteREQ: { form: "IDS", does: "crash" },
+    crashVoteReq: { form: "IDS", does: "crash" },
+    crashPartialPreCommit: { form: "IDS", does: "crash" },
+    crashPartialCommit: { form: "IDS", does: "crash" },
   },
   answers: {
     ack: { means: "answer" },
@@ -292,11 +246,11 @@ const foreignLabs: readonly Pick<Lab, "title" | "sign">[] = [
  */
 export function recogniseLab(script: string): Lab | undefined {
   const lines = script.split("\n").map(strip);
-  const foreign = foreignLabs.find(({ sign }) => lines.some((line) => sign.test(line)));
-  if (foreign !== undefined) {
-    const line = lines.find((each) => foreign.sign.test(each)) ?? "";
+  for (const { title, sign } of foreignLabs) {
+    const line = lines.find((each) => sign.test(each));
+    if (line === undefined) continue;
     throw new Error(
-      `Cannot grade scripts of the lab "${foreign.title}", which ${quote(line)} belongs to: ` +
+      `Cannot grade scripts of the lab "${title}", which ${quote(line)} belongs to: ` +
         "its master is part of each submission",
     );
   }

@@ -1,10 +1,9 @@
 // The master: runs a script line by line, like the masters before Ovid, except that it asks where they slept, and
 // continues where they crashed or hung. Standard output matches theirs byte for byte; the rest goes to standard error.
 
-import { messageOf } from "../core/error.ts";
-import { Fleet, type FleetOptions, HindranceError } from "./fleet.ts";
-import { thisMachine } from "./platform.ts";
+import { Fleet, type FleetOptions } from "./fleet.ts";
 import { unknownServer } from "./saved_script.ts";
+import { type Outcome, type Question, ScriptRun, timeoutMsDefault } from "./script_run.ts";
 import { crashMsMax, type Server, startMsMax } from "./server.ts";
 import {
   type AskCommand,
@@ -14,10 +13,7 @@ import {
   sleepMsMax,
   type StartCommand,
 } from "./script.ts";
-import { type Clock, within } from "./wait.ts";
-
-/** The original's time limit for a script. */
-export const timeoutMsDefault = 120_000;
+import { within } from "./wait.ts";
 
 /** How much more time a server gets to start if its failure counts, since this machine may be a slow one. */
 const startGraceMs = 7000;
@@ -29,41 +25,14 @@ const lateMs = 50;
 const commandPauseMs = 50;
 
 export interface MasterOptions extends FleetOptions {
-  /** Writes a line of standard output, which matches the original's byte for byte, and says what it answers. */
-  readonly out: (line: string, question?: Question) => void;
   /** Writes what the original with --debug said about itself, such as `Master started`. Default: nothing. */
   readonly log?: (line: string) => void;
   /** At a terminal a mistyped line does not end the session, and the time limit applies to each answer. */
   readonly interactive?: boolean;
-  /** The time limit for the whole script, or for each answer; two minutes by default. */
-  readonly timeoutMs?: number | undefined;
-  /** Also ends a script when a server takes longer than this to answer; no limit by default. */
-  readonly answerMsMax?: number | undefined;
   /** Pauses for 3 s after each start and 1 s after each crash, as the original did, instead of asking who is alive. */
   readonly pauses?: boolean;
-  /** Formats an answer for display; by default it is shown as received. */
-  readonly showAnswer?: (server: string, line: string) => string;
-  readonly signal?: AbortSignal;
-}
-
-/** A command of a script that a server must answer. */
-export interface Question {
-  /** The number of its line; the first is 1. */
-  readonly line: number;
-  readonly command: string;
-  /** The server, as the script names it. */
-  readonly server: string;
-}
-
-export interface Outcome {
-  /** What ended it: the end of the script, the time limit, or the signal. */
-  readonly ended: "script" | "timeout" | "signal";
-  /** 0 if all went well, 1 if something was wrong, 124 after the time limit, 130 after the signal. */
-  readonly exitCode: number;
-  /** Whether this machine kept a server from starting, so that the run says nothing about the servers. */
-  readonly hindered: boolean;
-  /** The problems that were noted and would have crashed or hung the original. */
-  readonly faults: readonly string[];
+  /** Is told which server has answered, right before `out` gets the answer. */
+  readonly onAnswer?: (server: string) => void;
 }
 
 interface Pending {
@@ -87,13 +56,8 @@ interface Pending {
  */
 export class Master {
   readonly #options: MasterOptions;
-  readonly #clock: Clock;
+  readonly #run: ScriptRun;
   readonly #fleet: Fleet;
-  readonly #over = new AbortController();
-  readonly #problems: string[] = [];
-  #hindered = false;
-  #ended: Outcome["ended"] = "script";
-  #mistaken = false;
   #pending: Pending | undefined;
   readonly #shownOutput = new WeakMap<Server, string>();
   /** Whether the run ended because one answer took too long. */
@@ -101,54 +65,36 @@ export class Master {
 
   constructor(options: MasterOptions) {
     this.#options = options;
-    this.#clock = (options.platform ?? thisMachine).clock;
-    this.#fleet = new Fleet(options, (server, line, isAnswer) => {
-      const { out, showAnswer } = options;
+    this.#run = new ScriptRun(options);
+    this.#fleet = new Fleet(options, this.#run, (server, line, isAnswer) => {
+      const { out, onAnswer } = options;
       if (!isAnswer) return out(`Invalid Response: ${line}`);
       const question = this.#pending?.question;
-      out(
-        showAnswer === undefined ? line : showAnswer(server, line),
-        question?.server === server ? question : undefined,
-      );
+      onAnswer?.(server);
+      out(line, question?.server === server ? question : undefined);
     });
   }
 
   /** The servers that have been started, in the order of their first start. */
-  get servers() {
-    return this.#fleet.all.map(({ name, port, crashedAt, ended }) => ({
-      name,
-      port,
-      state: crashedAt !== undefined ? "crashed" : ended ? "ended" : "running",
-    }));
+  get servers(): readonly Server[] {
+    return this.#fleet.all;
   }
 
   /** Runs the lines of a script to the end. No server is left running afterwards. */
   async run(lines: AsyncIterable<string>): Promise<Outcome> {
-    const { interactive = false, log, signal } = this.#options;
-    const interrupted = () => this.#end("signal");
-    signal?.addEventListener("abort", interrupted);
-    if (signal?.aborted) interrupted();
-    if (!interactive) {
-      const limitMs = Math.min(this.#timeoutMs, sleepMsMax);
-      this.#clock.pause(limitMs, this.#signal).then(() => this.#end("timeout"));
-    }
+    const { interactive = false, log } = this.#options;
+    const run = this.#run;
+    if (!interactive) run.pause(this.#timeoutMs).then(() => run.end("timeout"));
     log?.("Master started");
     try {
       await this.#followScript(lines);
     } finally {
-      signal?.removeEventListener("abort", interrupted);
-      if (this.#ended === "timeout") await this.#sayTimeout();
-      this.#over.abort();
-      for (const problem of await this.#fleet.end()) this.#noteProblem(problem);
+      run.end("script");
+      if (run.outcome.ended === "timeout") await this.#sayTimeout();
+      for (const problem of await this.#fleet.end()) run.fault(problem);
     }
-    if (this.#ended === "script") log?.("Goodbye :)");
-    const found = this.#problems.length > 0 || this.#mistaken ? 1 : 0;
-    const exitCode = { script: found, timeout: 124, signal: 130 }[this.#ended];
-    return { ended: this.#ended, exitCode, hindered: this.#hindered, faults: this.#problems };
-  }
-
-  get #signal(): AbortSignal {
-    return this.#over.signal;
+    if (run.outcome.ended === "script") log?.("Goodbye :)");
+    return run.outcome;
   }
 
   get #timeoutMs(): number {
@@ -159,31 +105,24 @@ export class Master {
     return this.#options.answerMsMax ?? sleepMsMax;
   }
 
-  #end(how: Outcome["ended"]): void {
-    if (this.#signal.aborted) return;
-    this.#ended = how;
-    this.#over.abort();
-  }
-
   async #sayTimeout(): Promise<void> {
-    const { out } = this.#options;
-    out("Timeout!");
+    this.#options.out("Timeout!");
     const pending = this.#pending;
     const limit = `The script did not end within ${seconds(this.#timeoutMs)}`;
-    if (pending === undefined) return this.#noteProblem(limit);
+    if (pending === undefined) return this.#run.fault(limit);
     const { server, what } = pending;
     const { title } = server;
     const problem = this.#unanswered
       ? `${title} did not answer ${what} within ${seconds(this.#answerMsMax)}`
       : `${limit}, waiting for ${title} to answer ${what}`;
-    this.#noteProblem(problem + await this.#hints(server));
+    this.#run.fault(problem + await this.#hints(server));
   }
 
   async #followScript(lines: AsyncIterable<string>): Promise<void> {
     const iterator = lines[Symbol.asyncIterator]();
     try {
       for (let line = 1;; line++) {
-        const next = await this.#unlessOver(iterator.next());
+        const next = await within(iterator.next(), sleepMsMax, this.#run);
         if (next === undefined) return;
         if (next.done === true) break;
         const parsed = parseLine(next.value, this.#options.dialect);
@@ -196,11 +135,6 @@ export class Master {
     }
   }
 
-  /** The value of `promise`; undefined once the run is over. */
-  async #unlessOver<T>(promise: Promise<T>): Promise<T | undefined> {
-    return await within(promise, sleepMsMax, this.#signal, this.#clock);
-  }
-
   async #execute(command: Command | Malformed, line: number): Promise<boolean> {
     switch (command.kind) {
       case "malformed":
@@ -209,18 +143,18 @@ export class Master {
         this.#options.log?.("Received exit command. Terminating...");
         return false;
       case "sleep":
-        await this.#clock.pause(command.ms, this.#signal);
+        await this.#run.pause(command.ms);
         return true;
       case "start":
         await this.#start(command);
         return true;
     }
     await this.#awaitPendingAnswer();
-    if (this.#signal.aborted) return false;
+    if (this.#run.signal.aborted) return false;
     const server = this.#fleet.get(command.box);
     if (server === undefined) {
       this.#options.out(unknownServer);
-      this.#mistake(this.#fleet.unknown(command.box));
+      this.#run.mistake(this.#fleet.unknown(command.box));
     } else if (command.kind === "crash") await this.#crash(server);
     else if (command.kind === "ask") await this.#askServer(server, command, line);
     else await this.#broadcast(server, command.text);
@@ -229,7 +163,7 @@ export class Master {
 
   #refuse({ said, original, error }: Malformed): boolean {
     if (said === undefined) {
-      this.#noteProblem(error);
+      this.#run.fault(error);
       return true;
     }
     this.#options.out(said);
@@ -238,101 +172,84 @@ export class Master {
   }
 
   async #start(command: StartCommand): Promise<void> {
-    let server: Server;
-    try {
-      server = await this.#fleet.start(command, this.#signal);
-    } catch (error) {
-      if (error instanceof HindranceError) this.#hindered = true;
-      return this.#noteProblem(messageOf(error));
-    }
+    const server = await this.#fleet.start(command);
+    if (server === undefined) return;
     const { pauses = false, launcher } = this.#options;
-    const deadline = this.#clock.now() + startMsMax;
-    if (pauses) await server.endedBefore(deadline, this.#signal);
+    const deadline = this.#run.clock.now() + startMsMax;
+    if (pauses) await server.endedBefore(deadline);
     // A foreign server that fails without the pauses is run again.
     const isRunAgain = launcher.needsPauses === true && !pauses;
     const latest = deadline + (isRunAgain ? 0 : startGraceMs);
-    const conversation = await server.reach(latest, this.#signal);
+    const conversation = await server.reach(latest);
     if (conversation === undefined) {
-      if (this.#signal.aborted) return;
+      if (this.#run.signal.aborted) return;
       const when = server.ended
         ? `before it accepted a master on port ${server.port}`
         : `${seconds(startMsMax + latest - deadline)} after its start`;
       const hints = await server.misplaced() + await this.#hints(server);
-      return this.#noteProblem(`${server.title} ${server.absence} ${when}${hints}`);
+      return this.#run.fault(`${server.title} ${server.absence} ${when}${hints}`);
     }
     if (pauses) {
       // Its timers are as late as its port.
-      const isLate = this.#clock.now() > deadline + lateMs;
-      return await this.#clock.pause(isLate ? crashMsMax : 0, this.#signal);
+      const isLate = this.#run.clock.now() > deadline + lateMs;
+      return await this.#run.pause(isLate ? crashMsMax : 0);
     }
-    const linkedBy = this.#clock.now() + startMsMax;
-    const { late, wanted } = await this.#fleet.untilLinked(linkedBy, this.#signal);
-    this.#noteLate(
-      late,
-      `did not call all of ${wanted.join(", ")} alive within ${seconds(startMsMax)} of a start`,
-    );
+    await this.#fleet.untilLinked();
   }
 
   async #askServer(server: Server, { verb, text }: AskCommand, line: number): Promise<void> {
     const { title } = server;
     const what = this.#options.interactive ? verb : `${verb} in line ${line}`;
-    const conversation = await server.reach(this.#clock.now(), this.#signal);
+    const conversation = await server.reach();
     if (conversation === undefined) {
       const hints = await this.#hints(server);
-      return this.#noteProblem(`${title} ${server.absence}, and cannot answer ${what}${hints}`);
+      return this.#run.fault(`${title} ${server.absence}, and cannot answer ${what}${hints}`);
     }
     const ask = async () => {
       const answer = await conversation.ask(verb, text);
       if (answer !== undefined || !conversation.hasAnswered) return answer;
       // Some servers close the connection after each answer, perhaps while the next command is on its way.
-      return await (await server.reach(this.#clock.now(), this.#signal))?.ask(verb, text);
+      return await (await server.reach())?.ask(verb, text);
     };
     const answered = ask().then(async (answer) => {
-      const at = this.#clock.now();
-      if (answer !== undefined || this.#signal.aborted || this.#pending !== pending) return at;
+      const at = this.#run.clock.now();
+      if (answer !== undefined || this.#run.signal.aborted || this.#pending !== pending) return at;
       const hints = await this.#hints(server);
-      this.#noteProblem(`${title} closed its connection before it answered ${what}${hints}`);
+      this.#run.fault(`${title} closed its connection before it answered ${what}${hints}`);
       return at;
     });
     const question = { line, command: `${server.name} ${text}`, server: server.name };
-    const pending = { server, question, what, since: this.#clock.now(), answered };
+    const pending = { server, question, what, since: this.#run.clock.now(), answered };
     this.#pending = pending;
   }
 
   async #broadcast(server: Server, text: string): Promise<void> {
     const { title } = server;
     if (text === "broadcast") {
-      return this.#noteProblem(`${title} was given nothing to broadcast, expected broadcast TEXT`);
+      return this.#run.fault(`${title} was given nothing to broadcast, expected broadcast TEXT`);
     }
-    const conversation = await server.reach(this.#clock.now(), this.#signal);
+    const conversation = await server.reach();
     if (conversation === undefined) {
-      return this.#mistake(`${title} ${server.absence}, and was not told to broadcast`);
+      return this.#run.mistake(`${title} ${server.absence}, and was not told to broadcast`);
     }
-    await this.#unlessOver(conversation.tell(text));
+    await within(conversation.tell(text), sleepMsMax, this.#run);
     // Some servers take all that they read at once for one command, which the original's pace mostly allows.
-    if (this.#options.pauses) await this.#clock.pause(commandPauseMs, this.#signal);
+    if (this.#options.pauses) await this.#run.pause(commandPauseMs);
   }
 
   async #crash(server: Server): Promise<void> {
     const { title } = server;
-    if (server.crashedAt !== undefined) return this.#mistake(`${title} has crashed before`);
-    const deadline = this.#clock.now() + crashMsMax;
-    const silent = await server.crash(deadline, this.#signal);
-    if (this.#signal.aborted) return;
-    if (!silent) {
-      this.#noteProblem(
+    if (server.crashedAt !== undefined) return this.#run.mistake(`${title} has crashed before`);
+    const deadline = this.#run.clock.now() + crashMsMax;
+    await server.crash(deadline);
+    if (server.survived) {
+      this.#run.fault(
         `${title} survived its crash: port ${server.port} still accepts connections after ` +
           `${seconds(crashMsMax)}. A server must not leave the process group that it is started in`,
       );
     }
-    if (this.#options.pauses) {
-      return await this.#clock.pause(deadline - this.#clock.now(), this.#signal);
-    }
-    const late = await this.#fleet.untilUnlinked(server, deadline, this.#signal);
-    this.#noteLate(
-      late,
-      `still called ${server.name} alive ${seconds(crashMsMax)} after its crash`,
-    );
+    if (this.#options.pauses) await this.#run.pause(deadline - this.#run.clock.now());
+    else await this.#fleet.untilUnlinked(server, deadline);
   }
 
   async #awaitPendingAnswer(): Promise<void> {
@@ -340,18 +257,18 @@ export class Master {
     if (pending === undefined) return;
     const { interactive = false } = this.#options;
     const ms = interactive ? this.#timeoutMs : this.#answerMsMax;
-    const leftMs = pending.since + ms - this.#clock.now();
-    const answeredAt = await within(pending.answered, leftMs, this.#signal, this.#clock);
-    if (this.#signal.aborted) return;
+    const leftMs = pending.since + ms - this.#run.clock.now();
+    const answeredAt = await within(pending.answered, leftMs, this.#run);
+    if (this.#run.signal.aborted) return;
     // The answer may have come too late while the script slept.
     if (!interactive && (answeredAt === undefined || answeredAt - pending.since > ms)) {
       this.#unanswered = true;
-      return this.#end("timeout");
+      return this.#run.end("timeout");
     }
     this.#pending = undefined;
     if (answeredAt === undefined) {
       const { server, what } = pending;
-      this.#noteProblem(
+      this.#run.fault(
         `Gave up waiting for ${server.title} to answer ${what}, after ${seconds(ms)}`,
       );
     }
@@ -365,24 +282,6 @@ export class Master {
     if (output === "" || this.#shownOutput.get(server) === output) return sent;
     this.#shownOutput.set(server, output);
     return `${sent}; its last words:\n${output.replaceAll(/^/gm, "  ")}`;
-  }
-
-  #noteLate(late: readonly Server[], what: string): void {
-    if (late.length === 0 || this.#signal.aborted) return;
-    const names = late.map((server) => server.title).join(", ");
-    this.#options.note(`${names} ${what}`);
-  }
-
-  // The original would have crashed or hung here, so a test with such a problem cannot pass.
-  #noteProblem(text: string): void {
-    this.#problems.push(text);
-    this.#options.note(text);
-  }
-
-  // The original continued after such a mistake.
-  #mistake(text: string): void {
-    this.#mistaken = true;
-    this.#options.note(text);
   }
 }
 

@@ -1,13 +1,13 @@
 // Where a master's servers run: as processes in real time, or as simulated boxes in virtual time.
 
+import { type Clock, systemClock } from "../transport/clock.ts";
 import { dialMaster, type ServerConnection } from "./conversation.ts";
 import {
   type LaunchCommand,
   type ProcessOptions,
+  RealProcess,
   type ServerProcess,
-  startServer,
 } from "./process.ts";
-import { type Clock, realClock } from "./wait.ts";
 
 /** A machine with a clock, ports and processes. */
 export interface Platform {
@@ -20,8 +20,8 @@ export interface Platform {
 }
 
 export const thisMachine: Platform = {
-  clock: realClock,
-  start: startServer,
+  clock: systemClock,
+  start: (command, options) => new RealProcess(command, options),
   dial: dialMaster,
   // Another program may take the port before the server does, but the system reuses a port only after it has given out
   // the others.

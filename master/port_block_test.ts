@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertNotEquals, assertThrows } from "@std/assert";
-import { masterClock } from "../tests/rigs/master_clock.ts";
+import { TestClock } from "../tests/rigs/clock.ts";
 import { dialMaster } from "./conversation.ts";
 import { thisMachine } from "./platform.ts";
 import { PortBlock } from "./port_block.ts";
@@ -28,12 +28,13 @@ Deno.test("PortBlock: the same script has other ports in each block, and keeps t
 
 Deno.test("PortBlock: the master reaches a server by the port of the script", async () => {
   using block = PortBlock.claim();
-  const dial = (port) => dialMaster(port, undefined, masterClock());
+  const dial = (port) => dialMaster(port, undefined, new TestClock());
   const move = block.move(launcherOf([3000]), { ...thisMachine, dial });
   const [port] = start(move, 10_000);
   using listener = Deno.listen({ hostname: "127.0.0.1", port });
-  using dialled = await move.platform.dial(10_000);
-  assertEquals(dialled.remoteAddr.port, listener.addr.port);
+  const dialled = await move.platform.dial(10_000);
+  dialled.close();
+  assertEquals(dialled.remote, `127.0.0.1:${listener.addr.port}`);
   const free = move.platform.freePort();
   assertNotEquals(free, port);
   assertEquals(start(move, free)[0], free);

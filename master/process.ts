@@ -4,17 +4,14 @@
 
 import { Buffer } from "node:buffer";
 import { unlessThrown } from "../core/error.ts";
+import type { Clock } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 import { RawLines } from "./answers.ts";
-import type { Dialect, LabLaunch } from "./script.ts";
-import { type Clock, realClock, within } from "./wait.ts";
+import type { Dialect, StartCommand } from "./script.ts";
+import { within } from "./wait.ts";
 
-export interface Launch {
+export interface Launch extends Pick<StartCommand, "box" | "count" | "lab"> {
   readonly dialect: Dialect;
-  /** The server's name in the script: a number, or the address of a box. */
-  readonly box: string;
-  /** The maximum number of servers; only in the numeric dialect. */
-  readonly count?: number;
   /** The port on which the server must take commands. */
   readonly masterPort: number;
   /** The difference between this run's ports and those in the script and the grid. */
@@ -23,8 +20,6 @@ export interface Launch {
   readonly dataDir?: string | undefined;
   /** The grid; only in the box dialect. */
   readonly gridFile?: string | undefined;
-  /** Undefined for the chatroom. */
-  readonly lab?: LabLaunch;
   readonly debug: boolean;
 }
 
@@ -58,24 +53,12 @@ export interface Launcher {
   finish?(): Promise<readonly string[]>;
 }
 
-export interface ServerProcess {
-  /** How it ended, such as `ended with code 1`; undefined while it may be running. */
-  readonly ending: string | undefined;
-  /** Whether the start script succeeded, but seems to have left no server in the background. */
-  readonly vanished: boolean;
-  /** How the command itself ended; it may have left a server in the background. */
-  readonly returned: Promise<string>;
-  /** The exit code of the command itself, once it has returned; undefined if a signal ended it. */
-  readonly exitCode?: number | undefined;
-  /** The end of its standard error output, once that is complete or a short wait is over. */
-  lastOutput(): Promise<string>;
-  /** Kills the server and everything it has started, and waits until the system has removed it. */
-  kill(): Promise<void>;
-}
+/** A server's process, real or simulated. */
+export type ServerProcess = Pick<RealProcess, "ending" | "vanished" | "lastOutput" | "kill">;
 
 export interface ProcessOptions {
   /** Receives each line that the server prints; undefined to keep only the end of its output. */
-  readonly onLine?: (line: string) => void;
+  readonly onLine?: ((line: string) => void) | undefined;
   /** Times the wait for the end of its output. Default: real time. */
   readonly clock?: Clock;
 }
@@ -91,127 +74,110 @@ const floodBytes = 16 * 1024;
 const guardian = (output: "/dev/null" | "&2") =>
   `{ "$@" </dev/null 3>&1 >${output}; echo "$?"; } & exec sh -c 'read -r end; kill -9 0' >/dev/null 2>&1`;
 
-/**
- * Starts a server.
- *
- * @throws {Error} if the command cannot be run.
- */
-export function startServer(launch: LaunchCommand, options: ProcessOptions = {}): ServerProcess {
-  const { onLine, clock = realClock } = options;
-  const { supervised } = launch;
-  // The guardian sends the server's output to standard error.
-  const script = guardian(onLine === undefined ? "/dev/null" : "&2");
-  const child = new Deno.Command(supervised ? launch.command : "sh", {
-    args: supervised ? [...launch.args] : ["-c", script, "sh", launch.command, ...launch.args],
-    env: { ...launch.env },
-    ...launch.cwd === undefined ? {} : { cwd: launch.cwd },
-    detached: !supervised,
-    stdin: "piped",
-    stdout: supervised && onLine === undefined ? "null" : "piped",
-    stderr: "piped",
-  }).spawn();
-  return new Running(child, supervised, onLine, clock);
+/** How a process has ended. */
+export function describeEnd({ code, signal }: Exit): string {
+  return signal === null ? `ended with code ${code}` : `was ended by ${signal}`;
 }
 
-class Running implements ServerProcess {
+type Exit = Pick<Deno.CommandStatus, "code" | "signal">;
+
+export class RealProcess {
+  /** How it ended, such as `ended with code 1`; undefined while it may be running. */
+  ending: string | undefined;
+  /** Whether the start script succeeded, but seems to have left no server in the background. */
+  vanished = false;
+  /** How the command itself ended; it may have left a server in the background. */
+  readonly returned: Promise<Exit>;
   readonly #child: Deno.ChildProcess;
-  readonly #supervised: boolean;
-  readonly #clock: Clock;
-  readonly #ended: Promise<void>;
+  readonly #errors: Output;
   readonly #outputs: Output[];
   readonly #codes: Output | undefined;
-  readonly #returned = Promise.withResolvers<string>();
-  #gone = false;
-  ending: string | undefined;
-  vanished = false;
-  exitCode: number | undefined;
-  #hasReturned = false;
+  /** The process or group to kill. Undefined once it is gone, since another one may get its number. */
+  #target: number | undefined;
 
-  constructor(
-    child: Deno.ChildProcess,
-    supervised: boolean,
-    onLine: ((line: string) => void) | undefined,
-    clock: Clock,
-  ) {
-    this.#clock = clock;
-    this.#child = child;
-    this.#supervised = supervised;
-    this.#outputs = [new Output(child.stderr, onLine)];
-    if (!supervised) {
-      const codes = new Output(
-        child.stdout,
-        (code) => this.#onReturn(endingOf(code), Number(code)),
-      );
-      this.#codes = codes;
-      codes.finished.then(async () => {
-        const ending = await this.#returned.promise;
-        if (this.exitCode === 0) this.vanished = true;
-        else this.ending ??= ending;
-      });
-    } else if (onLine !== undefined) {
-      this.#outputs.push(new Output(child.stdout, onLine));
-    }
-    this.#ended = child.status.then(({ code, signal }) => {
-      this.#gone = true;
-      this.ending ??= signal === null ? endingOf(code) : `was ended by ${signal}`;
-      this.#onReturn(this.ending, signal === null ? code : undefined);
+  /** @throws {Error} if the command cannot be run. */
+  constructor(launch: LaunchCommand, options: ProcessOptions = {}) {
+    const { onLine } = options;
+    const { supervised } = launch;
+    // The guardian sends the server's output to standard error.
+    const script = guardian(onLine === undefined ? "/dev/null" : "&2");
+    const child = this.#child = new Deno.Command(supervised ? launch.command : "sh", {
+      args: supervised ? [...launch.args] : ["-c", script, "sh", launch.command, ...launch.args],
+      env: { ...launch.env },
+      ...launch.cwd === undefined ? {} : { cwd: launch.cwd },
+      detached: !supervised,
+      stdin: "piped",
+      stdout: supervised && onLine === undefined ? "null" : "piped",
+      stderr: "piped",
+    }).spawn();
+    this.#target = supervised ? child.pid : -child.pid;
+    this.#errors = new Output(child.stderr, options);
+    this.#outputs = [this.#errors];
+    const { promise, resolve } = Promise.withResolvers<Exit>();
+    this.returned = promise;
+    child.status.then((exit) => {
+      this.#target = undefined;
+      this.ending ??= describeEnd(exit);
+      resolve(exit);
     });
+    if (!supervised) {
+      const onCode = (code: string) => resolve({ code: Number(code), signal: null });
+      this.#codes = new Output(child.stdout, { onLine: onCode });
+      this.#codes.finished.then(async () => {
+        const exit = await this.returned;
+        if (exit.code === 0) this.vanished = true;
+        else this.ending ??= describeEnd(exit);
+      });
+    } else if (onLine !== undefined) this.#outputs.push(new Output(child.stdout, options));
   }
 
-  #onReturn(ending: string, exitCode: number | undefined): void {
-    if (this.#hasReturned) return;
-    this.#hasReturned = true;
-    this.exitCode = exitCode;
-    this.#returned.resolve(ending);
+  /** The end of its standard error output. */
+  lastOutput(): Promise<string> {
+    return this.#errors.last();
   }
 
-  get returned(): Promise<string> {
-    return this.#returned.promise;
-  }
-
-  async lastOutput(): Promise<string> {
-    const [errors] = this.#outputs;
-    if (errors === undefined) return "";
-    await errors.ended(this.#clock);
-    return errors.tail().trim();
-  }
-
+  /** Kills the server and everything it has started, and waits until the system has removed it. */
   async kill(): Promise<void> {
-    // Once the process is gone, another one may get its number.
-    if (!this.#gone) killProcess(this.#supervised ? this.#child.pid : -this.#child.pid);
-    await this.#ended;
+    if (this.#target !== undefined) killProcess(this.#target);
+    await this.#child.status;
     await this.#child.stdin.close().catch(() => {});
     await this.#codes?.cancel();
-    await Promise.all(this.#outputs.map((output) => output.ended(this.#clock)));
+    await Promise.all(this.#outputs.map((output) => output.ended()));
     await Promise.all(this.#outputs.map((output) => output.cancel()));
   }
 }
 
-function endingOf(code: string | number): string {
-  return `ended with code ${code}`;
+interface OutputOptions extends ProcessOptions {
+  /** Whether it is read at full speed. By default a flood is slowed down, so that answers can be read meanwhile. */
+  readonly isUrgent?: boolean;
+  /** Is told of a line that is too long. No more lines are passed on then. */
+  readonly onOverflow?: (problem: string) => void;
 }
 
 /** One output stream of a process: keeps its end, and passes on its lines. */
-class Output {
+export class Output {
+  readonly lines = new RawLines();
   /** Resolves when no process can write to it any more. */
   readonly finished: Promise<void>;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
-  readonly #onLine: ((line: string) => void) | undefined;
+  readonly #options: OutputOptions;
   #tail: Uint8Array = new Uint8Array();
 
-  constructor(stream: ReadableStream<Uint8Array>, onLine?: (line: string) => void) {
+  constructor(stream: ReadableStream<Uint8Array>, options: OutputOptions) {
     this.#reader = stream.getReader();
-    this.#onLine = onLine;
+    this.#options = options;
     this.finished = this.#read();
   }
 
-  tail(): string {
-    return new TextDecoder().decode(this.#tail);
+  /** Its last text, once that is complete or a short wait is over. */
+  async last(): Promise<string> {
+    await this.ended();
+    return new TextDecoder().decode(this.#tail).trim();
   }
 
   /** Waits briefly for its end: a process that escaped from the group may keep it open. */
-  async ended(clock: Clock): Promise<void> {
-    await within(this.finished, outputEndMs, new AbortController().signal, clock);
+  async ended(): Promise<void> {
+    await within(this.finished, outputEndMs, this.#options);
   }
 
   /** Closes the stream, even if output remains. */
@@ -221,17 +187,16 @@ class Output {
   }
 
   async #read(): Promise<void> {
-    const lines = new RawLines();
-    let passOn = this.#onLine;
+    let passOn = this.#options.onLine;
     try {
       for (let next = await this.#reader.read(); !next.done; next = await this.#reader.read()) {
         this.#tail = Buffer.concat([this.#tail, next.value]).subarray(-lastOutputBytesMax);
-        // A server that prints without end must not keep us from reading its answers.
-        if (next.value.length >= floodBytes) await pause(0);
+        if (next.value.length >= floodBytes && !this.#options.isUrgent) await pause(0);
         if (passOn === undefined) continue;
         try {
-          lines.push(next.value).forEach(passOn);
-        } catch {
+          this.lines.push(next.value).forEach(passOn);
+        } catch (error) {
+          if (error instanceof RangeError) this.#options.onOverflow?.(error.message);
           // An endless line is not worth passing on, but reading must continue so that the server is not blocked.
           passOn = undefined;
         }
@@ -239,7 +204,7 @@ class Output {
     } catch {
       // The pipe is gone, and the server has no more output.
     }
-    const rest = passOn === undefined ? "" : lines.rest();
+    const rest = passOn === undefined ? "" : this.lines.rest();
     if (rest !== "") passOn?.(rest);
   }
 }
@@ -261,4 +226,10 @@ export async function findProcesses(
     if (matches(await Deno.readTextFile(`/proc/${name}/${file}`).catch(() => ""))) pids.push(pid);
   }
   return pids;
+}
+
+/** A new folder, by its real path, that is removed when it is disposed of. */
+export function temporaryFolder(prefix: string): { readonly path: string } & Disposable {
+  const path = Deno.realPathSync(Deno.makeTempDirSync({ prefix }));
+  return { path, [Symbol.dispose]: () => Deno.removeSync(path, { recursive: true }) };
 }

@@ -1,7 +1,6 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { type LaunchCommand, type ProcessOptions, startServer } from "./process.ts";
+import { type LaunchCommand, type ProcessOptions, RealProcess } from "./process.ts";
 import { TestClock } from "../tests/rigs/clock.ts";
-import { masterClock } from "../tests/rigs/master_clock.ts";
 import { eventually } from "../tests/eventually.ts";
 
 function shell(script: string, supervised: boolean): LaunchCommand {
@@ -10,7 +9,7 @@ function shell(script: string, supervised: boolean): LaunchCommand {
 
 /** The clock stands still, so that the output is read to its end however long that takes. */
 function start(launch: LaunchCommand, options: ProcessOptions = {}) {
-  return startServer(launch, { clock: masterClock(), ...options });
+  return new RealProcess(launch, { clock: new TestClock(), ...options });
 }
 
 async function isRunning(pid: number): Promise<boolean> {
@@ -23,7 +22,7 @@ async function isRunning(pid: number): Promise<boolean> {
 for (const supervised of [true, false]) {
   const kind = supervised ? "an own server" : "a server of others";
 
-  Deno.test(`startServer: ${kind} that ends is noticed, with its code and last words`, async () => {
+  Deno.test(`RealProcess: ${kind} that ends is noticed, with its code and last words`, async () => {
     const server = start(shell("echo no room >&2; exit 3", supervised));
     await eventually("the server has ended", () => server.ending !== undefined);
     assertEquals(server.ending, "ended with code 3");
@@ -32,7 +31,7 @@ for (const supervised of [true, false]) {
     assertEquals(server.ending, "ended with code 3");
   });
 
-  Deno.test(`startServer: passes on each line of ${kind}, the unfinished last one included`, async () => {
+  Deno.test(`RealProcess: passes on each line of ${kind}, the unfinished last one included`, async () => {
     const lines: string[] = [];
     const script = "echo one; echo two >&2; printf three >&2; exit 1";
     const server = start(shell(script, supervised), { onLine: (line) => lines.push(line) });
@@ -42,7 +41,7 @@ for (const supervised of [true, false]) {
     assertEquals(lines.sort(), ["one", "three", "two"]);
   });
 
-  Deno.test(`startServer: keeps no more than the last 2 kB of ${kind}`, async () => {
+  Deno.test(`RealProcess: keeps no more than the last 2 kB of ${kind}`, async () => {
     const script = "seq 1 100000 >&2; exit 1";
     const server = start(shell(script, supervised));
     await eventually("the server has ended", () => server.ending !== undefined);
@@ -52,7 +51,7 @@ for (const supervised of [true, false]) {
     assert(words.length > 2000 && words.length <= 2048, `${words.length}`);
   });
 
-  Deno.test(`startServer: ${kind} can be killed while it runs, and twice`, async () => {
+  Deno.test(`RealProcess: ${kind} can be killed while it runs, and twice`, async () => {
     const server = start(shell("exec sleep 1000", supervised));
     assertEquals(server.ending, undefined);
     await server.kill();
@@ -61,7 +60,7 @@ for (const supervised of [true, false]) {
   });
 }
 
-Deno.test("startServer: a script of others may put its server into the background, and kill() reaches it", async () => {
+Deno.test("RealProcess: a script of others may put its server into the background, and kill() reaches it", async () => {
   const lines: string[] = [];
   const server = start(shell("sleep 1000 & echo $! >&2; cat", false), {
     onLine: (line) => lines.push(line),
@@ -74,7 +73,7 @@ Deno.test("startServer: a script of others may put its server into the backgroun
   await eventually("the process is gone", async () => !await isRunning(pid));
 });
 
-Deno.test("startServer: who escapes from the group does not keep kill() waiting", async () => {
+Deno.test("RealProcess: who escapes from the group does not keep kill() waiting", async () => {
   const lines: string[] = [];
   const clock = new TestClock();
   const server = start({
@@ -85,22 +84,22 @@ Deno.test("startServer: who escapes from the group does not keep kill() waiting"
        child.unref(); console.error(child.pid); Deno.exit(0);`,
     ],
     supervised: false,
-  }, { onLine: (line) => lines.push(line), clock: masterClock(clock) });
+  }, { onLine: (line) => lines.push(line), clock });
   await eventually("a line has come", () => lines.length === 1);
   await clock.run(server.kill());
   assertEquals(await isRunning(Number(lines[0])), true);
   Deno.kill(Number(lines[0]), "SIGKILL");
 });
 
-Deno.test("startServer: a command that is not there throws", async () => {
+Deno.test("RealProcess: a command that is not there throws", async () => {
   const missing = { command: "./no-such-command", args: [], supervised: true };
   await assertRejects(
-    async () => await Promise.resolve(startServer(missing)),
+    async () => await Promise.resolve(new RealProcess(missing)),
     Deno.errors.NotFound,
   );
 });
 
-Deno.test("startServer: gives a server its environment and its folder", async () => {
+Deno.test("RealProcess: gives a server its environment and its folder", async () => {
   const folder = await Deno.makeTempDir();
   const lines: string[] = [];
   for (const supervised of [true, false]) {

@@ -5,7 +5,7 @@ import { green, red } from "@std/fmt/colors";
 import { printable, printableEntry, printableLines } from "../core/text/escape.ts";
 import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import type { DiffLine } from "./diff.ts";
-import type { Question } from "./master.ts";
+import type { Question } from "./script_run.ts";
 
 /** The verdict on a test. `ungraded`: it did not run, through no fault of the server. */
 export type Verdict = "correct" | "wrong" | "timeout" | "error" | "ungraded";
@@ -79,6 +79,11 @@ const contextLines = 2;
 const diffLinesMax = 40;
 const lineLengthMax = 500;
 
+/** A run with nothing to show but its verdict and its faults. */
+export function plainRun(name: string, verdict: Verdict, ms: number, ...faults: string[]): TestRun {
+  return { name, verdict, runs: 1, ms, faults, notes: faults };
+}
+
 /** Whether there are any tests, and all of them pass. */
 export function allPass(report: Report): boolean {
   return !report.interrupted && report.tests.length > 0 &&
@@ -137,9 +142,7 @@ function formatSum(report: Report, style: ReportStyle): string {
     return `No test found in ${printable(JSON.stringify(folder))}, expected files NAME.input and ` +
       `NAME.output, or with ${nameOption("agents")} grid files with a "simulation"`;
   }
-  const passed = tests.filter(({ verdict }) => verdict === "correct").length;
-  const ungraded = tests.filter(({ verdict }) => verdict === "ungraded").length;
-  const { points, pointsMax } = sumOf(tests);
+  const { passed, ungraded, points, pointsMax } = jsonReport(report);
   const count = [
     `${passed} of ${tests.length} correct`,
     // Without a points.json each test is worth one point.
@@ -172,10 +175,10 @@ function formatDiff(
   { colour, verbose, nameOption = asInCode }: ReportStyle,
 ): string[] {
   const lines = ["  - expected, + actual:"];
-  const shown = verbose ? diff.map(() => true) : nearChanges(diff);
   let skipped = 0;
   for (const [index, { side, text, line, command }] of diff.entries()) {
-    if (!shown[index]) {
+    const near = diff.slice(Math.max(0, index - contextLines), index + contextLines + 1);
+    if (!verbose && near.every(({ side }) => side === "both")) {
       skipped++;
       continue;
     }
@@ -193,16 +196,6 @@ function formatDiff(
   }
   if (skipped > 0) lines.push(`    (${skipped} the same)`);
   return lines;
-}
-
-function nearChanges(diff: readonly ComparedLine[]): boolean[] {
-  const shown = diff.map(() => false);
-  for (const [index, { side }] of diff.entries()) {
-    if (side === "both") continue;
-    const from = Math.max(0, index - contextLines);
-    shown.fill(true, from, index + contextLines + 1);
-  }
-  return shown;
 }
 
 function formatLine(side: DiffLine["side"], line: string, colour: boolean): string {

@@ -57,7 +57,7 @@ Deno.test("readScript() reports each line that the master would not understand",
 
 Deno.test("readLabScript() gives the clean line for each command of each lab", () => {
   fc.assert(fc.property(fc.constantFrom(...labs), habits, (lab, how) => {
-    for (const [verb, form] of Object.entries(lab.forms)) {
+    for (const [verb, { form }] of Object.entries(lab.commands)) {
       if (verb === "crashVoteReq") continue;
       const words = form.replace(/'(\w+)'|\w+/g, (_, literal) => literal ?? "1");
       const line = `${lab.isAddressed ? "-1 " : ""}${verb} ${words}`.trim();

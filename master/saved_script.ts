@@ -51,7 +51,7 @@ export function cleanLabLine(written: string, lab: Lab): string {
   const all = written.trim().split(/\s+/);
   if (/^exit$/i.test(all[0] ?? "") && (all.length === 1 || isComment(all[1] ?? ""))) return "exit";
   const at = lab.isAddressed ? 1 : 0;
-  const verbs = Object.keys(lab.forms);
+  const verbs = Object.keys(lab.commands);
   const verb = verbs.find((each) => each === all[at]) ??
     verbs.find((each) => each.toLowerCase() === all[at]?.toLowerCase());
   if (verb === undefined) return all.join(" ");
@@ -68,7 +68,7 @@ export function cleanLabLine(written: string, lab: Lab): string {
 }
 
 function formOf(lab: Lab, verb: string): string[] {
-  return lab.forms[verb]?.split(" ").filter((name) => name !== "") ?? [];
+  return lab.commands[verb]?.form.split(" ").filter((name) => name !== "") ?? [];
 }
 
 /**
@@ -154,8 +154,8 @@ function expectedForm(
   words: readonly string[],
 ): string | undefined {
   const before = lab.isAddressed ? ["ID"] : [];
-  if (!Object.hasOwn(lab.forms, verb)) {
-    return [...before.map(() => "ID and"), oneOf(Object.keys(lab.forms))].join(" ");
+  if (!Object.hasOwn(lab.commands, verb)) {
+    return [...before.map(() => "ID and"), oneOf(Object.keys(lab.commands))].join(" ");
   }
   const form = formOf(lab, verb);
   const isList = form.at(-1) === "IDS";

@@ -3,8 +3,10 @@
 // other tests then run alone, one after the other.
 
 import { type Worth, worthDefault } from "./points.ts";
-import type { Report, Skipped, TestResult, TestRun } from "./report.ts";
+import { plainRun, type Report, type Skipped, type TestResult, type TestRun } from "./report.ts";
+import { timeoutMsDefault } from "./script_run.ts";
 import { earned, type FoundTest } from "./suite.ts";
+import { either } from "./wait.ts";
 
 /** What has happened to the test at `index`. */
 export type Step =
@@ -26,6 +28,8 @@ export type Progress = Step & {
 };
 
 export interface ScheduleOptions {
+  /** For each test that points.json gives no `seconds`; two minutes by default. */
+  readonly timeoutMs?: number | undefined;
   /** How many tests may run at once; one by default. */
   readonly jobs?: number | undefined;
   readonly onProgress?: (progress: Progress) => void;
@@ -35,7 +39,13 @@ export interface ScheduleOptions {
   readonly signal?: AbortSignal;
 }
 
-type Grade<T> = (test: FoundTest, worth: Worth, signal: AbortSignal) => Promise<T>;
+/** What ends one run of a test. */
+export interface Limits {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+type Grade<T> = (test: FoundTest, limits: Limits) => Promise<T>;
 
 /** Runs one test after another, beside other jobs. */
 export interface Job extends Disposable {
@@ -53,15 +63,6 @@ export interface Grading extends ScheduleOptions {
   readonly openJob: () => Job | undefined;
 }
 
-/** Grades tests of a folder. None of them runs any more when this returns or throws. */
-export async function gradeTests(
-  folder: string,
-  found: readonly FoundTest[],
-  grading: Grading,
-): Promise<Report> {
-  return await new Schedule(folder, found, grading).run();
-}
-
 /** A run with its points. */
 export function weigh(run: TestRun, worth: ReadonlyMap<string, Worth>): TestResult {
   const mine = worth.get(run.name) ?? worthDefault;
@@ -74,7 +75,7 @@ export function weigh(run: TestRun, worth: ReadonlyMap<string, Worth>): TestResu
   };
 }
 
-class Schedule {
+export class Schedule {
   readonly #folder: string;
   readonly #found: readonly FoundTest[];
   readonly #grading: Grading;
@@ -92,10 +93,10 @@ class Schedule {
     this.#folder = folder;
     this.#found = found;
     this.#grading = grading;
-    const { signal } = grading;
-    this.#signal = AbortSignal.any([this.#failure.signal, ...signal === undefined ? [] : [signal]]);
+    this.#signal = either(this.#failure.signal, grading.signal);
   }
 
+  /** Grades the tests. None of them runs any more when this returns or throws. */
   async run(): Promise<Report> {
     await this.#runSideBySide();
     await this.#runAlone();
@@ -154,7 +155,12 @@ class Schedule {
     this.#running.add(name);
     try {
       this.#reportProgress(index, { kind: "begun", name });
-      return await grade(test, this.#grading.worth.get(name) ?? worthDefault, this.#signal);
+      const { worth, timeoutMs = timeoutMsDefault } = this.#grading;
+      const seconds = worth.get(name)?.seconds;
+      return await grade(test, {
+        timeoutMs: seconds ? seconds * 1000 : timeoutMs,
+        signal: this.#signal,
+      });
     } finally {
       this.#running.delete(name);
     }
@@ -199,6 +205,5 @@ class Schedule {
 }
 
 function notRun(name: string): TestRun {
-  const why = "It was not run: the grading ended before";
-  return { name, verdict: "ungraded", runs: 0, ms: 0, faults: [why], notes: [why] };
+  return { ...plainRun(name, "ungraded", 0, "It was not run: the grading ended before"), runs: 0 };
 }

@@ -1,11 +1,11 @@
 import { assertEquals, assertRejects } from "@std/assert";
-import { gradeTests } from "./schedule.ts";
+import { Schedule } from "./schedule.ts";
 
 /** A grading of the tests a, b, c and so on, each of which runs until the test ends it. */
 function begin(names, options = {}) {
   const running = new Map();
   const [ended, reports, closed] = [[], [], []];
-  const grader = (where) => ({ name }, _worth, signal) =>
+  const grader = (where) => ({ name }, { signal }) =>
     new Promise((resolve) => {
       const end = (verdict) => {
         running.delete(name);
@@ -14,14 +14,14 @@ function begin(names, options = {}) {
       running.set(name, { where, end });
       signal.addEventListener("abort", () => end("wrong"));
     });
-  const report = gradeTests("tests", [...names].map((name) => ({ name, input: name })), {
+  const report = new Schedule("tests", [...names].map((name) => ({ name, input: name })), {
     worth: new Map(),
     grade: grader("alone"),
     openJob: () => ({ grade: grader("beside"), [Symbol.dispose]: () => closed.push(true) }),
     onProgress: ({ kind, result }) => kind === "ended" && ended.push(result.name),
     onReport: ({ tests }) => reports.push(tests.map(({ verdict }) => verdict)),
     ...options,
-  });
+  }).run();
   return {
     ...{ report, ended, reports, closed },
     running: () => [...running].map(([name, { where }]) => `${name} ${where}`),
@@ -34,7 +34,7 @@ function begin(names, options = {}) {
 
 const settled = () => new Promise((resolve) => setTimeout(resolve));
 
-Deno.test("gradeTests() runs as many tests as it has jobs, and passes results on in order", async () => {
+Deno.test("Schedule runs as many tests as it has jobs, and passes results on in order", async () => {
   const { running, end, ended, reports, report, closed } = begin("abc", { jobs: 2 });
   assertEquals(running(), ["a beside", "b beside"]);
   await end("b", "correct");
@@ -47,7 +47,7 @@ Deno.test("gradeTests() runs as many tests as it has jobs, and passes results on
   assertEquals([ended, closed.length], [["a", "b", "c"], 2]);
 });
 
-Deno.test("gradeTests() takes a failure only from a test that has run alone", async () => {
+Deno.test("Schedule takes a failure only from a test that has run alone", async () => {
   const { running, end, reports, report } = begin("abcd", { jobs: 4 });
   await end("c", undefined);
   await end("b", "wrong");
@@ -66,7 +66,7 @@ Deno.test("gradeTests() takes a failure only from a test that has run alone", as
   ]);
 });
 
-Deno.test("gradeTests() runs each test once and alone with one job, one test, or no room for a job", async () => {
+Deno.test("Schedule runs each test once and alone with one job, one test, or no room for a job", async () => {
   const cases = [["ab", { jobs: 1 }], ["a", { jobs: 8 }], ["ab", { jobs: 8, openJob() {} }]];
   for (const [names, options] of cases) {
     const { running, end, report } = begin(names, options);
@@ -79,7 +79,7 @@ Deno.test("gradeTests() runs each test once and alone with one job, one test, or
   }
 });
 
-Deno.test("gradeTests() keeps the results that it has when it is stopped, and no failure beside others", async () => {
+Deno.test("Schedule keeps the results that it has when it is stopped, and no failure beside others", async () => {
   const stop = new AbortController();
   const { running, end, ended, report } = begin("abcdef", { jobs: 3, signal: stop.signal });
   await end("b", "wrong");
@@ -90,7 +90,7 @@ Deno.test("gradeTests() keeps the results that it has when it is stopped, and no
   assertEquals([ended, running()], [["c"], []]);
 });
 
-Deno.test("gradeTests() ends all tests before it passes on an error", async () => {
+Deno.test("Schedule ends all tests before it passes on an error", async () => {
   const onReport = () => {
     throw new Error("The disk is full");
   };

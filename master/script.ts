@@ -28,6 +28,7 @@ export interface LabLaunch {
 
 export interface StartCommand {
   readonly kind: "start";
+  /** The server's name in the script: a number, or the address of a box. */
   readonly box: string;
   /** The maximum number of servers; only in the numeric dialect. */
   readonly count?: number;
@@ -63,7 +64,7 @@ const blanks = /[ \t\n\v\f\r]+/;
 const edges = /^[ \t\n\v\f\r]+|[ \t\n\v\f\r]+$/g;
 const integerForm = /^[+-]?\d+$/;
 const floatForm = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
-const verbs: readonly string[] = ["start", "get", "alive", "broadcast", "crash"];
+export const verbs: readonly string[] = ["start", "get", "alive", "broadcast", "crash"];
 
 /** The longest sleep that a timer can measure, about 24 days. */
 export const sleepMsMax: number = 2 ** 31 - 1;
@@ -100,13 +101,9 @@ export function parseLine(text: string, dialect: Dialect): ParsedLine {
   // The original looked for `sleep` before it looked for a server's number.
   if (first === "sleep") return parseSleep(rest);
   if (dialect === "numeric" && !integerForm.test(first)) {
-    return {
-      kind: "malformed",
-      said: `Invalid pid: ${first}`,
-      original: "exited",
-      error: `Cannot use ${quote(first)} as a server, expected a number` +
-        (first.includes(":") ? "; boxes with addresses need the grid that they are in" : ""),
-    };
+    const hint = first.includes(":") ? "; boxes with addresses need the grid that they are in" : "";
+    const error = `Cannot use ${quote(first)} as a server, expected a number${hint}`;
+    return exited(`Invalid pid: ${first}`, error);
   }
   if (!verbs.includes(verb)) return invalidCommand(line, dialect, "went on");
   // Compared exactly, as in the original: two different, very large numbers are two servers.
@@ -182,12 +179,8 @@ function parseBoxStart(box: string, [, , portText]: readonly string[]): StartCom
 // Any valid port is accepted here; the server decides whether it can use it.
 function parsePort(text: string): number | Malformed {
   if (!integerForm.test(text)) {
-    return {
-      kind: "malformed",
-      said: `Invalid port: ${text}`,
-      original: "exited",
-      error: `Cannot use ${quote(text)} as a port, expected a number`,
-    };
+    const error = `Cannot use ${quote(text)} as a port, expected a number`;
+    return exited(`Invalid port: ${text}`, error);
   }
   const port = Number(text);
   return port >= 1 && port <= 65535
@@ -214,4 +207,8 @@ function invalidCommand(
 
 function failed(error: string): Malformed {
   return { kind: "malformed", original: "crashed", error };
+}
+
+function exited(said: string, error: string): Malformed {
+  return { kind: "malformed", said, original: "exited", error };
 }

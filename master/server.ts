@@ -1,13 +1,18 @@
 // One server as the master sees it: its name, its process, and the connection to it.
 
 import { quote } from "../core/config/wording.ts";
-import { accepts, Conversation } from "./conversation.ts";
-import type { Platform } from "./platform.ts";
+import {
+  accepts,
+  Conversation,
+  type ConversationEvents,
+  type ServerConnection,
+} from "./conversation.ts";
 import type { ServerProcess } from "./process.ts";
-import { retry } from "./wait.ts";
+import type { ScriptRun } from "./script_run.ts";
+import { until } from "./wait.ts";
 import { wordsOf } from "./script.ts";
 
-export interface ServerOptions {
+export interface ServerOptions extends ConversationEvents {
   /** The name in the script. */
   readonly name: string;
   /** The name in error messages. */
@@ -16,11 +21,8 @@ export interface ServerOptions {
   readonly canonical: string;
   /** The port on which it takes commands. */
   readonly port: number;
-  readonly platform: Platform;
+  readonly run: ScriptRun;
   readonly process: ServerProcess;
-  /** Receives a line for the script. */
-  readonly onLine: (line: string, isAnswer: boolean) => void;
-  readonly note: (text: string) => void;
 }
 
 // Short enough to lose little time, long enough not to disturb a server that is starting.
@@ -61,7 +63,7 @@ export class Server {
 
   /** Where it listens instead, for an error message: in some languages, `localhost` is only this address. */
   async misplaced(): Promise<string> {
-    const dial = (port: number) => this.#options.platform.dial(port, "::1");
+    const dial = (port: number) => this.#options.run.platform.dial(port, "[::1]");
     return await accepts(this.port, dial) ? "; it listens on [::1], expected 127.0.0.1" : "";
   }
 
@@ -71,8 +73,8 @@ export class Server {
   }
 
   /** Waits for `deadline`, or until the server has ended by itself. */
-  async endedBefore(deadline: number, signal: AbortSignal): Promise<void> {
-    await this.#retry(() => Promise.resolve(this.ended || undefined), deadline, signal);
+  async endedBefore(deadline: number): Promise<void> {
+    await until(() => this.ended, deadline, dialBackoff, this.#options.run);
   }
 
   /** What it has sent without saying where that ends, for an error message; empty if there is nothing. */
@@ -90,52 +92,45 @@ export class Server {
   /**
    * The conversation with the server. Opens one if necessary, before `deadline` and while its process may be running.
    */
-  async reach(deadline: number, signal: AbortSignal): Promise<Conversation | undefined> {
+  async reach(deadline = 0): Promise<Conversation | undefined> {
     if (this.crashedAt !== undefined) return undefined;
     if (this.conversation !== undefined) return this.conversation;
-    const { platform } = this.#options;
-    const connection = await this.#retry(
-      async () => await platform.dial(this.port) ?? (this.ended ? null : undefined),
-      deadline,
-      signal,
-    ) ?? undefined;
+    const { run } = this.#options;
+    let connection: ServerConnection | undefined;
+    const isSettled = async () => {
+      connection = await run.platform.dial(this.port);
+      return connection !== undefined || this.ended;
+    };
+    await until(isSettled, deadline, dialBackoff, run);
     if (connection === undefined) return undefined;
-    this.#conversation = new Conversation(connection, {
-      line: this.#options.onLine,
-      note: this.#options.note,
-    }, platform.clock);
-    return this.#conversation;
+    return this.#conversation = new Conversation(connection, this.#options, run.clock);
   }
 
-  /** Kills the server, and waits until its port is closed. Returns whether that happened before `deadline`. */
-  async crash(deadline: number, signal: AbortSignal): Promise<boolean> {
-    this.crashedAt = this.#options.platform.clock.now();
+  /** Kills the server, and waits until its port is closed. If it is still open at `deadline`, the server has survived. */
+  async crash(deadline: number): Promise<void> {
+    const { clock, signal } = this.#options.run;
+    this.crashedAt = clock.now();
     await this.kill();
-    const silent = await this.silent(deadline, signal);
-    this.survived = !silent && !signal.aborted;
-    return silent;
+    this.survived = !await this.silent(deadline, signal) && !signal.aborted;
   }
 
   /** Waits until its port is closed. Returns whether that happened before `deadline`. */
-  async silent(deadline: number, signal: AbortSignal): Promise<boolean> {
-    const closed = async () =>
-      await accepts(this.port, this.#options.platform.dial) ? undefined : true;
-    return await this.#retry(closed, deadline, signal) ?? false;
+  async silent(deadline: number, signal?: AbortSignal): Promise<boolean> {
+    const { clock, dial } = this.#options.run.platform;
+    const isClosed = async () => !await accepts(this.port, dial);
+    return await until(isClosed, deadline, dialBackoff, { clock, signal });
   }
 
   /** Asks who is alive until the names in the answer are right. Returns whether that happened before `deadline`. */
-  async lists(
-    isRight: (alive: readonly string[]) => boolean,
-    deadline: number,
-    signal: AbortSignal,
-  ): Promise<boolean> {
-    const attempt = async () => {
-      if (this.conversation === undefined) return false;
-      const answer = await this.conversation.check(deadline, signal);
-      return answer !== undefined && isRight(aliveIn(answer)) || undefined;
+  async lists(isRight: (alive: readonly string[]) => boolean, deadline: number): Promise<boolean> {
+    const { run } = this.#options;
+    let isListed = false;
+    const isSettled = async () => {
+      const answer = await this.conversation?.check(deadline, run.signal);
+      isListed = answer !== undefined && isRight(aliveIn(answer));
+      return isListed || this.conversation === undefined;
     };
-    const { clock } = this.#options.platform;
-    return await retry(attempt, checkBackoff, deadline, signal, clock) ?? false;
+    return await until(isSettled, deadline, checkBackoff, run) && isListed;
   }
 
   /** Kills the server and everything it has started. */
@@ -144,14 +139,6 @@ export class Server {
     const closed = this.#conversation?.close();
     await this.#options.process.kill();
     await closed;
-  }
-
-  async #retry<T>(
-    attempt: () => Promise<T | undefined>,
-    deadline: number,
-    signal: AbortSignal,
-  ): Promise<T | undefined> {
-    return await retry(attempt, dialBackoff, deadline, signal, this.#options.platform.clock);
   }
 }
 

@@ -1,6 +1,6 @@
 // Finds the tests of a folder: the scripts, their expected output, and their grids; and grids that are to be simulated.
 
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join, resolve } from "@std/path";
 import { parseGrid } from "../core/config/parse.ts";
 import { describeProblem } from "../core/config/problem.ts";
 import { decodeSavedJson } from "../core/config/saved_json.ts";
@@ -145,7 +145,7 @@ export async function readGridOf(
     throw new Error(`Cannot read grid ${shownAs}: ${why}`);
   }
   const { grid, problems } = parseGrid(text, file);
-  if (grid !== undefined) return { file, boxes: grid.boxes };
+  if (grid !== undefined) return { gridFile: resolve(file), boxes: grid.boxes };
   const errors = problems.filter(({ severity }) => severity === "error").map(describeProblem);
   throw new Error(`Cannot use grid ${shownAs}:\n${errors.join("\n")}`);
 }

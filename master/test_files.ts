@@ -68,7 +68,7 @@ export async function readTestFiles(
   for (const test of tests) {
     await readSaved(test, options).then((saved) => all.push(saved), fail(test));
   }
-  const revealed = labsByFolder(all);
+  const revealed = all.filter(({ lab }) => lab !== undefined);
   for (const saved of all) {
     const { test } = saved;
     await understand(saved, revealed, options).then(
@@ -118,27 +118,16 @@ function cleanLines(script: string): string {
   return script.split("\n").map(cleanLine).join("\n");
 }
 
-/** The labs that scripts reveal, in each folder that has any, and in all of them. */
-interface LabsByFolder {
-  readonly inFolder: ReadonlyMap<string, readonly AnyLab[]>;
-  readonly inAll: readonly AnyLab[];
-}
-
-function labsByFolder(all: readonly Saved[]): LabsByFolder {
-  const labsOf = (some: readonly Saved[]) => [...new Set(some.flatMap(({ lab }) => lab ?? []))];
-  const known = all.filter(({ lab }) => lab !== undefined);
-  const folders = Map.groupBy(known, ({ test }) => dirname(test.input));
-  const inFolder = new Map(Array.from(folders, ([folder, some]) => [folder, labsOf(some)]));
-  return { inFolder, inAll: labsOf(known) };
-}
-
 /** The lab of the scripts beside one, or else of all scripts. */
 function labAround(
   { test, input, output }: Saved,
-  { inFolder, inAll }: LabsByFolder,
+  revealed: readonly Saved[],
   nameOption: OptionNamer,
 ): AnyLab {
-  const around = inFolder.get(dirname(test.input)) ?? inAll;
+  const beside = revealed.filter((other) => dirname(other.test.input) === dirname(test.input));
+  const around = [
+    ...new Set((beside.length > 0 ? beside : revealed).flatMap(({ lab }) => lab ?? [])),
+  ];
   const fitting = around.filter((lab) => lab !== "chatroom").filter((lab) =>
     readLabScript(input.text, lab, output.text).flaws.every(({ weight }) => weight === "harmless")
   );
@@ -155,7 +144,7 @@ function labAround(
 
 async function understand(
   saved: Saved,
-  revealed: LabsByFolder,
+  revealed: readonly Saved[],
   { config, nameOption = asInCode }: ReadOptions,
 ): Promise<ReadTest> {
   const { test, input, output } = saved;

@@ -1,34 +1,29 @@
 // Waits with a time limit and a signal.
 
+import { type Clock, systemClock } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 
-/** Measures time, real or virtual. */
-export interface Clock {
-  /** The time in milliseconds since any moment. */
-  now(): number;
-  /** Resolves after `ms`, or at once when `signal` aborts; never rejects. */
-  pause(ms: number, signal: AbortSignal): Promise<void>;
+export interface WaitOptions {
+  /** Default: real time. */
+  readonly clock?: Clock | undefined;
+  /** Ends the wait early. */
+  readonly signal?: AbortSignal | undefined;
 }
-
-export const realClock: Clock = { now: () => performance.now(), pause };
 
 /** The value of `promise`; undefined after `ms`, or when `signal` aborts. Leaves no timer behind. */
 export async function within<T>(
   promise: Promise<T>,
   ms: number,
-  signal: AbortSignal,
-  clock: Clock = realClock,
+  { signal, clock }: WaitOptions = {},
 ): Promise<T | undefined> {
   const done = new AbortController();
-  const either = AbortSignal.any([signal, done.signal]);
-  try {
-    return await Promise.race([
-      promise,
-      clock.pause(Math.max(0, ms), either).then(() => undefined),
-    ]);
-  } finally {
-    done.abort();
-  }
+  const late = pause(Math.max(0, ms), either(done.signal, signal), clock).then(() => undefined);
+  return await Promise.race([promise, late]).finally(() => done.abort());
+}
+
+/** A signal that aborts with the first of the two. */
+export function either(signal: AbortSignal, other: AbortSignal | undefined): AbortSignal {
+  return other === undefined ? signal : AbortSignal.any([signal, other]);
 }
 
 /** How the pauses between attempts grow. */
@@ -38,26 +33,18 @@ export interface Backoff {
   readonly mostMs: number;
 }
 
-/**
- * Calls `attempt` until it returns something other than undefined, until `deadline` by `clock`, or until
- * `signal` aborts. Tries at least once, unless `signal` has already aborted.
- */
-export async function retry<T>(
-  attempt: () => Promise<T | undefined>,
-  backoff: Backoff,
+/** Polls a condition, and returns whether it held by `deadline`. Looks at least once, unless `signal` has aborted. */
+export async function until(
+  holds: () => boolean | Promise<boolean>,
   deadline: number,
-  signal: AbortSignal,
-  clock: Clock,
-): Promise<T | undefined> {
-  for (
-    let ms = backoff.firstMs;
-    !signal.aborted;
-    ms = Math.min(ms * backoff.factor, backoff.mostMs)
-  ) {
-    const result = await attempt();
+  { firstMs, factor, mostMs }: Backoff,
+  { signal, clock = systemClock }: WaitOptions,
+): Promise<boolean> {
+  for (let ms = firstMs; !signal?.aborted; ms = Math.min(ms * factor, mostMs)) {
+    if (await holds()) return true;
     const leftMs = deadline - clock.now();
-    if (result !== undefined || leftMs <= 0) return result;
-    await clock.pause(Math.min(ms, leftMs), signal);
+    if (leftMs <= 0) break;
+    await pause(Math.min(ms, leftMs), signal, clock);
   }
-  return undefined;
+  return false;
 }

@@ -6,12 +6,17 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { messageOf } from "../../core/error.ts";
 import { isFile } from "../../master/foreign.ts";
+import { temporaryFolder } from "../../master/process.ts";
 import { repeatCommand } from "../../sim/report/repeat_command.ts";
 import type { Result } from "../../sim/search/run.ts";
 import { readTests } from "../../master/grader.ts";
-import { timeoutMsDefault } from "../../master/master.ts";
-import type { Report, TestRun, Verdict } from "../../master/report.ts";
-import { gradeTests, type Grading, type ScheduleOptions } from "../../master/schedule.ts";
+import { plainRun, type Report, type TestRun, type Verdict } from "../../master/report.ts";
+import {
+  type Grading,
+  type Limits,
+  Schedule,
+  type ScheduleOptions,
+} from "../../master/schedule.ts";
 import { type FoundTest, jsonOf } from "../../master/suite.ts";
 import { exitCodes } from "../shell/command.ts";
 import { selfCommand } from "../shell/self.ts";
@@ -21,8 +26,6 @@ import { readLines } from "../shell/terminal.ts";
 export interface AgentOptions extends ScheduleOptions {
   /** The folder with the agents. */
   readonly submission: string;
-  /** For each simulation; two minutes by default. */
-  readonly timeoutMs?: number | undefined;
 }
 
 /** How many seeds of each simulation are run. */
@@ -39,31 +42,21 @@ export async function gradeAgents(lab: string, options: AgentOptions): Promise<R
     ...found.skipped,
     ...scripts.map(({ name, drawn }) => ({ file: drawn ? name : `${name}.input`, why })),
   ];
-  const grader = (isAlone: boolean): Grading["grade"] => async (test, worth, signal) => {
-    const { runs = runsDefault, seconds } = worth;
-    const folder = await Deno.realPath(await Deno.makeTempDir({ prefix: "ovid-grade-" }));
-    try {
-      await copyFolder(options.submission, folder);
-      // The files of the test replace those of the same name: a submission cannot bring its own invariants.
-      await copyFolder(dirname(test.input), folder);
-      const timeoutMs = seconds === undefined ? options.timeoutMs : seconds * 1000;
-      const run = await simulate(test, folder, runs, { timeoutMs, signal, isAlone });
-      const problems = run.verdict === "error" ? await mistakesIn(test.input) : [];
-      return problems.length === 0
-        ? run
-        : { ...run, verdict: "ungraded", faults: problems, notes: problems };
-    } finally {
-      await Deno.remove(folder, { recursive: true });
-    }
+  const grader = (isAlone: boolean): Grading["grade"] => async (test, limits) => {
+    const runs = worth.get(test.name)?.runs ?? runsDefault;
+    using copy = temporaryFolder("ovid-grade-");
+    await copyFolder(options.submission, copy.path);
+    // The files of the test replace those of the same name: a submission cannot bring its own invariants.
+    await copyFolder(dirname(test.input), copy.path);
+    const run = await simulate(test, copy.path, runs, { ...limits, isAlone });
+    const problems = run.verdict === "error" ? await mistakesIn(test.input) : [];
+    return problems.length === 0
+      ? run
+      : { ...run, verdict: "ungraded", faults: problems, notes: problems };
   };
   const openJob = () => ({ grade: grader(false), [Symbol.dispose]() {} });
-  return await gradeTests(lab, simulations, {
-    ...options,
-    worth,
-    skipped,
-    grade: grader(true),
-    openJob,
-  });
+  const grading = { ...options, worth, skipped, grade: grader(true), openJob };
+  return await new Schedule(lab, simulations, grading).run();
 }
 
 /** What is wrong with a test's grid, whichever agents it gets. */
@@ -76,9 +69,7 @@ async function mistakesIn(file: string): Promise<string[]> {
   }
 }
 
-interface SimulateOptions {
-  readonly timeoutMs: number | undefined;
-  readonly signal: AbortSignal;
+interface SimulateOptions extends Limits {
   /** A failure beside other tests does not count, so it needs no explanation. */
   readonly isAlone: boolean;
 }
@@ -87,7 +78,7 @@ async function simulate(
   { name, input }: FoundTest,
   folder: string,
   runs: number,
-  { timeoutMs = timeoutMsDefault, signal, isAlone }: SimulateOptions,
+  { timeoutMs, signal, isAlone }: SimulateOptions,
 ): Promise<TestRun> {
   const start = performance.now();
   const grid = basename(input);
@@ -105,16 +96,8 @@ async function simulate(
     // The batch goes on after a history that is too hard to judge, and ends with a failure.
     else if (failed === undefined || failed.verdict === "unknown") failed = result;
   });
-  const end = (verdict: Verdict, ...problems: string[]): TestRun => {
-    return {
-      name,
-      verdict,
-      runs: 1,
-      ms: performance.now() - start,
-      faults: problems,
-      notes: problems,
-    };
-  };
+  const end = (verdict: Verdict, ...problems: string[]) =>
+    plainRun(name, verdict, performance.now() - start, ...problems);
   if (failed !== undefined) {
     const verdict = failed.verdict === "unknown" ? "ungraded" : "wrong";
     return isAlone ? end(verdict, await explain(failed, grid, folder, signal)) : end(verdict);

@@ -9,7 +9,6 @@ import { Jail, keepLoopbackOnly } from "../../master/jail.ts";
 import { isFile, runBuild } from "../../master/foreign.ts";
 import { gradeFolder, type GradeOptions, reportFailedBuild } from "../../master/grader.ts";
 import { labs } from "../../master/labs.ts";
-import { timeoutMsDefault } from "../../master/master.ts";
 import {
   allPass,
   formatResult,
@@ -19,6 +18,7 @@ import {
   type ReportStyle,
 } from "../../master/report.ts";
 import type { Progress } from "../../master/schedule.ts";
+import { timeoutMsDefault } from "../../master/script_run.ts";
 import { jsonText, type Writer, writers } from "../../master/writers.ts";
 import { blameUser, type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { describeFileError, updateFile } from "../shell/files.ts";
@@ -128,17 +128,18 @@ ${labs.map(({ title }) => title).join(", ")}.`,
     await using jail = call.has("untrusted")
       ? await openJail(call, [folder, ...targets.map(({ file }) => dirname(file))])
       : undefined;
-    const schedule = {
+    const options = {
+      ...readOptions(call, jail),
       jobs,
       onProgress: showProgress(call, style),
       onReport: save,
       signal: stop.signal,
+      nameOption: asFlag,
     };
-    const options = { ...readOptions(call, jail), ...schedule, nameOption: asFlag };
     const unbuilt = call.has("build") ? await build(call, options, jail) : undefined;
     if (unbuilt !== undefined) printError(`ovid: ${unbuilt}`);
     const grading = agents !== undefined
-      ? gradeAgents(folder, { ...schedule, submission: agents, timeoutMs: options.timeoutMs })
+      ? gradeAgents(folder, { ...options, submission: agents })
       : unbuilt === undefined
       ? gradeFolder(folder, options)
       : reportFailedBuild(folder, unbuilt);

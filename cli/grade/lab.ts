@@ -8,7 +8,7 @@ import { memoryJournal } from "../../box/journal/memory.ts";
 import type { AgentId } from "../../core/id.ts";
 import { addressError } from "../../transport/address.ts";
 import { tcp } from "../../transport/tcp.ts";
-import { type Call, type Command, givenByUser, wholeNumber } from "../shell/command.ts";
+import { type Command, givenByUser, wholeNumber } from "../shell/command.ts";
 import { labServer, ownLabs } from "./lab_servers.ts";
 import { logFormatFlag, openLog, readLogFormat } from "../shell/log.ts";
 import { runBox } from "../box/one_box.ts";
@@ -41,7 +41,9 @@ ${Object.entries(ownLabs).map(([name, { synopsis }]) => `  ${name} ${synopsis}`)
   },
   async run(call) {
     const port = wholeNumber("PORT", call.operands.at(-1) ?? "", 1, 65535);
-    const { agent, args, ...server } = readServer(call);
+    const basePort = call.integer("base-port", 1, 65535) ?? 20_000;
+    const words = call.operands.slice(0, -1);
+    const { agent, args, ...server } = givenByUser(() => labServer(words, basePort));
     nameService(agent);
     const log = openLog({ debug: call.has("debug"), format: readLogFormat(call), name: agent });
     const folder = call.value("data");
@@ -63,11 +65,6 @@ ${Object.entries(ownLabs).map(([name, { synopsis }]) => `  ${name} ${synopsis}`)
     });
   },
 };
-
-function readServer(call: Call) {
-  const basePort = call.integer("base-port", 1, 65535) ?? 20_000;
-  return givenByUser(() => labServer(call.operands.slice(0, -1), basePort));
-}
 
 /** The port at which a master commands an agent and reads what it prints. The latest connection counts. */
 class MasterTerminal {

@@ -32,12 +32,16 @@ export interface LabServer {
   readonly args: string;
 }
 
+type Member = readonly [id: string, type: string];
+
 interface OwnLab {
   readonly synopsis: string;
   readonly definitions: readonly AgentDefinition[];
   readonly attrs?: PlainAgent["attrs"];
-  /** The type of each server that may run, by its id, and the id of the one that these arguments start. */
-  members(args: readonly string[]): { readonly types: ReadonlyMap<string, string>; self: string };
+  /** The id and the type of each server that may run beside the one with these arguments. */
+  members(args: readonly string[]): readonly Member[];
+  /** The id of the server that these arguments start; default: the first of them. */
+  idOf?(args: readonly string[]): string | undefined;
 }
 
 /** Servers by the names of their labs. */
@@ -46,10 +50,7 @@ export type OwnLabs = Readonly<Record<string, OwnLab>>;
 const commit: OwnLab = {
   synopsis: "ID N",
   definitions: [threePhaseCommit],
-  members: ([id = "", count = ""]) => ({
-    types: numbered(Number(count), threePhaseCommit),
-    self: id,
-  }),
+  members: ([, count]) => numbered(Number(count), threePhaseCommit),
 };
 
 /** All labs for which Ovid has servers. */
@@ -57,51 +58,42 @@ export const ownLabs: OwnLabs = {
   bayou: {
     synopsis: "server|client ID",
     definitions: [bayouServer, bayouClient],
-    members: ([program, id = ""]) => ({
-      types: new Map([
-        ...numbered(bayouMax, bayouServer),
-        ...numbered(bayouMax, bayouClient, "client"),
-      ]),
-      self: program === "client" ? `client${id}` : id,
-    }),
+    members: () => [
+      ...numbered(bayouMax, bayouServer),
+      ...numbered(bayouMax, bayouClient, (index) => `client${index}`),
+    ],
+    idOf: ([program, id]) => program === "client" ? `client${id}` : id,
   },
   chain: {
     synopsis: "ID",
     definitions: [chainReplica],
-    members: ([id = ""]) => ({ types: numbered(replicasMax, chainReplica), self: id }),
+    members: () => numbered(replicasMax, chainReplica),
   },
   chat: {
     synopsis: "ID N",
     definitions: [paxosChat],
-    members: ([id = "", count = ""]) => ({ types: numbered(Number(count), paxosChat), self: id }),
+    members: ([, count]) => numbered(Number(count), paxosChat),
   },
   commit,
   commit2017: { ...commit, attrs: { limitsUrls: true } },
   cops: {
     synopsis: "server ID CLUSTERS PARTITIONS, or client ID CLUSTER PARTITIONS",
     definitions: [copsServer, copsClient],
-    members: ([, id = ""]) => {
-      const servers = Array.from(
-        Array(copsMax.clusters * copsMax.partitions),
-        (_, index) => 1000 * Math.floor(index / copsMax.partitions) + index % copsMax.partitions,
-      );
-      const clients = Array.from(Array(copsMax.clients), (_, index) => 60_000 + index);
-      return {
-        types: new Map([
-          ...servers.map((server) => [String(server), copsServer.type] as const),
-          ...clients.map((client) => [String(client), copsClient.type] as const),
-        ]),
-        self: id,
-      };
+    members() {
+      const { clusters, partitions, clients } = copsMax;
+      const serverId = (at: number) => `${1000 * Math.floor(at / partitions) + at % partitions}`;
+      return [
+        ...numbered(clusters * partitions, copsServer, serverId),
+        ...numbered(clients, copsClient, (index) => `${60_000 + index}`),
+      ];
     },
+    idOf: ([, id]) => id,
   },
 };
 
-function numbered(count: number, { type }: AgentDefinition, prefix = ""): Map<string, string> {
-  const ids = Number.isInteger(count) && count > 0 && count <= serversMax
-    ? Array(count).keys()
-    : [];
-  return new Map(Array.from(ids, (id) => [`${prefix}${id}`, type]));
+function numbered(count: number, { type }: AgentDefinition, idOf = (at: number) => `${at}`) {
+  const length = Number.isInteger(count) && count <= serversMax ? count : 0;
+  return Array.from({ length }, (_, index): Member => [idOf(index), type]);
 }
 
 /** The arguments of a server for `ovid lab`, without its port. */
@@ -125,7 +117,8 @@ export function labServer(
       `Cannot run a server of lab ${quote(name)}, expected one of ${Object.keys(labs).join(", ")}`,
     );
   }
-  const { types, self } = lab.members(args);
+  const types = new Map(lab.members(args));
+  const self = (lab.idOf ? lab.idOf(args) : args[0]) ?? "";
   if (!types.has(self)) {
     throw new SyntaxError(
       `Cannot run server ${quote(args.join(" "))} of lab ${name}, expected ${lab.synopsis}`,

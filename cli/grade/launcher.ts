@@ -11,7 +11,6 @@ import type { Jail } from "../../master/jail.ts";
 import { foreignLauncher } from "../../master/foreign.ts";
 import { labsByName } from "../../master/labs.ts";
 import type { Launch, Launcher } from "../../master/process.ts";
-import type { LabLaunch } from "../../master/script.ts";
 import type { AnyLab } from "../../master/test_files.ts";
 import { type Call, type Flags, UsageError } from "../shell/command.ts";
 import { serversMax } from "./chatroom.ts";
@@ -51,11 +50,7 @@ export function readLab(call: Call): AnyLab | undefined {
 function ownLauncher(boxFlags: readonly string[]): Launcher {
   return {
     launch: (launch) => {
-      const args = launch.lab !== undefined
-        ? labArgs(launch, launch.lab)
-        : launch.dialect === "numeric"
-        ? numericArgs(launch)
-        : [...boxArgs(launch), ...boxFlags];
+      const args = serverArgs(launch, boxFlags);
       if (launch.debug) args.push("--debug");
       return { ...selfCommand([...args, "--supervised"]), supervised: true };
     },
@@ -82,22 +77,13 @@ function plainBoxes(gridFile: string): readonly BoxId[] | undefined {
   return isIdle && grid.boxes.every(isLoopback) ? grid.boxes : undefined;
 }
 
-function labArgs({ masterPort, portOffset, dataDir }: Launch, lab: LabLaunch): string[] {
+function serverArgs(launch: Launch, boxFlags: readonly string[]): string[] {
+  const { dialect, box, count, lab, masterPort, portOffset, gridFile, dataDir } = launch;
   const data = dataDir === undefined ? [] : [`--data=${dataDir}`];
-  const first = `--base-port=${basePort + portOffset}`;
-  return ["lab", ...ownArgs(lab), String(masterPort), first, ...data];
-}
-
-function numericArgs({ box, count, masterPort, portOffset }: Launch): string[] {
-  if (count === undefined) {
-    throw new Error(`Cannot start server ${box}, expected the number of servers`);
-  }
-  const first = `--base-port=${basePort + portOffset}`;
-  return ["chatroom", box, String(count), String(masterPort), first];
-}
-
-function boxArgs({ box, masterPort, portOffset, gridFile, dataDir }: Launch): string[] {
+  const ports = [String(masterPort), `--base-port=${basePort + portOffset}`];
+  if (lab !== undefined) return ["lab", ...ownArgs(lab), ...ports, ...data];
+  if (dialect === "numeric") return ["chatroom", box, String(count), ...ports];
   if (gridFile === undefined) throw new Error(`Cannot start box ${box}, expected a grid file`);
-  const data = dataDir === undefined ? [] : [`--data=${dataDir}`];
-  return ["box", gridFile, box, `--master=${masterPort}`, `--port-offset=${portOffset}`, ...data];
+  const flags = [`--master=${masterPort}`, `--port-offset=${portOffset}`, ...data, ...boxFlags];
+  return ["box", gridFile, box, ...flags];
 }

@@ -2,14 +2,14 @@
 
 import { Buffer } from "node:buffer";
 import { cyan } from "@std/fmt/colors";
-import { readBox } from "../../core/config/address.ts";
 import { printableEntry, printableLines } from "../../core/text/escape.ts";
-import type { Grid } from "../../core/grid/grid.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
 import { LabMaster, type LabMasterOptions } from "../../master/lab_master.ts";
-import { Master, type Outcome } from "../../master/master.ts";
+import { Master } from "../../master/master.ts";
+import { temporaryFolder } from "../../master/process.ts";
 import { cleanLabLine, cleanLine } from "../../master/saved_script.ts";
-import { type Dialect, recogniseDialect } from "../../master/script.ts";
+import { recogniseDialect, verbs } from "../../master/script.ts";
+import type { Outcome } from "../../master/script_run.ts";
 import { labIn } from "../../master/test_files.ts";
 import { type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
@@ -18,8 +18,6 @@ import { wantsColour } from "../shell/log.ts";
 import { sandboxFlags } from "../grid/sandbox.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { readLines, standardInput, typedLines, writeAll } from "../shell/terminal.ts";
-
-const verbs = ["start", "get", "alive", "broadcast", "crash"];
 
 export const command: Command = {
   name: "master",
@@ -80,27 +78,21 @@ wrong.`,
       return ended === "signal" ? signalled : exitCode;
     }
     const paint = wantsColour(Deno.stdout) ? cyan : String;
-    let answering: string | undefined;
     const master = new Master({
       ...options,
       dialect,
       interactive,
       gridFile: grid?.file,
       boxes: grid?.boxes,
-      out(line) {
-        if (call.has("annotate") && answering !== undefined) {
-          writeAll(Deno.stdout, `${paint(`${answering}:`)} `);
-        }
-        answering = undefined;
-        out(line);
+      onAnswer(box) {
+        if (call.has("annotate")) writeAll(Deno.stdout, `${paint(`${box}:`)} `);
       },
-      showAnswer: (box, line) => (answering = box, line),
       log: (line) => call.has("debug") ? out(line) : undefined,
     });
     const lines = input?.lines ?? typedLines("> ", {
       interrupt: () => stop.abort(),
       signal: stop.signal,
-      completer: (line) => complete(line, completions(master, dialect, grid)),
+      completer: (line) => complete(line, grid?.boxes ?? master.servers.map(({ name }) => name)),
     });
     const { ended, exitCode } = await master.run(cleaned(lines));
     return ended === "signal" ? signalled : interactive ? exitCodes.fine : exitCode;
@@ -118,12 +110,8 @@ async function runLab(
     throw new UsageError("Cannot use --lab: the script has no command of a later lab");
   }
   const script = written.map((line) => cleanLabLine(line, lab)).join("\n");
-  const dataDir = await Deno.makeTempDir({ prefix: "ovid-master-" });
-  try {
-    return await new LabMaster({ ...options, dataDir, lab, isSlow }).run(script);
-  } finally {
-    await Deno.remove(dataDir, { recursive: true });
-  }
+  using data = temporaryFolder("ovid-master-");
+  return await new LabMaster({ ...options, dataDir: data.path, lab, isSlow }).run(script);
 }
 
 /** The lines of standard input as they come. Its first bytes reveal a file in UTF-16 or with CR, which is read whole. */
@@ -164,16 +152,6 @@ async function bufferLines(lines: AsyncGenerator<string>) {
 /** How a line can go on: with a server, and then with what it is told. */
 function complete(line: string, servers: readonly string[]): [string[], string] {
   const last = line.slice(line.lastIndexOf(" ") + 1);
-  const candidates = last === line ? servers : verbs;
+  const candidates = last === line ? [...servers, "sleep", "exit"] : verbs;
   return [candidates.filter((word) => word.startsWith(last)).map((word) => `${word} `), last];
-}
-
-function completions(master: Master, dialect: Dialect, grid: Grid | undefined): string[] {
-  const known = grid?.boxes ??
-    (dialect === "numeric" ? master.servers.map(({ name }) => name) : []);
-  return [
-    ...known.filter((box) => dialect === "numeric" || "box" in readBox(box)),
-    "sleep",
-    "exit",
-  ];
 }

@@ -9,12 +9,13 @@ import type { Platform } from "../../master/platform.ts";
 import type { LaunchCommand, ServerProcess } from "../../master/process.ts";
 import type { Dialect } from "../../master/script.ts";
 import { SimulatedChatroom } from "../../sim/world/chatroom.ts";
+import type { Clock, ClockTimer } from "../../transport/clock.ts";
+import { pause } from "../../transport/pause.ts";
 import { serversMax } from "./chatroom.ts";
 import { type LabServer, labServer, ownArgs, type OwnLabs, ownLabs } from "./lab_servers.ts";
 import type { BoxId } from "../../core/id.ts";
 import { World } from "../../sim/world/world.ts";
 import { RawLines } from "../../master/answers.ts";
-import type { Clock } from "../../master/wait.ts";
 
 export const simulated: Required<Pick<GradeOptions, "launcher" | "platform">> = {
   launcher: {
@@ -31,7 +32,6 @@ export const simulated: Required<Pick<GradeOptions, "launcher" | "platform">> = 
 // A command takes longer than a line from box to box.
 const commandMs = 1;
 const firstFreePort = 50_000;
-const nothing = new AbortController().signal;
 
 export class SimulatedPlatform implements Platform {
   readonly #dialect: Dialect;
@@ -59,11 +59,9 @@ export class SimulatedPlatform implements Platform {
       this.#room.start(box, (peer) => this.#dialect === "box" || Number(peer) < Number(count));
       this.#boxes.set(port, box);
     }
-    const ending = refusal === undefined ? undefined : "ended with code 2";
     return {
-      ending,
+      ending: refusal === undefined ? undefined : "ended with code 2",
       vanished: false,
-      returned: Promise.resolve(ending ?? ""),
       lastOutput: () => Promise.resolve(refusal ?? ""),
       kill: () => {
         if (refusal === undefined && this.#boxes.delete(port)) this.#room.crash(box);
@@ -75,21 +73,18 @@ export class SimulatedPlatform implements Platform {
   // A field, since it is passed on without its object.
   readonly dial = (port: number): Promise<ServerConnection | undefined> => {
     const box = this.#boxes.get(port);
-    return Promise.resolve(box === undefined ? undefined : this.#connect(port, box));
+    if (box === undefined) return Promise.resolve(undefined);
+    const connection = new SimulatedConnection(async (line) => {
+      if (this.#boxes.get(port) !== box) throw new Deno.errors.BrokenPipe("The box has ended");
+      const reply = this.#room.command(box, line);
+      await pause(commandMs, undefined, this.clock);
+      if (reply !== undefined) await connection.say(reply);
+    });
+    return Promise.resolve(connection);
   };
 
   freePort(): number {
     return this.#ports++;
-  }
-
-  #connect(port: number, box: string): ServerConnection {
-    const { connection, say } = connect(async (line) => {
-      if (this.#boxes.get(port) !== box) throw new Deno.errors.BrokenPipe("The box has ended");
-      const reply = this.#room.command(box, line);
-      await this.clock.pause(commandMs, nothing);
-      if (reply !== undefined) await say(reply);
-    });
-    return connection;
   }
 }
 
@@ -115,7 +110,7 @@ export class SimulatedLab implements Platform {
   #isNews = false;
   readonly clock: VirtualClock;
   readonly #servers = new Map<number, LabServer>();
-  readonly #connected = new Map<BoxId, Connected>();
+  readonly #connected = new Map<BoxId, SimulatedConnection>();
 
   /** @param labs A test replaces an agent to see whether a suite notices. */
   constructor(labs: OwnLabs = ownLabs) {
@@ -148,7 +143,6 @@ export class SimulatedLab implements Platform {
         return isFree && world.isUp(box) ? undefined : "has ended";
       },
       vanished: false,
-      returned: Promise.resolve(""),
       lastOutput: () => Promise.resolve(isFree ? "" : "Another process is this server"),
       kill: () => {
         if (isFree && world.isUp(box)) world.crash(box);
@@ -162,13 +156,12 @@ export class SimulatedLab implements Platform {
     const server = this.#servers.get(port);
     const world = this.#world;
     if (server === undefined || !world?.isUp(server.box)) return Promise.resolve(undefined);
-    const connected = connect((line) => {
+    const connected = new SimulatedConnection((line) => {
       if (!world.isUp(server.box)) throw new Deno.errors.BrokenPipe("The server has ended");
       world.line(server.agent, line);
-      return Promise.resolve();
     });
     this.#connected.set(server.box, connected);
-    return Promise.resolve(connected.connection);
+    return Promise.resolve(connected);
   };
 
   freePort(): number {
@@ -180,7 +173,7 @@ export class SimulatedLab implements Platform {
     world.observe((event) => {
       if (event.kind !== "crash" && event.kind !== "output") return;
       const connected = this.#connected.get(event.box);
-      if (event.kind === "crash") connected?.end();
+      if (event.kind === "crash") connected?.close();
       else if (event.output.output.output.type !== "print") return;
       else void connected?.say(event.output.output.output.text);
       this.#isNews = true;
@@ -192,17 +185,13 @@ export class SimulatedLab implements Platform {
 // A long time passes in parts, so that signals can arrive.
 const partMs = 60_000;
 
-interface Waiter {
-  readonly at: number;
-  readonly wake: () => void;
-}
-
 /** Lets the time of a simulation pass while a master waits for it. */
-export class VirtualClock implements Clock {
+class VirtualClock implements Clock {
   /** Virtual milliseconds since the beginning. */
   readonly now: () => number;
+  readonly wallNow: () => number;
   readonly #advance: (ms: number) => boolean;
-  readonly #waiting = new Set<Waiter>();
+  readonly #waiting = new Set<{ readonly at: number; readonly act: () => void }>();
   #passing = false;
 
   /**
@@ -210,23 +199,15 @@ export class VirtualClock implements Clock {
    * returns true.
    */
   constructor(now: () => number, advance: (ms: number) => boolean) {
-    this.now = now;
+    this.now = this.wallNow = now;
     this.#advance = advance;
   }
 
-  pause(ms: number, signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      if (signal.aborted) return resolve();
-      const wake = () => {
-        this.#waiting.delete(waiter);
-        signal.removeEventListener("abort", wake);
-        resolve();
-      };
-      const waiter = { at: this.now() + ms, wake };
-      this.#waiting.add(waiter);
-      signal.addEventListener("abort", wake);
-      if (!this.#passing) this.#pass();
-    });
+  startTimer(ms: number, act: () => void): ClockTimer {
+    const timer = { at: this.now() + ms, act };
+    this.#waiting.add(timer);
+    if (!this.#passing) this.#pass();
+    return { stop: () => this.#waiting.delete(timer) };
   }
 
   async #pass(): Promise<void> {
@@ -238,47 +219,36 @@ export class VirtualClock implements Clock {
       const nextAt = Math.min(...Array.from(this.#waiting, ({ at }) => at));
       if (this.#advance(Math.min(Math.max(nextAt - this.now(), 0), partMs))) continue;
       // Virtual time is counted in whole microseconds.
-      for (const { at, wake } of [...this.#waiting]) if (at < this.now() + 0.001) wake();
+      const due = [...this.#waiting].filter(({ at }) => at < this.now() + 0.001);
+      for (const timer of due) if (this.#waiting.delete(timer)) timer.act();
     }
     this.#passing = false;
   }
 }
 
-/** The server's end of a connection from a master. */
-export interface Connected {
-  /** The master's end. */
-  readonly connection: ServerConnection;
-  /** Sends the master a line. */
-  readonly say: (line: string) => Promise<void>;
-  readonly end: () => void;
-}
-
 /** Connects a master to a simulated server, which gets its lines by `take`. */
-export function connect(take: (line: string) => Promise<void>): Connected {
-  const commands = new RawLines();
-  const answers = new TransformStream<Uint8Array, Uint8Array>(undefined, undefined, {
-    highWaterMark: Infinity,
-  });
-  const [reader, writer] = [answers.readable.getReader(), answers.writable.getWriter()];
-  let rest = new Uint8Array();
-  const end = () => void writer.close().catch(() => {});
-  return {
-    connection: {
-      async read(buffer) {
-        if (rest.length === 0) rest = new Uint8Array((await reader.read()).value ?? []);
-        if (rest.length === 0) return null;
-        const count = Math.min(rest.length, buffer.length);
-        buffer.set(rest.subarray(0, count));
-        rest = rest.subarray(count);
-        return count;
-      },
-      async write(bytes) {
-        for (const line of commands.push(bytes)) await take(line);
-        return bytes.length;
-      },
-      close: end,
-    },
-    say: (line) => writer.write(new TextEncoder().encode(`${line}\n`)),
-    end,
-  };
+class SimulatedConnection implements ServerConnection {
+  readonly #commands = new RawLines();
+  readonly #answers = new TextEncoderStream();
+  readonly #reader = this.#answers.readable.getReader();
+  readonly #writer = this.#answers.writable.getWriter();
+
+  constructor(readonly take: (line: string) => void | Promise<void>) {}
+
+  async read(): Promise<Uint8Array | undefined> {
+    return (await this.#reader.read()).value;
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    for (const line of this.#commands.push(bytes)) await this.take(line);
+  }
+
+  /** Sends the master a line. */
+  say(line: string): Promise<void> {
+    return this.#writer.write(`${line}\n`);
+  }
+
+  close(): void {
+    this.#writer.close().catch(() => {});
+  }
 }

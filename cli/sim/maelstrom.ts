@@ -3,7 +3,6 @@
 import { count, inColumns } from "../../core/config/wording.ts";
 import { printable, printableLines } from "../../core/text/escape.ts";
 import { NodeError } from "../../master/maelstrom/cluster.ts";
-import type { NetworkEvent } from "../../master/maelstrom/network.ts";
 import { findingSvg, Recording } from "../../master/maelstrom/picture.ts";
 import { type Report, run } from "../../master/maelstrom/run.ts";
 import { fateOf } from "../../master/maelstrom/workload.ts";
@@ -76,7 +75,7 @@ async function runTest(call: Call, options: Options, signal: AbortSignal): Promi
     call.value("history"),
   ];
   const recording = new Recording();
-  const observe = diagram === undefined ? undefined : (event: NetworkEvent) => recording.add(event);
+  const observe = diagram === undefined ? undefined : recording.add.bind(recording);
   const history = new History();
   using logs = openLogs(call.value("log-dir"), options.ids);
   const onLog = (node: string, line: string) => {

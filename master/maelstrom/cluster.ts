@@ -120,16 +120,13 @@ export class Cluster implements AsyncDisposable {
     return id;
   }
 
-  /** Asks a node, and returns its answer; undefined if none came in time. */
-  ask(client: string, node: string, body: Body, msMax: number): Promise<Body | undefined> {
-    return this.#askNode(client, node, body, { msMax, isLost: this.#unready.has(node) });
-  }
-
-  #askNode(
+  /** Asks a node, and returns its answer; undefined if none came in time. By default, a node that is not ready gets nothing. */
+  ask(
     client: string,
     node: string,
     body: Body,
-    { msMax, isLost }: { readonly msMax: number; readonly isLost: boolean },
+    msMax: number,
+    isLost = this.#unready.has(node),
   ): Promise<Body | undefined> {
     if (this.signal.aborted) return Promise.resolve(undefined);
     const id = (this.#clients.get(client) ?? 0) + 1;
@@ -209,7 +206,7 @@ export class Cluster implements AsyncDisposable {
   /** Sends a node a request that it must answer before the run begins. */
   async prepare(node: string, request: Body, msMax = setupMsMax): Promise<void> {
     const type = request["type"];
-    const reply = await this.#askNode(this.join(), node, request, { msMax, isLost: false });
+    const reply = await this.ask(this.join(), node, request, msMax, false);
     if (reply === undefined) {
       const printed = this.#nodes.get(node)?.takeIncomplete() ?? "";
       const hint = printed === "" ? "" : `: it printed ${quote(printed)} without a line feed`;

@@ -3,6 +3,7 @@
 import type { Json } from "../../core/data/data.ts";
 import { quote, show } from "../../core/config/wording.ts";
 import { isObject, type JsonObject } from "../../sim/checker/history.ts";
+import { inKeyOrder } from "../../sim/checker/known_models.ts";
 
 /** What a message says. Between nodes, a body may be any object. */
 export type Body = JsonObject;
@@ -49,14 +50,7 @@ export function readableBody(body: Body): Body {
 
 /** A text that is the same for equal values, whatever the order of their keys. */
 export function identityOf(value: Json): string {
-  if (typeof value !== "object") return JSON.stringify(value);
-  return JSON.stringify(
-    value,
-    (_key, part: Json) =>
-      isObject(part) && !JSON.isRawJSON(part)
-        ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => a < b ? -1 : 1))
-        : part,
-  );
+  return JSON.stringify(inKeyOrder(value));
 }
 
 /** Parses JSON, and hands the digits of each whole number that a double cannot hold to `keep`. */

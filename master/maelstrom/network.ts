@@ -1,7 +1,9 @@
 // The network between nodes, clients and services: delays, losses and partitions. It knows neither processes nor
 // workloads.
 
+import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Random } from "../../core/random.ts";
+import type { Fate, WorldEvent } from "../../sim/world/event.ts";
 import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
 import type { Message } from "./message.ts";
 
@@ -21,42 +23,24 @@ export interface NetworkOptions {
   readonly latency: Latency;
   /** The share of messages between nodes that is lost, from 0 to 1. */
   readonly loss: number;
-  /** Called for each message between nodes once its fate is known, and for each fault. */
-  readonly observe?: ((event: NetworkEvent) => void) | undefined;
+  /** Called for each message between nodes once its fate is known, and for each fault. A node is a box with one agent. */
+  readonly observe?: ((event: WorldEvent) => void) | undefined;
   /** Called for each message that anybody sends. */
   readonly onSend?: ((message: Message) => void) | undefined;
   /** Called for each message that arrives. */
   readonly onReceive?: ((message: Message) => void) | undefined;
 }
 
-/** A message between nodes, and what became of it. */
-export interface Passage {
-  readonly kind: "message";
-  readonly message: Message;
-  /** The node that has sent it, which may be another than it says. */
-  readonly sender: string;
-  readonly sentAtUs: number;
-  readonly atUs: number;
-  /** `lost` by chance, `cut` by a partition, or sent to a node that is `down`. */
-  readonly fate: "delivered" | "lost" | "cut" | "down";
-}
-
 /** Two nodes that cannot reach each other. */
 export type Cut = readonly [string, string];
 
-/** What the nemesis does to a process. */
-export type NodeChange = "killed" | "restarted" | "paused" | "resumed";
-
-/** What happened on a network, and when. */
-export type NetworkEvent =
-  | Passage
-  | { readonly kind: "divided" | "healed"; readonly cuts: readonly Cut[]; readonly atUs: number }
-  | {
-    readonly kind: "node";
-    readonly change: NodeChange;
-    readonly node: string;
-    readonly atUs: number;
-  };
+/** What the nemesis does to a process, and the event of a simulated box for each. */
+const nodeChanges = {
+  killed: { kind: "crash", why: "killed" },
+  restarted: { kind: "start", records: 0, tornBytes: 0 },
+  paused: { kind: "pause" },
+  resumed: { kind: "resume" },
+} as const;
 
 /** Who is at an address. */
 export type Role = "node" | "client" | "service";
@@ -72,10 +56,8 @@ export class Network implements Disposable {
   readonly #places = new Map<string, Place>();
   readonly #timers = new Set<Timer>();
   readonly #startMs = performance.now();
-  /** Empty if the network is whole. */
-  #cuts: readonly Cut[] = [];
-  /** The same in both directions, as `n0 n1`. */
-  #cutLinks: ReadonlySet<string> = new Set();
+  /** The links that are cut, each in both directions, by keys such as `n0 n1`. */
+  readonly #cutLinks = new Map<string, { readonly from: BoxId; readonly to: BoxId }>();
   readonly #down = new Set<string>();
   #messages = 0;
   /** How many messages nodes and services have sent to each other. */
@@ -113,7 +95,7 @@ export class Network implements Disposable {
     const isInside = from === "node" && to === "node";
     this.sent++;
     const { random, loss } = this.#options;
-    const end = (fate: Passage["fate"]) => this.#end({ message, sender, sentAtUs, fate });
+    const end = (fate: Fate) => this.#end(message, sender, sentAtUs, fate);
     if (isInside && random() < loss) return end("lost");
     const arrive = () => {
       if (!isInside) return this.#deliver(message);
@@ -131,23 +113,26 @@ export class Network implements Disposable {
 
   /** Partitions the network: messages across the cuts are lost, also those that are on their way. */
   divide(cuts: readonly Cut[]): void {
-    this.#cuts = cuts;
-    this.#cutLinks = new Set(cuts.flatMap(([a, b]) => [`${a} ${b}`, `${b} ${a}`]));
-    this.#options.observe?.({ kind: "divided", cuts, atUs: this.nowUs() });
+    const atUs = this.nowUs();
+    for (const [from, to] of cuts.flatMap(([a, b]) => [[a, b], [b, a]])) {
+      const link = { from: from as BoxId, to: to as BoxId };
+      this.#cutLinks.set(`${from} ${to}`, link);
+      this.#options.observe?.({ kind: "cut", ...link, atUs });
+    }
   }
 
   /** Makes the network whole again. */
   heal(): void {
-    this.#options.observe?.({ kind: "healed", cuts: this.#cuts, atUs: this.nowUs() });
-    this.#cuts = [];
-    this.#cutLinks = new Set();
+    const atUs = this.nowUs();
+    this.#cutLinks.forEach((link) => this.#options.observe?.({ kind: "heal", ...link, atUs }));
+    this.#cutLinks.clear();
   }
 
   /** Records what has happened to a node. Messages to a killed node are lost until it is restarted. */
-  note(node: string, change: NodeChange): void {
+  note(node: string, change: keyof typeof nodeChanges): void {
     if (change === "killed") this.#down.add(node);
     if (change === "restarted") this.#down.delete(node);
-    this.#options.observe?.({ kind: "node", change, node, atUs: this.nowUs() });
+    this.#options.observe?.({ ...nodeChanges[change], box: node as BoxId, atUs: this.nowUs() });
   }
 
   [Symbol.dispose](): void {
@@ -157,11 +142,15 @@ export class Network implements Disposable {
   }
 
   /** Decides the fate of a message between nodes. */
-  #end(passage: Omit<Passage, "kind" | "atUs">): void {
-    const { message, fate } = passage;
+  #end(message: Message, sender: string, sentAtUs: number, fate: Fate): void {
     if (fate === "delivered") this.#deliver(message);
     else this.lost++;
-    this.#options.observe?.({ kind: "message", ...passage, atUs: this.nowUs() });
+    const { observe } = this.#options;
+    if (observe === undefined) return;
+    const body = { ...message.body, type: String(message.body["type"]) };
+    const envelope = { from: sender as AgentId, to: message.dest as AgentId, message: body };
+    const link = { from: sender as BoxId, to: message.dest as BoxId };
+    observe({ kind: "mail", ...link, envelope, sentAtUs, atUs: this.nowUs(), fate });
   }
 
   #deliver(message: Message): void {

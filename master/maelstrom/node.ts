@@ -1,15 +1,13 @@
 // A node as a process: messages go in and come out by its standard streams, a JSON object on each line.
 
-import { RawLines } from "../answers.ts";
 import { messageOf } from "../../core/error.ts";
 import { count } from "../../core/config/wording.ts";
-import { within } from "../wait.ts";
+import { describeEnd, Output } from "../process.ts";
 import { type Message, parseMessage } from "./message.ts";
 
 /** What a node may leave unread before the run ends, in bytes. */
 export const unreadBytesMax: number = 64 * 1024 * 1024;
 
-const logEndMs = 200;
 const logLinesMax = 20;
 const logLineLengthMax = 500;
 
@@ -31,12 +29,10 @@ export class Node {
   readonly #options: NodeOptions;
   readonly #child: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
-  readonly #outputs: ReadableStreamDefaultReader<Uint8Array>[];
-  readonly #read: Promise<unknown>;
-  readonly #logged: Promise<void>;
+  readonly #output: Output;
+  readonly #errors: Output;
   /** The last lines of its log. */
   readonly log: string[] = [];
-  readonly #printed = new RawLines();
   #unreadBytes = 0;
   #isOver = false;
 
@@ -56,17 +52,15 @@ export class Node {
     this.pid = this.#child.pid;
     this.#input = this.#child.stdin.getWriter();
     this.#input.closed.catch(() => {}); // The node no longer reads; its end says why.
-    const [output, log] = [this.#child.stdout.getReader(), this.#child.stderr.getReader()];
-    this.#outputs = [output, log];
-    this.#logged = this.#each(log, new RawLines(), (line) => this.#keep(line));
-    this.#read = Promise.all([
-      this.#each(output, this.#printed, (line) => this.#onLine(line)),
-      this.#logged,
-    ]);
-    this.#child.status.then(async ({ code, signal }) => {
+    const onOverflow = (problem: string) => this.#fail(problem);
+    const { stdout, stderr } = this.#child;
+    const onLine = (line: string) => this.#onLine(line);
+    this.#output = new Output(stdout, { onLine, onOverflow, isUrgent: true });
+    this.#errors = new Output(stderr, { onLine: (line) => this.#keep(line), onOverflow });
+    this.#child.status.then(async (exit) => {
       // What it has logged last says why it ended.
-      await this.#logEnd();
-      this.#fail(signal === null ? `ended with code ${code}` : `was ended by ${signal}`);
+      await this.#errors.ended();
+      this.#fail(describeEnd(exit));
     });
   }
 
@@ -83,7 +77,7 @@ export class Node {
 
   /** What it has printed without ending the line. Call this only when no more output is awaited. */
   takeIncomplete(): string {
-    return this.#printed.rest();
+    return this.#output.lines.rest();
   }
 
   /** Sends a signal to the process and its children. */
@@ -100,15 +94,9 @@ export class Node {
   async close(): Promise<void> {
     this.#isOver = true;
     await this.#child.status;
-    await this.#logEnd();
+    await this.#errors.ended();
     await this.#input.abort().catch(() => {});
-    await Promise.all(this.#outputs.map((output) => output.cancel().catch(() => {})));
-    await this.#read;
-  }
-
-  /** Waits for the rest of the log, but not long: a child of the process may keep it open. */
-  async #logEnd(): Promise<void> {
-    await within(this.#logged, logEndMs, new AbortController().signal);
+    await Promise.all([this.#output.cancel(), this.#errors.cancel()]);
   }
 
   #fail(problem: string): void {
@@ -130,21 +118,5 @@ export class Node {
     this.log.push(line.length > logLineLengthMax ? `${line.slice(0, logLineLengthMax)}...` : line);
     if (this.log.length > logLinesMax) this.log.shift();
     this.#options.onLog(line);
-  }
-
-  async #each(
-    reader: ReadableStreamDefaultReader<Uint8Array>,
-    lines: RawLines,
-    take: (line: string) => void,
-  ): Promise<void> {
-    try {
-      for (let next = await reader.read(); !next.done; next = await reader.read()) {
-        lines.push(next.value).forEach(take);
-      }
-      const rest = lines.rest();
-      if (rest !== "") take(rest);
-    } catch (error) {
-      if (error instanceof RangeError) this.#fail(error.message);
-    }
   }
 }

@@ -1,11 +1,9 @@
 import { assertEquals } from "@std/assert";
-import type { Passage } from "./network.ts";
 import { Recording } from "./picture.ts";
 
-const message = (atUs: number, length: number): Passage => ({
-  kind: "message",
-  message: { src: "n0", dest: "n1", body: { type: "gossip", all: "x".repeat(length) } },
-  sender: "n0",
+const message = (atUs: number, length: number) => ({
+  kind: "mail",
+  envelope: { from: "n0", to: "n1", message: { type: "gossip", all: "x".repeat(length) } },
   sentAtUs: 0,
   atUs,
   fate: "delivered",

@@ -101,8 +101,7 @@ export async function run(options: RunOptions): Promise<Report> {
   const { random, workload, topology, txn } = options;
   const nodes = cluster.ids;
   const trial = workload.start({ random, nodes, topology: topology(nodes), txn });
-  const running = new Run(cluster, trial, options);
-  const report = await running.report();
+  const report = await new Run(cluster, trial, options).report();
   cluster.signal.throwIfAborted();
   return report;
 }
@@ -111,7 +110,6 @@ class Run {
   readonly #cluster: Cluster;
   readonly #trial: Trial;
   readonly #options: RunOptions;
-  readonly #signal: AbortSignal;
   readonly #history: History;
   readonly #callsMax: number;
   #operations = 0;
@@ -125,7 +123,6 @@ class Run {
     this.#options = options;
     this.#history = options.history ?? new History();
     this.#callsMax = options.callsMax ?? clientCallsMax;
-    this.#signal = cluster.signal;
   }
 
   async report(): Promise<Report> {
@@ -138,7 +135,7 @@ class Run {
     this.#dueMs = performance.now();
     const endMs = this.#dueMs + timeLimitMs;
     const timeUp = new AbortController();
-    const signal = AbortSignal.any([this.#signal, timeUp.signal]);
+    const signal = AbortSignal.any([this.#cluster.signal, timeUp.signal]);
     const workers = Array.from({ length: rate === 0 ? 0 : clientCount }, async (_, index) => {
       await this.#work(ids[index % ids.length] ?? "", endMs, signal);
       timeUp.abort(); // The history may be full.
@@ -165,25 +162,25 @@ class Run {
   /** Asks one node whenever it is this client's turn, until `signal` aborts or the history is full. */
   async #work(node: string, endMs: number, signal: AbortSignal): Promise<void> {
     const { random, rate } = this.#options;
-    const caller = new Caller(() => this.#cluster.join(), () => this.#trial.client());
+    const caller = this.#callsAt(node, () => this.#trial.client());
     for (let isFirst = true; this.#history.size <= this.#callsMax; isFirst = false) {
       const dueMs = Math.max(this.#dueMs, performance.now() - backlogMsMax);
       this.#dueMs = dueMs + 2000 * random() / rate;
       const waitMs = dueMs - performance.now();
       if (waitMs >= 1) await pause(waitMs, signal);
       if (signal.aborted) return;
-      const operation = this.#operate(caller, node, endMs);
+      const operation = this.#operate(caller, endMs);
       if (isFirst) this.#firstOperations.push(operation);
       await operation;
     }
   }
 
   /** Lets a client carry out its next operation, and returns the calls that this took. */
-  async #operate(caller: Caller, node: string, endMs: number): Promise<Call[]> {
+  async #operate(caller: AsyncGenerator<Call, never>, endMs: number): Promise<Call[]> {
     this.#operations++;
     const calls: Call[] = [];
     for (;;) {
-      const call = await this.#call(caller, node);
+      const { value: call } = await caller.next();
       calls.push(call);
       const isLate = performance.now() > endMs + overtimeMsMax ||
         this.#history.size > this.#callsMax;
@@ -191,22 +188,34 @@ class Run {
     }
   }
 
-  /** Lets a client ask its next question. */
-  async #call(caller: Caller, node: string): Promise<Call> {
-    const operation = caller.next();
+  /** The calls of a client of one node. One that gets no answer is replaced: it must not take a late answer for the next one. */
+  async *#callsAt(node: string, start: () => Client): AsyncGenerator<Call, never> {
+    for (;;) {
+      const id = this.#cluster.join();
+      const client = start();
+      for (let request = client.next();;) {
+        assert(!request.done, "a client of a workload never stops asking");
+        const call = await this.#call(id, node, request.value);
+        yield call;
+        if (call.result === undefined) break;
+        request = client.next(call.result);
+      }
+    }
+  }
+
+  /** Sends one request, and records it in the history. */
+  async #call(caller: string, node: string, operation: Body) {
     const { workload: { answerMsMax = answerMsMaxDefault }, latency } = this.#options;
     // Slow messages must not make all answers late.
     const msMax = Math.max(answerMsMax, 10 * latency.meanMs);
-    const client = clientName(caller.id, node);
+    const client = clientName(caller, node);
     const invokeUs = this.#cluster.network.nowUs();
     const id = this.#history.invoke(client, operation, invokeUs);
-    const reply = await this.#cluster.ask(caller.id, node, operation, msMax);
+    const reply = await this.#cluster.ask(caller, node, operation, msMax);
     if (reply !== undefined) this.#requireAnswer(node, operation, reply);
     if (reply === undefined || (reply["type"] === "error" && !isDefinite(reply["code"]))) {
-      caller.restart();
       return { client, operation, result: undefined, invokeUs, returnUs: undefined };
     }
-    caller.reply = reply;
     const { msg_id: _id, in_reply_to: _request, ...result } = reply;
     const returnUs = this.#cluster.network.nowUs();
     this.#history.answer(id, result, returnUs);
@@ -256,15 +265,15 @@ class Run {
     const { recoveryMs } = this.#options;
     const endMs = performance.now() + recoveryMs;
     if (this.#cluster.network.sent > 0 && this.#options.waitsForQuiet) {
-      await pause(Math.max(0, Math.min(quietMsMax, recoveryMs - lastReadsMs)), this.#signal);
+      await pause(
+        Math.max(0, Math.min(quietMsMax, recoveryMs - lastReadsMs)),
+        this.#cluster.signal,
+      );
     }
-    const callers = this.#cluster.ids.map((node) => ({
-      node,
-      caller: new Caller(() => this.#cluster.join(), final),
-    }));
+    const callers = this.#cluster.ids.map((node) => this.#callsAt(node, final));
     const finals: Call[] = [];
     for (;;) {
-      const round = callers.map(({ caller, node }) => this.#operate(caller, node, endMs));
+      const round = callers.map((caller) => this.#operate(caller, endMs));
       for (const call of (await Promise.all(round)).flat()) finals.push(call);
       finals.sort((a, b) => a.invokeUs - b.invokeUs);
       const silent = lastCalls(finals).find((call) => fateOf(call) !== "done");
@@ -275,41 +284,10 @@ class Run {
           `No ${asked(silent, "type")} has succeeded at ${nodeOf(silent)} since the last fault`,
           [silent],
         );
-      const isOver = performance.now() > endMs || this.#signal.aborted;
+      const isOver = performance.now() > endMs || this.#cluster.signal.aborted;
       if (found?.kind !== "liveness" || isOver) return found;
-      await pause(roundMs, this.#signal);
+      await pause(roundMs, this.#cluster.signal);
     }
-  }
-}
-
-/** A client, and the answer that it has not seen yet. */
-class Caller {
-  id: string;
-  reply: Body | undefined;
-  readonly #join: () => string;
-  readonly #start: () => Client;
-  #client: Client;
-
-  constructor(join: () => string, start: () => Client) {
-    this.#join = join;
-    this.#start = start;
-    this.id = join();
-    this.#client = start();
-  }
-
-  /** Replaces a client whose request was not answered: it must not take a late answer for the next one. */
-  restart(): void {
-    this.id = this.#join();
-    this.#client = this.#start();
-    this.reply = undefined;
-  }
-
-  next(): Body {
-    const { value } = this.reply === undefined
-      ? this.#client.next()
-      : this.#client.next(this.reply);
-    assert(value !== undefined, "a client of a workload never stops asking");
-    return value;
   }
 }
 

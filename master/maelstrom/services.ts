@@ -97,37 +97,32 @@ function sequentialKv(random: Random): Service {
   };
 }
 
-/** How many replicas `lww-kv` has. Its merge relies on there being two. */
-const replicasMax = 2;
-
 interface Stamped {
   readonly at: number;
   readonly value: Json;
 }
 
-/** Replicas that answer on their own, and now and then take over each other's later writes: writes may be lost. */
+/** Two replicas that answer on their own, and now and then take over each other's later writes: writes may be lost. */
 function lastWriteWinsKv(random: Random): Service {
-  const replicas = Array.from({ length: replicasMax }, () => new Map<string, Stamped>());
-  const clocks = replicas.map(() => 0);
-  // What each replica has written since the other one last merged: a merge must not cost as much as the whole store.
-  const unmerged = replicas.map(() => new Map<string, Stamped>());
-  const draw = () => randomInteger(random, 0, replicasMax - 1);
+  // `unmerged` has the writes since the other one last merged: a merge must not cost as much as the whole store.
+  const entries = () => new Map<string, Stamped>();
+  const first = { values: entries(), unmerged: entries(), clock: 0 };
+  const second = { values: entries(), unmerged: entries(), clock: 0 };
+  const draw = () => randomInteger(random, 0, 1) === 0 ? first : second;
   return (_client, request) => {
     const [source, target, asked] = [draw(), draw(), draw()];
     if (source !== target) {
-      for (const [key, stamped] of unmerged[source] ?? []) {
-        const isLater = stamped.at > (replicas[target]?.get(key)?.at ?? -1);
-        if (isLater) replicas[target]?.set(key, stamped);
+      for (const [key, stamped] of source.unmerged) {
+        if (stamped.at > (target.values.get(key)?.at ?? -1)) target.values.set(key, stamped);
       }
-      unmerged[source]?.clear();
+      source.unmerged.clear();
     }
-    clocks[target] = Math.max(clocks[source] ?? 0, clocks[target] ?? 0);
-    const { reply, value } = attempt(replicas[asked]?.get(keyOf(request))?.value, request);
+    target.clock = Math.max(source.clock, target.clock);
+    const { reply, value } = attempt(asked.values.get(keyOf(request))?.value, request);
     if (value !== undefined) {
-      const at = clocks[asked] ?? 0;
-      replicas[asked]?.set(keyOf(request), { at, value });
-      unmerged[asked]?.set(keyOf(request), { at, value });
-      clocks[asked] = at + 1;
+      const stamped = { at: asked.clock++, value };
+      asked.values.set(keyOf(request), stamped);
+      asked.unmerged.set(keyOf(request), stamped);
     }
     return reply;
   };

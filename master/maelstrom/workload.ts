@@ -3,10 +3,7 @@
 import type { Json } from "../../core/data/data.ts";
 import type { Random } from "../../core/random.ts";
 import { type Call, isObject } from "../../sim/checker/history.ts";
-import { inOriginal } from "../../sim/checker/known_models.ts";
-import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.ts";
-import type { Model } from "../../sim/checker/model.ts";
-import { formatMs } from "../../sim/world/event.ts";
+import { callLine } from "../../sim/checker/linearizable.ts";
 import type { Body } from "./message.ts";
 
 export interface Workload {
@@ -83,35 +80,15 @@ export function finding(
   sentence: string,
   clash: readonly Call[] = [],
 ): Finding {
-  return { kind, lines: [sentence, ...clash.map(callLine)], clash, others: [] };
-}
-
-/**
- * Finds calls that did not happen one after the other, each between its request and its answer.
- *
- * @param calls The calls in the words of the model, each with its original.
- */
-export function findDisorder(
-  model: Model<unknown>,
-  calls: ReadonlyMap<Call, Call>,
-): Finding | undefined {
-  const verdict = inOriginal(checkLinearizable([...calls.keys()], model), calls);
-  if (verdict.kind === "linearizable") return undefined;
-  const lines = verdictLines(verdict);
-  if (verdict.kind === "unknown") return { kind: "unknown", lines, clash: [], others: [] };
-  return { kind: "safety", lines, clash: verdict.clash, others: verdict.others };
+  const lines = [sentence, ...clash.map((call) => callLine(call, shorten))];
+  return { kind, lines, clash, others: [] };
 }
 
 const shownLengthMax = 120;
 
-function callLine({ client, operation, result, invokeUs, returnUs }: Call): string {
-  const shorten = (value: Json) => {
-    const text = JSON.stringify(value);
-    return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)}...` : text;
-  };
-  const until = returnUs === undefined ? "" : formatMs(returnUs);
-  const answer = result === undefined ? "no answer" : shorten(result);
-  return `  ${client}  ${formatMs(invokeUs)}..${until} ms  ${shorten(operation)}  ${answer}`;
+function shorten(value: Json): string {
+  const text = JSON.stringify(value);
+  return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)}...` : text;
 }
 
 /** The name of a client in the history, which includes the node that it asks. */

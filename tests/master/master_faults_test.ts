@@ -163,13 +163,13 @@ Deno.test("Master.run: a server that ends by itself is noticed", async () => {
   });
   async function* lines() {
     yield `0 start 1 ${port}`;
-    assertEquals(master.servers, [{ name: "0", port, state: "running" }]);
+    assertEquals(master.servers.map(({ name, ended }) => [name, ended]), [["0", false]]);
     stop?.();
-    await eventually("it has ended", () => Promise.resolve(master.servers[0]?.state === "ended"));
+    await eventually("it has ended", () => Promise.resolve(master.servers[0]?.ended === true));
     yield "0 get";
     yield `0 start 1 ${port}`;
     yield "0 crash";
-    assertEquals(master.servers, [{ name: "0", port, state: "crashed" }]);
+    assertEquals(master.servers.map(({ absence }) => absence), ["has crashed"]);
   }
   const { faults } = await master.run(lines());
   assertEquals(faults, ["Server 0 was ended by SIGTERM, and cannot answer get in line 2"]);

@@ -84,12 +84,14 @@ Deno.test("Master.run: logs what the original said with --debug, and shows what 
   assertEquals(said, ["Master started", "Goodbye :)"]);
 });
 
-Deno.test("Master.run: shows answers as told, and nothing else (C16)", async () => {
+Deno.test("Master.run: names the server of each answer, and of nothing else (C16)", async () => {
   const port = freePorts(1);
-  const { out } = await runScript(`0 start 1 ${port}\n0 alive\n9 get`, {
-    showAnswer: (server, line) => `${server}> ${line}`,
+  const out: string[] = [];
+  await runScript(`0 start 1 ${port}\n0 alive\n9 get`, {
+    onAnswer: (server) => out.push(`${server}>`),
+    out: (line) => out.push(line),
   });
-  assertEquals(out, ["0> alive 0", "Master or testcase error!"]);
+  assertEquals(out, ["0>", "alive 0", "Master or testcase error!"]);
 });
 
 Deno.test("Master.run: what comes behind get and alive reaches the server, as it stands (C1)", async () => {

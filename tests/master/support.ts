@@ -1,8 +1,9 @@
 // Shared code of the tests of the master: folders of scripts, fake servers for them, and ports.
 
 import { fromFileUrl, join } from "@std/path";
-import { Master, type MasterOptions, type Outcome } from "../../master/master.ts";
+import { Master, type MasterOptions } from "../../master/master.ts";
 import type { Launcher } from "../../master/process.ts";
+import type { Outcome } from "../../master/script_run.ts";
 import { freePorts as portsInARow } from "../ports.ts";
 
 /** The behaviour of a fake server; `own` ends with its standard input. */

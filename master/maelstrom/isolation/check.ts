@@ -84,10 +84,7 @@ export function checkTransactions(
   const [first, ...more] = found;
   if (first === undefined) return undefined;
   const labels = new Map<Txn, string>();
-  const label = (txn: Txn) => {
-    if (!labels.has(txn)) labels.set(txn, `T${labels.size + 1}`);
-    return labels.get(txn) ?? "";
-  };
+  const label = (txn: Txn) => labels.getOrInsert(txn, `T${labels.size + 1}`);
   const sentences = first.sentences.map((sentence) => sentence(label));
   const lines = [
     `The history is not ${model}: ${first.name}, ${first.meaning}`,

@@ -11,11 +11,9 @@ export interface Graph<E> {
 /** The strongly connected component of each vertex, or -1 if the vertex is on no cycle (Tarjan, 1972). */
 export function components<E>(graph: Graph<E>): Int32Array {
   const found = new Int32Array(graph.size).fill(-1);
-  const [rank, low, cursor] = [
-    new Int32Array(graph.size),
-    new Int32Array(graph.size),
-    new Int32Array(graph.size),
-  ];
+  const rank = new Int32Array(graph.size);
+  const low = new Int32Array(graph.size);
+  const cursor = new Int32Array(graph.size);
   const closed = 2 ** 31 - 1;
   const open: number[] = [];
   let visits = 0;

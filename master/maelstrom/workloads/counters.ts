@@ -5,43 +5,26 @@ import type { Call } from "../../../sim/checker/history.ts";
 import {
   answered,
   asked,
-  type Context,
   fateOf,
   type Finding,
   finding,
   lastCalls,
   nodeOf,
-  type Trial,
   type Workload,
 } from "../workload.ts";
+import { addsAndReads } from "./gathering.ts";
 
-const answers: Workload["answers"] = { add: {}, read: { value: "integer" } };
+export const gCounter: Workload = counter("Keep a sum to which numbers are added at any node", 0);
+export const pnCounter: Workload = counter("The same, with negative numbers, too", -5);
 
-export const gCounter: Workload = {
-  doc: "Keep a sum to which numbers are added at any node",
-  answers,
-  start: (context) => sum(context, 0, 4),
-};
-
-export const pnCounter: Workload = {
-  doc: "The same, with negative numbers, too",
-  answers,
-  start: (context) => sum(context, -5, 4),
-};
-
-function sum({ random }: Context, min: number, max: number): Trial {
+function counter(doc: string, deltaMin: number): Workload {
   return {
-    *client() {
-      for (;;) {
-        yield random() < 0.5
-          ? { type: "add", delta: randomInteger(random, min, max) }
-          : { type: "read" };
-      }
-    },
-    *final() {
-      for (;;) yield { type: "read" };
-    },
-    check: (calls, finals) => findImpossible(calls) ?? findWrongSum(calls, finals),
+    doc,
+    answers: { add: {}, read: { value: "integer" } },
+    start: ({ random }) => ({
+      ...addsAndReads(random, () => ({ type: "add", delta: randomInteger(random, deltaMin, 4) })),
+      check: (calls, finals) => findImpossible(calls) ?? findWrongSum(calls, finals),
+    }),
   };
 }
 

@@ -3,7 +3,9 @@
 
 import { count } from "../../../core/config/wording.ts";
 import type { Json } from "../../../core/data/data.ts";
+import type { Random } from "../../../core/random.ts";
 import type { Call } from "../../../sim/checker/history.ts";
+import type { Body } from "../message.ts";
 import {
   asked,
   type Context,
@@ -47,16 +49,21 @@ export const gSet: Workload = {
 function gather(names: Names, { random }: Context): Trial {
   let next = 0;
   return {
+    ...addsAndReads(random, () => ({ type: names.add, [names.element]: next++ })),
+    check: (calls, finals) => findInvented(names, calls) ?? findLost(names, calls, finals),
+    delays: (calls) => delaysOf(names, calls),
+  };
+}
+
+/** Clients that add half of the time, and read otherwise. After the last fault they only read. */
+export function addsAndReads(random: Random, add: () => Body): Pick<Trial, "client" | "final"> {
+  return {
     *client() {
-      for (;;) {
-        yield random() < 0.5 ? { type: names.add, [names.element]: next++ } : { type: "read" };
-      }
+      for (;;) yield random() < 0.5 ? add() : { type: "read" };
     },
     *final() {
       for (;;) yield { type: "read" };
     },
-    check: (calls, finals) => findInvented(names, calls) ?? findLost(names, calls, finals),
-    delays: (calls) => delaysOf(names, calls),
   };
 }
 

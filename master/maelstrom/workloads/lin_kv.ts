@@ -2,9 +2,10 @@
 
 import type { Json } from "../../../core/data/data.ts";
 import { randomInteger } from "../../../core/random.ts";
-import { translate } from "../../../sim/checker/known_models.ts";
+import { inOriginal, translate } from "../../../sim/checker/known_models.ts";
+import { checkLinearizable, verdictLines } from "../../../sim/checker/linearizable.ts";
 import type { Body } from "../message.ts";
-import { findDisorder, type Workload } from "../workload.ts";
+import type { Workload } from "../workload.ts";
 
 /** How many keys are in use at a time, and how many requests each gets before a new one takes its place. */
 const keysMax = 3;
@@ -38,7 +39,11 @@ export const linKv: Workload = {
       },
       check(history) {
         const { model, calls } = translate(history, "kv");
-        return findDisorder(model, calls);
+        const verdict = inOriginal(checkLinearizable([...calls.keys()], model), calls);
+        if (verdict.kind === "linearizable") return undefined;
+        const lines = verdictLines(verdict);
+        if (verdict.kind === "unknown") return { kind: "unknown", lines, clash: [], others: [] };
+        return { kind: "safety", lines, clash: verdict.clash, others: verdict.others };
       },
     };
   },

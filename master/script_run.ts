@@ -1,0 +1,90 @@
+// One run of a script, as both masters and their servers see it: its time, its faults, and how it has ended.
+
+import type { Clock } from "../transport/clock.ts";
+import { pause } from "../transport/pause.ts";
+import { type Platform, thisMachine } from "./platform.ts";
+import { either } from "./wait.ts";
+
+/** The original's time limit for a script. */
+export const timeoutMsDefault = 120_000;
+
+export interface RunOptions {
+  /** Default: this machine. */
+  readonly platform?: Platform | undefined;
+  /** Writes a line of standard output, which matches the original's byte for byte, and says what it answers. */
+  readonly out: (line: string, question?: Question) => void;
+  /** Writes a line to standard error. */
+  readonly note: (line: string) => void;
+  /** The time limit for the whole script; two minutes by default. */
+  readonly timeoutMs?: number | undefined;
+  /** Also ends a script when a server takes longer than this to answer; no limit by default. */
+  readonly answerMsMax?: number | undefined;
+  readonly signal?: AbortSignal;
+}
+
+/** A command of a script that a server must answer. */
+export interface Question {
+  /** The number of its line; the first is 1. */
+  readonly line: number;
+  readonly command: string;
+  /** The server, as the script names it. */
+  readonly server: string;
+}
+
+export interface Outcome {
+  /** What ended it: the end of the script, the time limit, or the signal. */
+  readonly ended: "script" | "timeout" | "signal";
+  /** 0 if all went well, 1 if something was wrong, 124 after the time limit, 130 after the signal. */
+  readonly exitCode: number;
+  /** Whether this machine kept a server from starting, so that the run says nothing about the servers. */
+  readonly hindered: boolean;
+  /** The problems that were noted and would have crashed or hung the original. */
+  readonly faults: readonly string[];
+}
+
+export class ScriptRun {
+  readonly platform: Platform;
+  readonly clock: Clock;
+  /** Aborts when the run is over. */
+  readonly signal: AbortSignal;
+  hindered = false;
+  readonly #options: RunOptions;
+  readonly #over = new AbortController();
+  readonly #faults: string[] = [];
+  #ended: Outcome["ended"] = "script";
+  #isFlawed = false;
+
+  constructor(options: RunOptions) {
+    this.#options = options;
+    this.platform = options.platform ?? thisMachine;
+    this.clock = this.platform.clock;
+    this.signal = either(this.#over.signal, options.signal);
+  }
+
+  async pause(ms: number): Promise<void> {
+    if (ms > 0) await pause(ms, this.signal, this.clock);
+  }
+
+  /** Notes a mistake after which the original master continued. */
+  mistake(text: string): void {
+    this.#isFlawed = true;
+    this.#options.note(text);
+  }
+
+  /** Notes what would have crashed or hung the original master. A test with a fault cannot pass. */
+  fault(text: string): void {
+    this.#faults.push(text);
+    this.mistake(text);
+  }
+
+  end(how: "script" | "timeout"): void {
+    if (!this.signal.aborted) this.#ended = how;
+    this.#over.abort();
+  }
+
+  get outcome(): Outcome {
+    const ended = this.#options.signal?.aborted ? "signal" : this.#ended;
+    const exitCode = { script: this.#isFlawed ? 1 : 0, timeout: 124, signal: 130 }[ended];
+    return { ended, exitCode, hindered: this.hindered, faults: this.#faults };
+  }
+}
