@@ -19,15 +19,7 @@ import {
   nothing,
 } from "./state.ts";
 import { Telling } from "./telling.ts";
-import {
-  budgets,
-  type Choice,
-  choicesOf,
-  type Letter,
-  type Seen,
-  Whole,
-  type WholeView,
-} from "./whole.ts";
+import { budgets, type Choice, choicesOf, type Letter, type Seen, Whole } from "./whole.ts";
 import { definitionsOf } from "../world/definitions.ts";
 import type { WorldOptions } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
@@ -249,12 +241,12 @@ class Explorer {
     const bounds = this.#bounds;
     way.turn = undefined;
     known.read(way.state, row);
-    const view = this.#whole.view();
-    const moves = this.#moves(view);
-    this.#requireEnd(view, moves);
+    const mayDraw = this.#whole.left("draws") > 0;
+    const moves = this.#moves();
+    this.#requireEnd(moves);
     for (let move = 0; move < moves.length; move++) {
       for (let luck = 0; luck < lucks.length; luck++) {
-        if (luck > 0 && (view.draws === 0 || !this.#hasDrawn)) break;
+        if (luck > 0 && (!mayDraw || !this.#hasDrawn)) break;
         if (depth >= bounds.depth || known.size >= bounds.states) return false;
         way.turn = move * lucks.length + luck;
         this.#hasDrawn = false;
@@ -293,46 +285,42 @@ class Explorer {
     const whole = this.#whole;
     const agent = agentId(name);
     const box = grid.boxes.findIndex((id) => id === grid.agents.get(agent)?.box);
+    const from = whole.box(box);
     if (event === undefined) {
       const note = { agent, event: text };
-      this.#telling?.say(`${agent} *  ${text}`, { kind: "note", box: at(this.#ids, box), note });
-      whole.seen = this.#judgeStep(whole.seen, { ...nothing, id: -1, to: whole.box(box) });
+      this.#telling?.say(`${agent} *  ${text}`, { kind: "note", box: from.box, note });
+      whole.seen = this.#judgeStep(whole.seen, { ...nothing, id: -1, to: from });
       return;
     }
     const input = { kind: "device", agent, event } as const;
-    this.#telling?.say(`${agent} <  ${text}`, {
-      kind: "input",
-      box: at(this.#ids, box),
-      agent,
-      event,
-    });
+    this.#telling?.say(`${agent} <  ${text}`, { ...input, kind: "input", box: from.box });
     const id = this.#inputs.getOrInsert(JSON.stringify(input), this.#inputs.size);
-    this.#apply(box, at(this.#boxes, box).stepFrom(whole.box(box), input, id, whole.us, luck));
+    this.#apply(box, at(this.#boxes, box).stepFrom(from, input, id, whole.us, luck));
   }
 
-  #moves(view: WholeView): readonly Move[] {
-    const choices = choicesOf(view, this.#subject.victims, this.#bounds.reorder);
-    const acts = this.#subject.acts?.(view.seen.value, view.boxes) ?? [];
+  #moves(): readonly Move[] {
+    const choices = choicesOf(this.#whole, this.#subject.victims, this.#bounds.reorder);
+    const acts = this.#subject.acts?.(this.#whole.seen.value, this.#whole.boxes()) ?? [];
     if (acts.length === 0) return choices;
     return [...acts.map((act) => ({ kind: "act", act } as const)), ...choices];
   }
 
   /** Throws if something must still happen, and nothing can. */
-  #requireEnd(view: WholeView, moves: readonly Move[]): void {
+  #requireEnd(moves: readonly Move[]): void {
     const { once, losses, crashes } = this.#bounds;
     // A request that is never repeated may rightly get no answer.
-    if (once || view.losses < Math.min(losses, budgetMax)) return;
-    if (view.crashes < Math.min(crashes, budgetMax)) return;
-    if (view.boxes.some(({ wakeAt }) => wakeAt !== undefined)) return;
+    if (once || this.#whole.left("losses") < Math.min(losses, budgetMax)) return;
+    if (this.#whole.left("crashes") < Math.min(crashes, budgetMax)) return;
+    if (this.#whole.boxes().some(({ wakeAt }) => wakeAt !== undefined)) return;
     if (moves.some(({ kind }) => kind !== "crash")) return;
-    const missing = this.#subject.missing?.(view.seen.value);
+    const missing = this.#subject.missing?.(this.#whole.seen.value);
     if (missing !== undefined) throw new Violation(missing);
   }
 
   /** Goes to the state after a move. */
   #make(move: Move, luck: Luck): void {
     const whole = this.#whole;
-    if (luck !== "usual") whole.spend(budgets.draws);
+    if (luck !== "usual") whole.spend("draws");
     if ("link" in move) return this.#pass(move, luck);
     if (move.kind === "act") {
       const { agent, lines, again = [], outside, seen } = move.act;
@@ -357,7 +345,7 @@ class Explorer {
         return this.#apply(move.box, explored.start(from, whole.us, luck));
       case "crash":
         this.#telling?.say(`${from.box} crashes`, { kind: "crash", box: from.box, why: "killed" });
-        whole.spend(budgets.crashes);
+        whole.spend("crashes");
         return this.#apply(move.box, explored.crash(from));
       case "timer":
         this.#telling?.say(`${from.box} wakes, its clock at ${from.wakeAt} ms`, {
@@ -365,7 +353,7 @@ class Explorer {
           box: from.box,
         });
         if (whole.us !== undefined) whole.us = Math.max(whole.us, from.dueUs ?? 0);
-        whole.spend(budgets.timers);
+        whole.spend("timers");
         return this.#apply(move.box, explored.wake(from, whole.us, luck));
     }
   }
@@ -383,16 +371,10 @@ class Explorer {
       from: at(this.#ids, Math.floor(link / this.#ids.length)),
       to: from.box,
     });
-    if (fate === "lost") whole.spend(budgets.losses);
+    if (fate === "lost") whole.spend("losses");
     if (fate !== "delivered") return;
-    const step = at(this.#boxes, box).stepFrom(
-      from,
-      { kind: "mail", envelope },
-      id,
-      whole.us,
-      luck,
-    );
-    this.#apply(box, step);
+    const input = { kind: "mail", envelope } as const;
+    this.#apply(box, at(this.#boxes, box).stepFrom(from, input, id, whole.us, luck));
   }
 
   /** Applies a step of a box to the state of the whole grid. */
@@ -445,7 +427,7 @@ class Explorer {
       for (const turn of turns) {
         const luck = at(lucks, turn % lucks.length);
         telling.begin(luck);
-        this.#make(at(this.#moves(this.#whole.view()), Math.floor(turn / lucks.length)), luck);
+        this.#make(at(this.#moves(), Math.floor(turn / lucks.length)), luck);
       }
     } catch (error) {
       if (!(error instanceof Violation)) throw error;

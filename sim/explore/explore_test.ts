@@ -11,10 +11,11 @@ import { makeVrReplica } from "../../agents/built_in_replicas.ts";
 import type { VrRules } from "../../agents/vr/rules.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { explore } from "../../tests/rigs/explore.ts";
+import { withAgents } from "../../tests/rigs/with_agents.ts";
 import type { Subject } from "./explore.ts";
 import type { BoxStep } from "./state.ts";
-import { kvsSubjectOf } from "../scenarios/kvs/explore.ts";
-import { impatientVr, vrSubjectOf } from "../scenarios/vr/explore.ts";
+import { kvsSubject } from "../scenarios/kvs/explore.ts";
+import { impatientVr, vrSubject } from "../scenarios/vr/explore.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
@@ -30,7 +31,7 @@ function reaching(subject: Subject, is: (step: BoxStep) => boolean): Subject {
 const prints = ({ outputs }: BoxStep, what: string) => JSON.stringify(outputs).includes(what);
 
 function brokenVr(rules: Partial<VrRules>): Subject {
-  return vrSubjectOf(makeVrReplica({ rules: { ...impatientVr, ...rules } }));
+  return withAgents(vrSubject, makeVrReplica({ rules: { ...impatientVr, ...rules } }));
 }
 
 slow.test("explore() goes through all of vr with one view change, and finds nothing", () => {
@@ -91,15 +92,15 @@ Deno.test("explore() makes a violation of a fault, such as a check that fails", 
 });
 
 Deno.test("explore() goes through all of kvs with a crash, and finds a put that is executed twice", () => {
-  const { complete, violation } = explore(kvsSubjectOf(kvsReplica));
+  const { complete, violation } = explore(kvsSubject);
   assertEquals([complete, violation], [true, undefined]);
-  const answered = reaching(kvsSubjectOf(kvsReplica), (step) => prints(step, '"ok"'));
+  const answered = reaching(kvsSubject, (step) => prints(step, '"ok"'));
   assertEquals(explore(answered).violation?.steps, 2);
   const forgetful: AgentDefinition = {
     ...kvsReplica,
     apply: (durable, record) => kvsReplica.apply?.(durable, { ...Object(record), mark: undefined }),
   };
-  const found = explore(kvsSubjectOf(forgetful));
+  const found = explore(withAgents(kvsSubject, forgetful));
   assertEquals(found.violation?.what, "the put was executed twice");
   // The retry is sent, and both requests arrive.
   assertEquals(found.violation?.steps, 3);

@@ -135,8 +135,6 @@ export const nothing = {
 
 /** The states of one box that the exploration has needed so far. */
 export class ExploredBox {
-  /** The box before its first start. */
-  readonly initial: BoxState;
   readonly #options: BoxOptions;
   readonly #states = new Map<string, BoxState>();
   /** By the ids of states. */
@@ -148,7 +146,7 @@ export class ExploredBox {
   constructor(box: BoxId, options: BoxOptions) {
     this.#options = options;
     const images = new Map<AgentId, DurableImage>();
-    this.initial = this.#down({ box, life: 0, now: 0, images, durable: "" });
+    this.#down({ box, life: 0, now: 0, images, durable: "" });
   }
 
   /** How many different states the box has been seen in. */
@@ -156,7 +154,7 @@ export class ExploredBox {
     return this.#states.size;
   }
 
-  /** The state with this id. That of {@linkcode initial} is 0. */
+  /** The state with this id. That before the first start is 0. */
   state(id: number): BoxState {
     return at(this.#known, id).state;
   }
@@ -232,9 +230,8 @@ export class ExploredBox {
   }
 
   #state(run: Run, from: Life, inputs: readonly TimedInput[]): BoxState {
-    const { host, now, life, wakeAt } = run;
+    const { host, now, life, wakeAt, images } = run;
     const text = run.text();
-    const images = run.images();
     return this.#states.get(text) ?? this.#intern(text, {
       box: host.box,
       agents: new Map(copyData(run.agents()).map(({ agent, ...copy }) => [agent, copy] as const)),
@@ -265,8 +262,8 @@ class Run {
   readonly boot: Omit<BoxStep, "id" | "to">;
   now: number;
   wakeAt: number | undefined;
-  readonly #before: BoxState["images"];
-  readonly #records = new Map<AgentId, string[]>();
+  /** The current contents of the disk. */
+  readonly images: Map<AgentId, DurableImage>;
   #luck: Luck;
   /** How many numbers the present step has drawn. */
   #draws = 0;
@@ -275,7 +272,7 @@ class Run {
     const { box, images } = down;
     this.life = down.life + 1;
     this.now = now;
-    this.#before = images;
+    this.images = new Map(images);
     this.#luck = luck;
     // Each life draws its own numbers: a nonce that was used before a crash must not come again.
     const usual = this.life * 0.618_033_988_75 % 1;
@@ -310,16 +307,7 @@ class Run {
   /** Everything that decides what happens next. */
   text(): string {
     const { life, now, host: { timers } } = this;
-    return encodeData([life, now, timers, this.agents(), [...this.images().keys()]]);
-  }
-
-  /** The current contents of the disk. */
-  images(): BoxState["images"] {
-    const images = new Map(this.#before);
-    for (const [agent, records] of this.#records) {
-      images.set(agent, { records: [...images.get(agent)?.records ?? [], ...records] });
-    }
-    return images;
+    return encodeData([life, now, timers, this.agents(), [...this.images.keys()]]);
   }
 
   /** Runs the host until it is idle. */
@@ -337,7 +325,7 @@ class Run {
     this.wakeAt = batches.at(-1)?.wakeAt;
     const appends = batches.flatMap((batch) => batch.appends);
     for (const { agent, record } of appends) {
-      this.#records.getOrInsertComputed(agent, () => []).push(record);
+      this.images.set(agent, { records: [...this.images.get(agent)?.records ?? [], record] });
     }
     return {
       appends,

@@ -2,7 +2,7 @@
 // path is told, since a line takes longer to build than a step.
 
 import { withoutTags } from "../../core/contract/tags.ts";
-import { type BoxEvent, formatEvent, type Mail, type WorldEvent } from "../world/event.ts";
+import { type BoxEvent, describeEvent, type Mail, type WorldEvent } from "../world/event.ts";
 import type { BoxStep, Luck } from "./state.ts";
 
 /** An event at a moment that is still to be set. */
@@ -42,7 +42,7 @@ export class Telling {
   step(step: BoxStep, links: readonly number[]): void {
     for (const event of effectsOf(step)) {
       // Time means nothing here: it stands still until a timer fires.
-      this.say(`    ${formatEvent(event).replace(/^ *[\d.]+ */, "")}`, event);
+      this.say(`    ${describeEvent(event)}`, event);
     }
     for (const link of links) this.#sentAtUs.getOrInsertComputed(link, () => []).push(this.#atUs);
   }

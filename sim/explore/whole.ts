@@ -50,20 +50,6 @@ export const budgets = { losses: 0, timers: 1, crashes: 2, draws: 3 } as const;
 
 const [seenPlace, timePlace, boxesPlace] = [4, 5, 6];
 
-/** What decides the choices in a state. */
-export interface WholeView {
-  /** The time of all boxes; undefined if each has its own. */
-  readonly us: number | undefined;
-  readonly boxes: readonly BoxState[];
-  /** The messages in flight from each box to each, oldest first: link `from * boxes + to`. */
-  readonly links: readonly (readonly Letter[])[];
-  readonly losses: number;
-  readonly timers: number;
-  readonly crashes: number;
-  readonly draws: number;
-  readonly seen: Seen;
-}
-
 /** The state that an exploration is in. To go to another one, copy its row to `row`. */
 export class Whole {
   readonly row: Int32Array;
@@ -82,24 +68,12 @@ export class Whole {
     this.us = undefined;
   }
 
-  view(): WholeView {
-    const links: (readonly Letter[])[] = [];
-    for (let link = 0; link < this.#boxes.length ** 2; link++) links.push(this.letters(link));
-    return {
-      us: this.us,
-      boxes: this.boxes(),
-      links,
-      losses: this.row[budgets.losses] ?? 0,
-      timers: this.row[budgets.timers] ?? 0,
-      crashes: this.row[budgets.crashes] ?? 0,
-      draws: this.row[budgets.draws] ?? 0,
-      seen: this.seen,
-    };
+  left(budget: keyof typeof budgets): number {
+    return this.row[budgets[budget]] ?? 0;
   }
 
-  /** Uses one of what `budgets` has at this place. */
-  spend(place: number): void {
-    this.row[place] = (this.row[place] ?? 0) - 1;
+  spend(budget: keyof typeof budgets): void {
+    this.row[budgets[budget]] = this.left(budget) - 1;
   }
 
   get seen(): Seen {
@@ -130,8 +104,9 @@ export class Whole {
     this.row[boxesPlace + index] = id;
   }
 
-  letters(link: number): readonly Letter[] {
-    return this.#queue(link).letters;
+  /** How many messages are in flight on link `from * boxes + to`. */
+  inFlight(link: number): number {
+    return this.#queue(link).letters.length;
   }
 
   post(link: number, letter: Letter): void {
@@ -165,14 +140,15 @@ export type Choice =
   | { readonly kind: "timer" | "crash" | "start"; readonly box: number };
 
 /** Everything that may happen next, if the boxes `victims` may crash. */
-export function choicesOf(state: WholeView, victims: readonly string[], reorder = false): Choice[] {
-  const { links, boxes, us = 0 } = state;
+export function choicesOf(state: Whole, victims: readonly string[], reorder = false): Choice[] {
+  const { us = 0 } = state;
+  const boxes = state.boxes();
   const choices: Choice[] = [];
-  for (let link = 0; link < links.length; link++) {
-    const { length } = at(links, link);
+  for (let link = 0; link < boxes.length ** 2; link++) {
+    const length = state.inFlight(link);
     for (let index = 0; index < (reorder ? length : Math.min(1, length)); index++) {
       choices.push({ kind: "deliver", link, index });
-      if (state.losses > 0) choices.push({ kind: "lose", link, index });
+      if (state.left("losses") > 0) choices.push({ kind: "lose", link, index });
     }
   }
   // If boxes share one time, no timer fires before an earlier one of another box.
@@ -180,9 +156,10 @@ export function choicesOf(state: WholeView, victims: readonly string[], reorder 
   for (let box = 0; box < boxes.length; box++) {
     const { up, wakeAt, dueUs = nextUs, box: id } = at(boxes, box);
     if (!up) choices.push({ kind: "start", box });
-    const isNext = Math.max(dueUs, us) <= Math.max(nextUs, us);
-    if (wakeAt !== undefined && isNext && state.timers > 0) choices.push({ kind: "timer", box });
-    if (up && state.crashes > 0 && victims.includes(id)) choices.push({ kind: "crash", box });
+    const isNext = wakeAt !== undefined && Math.max(dueUs, us) <= Math.max(nextUs, us);
+    if (isNext && state.left("timers") > 0) choices.push({ kind: "timer", box });
+    const mayCrash = up && state.left("crashes") > 0 && victims.includes(id);
+    if (mayCrash) choices.push({ kind: "crash", box });
   }
   return choices;
 }

@@ -3,7 +3,8 @@
 
 import { makeLeaseNode } from "../../agents/lease/node.ts";
 import { type LeaseRules, leaseRules } from "../../agents/lease/rules.ts";
-import { leaseScenarioOf } from "../../sim/scenarios/lease/scenario.ts";
+import { leaseScenario } from "../../sim/scenarios/lease/scenario.ts";
+import { withAgents } from "../rigs/with_agents.ts";
 import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<LeaseRules> } = {
@@ -38,5 +39,5 @@ const breaches: { readonly [name: string]: Partial<LeaseRules> } = {
 
 export const leaseCanaries: readonly Canary[] = Object.entries(breaches).map(([name, breach]) => ({
   name,
-  scenario: leaseScenarioOf(makeLeaseNode({ ...leaseRules, ...breach })),
+  scenario: withAgents(leaseScenario, makeLeaseNode({ ...leaseRules, ...breach })),
 }));

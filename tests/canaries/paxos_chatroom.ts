@@ -3,10 +3,8 @@
 import { makePaxosReplica } from "../../agents/course/goovid/paxos_chatroom/replica.ts";
 import { chatroomRules } from "../../agents/course/goovid/paxos_chatroom/rules.ts";
 import type { PaxosRules } from "../../agents/paxos/rules.ts";
-import {
-  paxosChatroomScenario,
-  paxosChatroomScenarioOf,
-} from "../../sim/scenarios/paxos_chatroom/scenario.ts";
+import { paxosChatroomScenario } from "../../sim/scenarios/paxos_chatroom/scenario.ts";
+import { withAgents } from "../rigs/with_agents.ts";
 import type { Canary } from "./canary.ts";
 
 const breaches: { readonly [name: string]: Partial<PaxosRules> } = {
@@ -28,7 +26,7 @@ const breaches: { readonly [name: string]: Partial<PaxosRules> } = {
 export const paxosChatroomCanaries: readonly Canary[] = [
   ...Object.entries(breaches).map(([name, breach]) => ({
     name,
-    scenario: paxosChatroomScenarioOf(makePaxosReplica({ ...chatroomRules, ...breach })),
+    scenario: withAgents(paxosChatroomScenario, makePaxosReplica({ ...chatroomRules, ...breach })),
   })),
   {
     name: "commands told before the sync",

@@ -2,12 +2,13 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { Cast } from "../../sim/stories/cast.ts";
-import { kvsCast, kvsCastOf } from "../../sim/scenarios/kvs/cast.ts";
-import { vrCast, vrCastOf } from "../../sim/scenarios/vr/cast.ts";
+import { kvsCast } from "../../sim/scenarios/kvs/cast.ts";
+import { vrCast } from "../../sim/scenarios/vr/cast.ts";
 import { retell } from "../../sim/stories/golden.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 import { storyOf } from "../../sim/stories/story.ts";
 import { vrCanaries } from "../canaries/vr.ts";
+import { withAgents } from "../rigs/with_agents.ts";
 import { names, read } from "./files.ts";
 
 /** The first story that changes with `cast`, or cannot be completed. */
@@ -26,7 +27,7 @@ function changed(cast: Cast): string | undefined {
 function brokenCast({ definitions, sendBeforeSync = false }: Scenario): Cast {
   const [replica, client] = [...definitions.values()];
   assert(typeof replica === "object" && typeof client === "object");
-  return vrCastOf(replica, client, { sendBeforeSync });
+  return { ...withAgents(vrCast, replica, client), sendBeforeSync };
 }
 
 /**
@@ -57,7 +58,7 @@ for (const { name, scenario } of vrCanaries) {
 }
 
 Deno.test("golden canary: a store that answers before its sync changes its story", () => {
-  assert(changed(kvsCastOf({ sendBeforeSync: true })) !== undefined);
+  assert(changed({ ...kvsCast, sendBeforeSync: true }) !== undefined);
 });
 
 Deno.test("golden canary: nothing changes where nothing is broken", () => {

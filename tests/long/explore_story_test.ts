@@ -3,11 +3,12 @@
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { makeVrReplica } from "../../agents/built_in_replicas.ts";
-import { impatientVr, vrSubjectOf } from "../../sim/scenarios/vr/explore.ts";
+import { impatientVr, vrSubject } from "../../sim/scenarios/vr/explore.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { vrScenarioOf } from "../../sim/scenarios/vr/scenario.ts";
 import { shrink } from "../../sim/search/shrink.ts";
 import { explore } from "../rigs/explore.ts";
+import { withAgents } from "../rigs/with_agents.ts";
 
 const broken = makeVrReplica({
   rules: {
@@ -25,7 +26,7 @@ Deno.test(name, async () => {
   while (runScenario(scenario, seed).verdict === "fine") seed++;
   const { result } = await shrink(scenario, seed, {}, { seedsMax: 100 });
   assertEquals(result.verdict, "safety");
-  const { violation } = explore(vrSubjectOf(broken));
+  const { violation } = explore(withAgents(vrSubject, broken));
   assert(violation !== undefined);
   // Each event of a run is a line of a story, too.
   assertLess(violation.story.length, result.events);

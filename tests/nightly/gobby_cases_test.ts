@@ -1,10 +1,13 @@
 // The exact cases of Gobby, and proof that they catch the mistakes that they are for.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { gobbyLimits } from "../../agents/gobby/machine/limits.ts";
 import { type GobbyRules, gobbyRules } from "../../agents/gobby/rules.ts";
+import { gobbyAgents } from "../../sim/scenarios/gobby/grid.ts";
 import { runScenario } from "../../sim/search/run.ts";
-import { gobbyCaseOf, gobbyCases } from "../../sim/scenarios/gobby/cases.ts";
+import { gobbyCases } from "../../sim/scenarios/gobby/cases.ts";
 import { caseScenarios } from "../../sim/scenarios/registry.ts";
+import { withAgents } from "../rigs/with_agents.ts";
 
 Deno.test("caseScenarios has every case of Gobby", () => {
   assertEquals([...caseScenarios.keys()].filter((name) => name.startsWith("gobby-")), [
@@ -31,7 +34,8 @@ for (const scenario of gobbyCases) {
 
 /** The verdict of a case with a broken rule, from the first seed that fails. */
 function failureOf(name: string, broken: Partial<GobbyRules>): string {
-  const scenario = gobbyCaseOf(name, { ...gobbyRules, ...broken });
+  const agents = gobbyAgents({ rules: { ...gobbyRules, ...broken } }, gobbyLimits);
+  const scenario = withAgents(caseScenarios.get(`gobby-${name}`), ...agents);
   for (let seed = 1n; seed <= 20n; seed++) {
     const { verdict, failure = "" } = runScenario(scenario, seed);
     if (verdict !== "fine") return `${verdict}: ${failure}`;

@@ -4,8 +4,9 @@ import { assertEquals } from "@std/assert";
 import { makeLeaseNode } from "../../agents/lease/node.ts";
 import { leaseRules } from "../../agents/lease/rules.ts";
 import { runScenario } from "../../sim/search/run.ts";
-import { leaseCaseOf, leaseCases } from "../../sim/scenarios/lease/cases.ts";
+import { leaseCases } from "../../sim/scenarios/lease/cases.ts";
 import { caseScenarios } from "../../sim/scenarios/registry.ts";
+import { withAgents } from "../rigs/with_agents.ts";
 
 const seeds = 200n;
 
@@ -32,7 +33,7 @@ for (const scenario of leaseCases) {
 /** The verdict of a case with a node that breaks a rule. */
 function verdictOf(name: string, rules: Partial<typeof leaseRules>): string {
   const node = makeLeaseNode({ ...leaseRules, ...rules });
-  return runScenario(leaseCaseOf(3, name, node), 1n).verdict;
+  return runScenario(withAgents(caseScenarios.get(`lease-3-${name}`), node), 1n).verdict;
 }
 
 Deno.test("lease-3-normal catches nodes that never grant a lease, and owners that lose it early", () => {

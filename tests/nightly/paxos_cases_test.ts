@@ -4,8 +4,9 @@ import { assertEquals } from "@std/assert";
 import { makePaxosReplica } from "../../agents/course/goovid/paxos_chatroom/replica.ts";
 import { chatroomRules } from "../../agents/course/goovid/paxos_chatroom/rules.ts";
 import { runScenario } from "../../sim/search/run.ts";
-import { paxosCaseOf, paxosCases } from "../../sim/scenarios/paxos_chatroom/cases.ts";
+import { paxosCases } from "../../sim/scenarios/paxos_chatroom/cases.ts";
 import { caseScenarios } from "../../sim/scenarios/registry.ts";
+import { withAgents } from "../rigs/with_agents.ts";
 
 /** How many commands each dump has at the end of a case. */
 const totals: Readonly<Record<string, number>> = {
@@ -49,7 +50,7 @@ for (const scenario of paxosCases) {
 /** The verdict of a case with a replica that breaks a rule. */
 function verdictOf(nodes: number, name: string, rules: Partial<typeof chatroomRules>): string {
   const replica = makePaxosReplica({ ...chatroomRules, ...rules });
-  return runScenario(paxosCaseOf(nodes, name, replica), 1n).verdict;
+  return runScenario(withAgents(caseScenarios.get(`paxos-${nodes}-${name}`), replica), 1n).verdict;
 }
 
 Deno.test("paxos-3-normal notices commands that are never executed", () => {

@@ -12,6 +12,7 @@ import { administrator, asker } from "./group_agents.ts";
 import { makePaxosMember } from "../../agents/built_in_replicas.ts";
 import { type PaxosRules, paxosRules } from "../../agents/paxos/rules.ts";
 import type { PaxosState } from "../../agents/paxos/state.ts";
+import { violated } from "./scripted_world.ts";
 
 /** The options of a simulated group. */
 export interface GroupOptions {
@@ -71,9 +72,7 @@ export class SimulatedGroup {
       disk: { sync: { minUs: 100, maxUs: 100 } },
     });
     const boxes = new Map(this.ids.map((id) => [id, `b${id}`]));
-    this.watch = new PaxosWatch(this.world, boxes, () => {}, (what) => {
-      throw new Error(what);
-    }).group;
+    this.watch = new PaxosWatch({ world: this.world, count() {}, violated }, boxes).group;
     this.world.observe((event) => {
       if (event.kind !== "note") return;
       const { event: name, detail } = event.note;

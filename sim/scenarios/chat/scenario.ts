@@ -2,20 +2,19 @@
 // messages are lost, they read all lines.
 
 import { chat } from "../../../agents/course/goovid/chat.ts";
-import { boxOf, namesOf } from "../suite.ts";
-import { plainGrid } from "../../world/plain_grid.ts";
+import { boxOf, gridOf, namesOf } from "../suite.ts";
 import { defineScenario, type Sizes } from "../../search/scenario.ts";
 
 type ChatSizes = Sizes<"people" | "lines">;
 
 function chatGrid({ people }: ChatSizes) {
   const names = namesOf("p", people);
-  return plainGrid(Object.fromEntries(names.map((name) => {
+  return gridOf(names, (name) => {
     const contacts = names.filter((other) => other !== name);
     const routes = Object.fromEntries(contacts.map((other) => [`to_${other}`, { [other]: 1 }]));
     const attrs = { myname: name, contacts: contacts.map((other) => `to_${other}`) };
-    return [name, { type: "chat", box: boxOf(name), attrs, routes }];
-  })));
+    return { type: "chat", box: boxOf(name), attrs, routes };
+  });
 }
 
 export const chatScenario = defineScenario({

@@ -3,15 +3,16 @@
 // mail. Each has an exact verdict.
 
 import { gobbyLimits } from "../../../agents/gobby/machine/limits.ts";
-import { type GobbyRules, gobbyRules } from "../../../agents/gobby/rules.ts";
+import type { GobbyOutcome, GobbyResult } from "../../../agents/gobby/machine/result.ts";
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
-import { defineScenario, type Play, type Scenario, type Stage } from "../../search/scenario.ts";
-import { type News, type Script, ScriptRunner } from "./script_runner.ts";
-import { boxOf, namesOf } from "../suite.ts";
+import { defineScenario, type Play, type Scenario } from "../../search/scenario.ts";
+import { type Asking, type News, resultOf, type Script, ScriptRunner } from "./script_runner.ts";
+import { boxOf } from "../suite.ts";
 import { gobbyAgents, gobbyGrid } from "./grid.ts";
 import { GobbyJudge } from "./judge.ts";
 import { GobbyLog } from "./log.ts";
+import { type GobbyStage, gobbyStage } from "./stage.ts";
 import { GobbyUser } from "./user.ts";
 
 /** How often each client increases the number, which is 1 at first. */
@@ -52,46 +53,30 @@ const cases: Readonly<Record<string, Case>> = {
   },
 };
 
-interface Told {
-  readonly stage: Stage<"engine">;
-  readonly judge: GobbyJudge;
-  readonly log: GobbyLog;
-}
+type JudgedStage = GobbyStage & { readonly judge: GobbyJudge; readonly log: GobbyLog };
 
 /** The users only increase counters, and must reach the exact number. */
-function count({ servers: _, clients }: Case, { stage, judge, log }: Told): Play {
-  const { world, violated } = stage;
-  const users = namesOf("c", clients).map((name) =>
-    new GobbyUser({
-      ...stage,
-      name,
-      box: boxOf(name),
-      log,
-      judge,
-      locks: 1,
-      keys: 1,
-      turns: 0,
-      think: () => 0,
-      onlyCounts: true,
-    })
+function count(stage: JudgedStage): Play {
+  const { judge, violated } = stage;
+  const habits = { locks: 1, keys: 1, turns: 0, think: () => 0, onlyCounts: true };
+  const users = stage.users.map((name) =>
+    new GobbyUser({ ...stage, ...habits, name, box: boxOf(name) })
   );
   for (const user of users) user.want(increments);
   return {
     committed: () => users.reduce((sum, { committed }) => sum + committed, 0),
     done: () => users.every(({ done }) => done),
-    core: () => world.grid.boxes,
     conclude() {
       judge.conclude();
       const total = 1 + judge.increments("counter1");
-      const wanted = 1 + clients * increments;
+      const wanted = 1 + users.length * increments;
       if (total !== wanted) violated(`the clients count to ${total}, expected ${wanted}`);
     },
   };
 }
 
 /** Does each operation once, and checks each answer. */
-function useAll({ stage, judge }: Told): Play {
-  const { world, violated } = stage;
+function useAll({ world, judge, violated }: JudgedStage): Play {
   const heard: News[] = [];
   let asked = 0;
   const runner = new ScriptRunner({
@@ -102,60 +87,47 @@ function useAll({ stage, judge }: Told): Play {
     heard: (news) => heard.push(news),
     crashed: () => violated("the client's box crashes"),
   });
-  function kindOf(outcome: AskOutcome | undefined): string {
+  /** Asks, and returns the result, which must be of this kind. */
+  function* call<K extends GobbyResult["kind"]>(what: string, kind: K, asking: Asking) {
+    const outcome: AskOutcome | undefined = yield asking;
     asked++;
-    return outcome?.kind === "done" ? outcome.result.kind : outcome?.kind ?? "nothing";
+    want(resultOf(outcome)?.kind ?? outcome?.kind, kind, what);
+    return resultOf(outcome) as GobbyOutcome<K>;
   }
   function want(found: unknown, wanted: unknown, what: string): void {
     if (found !== wanted) violated(`${what} is ${String(found)}, expected ${String(wanted)}`);
   }
   function* script(): Script {
-    want(kindOf(yield { ask: { kind: "put", key: "a", value: "1" } }), "stored", "a put");
-    const got = yield { ask: { kind: "get", key: "a" } };
-    want(kindOf(got), "entry", "a get");
-    const entry = got?.kind === "done" && got.result.kind === "entry" ? got.result.entry : null;
+    yield* call("a put", "stored", { ask: { kind: "put", key: "a", value: "1" } });
+    const { entry } = yield* call("a get", "entry", { ask: { kind: "get", key: "a" } });
     want(entry?.value, "1", "the value of a");
     const lock = { kind: "acquire", key: "nowhere", mode: "exclusive", waitMs: 0 };
-    const acquired = yield { ask: lock, session: true };
-    want(kindOf(acquired), "acquired", "a lock of a key that does not exist");
-    const result = acquired?.kind === "done" ? acquired.result : undefined;
-    const token = result?.kind === "acquired" ? result.token : 0;
+    const locking = { ask: lock, session: true };
+    const { token } = yield* call("a lock of a key that does not exist", "acquired", locking);
     const fence = { lock: "nowhere", token };
     const fenced = { kind: "put", key: "a", value: "2", fence };
-    want(kindOf(yield { ask: fenced }), "stored", "a write under the token");
-    want(
-      kindOf(yield { ask: { kind: "release", key: "nowhere", token } }),
-      "released",
-      "a release",
-    );
-    want(kindOf(yield { ask: fenced }), "refused", "a write under the token afterwards");
+    yield* call("a write under the token", "stored", { ask: fenced });
+    yield* call("a release", "released", { ask: { kind: "release", key: "nowhere", token } });
+    yield* call("a write under the token afterwards", "refused", { ask: fenced });
     runner.say({ type: "watch", id: 1, target: { kind: "key", key: "a" }, oneShot: true });
     while (!heard.some(({ type }) => type === "watching")) yield { pauseMs: 50 };
-    want(kindOf(yield { ask: { kind: "put", key: "a", value: "3" } }), "stored", "a put");
+    yield* call("a put", "stored", { ask: { kind: "put", key: "a", value: "3" } });
     while (!heard.some(({ type }) => type === "watchEnded")) yield { pauseMs: 50 };
     const events = heard.flatMap((news) => news.type === "events" ? news.events : []);
     want(events.length, 1, "the number of events");
     const [event] = events;
     want(event?.kind === "keyStored" ? event.entry.value : "", "3", "the event's value");
-    want(kindOf(yield { ask: { kind: "closeSession" }, session: true }), "sessionEnded", "a close");
+    yield* call("a close", "sessionEnded", { ask: { kind: "closeSession" }, session: true });
   }
   return {
     committed: () => asked,
     done: () => asked > 0 && runner.done,
-    core: () => world.grid.boxes,
     conclude: () => judge.conclude(),
   };
 }
 
-/**
- * A case of Gobby: `gobby-3s3c-drop` and the like.
- *
- * @param rules Tests break one of them, to check that it is caught.
- */
-export function gobbyCaseOf(name: string, rules: GobbyRules): Scenario {
-  const told = cases[name];
-  if (told === undefined) throw new RangeError(`There is no case ${name} of Gobby`);
-  const { servers, clients, loss, late } = told;
+/** A case of Gobby: `gobby-3s3c-drop` and the like. */
+function gobbyCaseOf([name, { servers, clients, doc, loss, late }]: [string, Case]): Scenario {
   const grid = (engine: number, isFirst: boolean) =>
     gobbyGrid({
       servers,
@@ -168,11 +140,11 @@ export function gobbyCaseOf(name: string, rules: GobbyRules): Scenario {
     });
   return defineScenario({
     name: `gobby-${name}`,
-    doc: `Gobby with ${servers} servers: ${told.doc}.`,
+    doc: `Gobby with ${servers} servers: ${doc}.`,
     sizes: { engine: [0, 1] },
     grid: ({ engine }) => grid(engine, true),
     laterGrid: ({ engine }) => grid(engine, false),
-    definitions: gobbyAgents({ rules }, gobbyLimits),
+    definitions: gobbyAgents({}, gobbyLimits),
     // Only the faults that the case names happen.
     spares: loss === undefined ? faultNames : faultNames.filter((kind) => kind !== "loss"),
     ...loss === undefined ? {} : { loss },
@@ -180,20 +152,10 @@ export function gobbyCaseOf(name: string, rules: GobbyRules): Scenario {
     ...late === undefined ? {} : { late: { share: late, minUs: 1_200_000, maxUs: 2_000_000 } },
     safetyMs: [1_800_000, 1_800_000],
     play(stage) {
-      const judge = new GobbyJudge({
-        ...stage,
-        servers: new Set(namesOf("s", servers)),
-        clients: new Map(namesOf("c", clients).map((each) => [boxOf(each), `${each}_client`])),
-        driftPpm: 0,
-        maxLeaseMs: 1000,
-      });
-      const log = new GobbyLog({
-        ...stage,
-        replicas: namesOf("r", servers),
-        happened: (happened) => judge.happened(happened),
-      });
-      const parts = { stage, judge, log };
-      const play = clients === 1 ? useAll(parts) : count(told, parts);
+      const gobby = gobbyStage(stage, { servers, clients, driftPpm: 0 });
+      const judge = new GobbyJudge({ ...gobby, maxLeaseMs: 1000 });
+      const log = new GobbyLog({ ...gobby, happened: (happened) => judge.happened(happened) });
+      const play = (clients === 1 ? useAll : count)({ ...gobby, judge, log });
       return {
         ...play,
         done() {
@@ -206,6 +168,4 @@ export function gobbyCaseOf(name: string, rules: GobbyRules): Scenario {
   });
 }
 
-export const gobbyCases: readonly Scenario[] = Object.keys(cases).map((name) =>
-  gobbyCaseOf(name, gobbyRules)
-);
+export const gobbyCases: readonly Scenario[] = Object.entries(cases).map(gobbyCaseOf);

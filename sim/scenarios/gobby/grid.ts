@@ -160,12 +160,12 @@ export function foundersOf({ wide }: Pick<GroupSizes, "wide">): Quorum {
 
 /** The group of a run, and its replicas and spares. Each is on the box of a server. */
 export function gobbyGroup(stage: Stage<keyof GroupSizes>) {
-  const { world, sizes, count, violated } = stage;
+  const { world, sizes, count } = stage;
   const founders = foundersOf(sizes);
   const servers = namesOf("s", founders.boxes.length + sizes.spares);
   const boxes = new Map(servers.map((server) => [server.replace(/^s/, "r"), boxOf(server)]));
   const Watch = sizes.engine === 0 ? VrWatch : PaxosWatch;
-  const { group: judge } = new Watch(world, boxes, count, violated);
+  const { group: judge } = new Watch(stage, boxes);
   const changes = sizes.reconfigurations;
   const group = new Group({ ...stage, judge, boxes, founders, changes, least: membersMin });
   const spares = new Set(servers.slice(founders.boxes.length));
@@ -184,5 +184,5 @@ export function gobbyGroup(stage: Stage<keyof GroupSizes>) {
       count("taken in again after a lost disk");
     }
   }
-  return { group, replicas: [...boxes.keys()], requireEqual };
+  return { group, requireEqual };
 }

@@ -2,11 +2,10 @@
 // that they have a session or a lock, and whether writes to a fenced store come from the right one.
 
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { ClientSession, ClientState } from "../../../agents/gobby/client/state.ts";
+import type { ClientSession } from "../../../agents/gobby/client/state.ts";
 import { type GobbyRules, gobbyRules } from "../../../agents/gobby/rules.ts";
 import { sessionName } from "../../../agents/gobby/server/clock.ts";
 import type { ServerState } from "../../../agents/gobby/server/state.ts";
-import type { Stage } from "../../search/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { World } from "../../world/world.ts";
 import type { GobbyView } from "../../../agents/gobby/machine/state.ts";
@@ -14,13 +13,9 @@ import { LeaseWatch } from "../lease/judge.ts";
 import type { GobbyEvent } from "../../../agents/gobby/machine/event.ts";
 import type { GobbyLog, Happened } from "./log.ts";
 import { GobbyOrder } from "./order.ts";
+import type { GobbyStage } from "./stage.ts";
 
-export interface GobbyJudgeOptions extends Stage<never> {
-  readonly servers: ReadonlySet<string>;
-  /** The gobby_clients by their boxes. */
-  readonly clients: ReadonlyMap<string, string>;
-  /** By how much any clock may be too fast or too slow, in millionths. */
-  readonly driftPpm: number;
+export interface GobbyJudgeOptions extends GobbyStage {
   readonly maxLeaseMs: number;
   /** The rules of the clients, which say what they believe; default: the true ones. */
   readonly rules?: GobbyRules | undefined;
@@ -29,7 +24,6 @@ export interface GobbyJudgeOptions extends Stage<never> {
 /** A lock that a client believes it holds. */
 interface Hold {
   readonly box: string;
-  readonly lock: string;
   readonly token: number;
   readonly session: number;
 }
@@ -39,12 +33,6 @@ interface Speaker {
   readonly server: string;
   readonly probe: ReturnType<World["probe"]>;
   answers: number;
-}
-
-/** A server that has spoken as the master of a term. */
-interface Spoken {
-  readonly server: string;
-  readonly term: number;
 }
 
 /** Something that lasts this long by any master's clock. */
@@ -63,13 +51,10 @@ interface FencedStore {
 export class GobbyJudge {
   readonly #options: GobbyJudgeOptions;
   readonly #speakers: readonly Speaker[];
-  /** The state of the client on each box. */
-  readonly #clients: ReadonlyMap<string, ReturnType<World["probe"]>>;
-  /** The latest server to answer as the master. */
-  #latest: Spoken | undefined;
+  /** The server that has answered as the master of each term, in the order of the terms. */
   readonly #masters = new Map<number, string>();
   /** By session, until when its client has counted on it, in true microseconds. */
-  readonly #believed = new Map<number, number>();
+  readonly #believed = new Map<number, { readonly box: string; untilUs: number }>();
   /** The sessions that have expired. */
   readonly #over = new Set<number>();
   readonly #holds = new Map<string, Hold>();
@@ -89,10 +74,8 @@ export class GobbyJudge {
   constructor(options: GobbyJudgeOptions) {
     this.#options = options;
     this.#order = new GobbyOrder(options.violated);
-    const { world, clients } = options;
-    const servers = [...options.servers];
+    const { world, servers } = options;
     this.#speakers = servers.map((server) => ({ server, probe: world.probe(server), answers: 0 }));
-    this.#clients = new Map([...clients].map(([box, client]) => [box, world.probe(client)]));
     // Some servers may know of one server less than the others.
     this.#leases = new LeaseWatch(options, {
       nodes: servers,
@@ -103,20 +86,15 @@ export class GobbyJudge {
     world.observe((event) => this.#onEvent(event));
   }
 
-  /** The client on a box; undefined while it is down. */
-  client(box: string): ClientState | undefined {
-    return this.#clients.get(box)?.state as ClientState | undefined;
-  }
-
   granted(box: string, lock: string, token: number): void {
-    const session = this.client(box)?.session.number ?? 0;
+    const session = this.#options.clientOn(box)?.session.number ?? 0;
     const other = this.#holds.get(lock);
     if (other !== undefined && other.token !== token && this.#believes(other)) {
       this.#options.violated(
         `${box} gets ${lock} by ${token} while ${other.box} holds it by ${other.token}`,
       );
     }
-    this.#holds.set(lock, { box, lock, token, session });
+    this.#holds.set(lock, { box, token, session });
   }
 
   releases(lock: string, token: number): void {
@@ -124,42 +102,34 @@ export class GobbyJudge {
   }
 
   read(lock: string, token: number): number | undefined {
-    const store = this.#storeOf(lock);
-    if (!this.#mayUse(store, lock, token)) return undefined;
-    return store.value;
+    return this.#storeFor(lock, token)?.value;
   }
 
   write(lock: string, token: number, value: number): void {
-    const store = this.#storeOf(lock);
-    if (!this.#mayUse(store, lock, token)) return;
+    const store = this.#storeFor(lock, token);
+    if (store === undefined) return;
     store.value = value;
     store.accepted++;
   }
 
-  #mayUse(store: FencedStore, lock: string, token: number): boolean {
-    if (token >= store.highest) {
-      store.highest = token;
-      return true;
-    }
+  /** The store behind a lock; undefined if it refuses the token. */
+  #storeFor(lock: string, token: number): FencedStore | undefined {
+    const store = this.#stores.getOrInsert(lock, { highest: 0, value: 0, accepted: 0 });
+    store.highest = Math.max(store.highest, token);
+    if (token === store.highest) return store;
     this.#options.count("fenced write refused");
     const hold = this.#holds.get(lock);
-    if (hold?.token === token && this.#believes(hold)) {
-      this.#options.violated(
-        `the store of ${lock} refuses token ${token}, which holds the lock, since ${store.highest}`,
-      );
-    }
-    return false;
-  }
-
-  #storeOf(lock: string): FencedStore {
-    return this.#stores.getOrInsertComputed(lock, () => ({ highest: 0, value: 0, accepted: 0 }));
+    if (hold?.token !== token || !this.#believes(hold)) return undefined;
+    return this.#options.violated(
+      `the store of ${lock} refuses token ${token}, which holds the lock, since ${store.highest}`,
+    );
   }
 
   /** Whether a client still counts on a lock, by its own clock. */
   #believes({ box, session }: Hold): boolean {
     const { world } = this.#options;
     if (!world.isUp(box)) return false;
-    const known = this.client(box)?.session;
+    const known = this.#options.clientOn(box)?.session;
     return known?.number === session && this.#endOf(box, known) > world.nowUs;
   }
 
@@ -184,7 +154,7 @@ export class GobbyJudge {
         this.#lasting.set(`session ${event.session}`, { sinceUs, ms: event.ttlMs });
         return;
       case "sessionEnded": {
-        const until = this.#believed.get(event.session) ?? 0;
+        const until = this.#believed.get(event.session)?.untilUs ?? 0;
         if (event.how === "expired" && until > atUs) {
           violated(`session ${event.session} expires ${until - atUs} us before its client knows`);
         }
@@ -233,10 +203,7 @@ export class GobbyJudge {
   /** A crash has undone an event. What the master of such a term has said has never left its box. */
   undone(event: GobbyEvent): void {
     this.#options.count("event undone by a crash");
-    if (event.kind !== "termBegun") return;
-    this.#masters.delete(event.term);
-    const last = [...this.#masters].at(-1);
-    this.#latest = last && { server: last[1], term: last[0] };
+    if (event.kind === "termBegun") this.#masters.delete(event.term);
   }
 
   /** Nothing expires too early, however fast the master's clock is. */
@@ -282,7 +249,7 @@ export class GobbyJudge {
     if (state?.phase !== "serving" || state.behind || state.term !== term) return;
     const { revision, clock } = state;
     for (const [box, client] of clients) {
-      const session = this.client(box)?.session;
+      const session = this.#options.clientOn(box)?.session;
       const number = session?.number ?? 0;
       if (session === undefined || !sessions.has(number) || number > revision) continue;
       const untilUs = this.#endOf(box, session);
@@ -332,9 +299,8 @@ export class GobbyJudge {
   /** After each of its steps a server is the master only if it owns the lease; and only the master reads alone. */
   #requireLease(server: string, note: string, atUs: number): void {
     const { world, servers, violated } = this.#options;
-    const state = servers.has(server)
-      ? world.stateOf(server) as ServerState | undefined
-      : undefined;
+    if (!servers.includes(server)) return;
+    const state = world.stateOf(server) as ServerState | undefined;
     if (state === undefined) return;
     const untilUs = this.#leases.endOf(server);
     const latestUs = Math.max(untilUs, this.#leasedUntil.get(server) ?? 0);
@@ -358,28 +324,23 @@ export class GobbyJudge {
 
   /** A client counts on its session until the session ends or the client crashes. */
   #believe(box: string, crashedUs: number | undefined): void {
-    const session = this.client(box)?.session;
+    const session = this.#options.clientOn(box)?.session;
     if (crashedUs !== undefined) {
       // A client that has crashed no longer counts on anything.
-      for (const [number, until] of this.#believed) {
-        if (this.#boxOf.get(number) === box && until > crashedUs) {
-          this.#believed.set(number, crashedUs);
-        }
+      for (const belief of this.#believed.values()) {
+        if (belief.box === box) belief.untilUs = Math.min(belief.untilUs, crashedUs);
       }
       return;
     }
     if (session === undefined || session.number === 0) return;
-    this.#boxOf.set(session.number, box);
     const { world, violated } = this.#options;
     const untilUs = this.#endOf(box, session);
     const leftUs = untilUs - world.nowUs;
     if (leftUs > 0 && this.#over.has(session.number)) {
       violated(`${box} counts on session ${session.number} for another ${leftUs} us after its end`);
     }
-    this.#believed.set(session.number, untilUs);
+    this.#believed.set(session.number, { box, untilUs });
   }
-
-  readonly #boxOf = new Map<number, string>();
 
   /**
    * Checks who speaks as the master, by the servers' own counts of their answers: their mail leaves later, when their
@@ -393,17 +354,14 @@ export class GobbyJudge {
     const { violated } = this.#options;
     const { server } = speaker;
     const { term } = state;
-    const latest = this.#latest;
-    if (latest !== undefined && term < latest.term) {
+    const [latest = 0, master] = [...this.#masters].at(-1) ?? [];
+    if (term < latest) {
       violated(
-        `${server} speaks as the master of term ${term} after ${latest.server} did in ` +
-          `term ${latest.term}`,
+        `${server} speaks as the master of term ${term} after ${master} did in term ${latest}`,
       );
     }
-    const known = this.#masters.get(term) ?? server;
+    const known = this.#masters.getOrInsert(term, server);
     if (known !== server) violated(`${known} and ${server} are both masters of term ${term}`);
-    this.#masters.set(term, server);
-    this.#latest = { server, term };
   }
 
   /** Judges what can only be judged at the end. */

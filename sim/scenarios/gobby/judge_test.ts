@@ -5,7 +5,7 @@ import { GobbyJudge } from "./judge.ts";
 Deno.test("GobbyJudge judges a master's answer when it is given, not when it leaves the box", () => {
   const states = { s1: { term: 1, answers: 0 }, s2: { term: 2, answers: 0 } };
   const world = new ScriptedWorld(states);
-  const servers = new Set(["s1", "s2"]);
+  const servers = ["s1", "s2"];
   new GobbyJudge({ world, servers, clients: new Map(), maxLeaseMs: 1, driftPpm: 0, violated });
   const answer = (server: keyof typeof states) => {
     states[server].answers++;

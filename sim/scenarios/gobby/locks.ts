@@ -89,36 +89,36 @@ export const lockModel: Model<LockState> = {
 
 export class GobbyLocks {
   readonly #told: LockCall[] = [];
-  readonly #grants = new Map<string, Happened>();
-  readonly #ends = new Map<string, Happened>();
+  /** By lock and token, each as a call of its own. */
+  readonly #grants = new Map<string, Call>();
+  readonly #ends = new Map<string, Call>();
 
   /** Records an answer to a user. Events that no user was told of come from `happened`. */
   told(call: LockCall): void {
     this.#told.push(call);
   }
 
-  happened(happened: Happened): void {
-    const { event } = happened;
-    if (event.kind === "lockGranted") this.#grants.set(`${event.key} ${event.token}`, happened);
-    else if (event.kind === "lockReleased") this.#ends.set(`${event.key} ${event.token}`, happened);
+  happened({ event, sinceUs, atUs }: Happened): void {
+    if (event.kind !== "lockGranted" && event.kind !== "lockReleased") return;
+    const { key: lock, token } = event;
+    const operation: Step = event.kind === "lockGranted"
+      ? { kind: "grant", lock, token, mode: event.mode }
+      : { kind: "end", lock, token };
+    const client = `${operation.kind} ${token}`;
+    const call = { client, operation, result: true, invokeUs: sinceUs, returnUs: atUs };
+    (operation.kind === "grant" ? this.#grants : this.#ends).set(`${lock} ${token}`, call);
   }
 
   /** The whole history, to be checked against {@linkcode lockModel}. */
   calls(): Call[] {
-    const calls: Call[] = [];
     /** Grants and ends that belong to a user's call. */
-    const known = new Set<Happened | undefined>();
-    for (const told of this.#told) {
-      const call = this.#asCall(told, known);
-      if (call !== undefined) calls.push(call);
-    }
-    for (const happened of [...this.#grants.values(), ...this.#ends.values()]) {
-      if (!known.has(happened)) calls.push(ofNobody(happened));
-    }
-    return calls;
+    const known = new Set<Call | undefined>();
+    const calls = this.#told.flatMap((told) => this.#asCall(told, known) ?? []);
+    const events = [...this.#grants.values(), ...this.#ends.values()];
+    return [...calls, ...events.filter((event) => !known.has(event))];
   }
 
-  #asCall(told: LockCall, known: Set<Happened | undefined>): Call | undefined {
+  #asCall(told: LockCall, known: Set<Call | undefined>): Call | undefined {
     const { operation, result, client, invokeUs, returnUs } = told;
     const lock = operation.key;
     const call = (step: Step, result: Json): Call => (
@@ -133,7 +133,7 @@ export class GobbyLocks {
       const { token } = result;
       const grant = this.#grants.get(named);
       // A client that missed its first answer asks again for the lock that it has, and gets the same answer.
-      const isOlder = grant !== undefined && (known.has(grant) || grant.atUs < invokeUs);
+      const isOlder = grant !== undefined && (known.has(grant) || (grant.returnUs ?? 0) < invokeUs);
       if (isOlder) return call({ kind: "isHeld", lock, token }, true);
       known.add(grant);
       return call({ kind: "grant", lock, token, mode: operation.mode }, true);
@@ -151,17 +151,4 @@ export class GobbyLocks {
     const tokens = result.holders.map(({ token }) => token);
     return call({ kind: "holders", lock, listed: tokens.length }, [result.holderCount, ...tokens]);
   }
-}
-
-function ofNobody({ event, sinceUs, atUs }: Happened): Call {
-  const times = { invokeUs: sinceUs, returnUs: atUs };
-  if (event.kind === "lockGranted") {
-    const { key: lock, token, mode } = event;
-    const operation: Step = { kind: "grant", lock, token, mode };
-    return { client: `grant ${token}`, operation, result: true, ...times };
-  }
-  const token = event.kind === "lockReleased" ? event.token : 0;
-  const lock = event.kind === "lockReleased" ? event.key : "";
-  const operation: Step = { kind: "end", lock, token };
-  return { client: `end ${token}`, operation, result: true, ...times };
 }

@@ -9,7 +9,7 @@ import { type GobbyView, initialState } from "../../../agents/gobby/machine/stat
 import type { ServiceState } from "../../../agents/gobby/service.ts";
 import { countBefore } from "../../../core/data/binary_search.ts";
 import type { Stage } from "../../search/scenario.ts";
-import { Unsynced } from "./unsynced.ts";
+import { Unsynced } from "../group/unsynced.ts";
 
 /** An event of Gobby, and when it happened: not before `sinceUs`, and not after `atUs`. */
 export interface Happened {
@@ -61,7 +61,7 @@ export class GobbyLog {
     ));
     world.observe((event) => {
       // A step tells its notes first. Those who judge them need to know what it has done.
-      if (event.kind === "note") this.#lookAtAll(event.atUs);
+      if (event.kind === "note") this.catchUp();
       else if (event.kind === "append") this.#lookAtEach(event.atUs);
       else if (event.kind === "crash") {
         for (const replica of this.#replicas) if (replica.box === event.box) replica.revision = 0;
@@ -72,7 +72,9 @@ export class GobbyLog {
 
   /** Looks at all replicas as they are now. Call it after each event, so that no crash erases what was not seen yet. */
   catchUp(): void {
-    this.#lookAtAll(this.#options.world.nowUs);
+    const { nowUs } = this.#options.world;
+    this.#lookAtEach(nowUs);
+    this.#lookedUs = nowUs;
   }
 
   /** The latest revision that any replica has. */
@@ -104,11 +106,6 @@ export class GobbyLog {
   /** Where the events of a revision begin. */
   #indexOf(revision: number): number {
     return countBefore(this.#events.length, (at) => (this.#events[at]?.revision ?? 0) < revision);
-  }
-
-  #lookAtAll(atUs: number): void {
-    this.#lookAtEach(atUs);
-    this.#lookedUs = atUs;
   }
 
   #lookAtEach(atUs: number): void {

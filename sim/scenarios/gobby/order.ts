@@ -8,7 +8,7 @@ export const lockDelayMsOf = (lock: string): number => lock === "lock1" ? 200 : 
 
 interface LockOrder {
   /** The tickets of those that wait, the oldest first. */
-  readonly queue: number[];
+  readonly queue: Set<number>;
   /** By token, the sessions that hold it. */
   readonly holders: Map<number, number>;
   isClosed: boolean;
@@ -28,10 +28,11 @@ export class GobbyOrder {
   happened(event: GobbyEvent): void {
     switch (event.kind) {
       case "waitBegun":
-        this.#lockOf(event.key).queue.push(event.ticket);
+        this.#lockOf(event.key).queue.add(event.ticket);
         return;
       case "waitEnded":
-        return this.#leaveQueue(event.key, event.ticket);
+        this.#lockOf(event.key).queue.delete(event.ticket);
+        return;
       case "lockGranted":
         return this.#grant(event);
       case "lockReleased": {
@@ -68,7 +69,7 @@ export class GobbyOrder {
       const whom = ticket === null ? "a session that did not wait" : `ticket ${ticket}`;
       this.#violated(`${key} is granted to ${whom}, and ticket ${first} was first in line`);
     }
-    queue.shift();
+    if (ticket !== null) queue.delete(ticket);
     holders.set(token, session);
   }
 
@@ -83,14 +84,8 @@ export class GobbyOrder {
     }
   }
 
-  #leaveQueue(key: string, ticket: number): void {
-    const { queue } = this.#lockOf(key);
-    const place = queue.indexOf(ticket);
-    if (place >= 0) queue.splice(place, 1);
-  }
-
   #lockOf(key: string): LockOrder {
-    const free = () => ({ queue: [], holders: new Map(), isClosed: false });
+    const free = (): LockOrder => ({ queue: new Set(), holders: new Map(), isClosed: false });
     return this.#locks.getOrInsertComputed(key, free);
   }
 }

@@ -2,37 +2,26 @@
 // what any user had been told before the request, unless it states its age; then it sees what had been told that long
 // ago. A read at a revision sees exactly the state at that revision.
 
+import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import type { Evidence, ServerState } from "../../../agents/gobby/server/state.ts";
 import type { Json } from "../../../core/data/data.ts";
-import type { Gobby, GobbyOperation } from "../../../agents/gobby/machine/operation.ts";
+import type { Gobby } from "../../../agents/gobby/machine/operation.ts";
 import type { GobbyOutcome } from "../../../agents/gobby/machine/result.ts";
 import { equalJson } from "../../checker/model.ts";
-import type { Stage } from "../../search/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
-import type { Told } from "./script_runner.ts";
 import type { GobbyLog } from "./log.ts";
-import { Unsynced } from "./unsynced.ts";
+import { Unsynced } from "../group/unsynced.ts";
+import { type GobbyStage, type UserRequest, watchUsers } from "./stage.ts";
 
-export interface GobbyReadsOptions extends Stage<never> {
-  /** The gobby_askers. */
-  readonly users: ReadonlySet<string>;
-  readonly servers: readonly string[];
-  readonly log: GobbyLog;
-  /** By how much any clock may be too fast or too slow, in millionths. */
-  readonly driftPpm: number;
-}
+type GobbyReadsOptions = GobbyStage & { readonly log: GobbyLog };
 
-/** A request without an answer. */
-interface Asked {
-  readonly operation: GobbyOperation;
-  readonly maxAgeMs: number | undefined;
+interface Asked extends UserRequest {
   /** The latest revision that any user had been told of. */
   readonly told: number;
 }
 
 export class GobbyReads {
   readonly #options: GobbyReadsOptions;
-  readonly #asked = new Map<string, Asked>();
   /** By their boxes. */
   readonly #servers: ReadonlyMap<string, string>;
   /** What each server last knew about the age of its replica's copy. */
@@ -51,21 +40,19 @@ export class GobbyReads {
     this.#options = options;
     this.#servers = new Map(options.servers.map((each) => [options.world.boxOf(each), each]));
     options.world.observe((event) => this.#onEvent(event));
+    watchUsers(options, (user, request) => {
+      const told = this.#told.at(-1)?.revision ?? 0;
+      return (outcome) => this.#judgeAnswer(user, { ...request, told }, outcome);
+    }, (_user, news) => {
+      if (news.type === "events") this.#recordRevision(news.events.at(-1)?.revision ?? 0);
+    });
   }
 
   #onEvent(event: WorldEvent): void {
-    const { users } = this.#options;
     const server = this.#servers.get("box" in event ? event.box : event.to);
     if (server !== undefined) this.#inspectServer(server, event.kind === "note");
     this.#unsynced.see(event);
-    if (event.kind === "input" && users.has(event.agent)) {
-      const { device, event: input } = event.event;
-      if (device !== "terminal" || input.type !== "line") return;
-      const { type, id, operation, maxAgeMs } = JSON.parse(input.text);
-      if (type !== "ask") return;
-      const told = this.#told.at(-1)?.revision ?? 0;
-      this.#asked.set(`${event.agent} ${id}`, { operation, maxAgeMs, told });
-    } else if (event.kind === "mail" && event.envelope.message.type === "staleReply") {
+    if (event.kind === "mail" && event.envelope.message.type === "staleReply") {
       const { to: box, atUs, sentAtUs, envelope: { message: { ageMs } } } = event;
       this.#aged = { box, atUs, ms: Number(ageMs) + (atUs - sentAtUs) / 1000 };
     } else if (event.kind === "note" && event.note.event === "gobby.lease_read") {
@@ -74,24 +61,16 @@ export class GobbyReads {
       const { revision, ageMs } = event.note.detail as { revision: number; ageMs: number };
       // The age is right when the server states it; the client adds the time that the answer takes.
       const server = event.note.agent ?? "";
-      this.#judgeAge(server, { revision, ageMs, atUs: event.atUs });
+      this.#judgeAge(server, revision, ageMs);
       this.#judgeClock(server, ageMs, event.atUs);
-    } else if (event.kind === "output" && users.has(event.output.agent)) {
-      const { agent, output: { output } } = event.output;
-      if (output.type === "print") this.#onPrinted(agent, JSON.parse(output.text), event.atUs);
     }
   }
 
-  #onPrinted(user: string, told: Told, atUs: number): void {
-    if (told.type === "events") {
-      return this.#recordRevision(told.events.at(-1)?.revision ?? 0, atUs);
-    }
-    if (told.type !== "answer" || told.outcome.kind !== "done") return;
-    const { result, ageMs } = told.outcome;
-    const asked = this.#asked.get(`${user} ${told.id}`);
-    this.#asked.delete(`${user} ${told.id}`);
-    if (asked === undefined || !("revision" in result)) return;
-    if (result.kind === "refused") return;
+  #judgeAnswer(user: string, asked: Asked, outcome: AskOutcome): void {
+    if (outcome.kind !== "done") return;
+    const { result, ageMs } = outcome;
+    const atUs = this.#options.world.nowUs;
+    if (!("revision" in result) || result.kind === "refused") return;
     const { revision } = result;
     const { operation } = asked;
     if (operation.kind === "get" && result.kind === "entry") {
@@ -109,7 +88,7 @@ export class GobbyReads {
       if (agedUs === atUs && box === this.#options.world.boxOf(user) && ageMs < ms) {
         this.#options.violated(`${user} is told ${ageMs} ms of what is ${ms} ms old`);
       }
-      return this.#judgeAge(user, { revision, ageMs, atUs });
+      return this.#judgeAge(user, revision, ageMs);
     }
     // Reads that may be old do not count as told: the master, which measures ages, may not know their revision yet.
     if (revision < asked.told) {
@@ -117,18 +96,15 @@ export class GobbyReads {
         `${user} is told of revision ${revision}, and asked after revision ${asked.told} was told`,
       );
     }
-    this.#recordRevision(revision, atUs);
+    this.#recordRevision(revision);
   }
 
-  #recordRevision(revision: number, atUs: number): void {
+  #recordRevision(revision: number): void {
+    const atUs = this.#options.world.nowUs;
     if (revision > (this.#told.at(-1)?.revision ?? 0)) this.#told.push({ revision, atUs });
   }
 
-  #judgeEntry(
-    user: string,
-    key: string,
-    { revision, entry }: { readonly revision: number; readonly entry: Json },
-  ): void {
+  #judgeEntry(user: string, key: string, { revision, entry }: GobbyOutcome<"entry">): void {
     const { log, violated } = this.#options;
     const last = log.of({ kind: "key", key, only: "keys" }, 1, revision + 1).at(-1);
     const wanted = last?.kind === "keyStored" ? last.entry : null;
@@ -238,21 +214,14 @@ export class GobbyReads {
     return clock.reaches(at.now) - Math.round(1000 * (sinceMs + 1));
   }
 
-  #judgeAge(
-    who: string,
-    { revision, ageMs, atUs }: {
-      readonly revision: number;
-      readonly ageMs: number;
-      readonly atUs: number;
-    },
-  ): void {
-    const { log, count, violated } = this.#options;
+  #judgeAge(who: string, revision: number, ageMs: number): void {
+    const { world, log, count, violated } = this.#options;
     if (revision < log.revision) count("old read of the past");
     // The state has been old since a user was told of a later revision.
     const later = this.#told.find((told) => told.revision > revision);
     if (later === undefined) return;
     count("old read of what was told to be past");
-    const trueMs = (atUs - later.atUs) / 1000;
+    const trueMs = (world.nowUs - later.atUs) / 1000;
     if (trueMs <= ageMs) return;
     violated(
       `${who} says that revision ${revision} is ${ageMs} ms old at most, and revision ` +

@@ -9,7 +9,13 @@ import type { GobbyOperation } from "../../../agents/gobby/machine/operation.ts"
 import type { GobbyView } from "../../../agents/gobby/machine/state.ts";
 import type { GobbyRules } from "../../../agents/gobby/rules.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import { deriveSeed, type Random, randomInteger, seededRandom } from "../../../core/random.ts";
+import {
+  deriveSeed,
+  pick,
+  type Random,
+  randomInteger,
+  seededRandom,
+} from "../../../core/random.ts";
 import { checkLinearizable, verdictLines } from "../../checker/linearizable.ts";
 import { kvModel } from "../../checker/model.ts";
 import {
@@ -24,6 +30,7 @@ import { GobbyJudge } from "./judge.ts";
 import { GobbyLocks, lockModel } from "./locks.ts";
 import { GobbyLog } from "./log.ts";
 import { GobbyReads } from "./reads.ts";
+import { type GobbyStage, gobbyStage } from "./stage.ts";
 import { GobbyTalk } from "./talk.ts";
 import { GobbyTimes } from "./times.ts";
 import { GobbyUser } from "./user.ts";
@@ -183,7 +190,7 @@ function suspendUsers(
 ): void {
   const random = seededRandom(deriveSeed(world.seed, "suspensions"));
   for (let left = sizes.suspensions; left > 0; left--) {
-    const box = boxes[randomInteger(random, 0, boxes.length - 1)] ?? "";
+    const box = pick(random, boxes) ?? "";
     const forMs = randomInteger(random, 1, 2 * sessionMsOf(sizes));
     world.at(randomInteger(random, 0, safetyMs), () => {
       if (isOver() || !world.isUp(box) || world.isPaused(box)) return;
@@ -196,42 +203,14 @@ function suspendUsers(
   }
 }
 
-/** Who is judged, and by what. */
-interface Judged {
-  /** The agent of the client on each box. */
-  readonly clients: Map<string, string>;
-  readonly replicas: ReturnType<typeof gobbyGroup>["replicas"];
-  readonly driftPpm: number;
-  readonly rules: GobbyRules | undefined;
-}
-
 /** Lets all judges watch the world. Returns those that the users and the end of the run need. */
-function startJudges(
-  stage: Stage<keyof GobbySizes>,
-  { clients, replicas, driftPpm, rules }: Judged,
-) {
-  const { sizes } = stage;
-  const servers = serversOf(sizes);
-  const names = namesOf("c", sizes.clients);
-  const judge = new GobbyJudge({
-    ...stage,
-    servers: new Set(servers),
-    clients,
-    driftPpm,
-    maxLeaseMs: sizes.lease,
-    rules,
-  });
+function startJudges(stage: GobbyStage, sizes: GobbySizes, rules: GobbyRules | undefined) {
+  const judge = new GobbyJudge({ ...stage, maxLeaseMs: sizes.lease, rules });
   const locking = new GobbyLocks();
-  const times = new GobbyTimes({
-    ...stage,
-    users: new Set(names),
-    deadlineMs: deadlineMsOf(sizes),
-    refreshMs: sizes.refresh,
-    client: (box) => judge.client(box),
-  });
+  const deadlineMs = deadlineMsOf(sizes);
+  const times = new GobbyTimes({ ...stage, deadlineMs, refreshMs: sizes.refresh });
   const log = new GobbyLog({
     ...stage,
-    replicas,
     happened(happened) {
       judge.happened(happened);
       locking.happened(happened);
@@ -241,8 +220,8 @@ function startJudges(
     undone: (event) => judge.undone(event),
   });
   judge.watchSessions(log);
-  new GobbyReads({ ...stage, users: new Set(names), servers, log, driftPpm });
-  new GobbyTalk({ ...stage, clients, replicas, log });
+  new GobbyReads({ ...stage, log });
+  new GobbyTalk({ ...stage, log });
   return { judge, locking, log };
 }
 
@@ -268,15 +247,15 @@ function sumOver(users: readonly GobbyUser[], of: (user: GobbyUser) => number): 
 function play(stage: Stage<keyof GobbySizes>, rules: GobbyRules | undefined) {
   const { world, sizes, random, safetyMs } = stage;
   const servers = serversOf(sizes);
-  const names = namesOf("c", sizes.clients);
   const driftPpm = driftsPpm[sizes.drift] ?? 0;
-  const { group, replicas, requireEqual } = gobbyGroup(stage);
+  const { group, requireEqual } = gobbyGroup(stage);
   watchLines(stage);
-  const clients = new Map(names.map((name) => [boxOf(name), `${name}_client`]));
-  const { judge, locking, log } = startJudges(stage, { clients, replicas, driftPpm, rules });
-  const users = names.map((name) =>
+  const gobby = gobbyStage(stage, { servers: servers.length, clients: sizes.clients, driftPpm });
+  const boxes = gobby.users.map(boxOf);
+  const { judge, locking, log } = startJudges(gobby, sizes, rules);
+  const users = gobby.users.map((name) =>
     new GobbyUser({
-      ...stage,
+      ...gobby,
       name,
       box: boxOf(name),
       log,
@@ -291,12 +270,12 @@ function play(stage: Stage<keyof GobbySizes>, rules: GobbyRules | undefined) {
   );
   driftClocks(stage, driftPpm);
   let over = false;
-  suspendUsers(stage, [...clients.keys()], () => over);
+  suspendUsers(stage, boxes, () => over);
   return {
     committed: () => sumOver(users, ({ committed }) => committed),
     done() {
       log.catchUp();
-      return over && group.done && users.every(({ done }) => done);
+      return group.done && users.every(({ done }) => done);
     },
     mayLose: (box: string) => group.mayLose(box),
     core: (random: Random) => group.core(random),
@@ -315,7 +294,7 @@ function play(stage: Stage<keyof GobbySizes>, rules: GobbyRules | undefined) {
     converged: () =>
       group.agrees && users.every(({ caughtUp }) => caughtUp) &&
       isCalm(log.state, (session) =>
-        [...clients].some(([box]) => judge.client(box)?.session.number === session)),
+        boxes.some((box) => gobby.clientOn(box)?.session.number === session)),
     conclude() {
       requireEqual();
       judge.conclude();

@@ -2,17 +2,11 @@
 // an answered write is remembered. So a mistake shows at once, and not only once an event or a repeated request is lost.
 
 import type { ClientMessage } from "../../../agents/gobby/protocol.ts";
-import type { ClientState } from "../../../agents/gobby/client/state.ts";
-import type { Stage } from "../../search/scenario.ts";
 import type { Mail, WorldEvent } from "../../world/event.ts";
 import type { GobbyLog } from "./log.ts";
+import type { GobbyStage } from "./stage.ts";
 
-export interface GobbyTalkOptions extends Stage<never> {
-  /** The gobby_clients by their boxes. */
-  readonly clients: ReadonlyMap<string, string>;
-  readonly replicas: readonly string[];
-  readonly log: GobbyLog;
-}
+type GobbyTalkOptions = GobbyStage & { readonly log: GobbyLog };
 
 export class GobbyTalk {
   readonly #options: GobbyTalkOptions;
@@ -35,14 +29,8 @@ export class GobbyTalk {
     else if (type === "reply" && clients.has(to)) this.#judgeReply(event);
   }
 
-  #client(box: string): ClientState | undefined {
-    const { world, clients } = this.#options;
-    const client = clients.get(box);
-    return client === undefined ? undefined : world.stateOf(client) as ClientState | undefined;
-  }
-
   #inspectClient(box: string, atUs: number): void {
-    const client = this.#client(box);
+    const client = this.#options.clientOn(box);
     if (client === undefined) return;
     for (const [watch, { next }] of client.watches) {
       const known = this.#watches.getOrInsertComputed(`${client.name} ${watch}`, () => []);
@@ -55,7 +43,7 @@ export class GobbyTalk {
     // A gobby_client sent this message, so its schema has checked it.
     const { client, watch, next } = message as ClientMessage<"follow">;
     const before = this.#watches.get(`${client} ${watch}`)?.findLast(({ atUs }) => atUs < sentAtUs);
-    const state = this.#client(from);
+    const state = this.#options.clientOn(from);
     const now = state?.name === client ? state.watches.get(watch)?.next ?? Infinity : Infinity;
     if ((next ?? 0) >= (before?.next ?? 0) && (next ?? 0) <= now) return;
     this.#options.violated(

@@ -1,19 +1,14 @@
 // Judges, by what users see, whether they are told in time: each request is answered by its deadline, and no session
 // expires while its user takes it for safe. A box that was suspended, slow or down meanwhile is excused.
 
-import type { ClientState } from "../../../agents/gobby/client/state.ts";
-import type { Stage } from "../../search/scenario.ts";
 import type { WorldEvent } from "../../world/event.ts";
-import type { Told } from "./script_runner.ts";
+import { type GobbyStage, type UserRequest, watchUsers } from "./stage.ts";
 
-export interface GobbyTimesOptions extends Stage<never> {
-  /** The gobby_askers. */
-  readonly users: ReadonlySet<string>;
+export interface GobbyTimesOptions extends GobbyStage {
   /** How long a request may take that names no deadline, besides the wait for a lock. */
   readonly deadlineMs: number;
   /** How often a client tells the master of its watches. */
   readonly refreshMs: number;
-  readonly client: (box: string) => ClientState | undefined;
 }
 
 /** How late an answer may be: timers wait for whole milliseconds. */
@@ -24,8 +19,6 @@ const noticeMs = 1200;
 
 export class GobbyTimes {
   readonly #options: GobbyTimesOptions;
-  /** For each request without an answer, when it was made, and how long it may take. */
-  readonly #asked = new Map<string, { readonly atMs: number; readonly ms: number }>();
   /** By session, its user's box and the last state that the user was told. */
   readonly #told = new Map<number, { readonly box: string; readonly state: string }>();
   /** When each box was last held up, or went on, in virtual milliseconds. */
@@ -33,12 +26,14 @@ export class GobbyTimes {
   readonly #slow = new Set<string>();
   /** By box, since when its client has had watches without a refresh under way. */
   readonly #restsSince = new Map<string, number>();
-  readonly #boxes: ReadonlySet<string>;
 
   constructor(options: GobbyTimesOptions) {
     this.#options = options;
-    this.#boxes = new Set([...options.users].map((user) => options.world.boxOf(user)));
     options.world.observe((event) => this.#onEvent(event));
+    watchUsers(options, (user, request) => this.#timeRequest(user, request), (user, news) => {
+      const box = options.world.boxOf(user);
+      if (news.type === "session") this.#told.set(news.session, { box, state: news.state });
+    });
   }
 
   /** The master has ended a session that it had not heard of for its time. */
@@ -57,8 +52,8 @@ export class GobbyTimes {
 
   /** A master that has forgotten a watch, or whose last events were lost, learns of that at the next refresh. */
   #judgeRefresh(box: string): void {
-    const { world, refreshMs, client, violated } = this.#options;
-    const { watches, isRefreshing = true } = client(box) ?? {};
+    const { world, refreshMs, clientOn, violated } = this.#options;
+    const { watches, isRefreshing = true } = clientOn(box) ?? {};
     if (isRefreshing || watches?.size === 0) {
       this.#restsSince.delete(box);
       return;
@@ -71,9 +66,9 @@ export class GobbyTimes {
   }
 
   #onEvent(event: WorldEvent): void {
-    const { world, users } = this.#options;
+    const { world, clients } = this.#options;
     const at = event.kind === "mail" ? event.to : "box" in event ? event.box : "";
-    if (this.#boxes.has(at)) this.#judgeRefresh(at);
+    if (clients.has(at)) this.#judgeRefresh(at);
     switch (event.kind) {
       case "slow":
         if (event.stepUs > 0) this.#slow.add(event.box);
@@ -88,35 +83,20 @@ export class GobbyTimes {
       case "start":
       case "resume":
         this.#heldUpAt.set(event.box, world.now);
-        return;
-      case "input": {
-        const { device, event: input } = event.event;
-        if (!users.has(event.agent) || device !== "terminal" || input.type !== "line") return;
-        const { type, id, operation, deadlineMs } = JSON.parse(input.text);
-        if (type !== "ask") return;
-        const ms = deadlineMs ?? this.#options.deadlineMs + (operation.waitMs ?? 0);
-        this.#asked.set(`${event.agent} ${id}`, { atMs: world.now, ms });
-        return;
-      }
-      case "output": {
-        const { agent, output: { output } } = event.output;
-        if (!users.has(agent) || output.type !== "print") return;
-        this.#onPrinted(agent, JSON.parse(output.text));
-      }
     }
   }
 
-  #onPrinted(user: string, told: Told): void {
+  /** Returns the check for the moment at which the request is answered. */
+  #timeRequest(user: string, { operation, deadlineMs }: UserRequest): () => void {
     const { world, violated } = this.#options;
+    const waitMs = operation.kind === "acquire" ? operation.waitMs : 0;
+    const msMax = deadlineMs ?? this.#options.deadlineMs + waitMs;
     const box = world.boxOf(user);
-    if (told.type === "session") this.#told.set(told.session, { box, state: told.state });
-    if (told.type !== "answer") return;
-    const asked = this.#asked.get(`${user} ${told.id}`);
-    this.#asked.delete(`${user} ${told.id}`);
-    if (asked === undefined || this.#wasHeldUp(box, asked.atMs)) return;
-    const clock = world.clock(box);
-    const tookMs = clock.now(world.nowUs) - clock.now(Math.round(1000 * asked.atMs));
-    if (tookMs <= asked.ms + slackMs) return;
-    violated(`${user} waits ${tookMs} ms for an answer that may take ${asked.ms} ms`);
+    const askedUs = world.nowUs;
+    return () => {
+      const tookMs = world.clock(box).now(world.nowUs) - world.clock(box).now(askedUs);
+      if (tookMs <= msMax + slackMs || this.#wasHeldUp(box, askedUs / 1000)) return;
+      violated(`${user} waits ${tookMs} ms for an answer that may take ${msMax} ms`);
+    };
   }
 }

@@ -8,7 +8,6 @@ import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
 import { equalJson } from "../../checker/model.ts";
-import type { Stage } from "../../search/scenario.ts";
 import {
   type Asking,
   type News,
@@ -23,8 +22,9 @@ import type { GobbyLocks, LockOperation } from "./locks.ts";
 import type { GobbyLog } from "./log.ts";
 import { lockDelayMsOf } from "./order.ts";
 import { changePair, changeSingle } from "./pair.ts";
+import type { GobbyStage } from "./stage.ts";
 
-export interface GobbyUserOptions extends Stage<never> {
+export interface GobbyUserOptions extends GobbyStage {
   readonly name: string;
   readonly box: string;
   readonly log: GobbyLog;
@@ -140,8 +140,8 @@ export class GobbyUser {
 
   /** When a client has nothing left to do, it holds no lock: each was released, or its call has failed. */
   #judgeClaims(): void {
-    const { judge, box, log, name, violated } = this.#options;
-    const client = judge.client(box);
+    const { clientOn, box, log, name, violated } = this.#options;
+    const client = clientOn(box);
     if (client === undefined || client.request !== undefined) return;
     if (client.asks.length + client.waits.size > 0) return;
     const claims = log.state.sessions.get(client.session.number)?.claims;
@@ -398,13 +398,10 @@ export class GobbyUser {
       : kind < 7
       ? { kind: "session", session: randomInteger(random, 1, log.revision + 1) }
       : { kind: "prefix", prefix: kind < 9 ? "lock" : "counter" };
-    this.#startWatch({ target, oneShot: random() < 0.5 }, from);
+    this.#startWatch(target, random() < 0.5, from);
   }
 
-  #startWatch(
-    { target, oneShot }: Pick<Watching, "target" | "oneShot">,
-    from: number | undefined,
-  ): void {
+  #startWatch(target: EventTarget, oneShot: boolean, from: number | undefined): void {
     const id = ++this.#watches;
     this.#watching = { id, target, oneShot, next: from, told: 0 };
     this.runner.say({ type: "watch", id, target: { ...target }, from, oneShot });
@@ -412,11 +409,11 @@ export class GobbyUser {
 
   /** Counts the operations by kind, and the outages that were longer than a call's deadline and shorter than a session. */
   #answered({ ask, maxAgeMs, deadlineMs }: Asking, outcome: AskOutcome): void {
-    const { judge, box, count } = this.#options;
+    const { clientOn, box, count } = this.#options;
     if (outcome.kind === "done" && outcome.result.kind !== "refused") count(`answered.${ask.kind}`);
     // Old reads are answered during outages, and some calls are given up without one.
     if (maxAgeMs !== undefined || deadlineMs !== undefined) return;
-    const session = judge.client(box)?.session.number ?? 0;
+    const session = clientOn(box)?.session.number ?? 0;
     if (outcome.kind === "failed") {
       if (outcome.why === lateWhy) this.#gaveUpIn = session;
       return;
@@ -451,7 +448,7 @@ export class GobbyUser {
       count("compacted watch");
       const { oldest } = news.end;
       if (oldest <= (watching.next ?? 0)) violated(`${name} could have gone on from ${oldest}`);
-      this.#startWatch(watching, oldest);
+      this.#startWatch(watching.target, watching.oneShot, oldest);
     } else violated(`the watch of ${name} ends: ${news.end.why}`);
   }
 

@@ -10,10 +10,10 @@ const entry = (value: string) => ({ kind: "entry", entry: { value } });
 /** A user that has read 4, has written 5 with the token 7, and has got no answer. */
 function unanswered() {
   const world = new ScriptedWorld({});
-  const judge = { client() {}, granted() {}, read() {}, releases() {} };
+  const judge = { granted() {}, read() {}, releases() {} };
   const stage = { world, judge, log: { state: initialState() }, random: () => 0.5, count() {} };
   const work = { locks: 1, turns: 1, onlyCounts: true, think: () => 0 };
-  const user = new GobbyUser({ ...stage, ...work, name: "u", box: "u" });
+  const user = new GobbyUser({ ...stage, ...work, clientOn() {}, name: "u", box: "u" });
   /** Answers the request that the user must make next. Without a result, its outcome is unknown. */
   function answer(request: string, result?: object) {
     const { id, operation } = JSON.parse(world.typed()[0]);

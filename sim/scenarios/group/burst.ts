@@ -2,7 +2,11 @@
 // once. It does not know their order, so that is checked here.
 
 import type { CallOutcome } from "../../../agents/group/protocol.ts";
+import { validateRequest } from "../../../agents/group/requests.ts";
+import { counter } from "../../../agents/machine/counter.ts";
+import { kv } from "../../../agents/machine/kv.ts";
 import type { Json } from "../../../core/data/data.ts";
+import { lengths } from "../../../core/data/lengths.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
 import { Caller } from "../../workload/typist.ts";
 import type { Stage } from "../../search/scenario.ts";
@@ -28,10 +32,11 @@ function drawOperations(random: Random, isCounter: boolean, name: string): Json[
   });
 }
 
-/** What is wrong with the outcomes of a burst, if anything. */
+/** What is wrong with the outcomes of a burst, if anything. Only `refused` may get its `refusal`. */
 function validateBurst(
   operations: readonly Json[],
   outcomes: readonly CallOutcome[],
+  refusal: string | undefined,
 ): string | undefined {
   let total = 0;
   let value: string | undefined;
@@ -39,9 +44,7 @@ function validateBurst(
     const operation = operations[index] as BurstOperation;
     if (outcome.kind !== "applied") {
       if (operation === refused) continue;
-      if (outcome.kind === "failed" && outcome.why.includes("machine")) {
-        return `call ${index} is refused`;
-      }
+      if (outcome.kind === "failed" && outcome.why === refusal) return `call ${index} is refused`;
       value = undefined;
       continue;
     }
@@ -58,6 +61,8 @@ function validateBurst(
 /** A client on `box` that makes one burst after another. */
 export function burstCaller(stage: Stage<"machine" | "requests">, box: string): Caller {
   const { random, sizes, history, world, count, violated } = stage;
+  const machine = sizes.machine === 0 ? kv : counter;
+  const refusal = validateRequest({ machine, lengths }, { kind: "apply", operation: refused }, 0);
   let bursts = 0;
   let operations: Json[] = [];
   /** The calls in the history. The Caller keeps the first one itself. */
@@ -85,7 +90,7 @@ export function burstCaller(stage: Stage<"machine" | "requests">, box: string): 
     answerIn(text) {
       const outcomes: CallOutcome[] = JSON.parse(text);
       count("concurrent calls", outcomes.length);
-      const problem = validateBurst(operations, outcomes);
+      const problem = validateBurst(operations, outcomes, refusal);
       if (problem !== undefined) violated(`${problem}: ${JSON.stringify(operations)} gave ${text}`);
       for (const [index, outcome] of outcomes.entries()) {
         const call = calls[index];

@@ -11,7 +11,7 @@ export const replicas: readonly string[] = ["r1", "r2", "r3"];
 /** The subject of a protocol with this replica, which explores one timer. */
 export function groupSubject<J>(
   replica: AgentDefinition,
-  { name, doc, seen, judge }: Pick<Subject<J>, "name" | "doc" | "seen" | "judge">,
+  own: Pick<Subject<J>, "name" | "doc" | "seen" | "judge">,
 ): Subject<J> {
   const grid = (bootstrap: boolean) => {
     const agents: Record<string, PlainAgent> = {
@@ -24,10 +24,7 @@ export function groupSubject<J>(
   };
   const call = { kind: "apply", operation: { kind: "add", amount: 1 } };
   return {
-    name,
-    doc,
-    seen,
-    judge,
+    ...own,
     grid: grid(true),
     laterGrid: grid(false),
     definitions: [replica, vrClient, vrAsker],

@@ -7,7 +7,7 @@ import { counter } from "../../../agents/machine/counter.ts";
 import { kv } from "../../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../../agents/machine/machine.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { type Random, randomInteger } from "../../../core/random.ts";
+import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import { drawSome } from "../../world/chance.ts";
 import { drawCore, type Quorum } from "../../faults/injector.ts";
 import { burstAgent, burstCaller } from "./burst.ts";
@@ -194,7 +194,7 @@ export function callToLead(world: World, replica: string): void {
  */
 function moveLeaders({ world, sizes, safetyMs, random }: Stage<keyof GroupSizes>): void {
   const { all } = replicasOf(sizes);
-  const draw = () => all[randomInteger(random, 0, all.length - 1)] ?? "";
+  const draw = () => pick(random, all) ?? "";
   for (let count = 0; count < sizes.leads; count++) {
     const turns = random() < 0.3 ? randomInteger(random, 2, 5) : 1;
     const replicas = [draw(), draw()];
@@ -252,12 +252,12 @@ export class Group {
   #changesLeft: number;
   #changesAsked = 0;
   #lost = 0;
-  #core: readonly string[];
+  /** The boxes whose faults are over; undefined until then. */
+  #core: readonly string[] | undefined;
 
   constructor(options: GroupOptions) {
     const { world, random, count, changes } = options;
     this.#options = options;
-    this.#core = world.grid.boxes;
     this.#changesLeft = changes;
     world.observe((event) => {
       if (event.kind === "disk" && event.bytesMax === "lost") this.#changesLeft++;
@@ -284,9 +284,9 @@ export class Group {
     return JSON.stringify({ kind: "reconfigure", replicas });
   }
 
-  /** Whether no change of the group is planned or under way. */
+  /** Whether the faults are over, and no change of the group is planned or under way. */
   get done(): boolean {
-    return this.#administrator.done;
+    return this.#core !== undefined && this.#administrator.done;
   }
 
   /** Whether the disk of a box may be lost without losing anything that the group has promised to keep. */
@@ -331,7 +331,7 @@ export class Group {
 
   members(): readonly string[] {
     const { judge } = this.#options;
-    return judge.members().filter((replica) => this.#core.includes(this.#boxOf(replica)));
+    return judge.members().filter((replica) => this.#core?.includes(this.#boxOf(replica)) ?? true);
   }
 
   #boxOf(replica: string): string {
@@ -367,15 +367,13 @@ export function playGroup(
   const changes = sizes.reconfigurations;
   const group = new Group({ ...stage, judge, boxes, founders, changes });
   const machine = sizes.machine === 0 ? kv : counter;
-  let over = false;
   return {
     ...play,
-    done: () => over && group.done && callers.every(({ done }) => done),
+    done: () => group.done && callers.every(({ done }) => done),
     mayLose: (box) => group.mayLose(box),
     lead: (box) => callToLead(stage.world, judge.agentOn(box) ?? ""),
     core: (random) => group.core(random),
     healed(core) {
-      over = true;
       group.healed(core);
       if (afterwards || play.committed() === 0) play.healed?.(core);
     },

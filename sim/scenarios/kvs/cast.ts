@@ -14,25 +14,19 @@ import { kvsGrid } from "./scenario.ts";
 /** The part of a session's number below 2^24 is random. */
 const lots = 2 ** 24;
 
-/** The cast `kvs`, or a broken one, for a test that checks that its story changes. */
-export function kvsCastOf(changes: Pick<Cast, "sendBeforeSync"> = {}): Cast {
-  return defineCast({
-    name: "kvs",
-    options: { clients: 1 },
-    grid: ({ clients }) =>
-      kvsGrid(namesOf("c", clients).map((id) => ({ tty: `${id}_user`, client: id, box: id, id }))),
-    definitions: [kvsTty, kvsClient, kvsReplica],
-    ask: (client, words) => ({ agent: `${client}_user`, line: words.join(" ") }),
-    message: formatMessage,
-    record: formatRecord,
-    views: { state: (state) => formatFields({ entries: Reflect.get(state, "durable").entries }) },
-    shown: () => ["store"],
-    ...changes,
-  });
-}
-
 /** The built-in cast `kvs`. */
-export const kvsCast: Cast = kvsCastOf();
+export const kvsCast: Cast = defineCast({
+  name: "kvs",
+  options: { clients: 1 },
+  grid: ({ clients }) =>
+    kvsGrid(namesOf("c", clients).map((id) => ({ tty: `${id}_user`, client: id, box: id, id }))),
+  definitions: [kvsTty, kvsClient, kvsReplica],
+  ask: (client, words) => ({ agent: `${client}_user`, line: words.join(" ") }),
+  message: formatMessage,
+  record: formatRecord,
+  views: { state: (state) => formatFields({ entries: Reflect.get(state, "durable").entries }) },
+  shown: () => ["store"],
+});
 
 function formatMessage(
   { type: _, origin, session, request, key, value, outcome }: AnyMessage,

@@ -3,33 +3,24 @@
 import { kvsClient } from "../../../agents/course/goovid/kvs/client.ts";
 import { kvsReplica } from "../../../agents/course/goovid/kvs/replica.ts";
 import { kvsTty } from "../../../agents/course/goovid/kvs/tty.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import { kvsGrid } from "./scenario.ts";
 
-/**
- * The subject `kvs`: one put at a store that crashes. It is executed at most once, and is durable when it is answered.
- *
- * @param replica The store; a test gives one that is broken.
- */
-export function kvsSubjectOf(replica: AgentDefinition): Subject<number> {
-  return {
-    name: "kvs",
-    doc: "One durable store and one client, one put, one crash of either",
-    grid: kvsGrid([{ tty: "tty", client: "client", box: "client", id: "id1" }]),
-    definitions: [kvsTty, kvsClient, replica],
-    victims: ["client", "store"],
-    lines: [["tty", "put key value"]],
-    bounds: { losses: 1, timers: 3, crashes: 1, depth: 100, states: 1_000_000 },
-    seen: 0,
-    judge(seen, { appends, outputs }, violated) {
-      const puts = seen + appends.filter(({ agent }) => agent === "store").length;
-      if (puts > 1) violated("the put was executed twice");
-      const isAnswered = outputs.some(({ output }) => JSON.stringify(output).includes('"ok"'));
-      if (isAnswered && puts === 0) violated("the put was answered, and is not on disk");
-      return puts;
-    },
-  };
-}
-
-export const kvsSubject = kvsSubjectOf(kvsReplica);
+/** The subject `kvs`: one put at a store that crashes. It is executed at most once, and is durable when it is answered. */
+export const kvsSubject: Subject<number> = {
+  name: "kvs",
+  doc: "One durable store and one client, one put, one crash of either",
+  grid: kvsGrid([{ tty: "tty", client: "client", box: "client", id: "id1" }]),
+  definitions: [kvsTty, kvsClient, kvsReplica],
+  victims: ["client", "store"],
+  lines: [["tty", "put key value"]],
+  bounds: { losses: 1, timers: 3, crashes: 1, depth: 100, states: 1_000_000 },
+  seen: 0,
+  judge(seen, { appends, outputs }, violated) {
+    const puts = seen + appends.filter(({ agent }) => agent === "store").length;
+    if (puts > 1) violated("the put was executed twice");
+    const isAnswered = outputs.some(({ output }) => JSON.stringify(output).includes('"ok"'));
+    if (isAnswered && puts === 0) violated("the put was answered, and is not on disk");
+    return puts;
+  },
+};

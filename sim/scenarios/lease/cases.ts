@@ -3,11 +3,9 @@
 // Each has an exact verdict.
 
 import { leaseNode } from "../../../agents/lease/node.ts";
-import { leaseRules } from "../../../agents/lease/rules.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import { boxOf, namesOf } from "../suite.ts";
+import { mostOf } from "../../workload/replicated.ts";
+import { boxOf, gridOf, namesOf } from "../suite.ts";
 import { runSteps, type Steps } from "../steps.ts";
-import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import { defineScenario, type Scenario, type Stage } from "../../search/scenario.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { LeaseWatch } from "./judge.ts";
@@ -54,14 +52,6 @@ const cases: Readonly<Record<string, Case>> = {
   },
 };
 
-function caseGrid(nodes: readonly string[]) {
-  const agents: Record<string, PlainAgent> = {};
-  for (const id of nodes) {
-    agents[id] = { type: "lease_node", box: boxOf(id), attrs: { nodes: [...nodes], ...times } };
-  }
-  return plainGrid(agents);
-}
-
 /** What happens in a case, one thing after the other, on the clock of the world. */
 function* stepsOfCase(
   { world, violated }: Stage<"nodes">,
@@ -102,30 +92,23 @@ function* stepsOfCase(
   if (watch.renewed < owners) violated("the lease was never renewed");
 }
 
-/**
- * A case of the lease with so many nodes: `lease-3-drop` and the like.
- *
- * @param node Tests pass a broken one, to check that it is caught.
- */
-export function leaseCaseOf(nodes: number, name: string, node: AgentDefinition): Scenario {
-  const told = cases[name];
-  if (told === undefined) throw new RangeError(`There is no case ${name} of a lease`);
+/** A case of the lease with so many nodes: `lease-3-drop` and the like. */
+function leaseCaseOf(nodes: number, name: string, told: Case): Scenario {
+  const agents = namesOf("n", nodes);
+  const attrs = { nodes: agents, ...times };
   return defineScenario({
     name: `lease-${nodes}-${name}`,
     doc: `A lease of ${nodes} nodes: ${told.doc}.`,
     sizes: { nodes: [nodes, nodes] },
-    grid: (sizes) => caseGrid(namesOf("n", sizes.nodes)),
-    definitions: [node],
+    grid: () => gridOf(agents, (id) => ({ type: "lease_node", box: boxOf(id), attrs })),
+    definitions: [leaseNode],
     // Only the faults that the case names happen.
     spares: faultNames.filter((kind) => kind !== "loss" || told.loss === undefined),
     ...told.loss === undefined ? {} : { loss: told.loss },
-    exposure: () => ({
-      quorum: { boxes: namesOf("n", nodes).map(boxOf), size: leaseRules.majority(nodes) },
-    }),
+    exposure: () => ({ quorum: mostOf(agents.map(boxOf)) }),
     safetyMs: [60_000, 60_000],
     play(stage) {
-      const agents = namesOf("n", nodes);
-      const watch = new LeaseWatch(stage, { ...times, nodes: agents });
+      const watch = new LeaseWatch(stage, attrs);
       return {
         committed: () => watch.acquired,
         done: runSteps(stage.world, 1, stepsOfCase(stage, told, agents, watch)),
@@ -137,5 +120,5 @@ export function leaseCaseOf(nodes: number, name: string, node: AgentDefinition):
 }
 
 export const leaseCases: readonly Scenario[] = [3, 5, 7].flatMap((nodes) =>
-  Object.keys(cases).map((name) => leaseCaseOf(nodes, name, leaseNode))
+  Object.entries(cases).map(([name, told]) => leaseCaseOf(nodes, name, told))
 );

@@ -3,11 +3,10 @@
 
 import { leaseNode } from "../../../agents/lease/node.ts";
 import type { LeaseState } from "../../../agents/lease/state.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import { Clock } from "../../world/clock.ts";
 import type { BoxStep } from "../../explore/state.ts";
-import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
+import { gridOf } from "../suite.ts";
 
 /** When each node that believes it owns the lease will stop believing so, in microseconds of true time. */
 type LeaseSeen = Readonly<Record<string, number>>;
@@ -36,29 +35,21 @@ const clocks: ReadonlyMap<string, Clock> = new Map([
   ["n3", new Clock(() => 0, 0, clockDriftPpm)],
 ]);
 
-/**
- * The subject `lease`: at most one owner at any true time.
- *
- * @param node Tests pass a broken one, to check that it is caught.
- */
-export function leaseSubjectOf(node: AgentDefinition): Subject<LeaseSeen> {
-  const agents: Record<string, PlainAgent> = {};
-  for (const id of attrs.nodes) agents[id] = { type: "lease_node", box: id, attrs };
-  return {
-    name: "lease",
-    doc: "Three nodes, two of which want the lease, one clock slow and two fast",
-    grid: plainGrid(agents),
-    definitions: [node],
-    clocks,
-    // By then all nodes have waited out a maximum lease, even the one with the slow clock.
-    typedAtMs: 120,
-    victims: attrs.nodes,
-    lines: [["n1", "acquire"], ["n2", "acquire"]],
-    bounds: { losses: 0, timers: 1, crashes: 1, depth: 100, states: 1_000_000 },
-    seen: {},
-    judge: judgeLease,
-  };
-}
+/** The subject `lease`: at most one owner at any true time. */
+export const leaseSubject: Subject<LeaseSeen> = {
+  name: "lease",
+  doc: "Three nodes, two of which want the lease, one clock slow and two fast",
+  grid: gridOf(attrs.nodes, (id) => ({ type: "lease_node", box: id, attrs })),
+  definitions: [leaseNode],
+  clocks,
+  // By then all nodes have waited out a maximum lease, even the one with the slow clock.
+  typedAtMs: 120,
+  victims: attrs.nodes,
+  lines: [["n1", "acquire"], ["n2", "acquire"]],
+  bounds: { losses: 0, timers: 1, crashes: 1, depth: 100, states: 1_000_000 },
+  seen: {},
+  judge: judgeLease,
+};
 
 function judgeLease(
   seen: LeaseSeen,
@@ -83,5 +74,3 @@ function judgeLease(
   }
   return owners;
 }
-
-export const leaseSubject = leaseSubjectOf(leaseNode);

@@ -1,19 +1,19 @@
 import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
-import { leaseNode, makeLeaseNode } from "../../../agents/lease/node.ts";
+import { makeLeaseNode } from "../../../agents/lease/node.ts";
 import { type LeaseRules, leaseRules } from "../../../agents/lease/rules.ts";
 import { explore } from "../../../tests/rigs/explore.ts";
+import { withAgents } from "../../../tests/rigs/with_agents.ts";
 import type { BoxState } from "../../explore/state.ts";
 import { choicesOf } from "../../explore/whole.ts";
-import { leaseSubjectOf } from "./explore.ts";
+import { leaseSubject as subject } from "./explore.ts";
 import { boxId } from "../../world/plain_grid.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
 
 function broken(rules: Partial<LeaseRules>) {
-  return leaseSubjectOf(makeLeaseNode({ ...leaseRules, ...rules }));
+  return withAgents(subject, makeLeaseNode({ ...leaseRules, ...rules }));
 }
 
 slow.test("explore() goes through all of lease, with a timer or with a crash, and finds nothing", () => {
-  const subject = leaseSubjectOf(leaseNode);
   const timer = explore(subject, { timers: 1, crashes: 0 });
   const crash = explore(subject, { timers: 0, crashes: 1 });
   assertEquals([timer.complete, timer.violation], [true, undefined]);
@@ -24,7 +24,6 @@ slow.test("explore() goes through all of lease, with a timer or with a crash, an
 });
 
 Deno.test("explore() reaches an owner in lease, and a second one after the first", () => {
-  const subject = leaseSubjectOf(leaseNode);
   const owners = new Set<string>();
   const watched: typeof subject = {
     ...subject,
@@ -56,12 +55,8 @@ Deno.test("choicesOf(): in a time of all boxes only those timers may fire that a
     ...{ images: new Map(), wakeAt: dueUs === undefined ? undefined : dueUs / 1000, dueUs },
   });
   const timers = (us: number, ...dues: (number | undefined)[]) => {
-    const boxes = dues.map(box);
-    const seen = { id: 0, value: 0 };
-    const whole = { ...{ us, boxes, links: [], seen }, losses: 0, crashes: 0 };
-    return choicesOf({ ...whole, timers: 1, draws: 0 }, []).map((choice) =>
-      "box" in choice ? choice.box : -1
-    );
+    const whole = { us, boxes: () => dues.map(box), inFlight: () => 0, left: () => 1 };
+    return choicesOf(whole, []).map((choice) => "box" in choice ? choice.box : -1);
   };
   assertEquals(timers(0, 3000, 2000, undefined, 2000), [1, 3]);
   // Both timers are overdue, so either may fire next.

@@ -1,12 +1,11 @@
 // Nodes that compete for a lease, and people who make them acquire and release it. There is at most one owner at any
 // true time, whatever goes wrong, as long as clocks do not jump.
 
-import { boxOf, commonFaults, namesOf } from "../suite.ts";
+import { mostOf } from "../../workload/replicated.ts";
+import { boxOf, commonFaults, gridOf, namesOf } from "../suite.ts";
 import { leaseNode } from "../../../agents/lease/node.ts";
 import { leaseRules } from "../../../agents/lease/rules.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { randomInteger } from "../../../core/random.ts";
-import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import {
   defineScenario,
   type Exposure,
@@ -63,20 +62,17 @@ const claimsNew = ({ spare }: LeaseSizes): boolean => spare % 4 === 3;
 
 function leaseGrid(sizes: LeaseSizes) {
   const nodes = namesOf("n", sizes.nodes);
-  const agents: Record<string, PlainAgent> = {};
   const renewMs = Math.ceil(sizes.lease * sizes.renew / 100);
-  for (const [index, id] of nodes.entries()) {
-    const wants = index < sizes.contenders;
+  return gridOf(nodes, (id) => {
+    const wants = nodes.indexOf(id) < sizes.contenders;
     const attrs = { nodes, ...timesOf(sizes), renewMs, wants, bootstrap: claimsNew(sizes) };
-    agents[id] = { type: "lease_node", box: boxOf(id), attrs };
-  }
-  return plainGrid(agents);
+    return { type: "lease_node", box: boxOf(id), attrs };
+  });
 }
 
 function exposure(sizes: LeaseSizes): Exposure {
-  const boxes = namesOf("n", sizes.nodes).map(boxOf);
   return {
-    quorum: { boxes, size: leaseRules.majority(boxes.length) },
+    quorum: mostOf(namesOf("n", sizes.nodes).map(boxOf)),
     ambushes: [
       "lease.accepted",
       "lease.acquired",
@@ -165,42 +161,35 @@ function awaitMail({ world }: Pick<Stage<keyof LeaseSizes>, "world">, arrived: (
   onEvent();
 }
 
-/**
- * The scenario `lease`, with the node that it is about.
- *
- * @param node Tests pass a broken one, to check that it is caught.
- */
-export function leaseScenarioOf(node: AgentDefinition): Scenario {
-  return defineScenario({
-    name: "lease",
-    doc: "PaxosLease: at most one owner at any true time, and a new one soon after one is killed.",
-    sizes,
-    grid: leaseGrid,
-    definitions: [node],
-    exposure,
-    // The paper, like every lease, measures durations by clocks that only drift. An acceptor whose clock jumps forward
-    // ends a lease that its owner counts on, and no bound on the drift covers that. How much clocks drift is a size
-    // here, since the nodes are told of it.
-    spares: ["jump", "drift"],
-    // Some of it arrives only after its sender has got another lease.
-    late: { share: 0.05, minUs: 1_000, maxUs: 100_000 },
-    play: playLease,
-    sometimes: [
-      "note.lease.acquired",
-      "note.lease.renewed",
-      "note.lease.expired",
-      "note.lease.released",
-      "note.lease.preempted",
-      "owner killed",
-      "owner in the minority",
-      "restarted acceptor sat out",
-      "drift at the bound",
-      "quorum.gone",
-      ...commonFaults,
-      "fault.pause.suspended",
-    ],
-  });
-}
+export const leaseScenario: Scenario = defineScenario({
+  name: "lease",
+  doc: "PaxosLease: at most one owner at any true time, and a new one soon after one is killed.",
+  sizes,
+  grid: leaseGrid,
+  definitions: [leaseNode],
+  exposure,
+  // The paper, like every lease, measures durations by clocks that only drift. An acceptor whose clock jumps forward
+  // ends a lease that its owner counts on, and no bound on the drift covers that. How much clocks drift is a size
+  // here, since the nodes are told of it.
+  spares: ["jump", "drift"],
+  // Some of it arrives only after its sender has got another lease.
+  late: { share: 0.05, minUs: 1_000, maxUs: 100_000 },
+  play: playLease,
+  sometimes: [
+    "note.lease.acquired",
+    "note.lease.renewed",
+    "note.lease.expired",
+    "note.lease.released",
+    "note.lease.preempted",
+    "owner killed",
+    "owner in the minority",
+    "restarted acceptor sat out",
+    "drift at the bound",
+    "quorum.gone",
+    ...commonFaults,
+    "fault.pause.suspended",
+  ],
+});
 
 function playLease(stage: Stage<keyof LeaseSizes>): Play {
   const { world, sizes } = stage;
@@ -233,8 +222,6 @@ function playLease(stage: Stage<keyof LeaseSizes>): Play {
     },
   };
 }
-
-export const leaseScenario: Scenario = leaseScenarioOf(leaseNode);
 
 /**
  * How many rounds may pass before a node wins that no lease hinders. A round is the longest attempt, once all nodes

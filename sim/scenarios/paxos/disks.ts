@@ -11,7 +11,7 @@ import {
   type PaxosState,
 } from "../../../agents/paxos/state.ts";
 
-interface Accepted {
+export interface Accepted {
   readonly ballot: Ballot;
   readonly value: string;
 }
@@ -34,7 +34,7 @@ const textOf = (value: Value) => JSON.stringify(value);
 
 export class PaxosDisks {
   /** By slot: the one value that a quorum has accepted in one ballot. */
-  readonly chosen = new Map<number, { readonly value: string; readonly ballot: Ballot }>();
+  readonly chosen = new Map<number, Accepted>();
   readonly #configurations = new Map<number, Configuration>();
   /** The last slot in which any acceptor has accepted something, by configuration. */
   readonly #ends = new Map<number, number>();
@@ -149,9 +149,7 @@ export class PaxosDisks {
       if (record.kind === "snapshot") known = record.slot;
       if (isKept(record)) kept = index + 1;
     }
-    for (const record of disk.pending.slice(0, kept)) {
-      if (record !== undefined) this.#keep(agent, record);
-    }
+    this.synced(agent, kept);
     disk.pending = [];
     disk.crashed = false;
     // Section 4.3: what was accepted survives every crash.
@@ -309,9 +307,8 @@ export class PaxosDisks {
 
   /** Section 2.2: at most one value is ever chosen in a slot. */
   #choose(slot: number, value: string, ballot: Ballot): void {
-    const known = this.chosen.get(slot);
-    if (known === undefined) this.chosen.set(slot, { value, ballot });
-    else if (known.value !== value) {
+    const known = this.chosen.getOrInsert(slot, { value, ballot });
+    if (known.value !== value) {
       this.#violated(
         `${show(ballot)} chooses ${value} in slot ${slot}, where ${known.value} was chosen`,
       );

@@ -4,7 +4,6 @@ import { ballotSchema, compareBallots } from "../../../agents/paxos/ballot.ts";
 import { makePaxosMember } from "../../../agents/built_in_replicas.ts";
 import { type PaxosRules, paxosRules } from "../../../agents/paxos/rules.ts";
 import { type PaxosState, recordSchema } from "../../../agents/paxos/state.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import type { BoxStep } from "../../explore/state.ts";
 import { groupSubject, replicas as members } from "../group/explore.ts";
@@ -19,20 +18,20 @@ export interface PaxosSeen {
 
 const quorum = 2;
 
+/** Rules without pre-votes. Safety does not depend on pre-votes, and they would add too many states. */
+export const impatientPaxos: PaxosRules = { ...paxosRules, isMissedByQuorum: () => true };
+const member = makePaxosMember({ rules: impatientPaxos });
+
 /**
  * The subject `paxos`: one operation of one client at three members. One value is chosen in each slot, only chosen
  * values are decided, and answered operations were chosen.
- *
- * @param member Tests pass a broken one, to check that it is caught.
  */
-export function paxosSubjectOf(member: AgentDefinition): Subject<PaxosSeen> {
-  return groupSubject(member, {
-    name: "paxos",
-    doc: "Three members with a counter, one operation of one client, one timer of any of them",
-    seen: { accepted: {}, chosen: {} },
-    judge: judgePaxosStep,
-  });
-}
+export const paxosSubject: Subject<PaxosSeen> = groupSubject(member, {
+  name: "paxos",
+  doc: "Three members with a counter, one operation of one client, one timer of any of them",
+  seen: { accepted: {}, chosen: {} },
+  judge: judgePaxosStep,
+});
 
 function judgePaxosStep(
   seen: PaxosSeen,
@@ -89,10 +88,3 @@ function judgeMember(
     violated(`${agent} has promised ballot ${promised.round}, which its disk does not know`);
   }
 }
-
-/** Rules without pre-votes. Safety does not depend on pre-votes, and they would add too many states. */
-export const impatientPaxos: PaxosRules = { ...paxosRules, isMissedByQuorum: () => true };
-
-export const paxosSubject: Subject<PaxosSeen> = paxosSubjectOf(
-  makePaxosMember({ rules: impatientPaxos }),
-);

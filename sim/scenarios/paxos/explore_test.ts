@@ -2,11 +2,12 @@ import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
 import { makePaxosMember } from "../../../agents/built_in_replicas.ts";
 import type { PaxosRules } from "../../../agents/paxos/rules.ts";
 import { explore } from "../../../tests/rigs/explore.ts";
-import { impatientPaxos, paxosSubject as subject, paxosSubjectOf } from "./explore.ts";
+import { withAgents } from "../../../tests/rigs/with_agents.ts";
+import { impatientPaxos, paxosSubject as subject } from "./explore.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
 
 function broken(rules: Partial<PaxosRules>) {
-  return paxosSubjectOf(makePaxosMember({ rules: { ...impatientPaxos, ...rules } }));
+  return withAgents(subject, makePaxosMember({ rules: { ...impatientPaxos, ...rules } }));
 }
 
 Deno.test("explore() goes through all of paxos in which no timer fires, and finds nothing", () => {

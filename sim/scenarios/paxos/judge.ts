@@ -15,13 +15,13 @@ import type { Note } from "../../../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../../../core/id.ts";
 import { quickParse } from "../../../core/schema/quick_check.ts";
 import type { Count } from "../../faults/injector.ts";
-import type { World } from "../../world/world.ts";
+import type { Stage } from "../../search/scenario.ts";
 import type { Mail, WorldEvent } from "../../world/event.ts";
 import { z } from "zod";
 import { type Paxos, paxosProtocol } from "../../../agents/paxos/protocol.ts";
 import { GroupJudge, paxosGroup } from "../../workload/replicated.ts";
 import { type Leadership, LeaseWatch } from "../group/leases.ts";
-import { PaxosDisks, show } from "./disks.ts";
+import { type Accepted, PaxosDisks, show } from "./disks.ts";
 
 /** What the answers of acceptors have in common; `slot` only if a commander asked. */
 const answerSchema = z.object({
@@ -107,12 +107,7 @@ export class PaxosWatch {
   readonly #announced = new Map<string, { readonly decided: number; readonly sentAtUs: number }>();
 
   /** @param boxes The box of each member. */
-  constructor(
-    world: World,
-    boxes: ReadonlyMap<string, string>,
-    count: Count,
-    violated: (what: string) => never,
-  ) {
+  constructor({ world, count, violated }: Stage<never>, boxes: ReadonlyMap<string, string>) {
     this.group = new GroupJudge(paxosGroup, world, boxes, violated);
     this.#count = count;
     this.#violated = violated;
@@ -366,17 +361,12 @@ export class PaxosWatch {
 // the value of the latest ballot. A wrong choice seldom does harm, since what was reported from earlier ballots has
 // seldom been chosen; so the choice itself is checked.
 
-interface Reported {
-  readonly ballot: Ballot;
-  readonly value: string;
-}
-
 const nothing = JSON.stringify([]);
 
 interface Report {
   /** The latest slot up to which an acceptor knows all decisions. It reports no values there. */
   decided: number;
-  readonly pvalues: Map<number, Reported>;
+  readonly pvalues: Map<number, Accepted>;
 }
 
 export class PaxosReports {
@@ -408,7 +398,7 @@ export class PaxosReports {
   judge(
     agent: string,
     { leader, decided, application }: PaxosState,
-    own: ReadonlyMap<number, Reported>,
+    own: ReadonlyMap<number, Accepted>,
   ): void {
     if (leader === undefined || application === undefined) return;
     const report = this.#reportOf(application.configuration.epoch, leader.ballot);
@@ -437,6 +427,6 @@ export class PaxosReports {
   }
 }
 
-function latest(known: Reported | undefined, found: Reported): Reported {
+function latest(known: Accepted | undefined, found: Accepted): Accepted {
   return known === undefined || compareBallots(found.ballot, known.ballot) > 0 ? found : known;
 }

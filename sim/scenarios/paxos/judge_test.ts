@@ -17,7 +17,7 @@ function scouting() {
   const world = new ScriptedWorld({ r0: { ...newVolatile(), durable, application, leader } });
   // r1 has no state here, but a disk.
   world.boxes.set("r1", "r1");
-  new PaxosWatch(world, world.boxes, () => {}, violated);
+  new PaxosWatch({ world, count() {}, violated }, world.boxes);
   function write(record: object) {
     world.report("r1", "append", { append: { agent: "r1", record: JSON.stringify(record) } });
     world.report("r1", "sync", { records: 1 });
@@ -120,7 +120,7 @@ function breakPromise({ r0, r2 }: { r0?: object; r2?: object }) {
   };
   const states = { r0: member("r0", r0 ?? {}), r1: member("r0"), r2: member("r2", r2) };
   const world = new ScriptedWorld(states);
-  new PaxosWatch(world, world.boxes, () => {}, violated);
+  new PaxosWatch({ world, count() {}, violated }, world.boxes);
   for (const agent of world.boxes.keys()) world.report(agent, "wake");
   states.r1.promisedTo = "r2";
   world.report("r1", "wake");

@@ -100,8 +100,8 @@ export function paxosScenarioOf(
     // Some of it arrives only after the leader has changed.
     late: { share: 0.05, minUs: 1_000, maxUs: 100_000 },
     play(stage) {
-      const { world, sizes, count, violated } = stage;
-      const { group: judge } = new PaxosWatch(world, replicaBoxes(sizes), count, violated);
+      const { sizes } = stage;
+      const { group: judge } = new PaxosWatch(stage, replicaBoxes(sizes));
       if (sizes.leads > 0) duel(stage, judge);
       return playGroup(stage, { judge, afterwards: sizes.afterwards === 1 });
     },

@@ -7,7 +7,6 @@ import { paxosController } from "../../../agents/course/goovid/paxos_chatroom/co
 import { routesTo } from "../../../agents/course/goovid/paxos_chatroom/grid.ts";
 import { paxosReplica } from "../../../agents/course/goovid/paxos_chatroom/replica.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { runSteps, type Steps } from "../steps.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
@@ -193,16 +192,8 @@ function* stepsOfCase(
 const sumOf = (issued: ReadonlyMap<number, number>) =>
   [...issued.values()].reduce((sum, count) => sum + count, 0);
 
-/**
- * A case of Multi-Paxos with so many nodes: `paxos-3-normal` and the like.
- *
- * @param replica Tests pass a broken one, to check that it is caught.
- */
-export function paxosCaseOf(
-  nodes: number,
-  name: string,
-  replica: AgentDefinition = paxosReplica,
-): Scenario {
+/** A case of Multi-Paxos with so many nodes: `paxos-3-normal` and the like. */
+function paxosCaseOf(nodes: number, name: string): Scenario {
   const told = cases[name]?.(nodes);
   if (told === undefined) throw new RangeError(`There is no case ${name} of Multi-Paxos`);
   return defineScenario({
@@ -210,7 +201,7 @@ export function paxosCaseOf(
     doc: `Multi-Paxos of ${nodes} nodes: ${told.doc}.`,
     sizes: { nodes: [nodes, nodes] },
     grid: (sizes) => caseGrid(sizes.nodes, told),
-    definitions: [replica, paxosClient, paxosController],
+    definitions: [paxosReplica, paxosClient, paxosController],
     ...told.climate,
     // Only the faults that the case names happen.
     spares: faultNames.filter((kind) => kind !== "loss" || told.climate?.loss === undefined),
@@ -220,7 +211,6 @@ export function paxosCaseOf(
       return {
         committed: () => sumOf(issued),
         done: runSteps(stage.world, 10, stepsOfCase(stage, told, issued)),
-        core: () => stage.world.grid.boxes,
       };
     },
     sometimes: ["note.paxos.leads", "note.paxos.committed", "note.paxos.dumped"],

@@ -8,7 +8,6 @@ import { controllerId, generateGrid } from "../../../agents/course/goovid/paxos_
 import { paxosReplica } from "../../../agents/course/goovid/paxos_chatroom/replica.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { agentsOf, type Grid } from "../../../core/grid/grid.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
@@ -92,49 +91,43 @@ export function committedOf(world: World, client: string): number | undefined {
   return typeof count === "number" && Array.isArray(waiting) ? count - waiting.length : undefined;
 }
 
-/**
- * The scenario `paxos_chatroom`, with the replica that it is about.
- *
- * @param replica Tests pass a broken one, to check that it is caught.
- */
-export function paxosChatroomScenarioOf(replica: AgentDefinition): Scenario {
-  return defineScenario({
-    name: "paxos_chatroom",
-    doc: "GoOvid's paxos grid: all dumps agree, and no command is lost or repeated.",
-    sizes,
-    grid: chatroomGrid,
-    definitions: [replica, paxosClient, paxosController],
-    exposure,
-    ...groupTimes,
-    play: playDumps,
-    sometimes: [
-      "note.paxos.retry",
-      "note.paxos.skipped",
-      "note.paxos.preempted",
-      "leader changed",
-      "crash.leader",
-      "note.paxos.learned",
-      "note.paxos.snapshot_installed",
-      "note.paxos.truncated",
-      ...faultMarks(
-        "fullDisk",
-        "tornTail",
-        "unsyncedBytes",
-        "ambush",
-        "partition",
-        "oneWay",
-        "pause",
-      ),
-    ],
-  });
-}
+export const paxosChatroomScenario: Scenario = defineScenario({
+  name: "paxos_chatroom",
+  doc: "GoOvid's paxos grid: all dumps agree, and no command is lost or repeated.",
+  sizes,
+  grid: chatroomGrid,
+  definitions: [paxosReplica, paxosClient, paxosController],
+  exposure,
+  ...groupTimes,
+  play: playDumps,
+  sometimes: [
+    "note.paxos.retry",
+    "note.paxos.skipped",
+    "note.paxos.preempted",
+    "leader changed",
+    "crash.leader",
+    "note.paxos.learned",
+    "note.paxos.snapshot_installed",
+    "note.paxos.truncated",
+    ...faultMarks(
+      "fullDisk",
+      "tornTail",
+      "unsyncedBytes",
+      "ambush",
+      "partition",
+      "oneWay",
+      "pause",
+    ),
+  ],
+});
 
 /** Requests dumps again and again, and checks them. */
-function playDumps({ world, sizes, random, count, violated }: Stage<keyof ChatroomSizes>): Play {
+function playDumps(stage: Stage<keyof ChatroomSizes>): Play {
+  const { world, sizes, random, violated } = stage;
   const places = placesOf(world.grid);
   const clients = [...world.grid.agents.values()].filter(({ type }) => type === "paxos_client");
   const boxes = new Map(places.map(({ replica, box }) => [replica, box]));
-  const judge = new PaxosWatch(world, boxes, count, violated).group;
+  const judge = new PaxosWatch(stage, boxes).group;
   /** The places of the replicas that can still dump. */
   let present = places;
   let committed = 0;
@@ -171,8 +164,6 @@ function playDumps({ world, sizes, random, count, violated }: Stage<keyof Chatro
     },
   };
 }
-
-export const paxosChatroomScenario: Scenario = paxosChatroomScenarioOf(paxosReplica);
 
 /** Where a replica's dump is. */
 export interface DumpPlace {

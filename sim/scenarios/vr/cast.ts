@@ -18,7 +18,6 @@ import { opNumber, type ReplicaState } from "../../../agents/vr/state.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { type Cast, defineCast, formatFields, formatKind, type Typed } from "../../stories/cast.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import { vrAsker } from "../group/asker.ts";
@@ -47,75 +46,61 @@ const entriesMax = 4;
 const entries = z.array(entrySchema);
 const members = z.array(memberSchema);
 
-/**
- * The cast `vr`, with the agents that it is about.
- *
- * @param replica Tests pass a broken one, to check that a story changes.
- */
-export function vrCastOf(
-  replica: AgentDefinition,
-  client: AgentDefinition = vrClient,
-  changes: Pick<Cast, "sendBeforeSync"> = {},
-): Cast {
-  return defineCast({
-    name: "vr",
-    options,
-    grid(options, isFirst) {
-      const { founders, all } = replicasOf(options);
-      const agents: Record<string, PlainAgent> = {};
-      for (const id of all) {
-        const attrs = {
-          replicas: founders,
-          machine: options.machine,
-          bootstrap: isFirst && founders.includes(id),
-          viewChangeMs: options.patience,
-          leaseMs: options.lease,
-          checkpointOperations: options.checkpoint,
-          keepOperations: options.keep,
-          partLength: options.part,
-          batch: { prepares: options.prepares },
-        };
-        agents[id] = { type: "vr_replica", box: id, attrs };
-      }
-      for (let number = 1; number <= options.clients; number++) {
-        const id = `c${number}`;
-        agents[id] = { type: "vr_client", box: id, attrs: { replicas: all } };
-        agents[userOf(id)] = { type: "vr_asker", box: id, attrs: { client: id } };
-      }
-      return plainGrid(agents);
-    },
-    definitions: [replica, client, vrAsker],
-    ask: requestOf,
-    message: formatMessage,
-    record: formatRecord,
-    note: formatNote,
-    printed: (text) => formatOutcome(callOutcomeSchema.parse(JSON.parse(text))),
-    repeated: [
-      "prepareOk",
-      "preVote",
-      "preVoted",
-      "commit",
-      "startViewChange",
-      "doViewChange",
-      "recovery",
-      "getState",
-      "startView",
-      "startEpoch",
-    ],
-    views: {
-      state: (state) => formatState(state as ReplicaState),
-      log(state) {
-        const { durable: { base, log } } = state as ReplicaState;
-        return formatSuffix(base, log, true, Infinity);
-      },
-    },
-    shown: (options) => replicasOf(options).all,
-    ...changes,
-  });
-}
-
 /** The built-in cast `vr`. */
-export const vrCast: Cast = vrCastOf(vrReplica);
+export const vrCast: Cast = defineCast({
+  name: "vr",
+  options,
+  grid(options, isFirst) {
+    const { founders, all } = replicasOf(options);
+    const agents: Record<string, PlainAgent> = {};
+    for (const id of all) {
+      const attrs = {
+        replicas: founders,
+        machine: options.machine,
+        bootstrap: isFirst && founders.includes(id),
+        viewChangeMs: options.patience,
+        leaseMs: options.lease,
+        checkpointOperations: options.checkpoint,
+        keepOperations: options.keep,
+        partLength: options.part,
+        batch: { prepares: options.prepares },
+      };
+      agents[id] = { type: "vr_replica", box: id, attrs };
+    }
+    for (let number = 1; number <= options.clients; number++) {
+      const id = `c${number}`;
+      agents[id] = { type: "vr_client", box: id, attrs: { replicas: all } };
+      agents[userOf(id)] = { type: "vr_asker", box: id, attrs: { client: id } };
+    }
+    return plainGrid(agents);
+  },
+  definitions: [vrReplica, vrClient, vrAsker],
+  ask: requestOf,
+  message: formatMessage,
+  record: formatRecord,
+  note: formatNote,
+  printed: (text) => formatOutcome(callOutcomeSchema.parse(JSON.parse(text))),
+  repeated: [
+    "prepareOk",
+    "preVote",
+    "preVoted",
+    "commit",
+    "startViewChange",
+    "doViewChange",
+    "recovery",
+    "getState",
+    "startView",
+    "startEpoch",
+  ],
+  views: {
+    state: (state) => formatState(state as ReplicaState),
+    log(state) {
+      const { durable: { base, log } } = state as ReplicaState;
+      return formatSuffix(base, log, true, Infinity);
+    },
+  },
+  shown: (options) => replicasOf(options).all,
+});
 
 function replicasOf({ replicas, spares }: { replicas: number; spares: number }) {
   const all = Array.from({ length: replicas + spares }, (_, index) => `r${index}`);

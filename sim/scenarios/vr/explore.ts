@@ -3,7 +3,6 @@
 import { makeVrReplica } from "../../../agents/built_in_replicas.ts";
 import { type VrRules, vrRules } from "../../../agents/vr/rules.ts";
 import type { ReplicaState } from "../../../agents/vr/state.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Subject } from "../../explore/explore.ts";
 import type { BoxStep } from "../../explore/state.ts";
 import { groupSubject } from "../group/explore.ts";
@@ -27,17 +26,13 @@ interface VrSeen {
 /**
  * The subject `vr`: one operation of one client at three replicas. All replicas commit the same, no view has two
  * primaries or begins without what was committed before it, and answered operations were committed.
- *
- * @param replica Tests pass a broken one, to check that it is caught.
  */
-export function vrSubjectOf(replica: AgentDefinition): Subject<VrSeen> {
-  return groupSubject(replica, {
-    name: "vr",
-    doc: "Three replicas of a counter, one operation of one client, one view change",
-    seen: { committed: [], begun: {} },
-    judge: judgeVr,
-  });
-}
+export const vrSubject: Subject<VrSeen> = groupSubject(makeVrReplica({ rules: impatientVr }), {
+  name: "vr",
+  doc: "Three replicas of a counter, one operation of one client, one view change",
+  seen: { committed: [], begun: {} },
+  judge: judgeVr,
+});
 
 function judgeVr(seen: VrSeen, step: BoxStep, violated: (what: string) => never): VrSeen {
   const committed = [...seen.committed];
@@ -72,5 +67,3 @@ function judgeVr(seen: VrSeen, step: BoxStep, violated: (what: string) => never)
   }
   return { committed, begun };
 }
-
-export const vrSubject = vrSubjectOf(makeVrReplica({ rules: impatientVr }));

@@ -10,6 +10,7 @@ import {
   opNumber,
   type ReplicaState,
 } from "../../../agents/vr/state.ts";
+import type { Stage } from "../../search/scenario.ts";
 import { GroupJudge, vrGroup } from "../../workload/replicated.ts";
 import type { Count } from "../../faults/injector.ts";
 import type { World } from "../../world/world.ts";
@@ -18,28 +19,31 @@ import { execute } from "../../../agents/vr/records.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { excessIn } from "../../checker/at_most_once.ts";
 import { type Leadership, LeaseWatch } from "../group/leases.ts";
+import { Unsynced } from "../group/unsynced.ts";
 import { nameOf, VrLogs } from "./logs.ts";
 
-interface Committed {
-  readonly entry: string;
+interface Term {
   readonly epoch: number;
   readonly view: number;
-  /** The only replica that has committed it so far, and how many records it must sync before others can learn of that. */
-  alone: { readonly seen: Seen; readonly records: number } | undefined;
+}
+
+const isLater = (a: Term, b: Term) => (a.epoch - b.epoch || a.view - b.view) > 0;
+
+interface Committed extends Term {
+  readonly entry: string;
+  /** Whether only one replica has committed it so far. */
+  isAlone: boolean;
 }
 
 interface Seen {
   commit: number;
-  /** Records that a crash could still lose. */
-  unsynced: number;
-  synced: number;
   isPrimary: boolean;
   /** Whether it will be the primary of the view that it is changing to. */
   isElected: boolean;
   /** The epoch and the view that it takes part in. */
   place: string;
-  /** The latest ones that a crash could still undo, each with the number of records up to it that are not on disk. */
-  unsyncedPlaces: { readonly place: string; records: number }[];
+  /** How many of the latest ones a crash could still undo. */
+  unsyncedPlaces: number;
 }
 
 /** What the judge of leases asks the state of a replica. */
@@ -63,10 +67,12 @@ export class VrWatch {
   /** By replica, the latest epoch that it has begun. */
   readonly #begun = new Map<string, number>();
   /** By replica, the epoch and the latest vote that its disk had when it started. */
-  readonly #started = new Map<string, { readonly epoch: number; readonly view: number }>();
+  readonly #started = new Map<string, Term>();
   /** The replica that is being told of this epoch. */
   #told: { readonly agent: string; readonly epoch: number } | undefined;
   readonly #seen = new Map<string, Seen>();
+  readonly #unsynced = new Unsynced();
+  readonly #world: World;
   readonly #count: Count;
   /** The latest view that any primary has begun. */
   #latest = { epoch: 0, view: 0 };
@@ -76,12 +82,8 @@ export class VrWatch {
   readonly #violated: (what: string) => never;
 
   /** @param boxes The box of each replica. */
-  constructor(
-    world: World,
-    boxes: ReadonlyMap<string, string>,
-    count: Count,
-    violated: (what: string) => never,
-  ) {
+  constructor({ world, count, violated }: Stage<never>, boxes: ReadonlyMap<string, string>) {
+    this.#world = world;
     this.group = new GroupJudge(vrGroup, world, boxes, violated);
     this.#count = count;
     this.#violated = violated;
@@ -101,10 +103,10 @@ export class VrWatch {
     const agent = box === undefined ? undefined : this.group.agentOn(box);
     if (agent === undefined) return;
     const seen = this.#seen.get(agent);
+    this.#unsynced.see(event);
     if (event.kind === "crash") {
       if (seen?.isPrimary) this.#count("crash.primary");
       if (seen?.isElected) this.#count("crash.elected primary in a view change");
-      if (seen !== undefined && seen.unsynced > 0) this.#forgetUnsynced(seen);
       this.#seen.delete(agent);
       this.#logs.crashed(agent);
       return;
@@ -120,20 +122,14 @@ export class VrWatch {
       return;
     }
     const state = this.group.member(agent);
-    if (seen !== undefined && event.kind === "append") {
-      seen.unsynced++;
-      const place = state === undefined ? "" : placeOf(state);
-      if (place !== seen.place) seen.unsyncedPlaces.push({ place, records: seen.unsynced });
-      seen.place = place;
-    }
-    if (seen !== undefined && event.kind === "sync") {
-      seen.unsynced -= event.records;
-      seen.synced += event.records;
-      for (const unsynced of seen.unsyncedPlaces) {
-        unsynced.records -= event.records;
-        if (unsynced.records <= 0) this.#promises.takesPart(agent, unsynced.place, event.atUs);
-      }
-      seen.unsyncedPlaces = seen.unsyncedPlaces.filter(({ records }) => records > 0);
+    if (seen && state && event.kind === "append" && placeOf(state) !== seen.place) {
+      const place = seen.place = placeOf(state);
+      seen.unsyncedPlaces++;
+      const kept = () => {
+        seen.unsyncedPlaces--;
+        this.#promises.takesPart(agent, place, this.#world.nowUs);
+      };
+      this.#unsynced.follow(event.box, { kept });
     }
     if (state !== undefined && event.kind === "start") {
       const { epoch, view } = state.durable;
@@ -148,13 +144,9 @@ export class VrWatch {
    * A primary counts itself into a quorum before its disk has the entry. Nothing that follows from the commit leaves its
    * box until then, so a crash undoes it unseen.
    */
-  #forgetUnsynced(seen: Seen): void {
+  #undoCommit(op: number): void {
     const committed = this.#committed;
-    for (const [op, known] of committed.entries()) {
-      if (known?.alone?.seen === seen && known.alone.records > seen.synced) {
-        committed[op] = undefined;
-      }
-    }
+    if (committed[op]?.isAlone) committed[op] = undefined;
     committed.length = committed.findLastIndex((known) => known !== undefined) + 1;
   }
 
@@ -182,7 +174,7 @@ export class VrWatch {
 
   /** Section 4.3, with a journal: a replica recovers into no view before the one that it has voted for. */
   #judgeRecovery(agent: string, detail: unknown): void {
-    const { epoch, view } = detail as { epoch: number; view: number };
+    const { epoch, view } = detail as Term;
     const started = this.#started.get(agent);
     if (started === undefined || started.epoch !== epoch || started.view <= view) return;
     this.#violated(`${agent} recovers into view ${view}, and has voted for view ${started.view}`);
@@ -200,12 +192,10 @@ export class VrWatch {
     const { durable } = state;
     const seen = this.#seen.getOrInsertComputed(agent, () => ({
       commit: durable.base,
-      unsynced: 0,
-      synced: 0,
       isPrimary: false,
       isElected: false,
       place: placeOf(state),
-      unsyncedPlaces: [],
+      unsyncedPlaces: 0,
     }));
     const chosen = vrRules.primaryOf(durable.replicas, state.view) === agent;
     seen.isElected = chosen && state.status === "viewChange";
@@ -213,14 +203,14 @@ export class VrWatch {
     this.#logs.judgeLog(agent, state);
     // A group of one is its own quorum: a crash may undo what it commits in memory before any other box knows.
     const alone = durable.replicas.length === 1 || durable.old.length === 1;
-    if (alone && seen.unsynced > 0) return;
+    if (alone && this.#unsynced.has(this.#world.boxOf(agent))) return;
     this.#compareLog(agent, state, seen);
     if (seen.isPrimary) {
       this.#judgePrimary(agent, state);
       this.#judgeAcknowledged(agent, state);
     }
     // A primary that crashes before its disk knows of the view may begin it again, with another log.
-    if (seen.unsyncedPlaces.length > 0) return;
+    if (seen.unsyncedPlaces > 0) return;
     if (seen.isPrimary) this.#logs.leads(agent, state);
     this.#logs.compare(agent, state);
   }
@@ -231,9 +221,9 @@ export class VrWatch {
       const entry = JSON.stringify(entryAt(durable, op));
       const known = this.#committed[op];
       if (known === undefined) {
-        const alone = { seen, records: seen.synced + seen.unsynced };
-        this.#committed[op] = { entry, epoch: durable.epoch, view, alone };
-      } else if (known.entry === entry) known.alone = undefined;
+        this.#committed[op] = { entry, epoch: durable.epoch, view, isAlone: true };
+        this.#unsynced.follow(this.#world.boxOf(agent), { undone: () => this.#undoCommit(op) });
+      } else if (known.entry === entry) known.isAlone = false;
       else this.#violated(`${agent} commits ${entry} as op ${op}, which was ${known.entry}`);
     }
     if (commit > seen.commit) this.#judgeCommit(agent, state);
@@ -278,17 +268,13 @@ export class VrWatch {
     if (known === agent) return;
     if (known !== undefined) this.#violated(`${agent} and ${known} are both primary in ${key}`);
     this.#primaries.set(key, agent);
-    const latest = this.#latest;
-    if (durable.epoch > latest.epoch || (durable.epoch === latest.epoch && view > latest.view)) {
-      this.#latest = { epoch: durable.epoch, view };
-    }
+    const term = { epoch: durable.epoch, view };
+    if (isLater(term, this.#latest)) this.#latest = term;
     // Section 4.2: what was committed in an earlier view is in the log of every later one.
     for (let op = this.#committed.length - 1; op > durable.base; op--) {
       const known = this.#committed[op];
       if (known === undefined) continue;
-      const isEarlier = known.epoch < durable.epoch ||
-        (known.epoch === durable.epoch && known.view < view);
-      if (isEarlier && JSON.stringify(entryAt(durable, op)) !== known.entry) {
+      if (isLater(term, known) && JSON.stringify(entryAt(durable, op)) !== known.entry) {
         this.#violated(`${agent} begins ${key} without op ${op}, ${known.entry}`);
       }
     }
@@ -326,7 +312,7 @@ export class VrWatch {
     if (state === undefined) return;
     const { durable: { epoch }, view, commit } = state;
     const latest = this.#latest;
-    if (latest.epoch > epoch || (latest.epoch === epoch && latest.view > view)) {
+    if (isLater(latest, { epoch, view })) {
       this.#violated(
         `${agent} answers a read alone in epoch ${epoch} view ${view}, but epoch ${latest.epoch} ` +
           `view ${latest.view} has begun`,
@@ -420,8 +406,7 @@ export class VrPromises {
 
   /** The disk of a replica shows that it takes part in a view. */
   takesPart(agent: string, place: string, atUs: number): void {
-    const key = `${agent} ${place}`;
-    if (!this.#places.has(key)) this.#places.set(key, atUs);
+    this.#places.getOrInsert(`${agent} ${place}`, atUs);
   }
 
   forget(agent: string, atUs: number): void {

@@ -41,7 +41,7 @@ Deno.test("VrWatch notices a primary that counts on a backup in a higher view of
   const countsOn = (r1: object) => {
     const r0 = replica(2, 0, { status: "normal", acknowledged: new Map([["r1", 4]]) });
     const world = new ScriptedWorld({ r0, r1 });
-    new VrWatch(world, world.boxes, () => {}, violated).judgeAll();
+    new VrWatch({ world, count() {}, violated }, world.boxes).judgeAll();
   };
   countsOn(replica(2, 0));
   countsOn(replica(2, 5));
@@ -65,7 +65,7 @@ Deno.test("VrLogs does not take a primary's view of an earlier epoch for later t
 function watching(r0: object) {
   const states = { r0, r1: undefined, r2: undefined };
   const world = new ScriptedWorld(states);
-  new VrWatch(world, world.boxes, () => {}, violated);
+  new VrWatch({ world, count() {}, violated }, world.boxes);
   world.report("r0", "start");
   /** r0 gets into another state, and appends one record. */
   function become(state: object) {
@@ -90,6 +90,7 @@ function assertCrashUndoes(first: object, second: object, violation: string) {
     if (isSynced) world.report("r0", "sync", { records: 1 });
     world.report("r0", "crash");
     become(second);
+    world.report("r0", "sync", { records: 1 });
   };
   crashes(false);
   assertThrows(() => crashes(true), Error, violation);

@@ -112,12 +112,11 @@ export class VrLogs {
   }
 
   #match(agent: string, viewstamp: string, entry: Known): void {
-    const known = this.#entries.get(viewstamp);
-    if (known === undefined) this.#entries.set(viewstamp, entry);
-    else if (known.name !== entry.name) {
+    const known = this.#entries.getOrInsert(viewstamp, entry);
+    if (known.name !== entry.name) {
       this.#violated(`${agent} has ${entry.name} as ${viewstamp}, and others have ${known.name}`);
     }
-    if (known === undefined || entry.before === undefined) return;
+    if (entry.before === undefined) return;
     known.before ??= entry.before;
     if (known.before === entry.before) return;
     this.#violated(

@@ -63,13 +63,12 @@ export function vrScenarioOf(
     exposure: (sizes) => groupExposure(sizes, ambushes, aims, "vr.view_change.completed"),
     ...groupTimes,
     play(stage) {
-      const { world, sizes, count, violated } = stage;
-      const watch = new VrWatch(world, replicaBoxes(sizes), count, violated);
+      const watch = new VrWatch(stage, replicaBoxes(stage.sizes));
       return playGroup(stage, {
         judge: watch.group,
         conclude(members, machine) {
           watch.judgeAll();
-          if (watch.requireOnce(members, machine)) count("executions judged");
+          if (watch.requireOnce(members, machine)) stage.count("executions judged");
         },
       });
     },

@@ -8,7 +8,7 @@ export interface Outcome {
   /** The records before it are on disk, so other boxes may hear of it. */
   kept?(): void;
   /** The box has crashed before that. */
-  undone(): void;
+  undone?(): void;
 }
 
 interface Held {
@@ -22,11 +22,16 @@ export class Unsynced {
   readonly #records = new Map<string, number>();
   readonly #held = new Map<string, Held[]>();
 
-  /** Call it before `see` gets the appends of the step that was seen: what that step sends need not wait for those. */
+  /** Waits for the records that `see` has got so far. What a step sends need not wait for the step's own appends. */
   follow(box: string, outcome: Outcome): void {
     const records = this.#records.get(box) ?? 0;
     if (records === 0) outcome.kept?.();
     else this.#held.getOrInsertComputed(box, () => []).push({ records, outcome });
+  }
+
+  /** Whether a crash of the box would lose records. */
+  has(box: string): boolean {
+    return (this.#records.get(box) ?? 0) > 0;
   }
 
   /** Call it with every event. */
@@ -39,7 +44,7 @@ export class Unsynced {
       while (held[0] !== undefined && held[0].records <= 0) held.shift()?.outcome.kept?.();
     } else if (event.kind === "crash") {
       this.#records.delete(event.box);
-      for (const { outcome } of this.#held.get(event.box)?.splice(0) ?? []) outcome.undone();
+      for (const { outcome } of this.#held.get(event.box)?.splice(0) ?? []) outcome.undone?.();
     }
   }
 
