@@ -16,10 +16,10 @@ import {
   parseCall,
   UsageError,
 } from "../shell/command.ts";
-import { findSubcommand, splitWords, type Spoken, subcommands } from "./subcommands.ts";
+import { findSubcommand, splitWords, subcommands } from "./subcommands.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
-import { printOn, readLines, standardInput, typedLines } from "../shell/terminal.ts";
+import { readLines, standardInput, typedLines } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
 import { accessAs } from "../grid/access.ts";
 
@@ -114,30 +114,26 @@ another client has the lock, so lock or elect did not run its command.`,
       deadlineMs,
       warn,
     });
-    const options = optionsOf(call, sessionTtlMs);
     const known = { gobby, transport, addresses: { ...servers, ...replicas } };
-    if (spoken.length > 0) {
-      const [subcommand, operands] = findSubcommand(spoken);
-      const { signal } = new AbortController();
-      try {
-        return await subcommand.run({ ...known, operands, signal, ...options });
-      } catch (error) {
-        throw explained(error, servers, options.stale, path);
-      }
-    }
-    return await converse(known, servers, call, sessionTtlMs);
+    const options = optionsOf(call, sessionTtlMs);
+    const execute = async (line: Call, signal: AbortSignal) => {
+      const [subcommand, operands] = findSubcommand(line.operands.slice(1));
+      const own = optionsOf(line, sessionTtlMs);
+      const json = options.json || own.json;
+      return await subcommand.run({ ...known, ...own, json, operands, signal }).catch((error) => {
+        throw explained(error, servers, own.stale, path);
+      });
+    };
+    if (spoken.length === 0) return await converse(execute, options.json);
+    return await execute(call, new AbortController().signal);
   },
 };
 
-type Options = Omit<Spoken, "gobby" | "transport" | "addresses" | "operands" | "signal">;
-
-function optionsOf(call: Call, sessionTtlMs: number): Options {
-  const json = call.has("json");
+function optionsOf(call: Call, sessionTtlMs: number) {
   // When the lock is first in doubt, a third of the session's time is left: the command must end within it.
   const graceMs = Math.min(call.integer("grace", 0, 3_600_000) ?? 5000, sessionTtlMs / 4);
   return {
-    json,
-    print: printOn,
+    json: call.has("json"),
     graceMs,
     force: call.has("force"),
     waitMs: call.integer("wait", 0, 86_400_000),
@@ -166,14 +162,10 @@ function findGobby({ agents }: Grid, path: string, addresses: ReadonlyMap<BoxId,
 
 // A failed line does not end the session, but the exit code tells a script.
 async function converse(
-  known: Pick<Spoken, "gobby" | "transport" | "addresses">,
-  servers: Readonly<Record<string, string>>,
-  outer: Call,
-  sessionTtlMs: number,
+  execute: (line: Call, signal: AbortSignal) => Promise<number>,
+  json: boolean,
 ): Promise<number> {
-  const [path = ""] = outer.operands;
   const interactive = Deno.stdin.isTerminal();
-  const json = outer.has("json");
   let failed = false;
   let underWay: AbortController | undefined;
   let left: AbortController | undefined;
@@ -195,16 +187,13 @@ async function converse(
         continue;
       }
       refuseOuter(call);
-      const [subcommand, operands] = findSubcommand(call.operands.slice(1));
-      const options = optionsOf(call, sessionTtlMs);
-      const { signal } = underWay = new AbortController();
-      const spoken = { ...known, operands, signal, ...options, json: json || options.json };
+      underWay = new AbortController();
       left = new AbortController();
-      const code = await unlessAborted(subcommand.run(spoken), left.signal);
+      const code = await unlessAborted(execute(call, underWay.signal), left.signal);
       if (code !== exitCodes.fine) failed = true;
     } catch (error) {
       failed = true;
-      const why = messageOf(explained(error, servers, said.includes("--stale"), path));
+      const why = messageOf(error);
       if (json) print(JSON.stringify({ failed: why }));
       else printError(why);
     } finally {

@@ -1,26 +1,25 @@
 // Runs a command while a lock is held, and no longer.
 
-import type { LockHolder } from "../../client/gobby.ts";
+import type { GobbyClient } from "../../client/gobby.ts";
 import { isTaken } from "../../client/gobby_error.ts";
 import { type GobbyLock, unlessAborted } from "../../client/gobby_lock.ts";
 import { messageOf } from "../../core/error.ts";
 import { exitCodes } from "../shell/command.ts";
-import { onStopSignals } from "../shell/signals.ts";
+import { codes, onStopSignals } from "../shell/signals.ts";
 import { printError } from "../shell/output.ts";
-
-/** The exit code of an interrupted command in shells. */
-const interruptedCode = 130;
 
 /** Another client has the lock, so the command was not run: EX_TEMPFAIL of sysexits.h, which few commands return. */
 export const takenCode = 75;
 
 export interface HoldOptions {
+  readonly gobby: Pick<GobbyClient, "holders">;
+  /** The lock's key, and then the command. */
+  readonly operands: readonly string[];
+  readonly waitMs: number | undefined;
   /** How long the command may take to end when it is told to. */
   readonly graceMs: number;
   /** Stops the command, besides signals. */
-  readonly end: AbortSignal;
-  /** Who has the lock, if we cannot have it. */
-  readonly holders: (signal: AbortSignal) => Promise<readonly LockHolder[]>;
+  readonly signal: AbortSignal;
 }
 
 /**
@@ -29,9 +28,8 @@ export interface HoldOptions {
  * outage, no server confirms that the lock is released.
  */
 export async function runUnder(
-  acquire: (signal: AbortSignal) => Promise<GobbyLock>,
-  command: readonly string[],
-  { graceMs, end, holders }: HoldOptions,
+  { gobby, operands: [name = "", ...command], waitMs, graceMs, signal: end }: HoldOptions,
+  acquire: (key: string, options: { waitMs?: number; signal: AbortSignal }) => Promise<GobbyLock>,
 ): Promise<number> {
   const stop = new AbortController();
   const haste = new AbortController();
@@ -43,14 +41,14 @@ export async function runUnder(
     stop.abort(new Error("It was told to stop"));
   };
   using _signals = onStopSignals(onStop);
-  end.addEventListener("abort", () => onStop(interruptedCode));
+  end.addEventListener("abort", () => onStop(codes.SIGINT));
   let lock: GobbyLock;
   try {
-    lock = await acquire(stop.signal);
+    lock = await acquire(name, { ...waitMs !== undefined && { waitMs }, signal: stop.signal });
   } catch (error) {
     if (stopCode !== undefined) return stopCode;
     if (!isTaken(error)) throw error;
-    const found = await holders(stop.signal).catch(() => []);
+    const found = await gobby.holders(name, { signal: stop.signal }).catch(() => []);
     const names = found.map(({ client }) => client).filter(Boolean);
     const by = names.length === 0 ? "" : `; ${names.join(", ")} has the lock`;
     warn(messageOf(error) + by);

@@ -137,20 +137,15 @@ function requireChange(change: string, replicas: readonly string[]): void {
 export function changedGroup(
   { replicas }: Pick<GroupMembers, "replicas">,
   change: string,
-  [first = "", second = ""]: readonly string[],
+  named: readonly string[],
 ): string[] {
   const group = replicas.filter(({ isMember }) => isMember).map(({ id }) => id);
-  const [leaves, joins] = change === "replace"
-    ? [first, second]
-    : change === "add"
-    ? [undefined, first]
-    : [first, undefined];
+  const leaves = change === "add" ? undefined : named[0];
+  const joins = change === "remove" ? undefined : named.at(-1);
   if (leaves !== undefined && !group.includes(leaves)) throw new Error(`${leaves} is no member`);
   if (joins !== undefined) requireJoining(replicas, joins, leaves);
-  const changed = leaves === undefined
-    ? group
-    : group.flatMap((id) => id !== leaves ? [id] : joins === undefined ? [] : [joins]);
-  const next = [...new Set([...changed, ...joins === undefined ? [] : [joins]])];
+  const changed = [...group.map((id) => id === leaves ? joins : id), joins];
+  const next = [...new Set(changed)].filter((id) => id !== undefined);
   // Without a present majority a group cannot make progress, and cannot be changed again either.
   const there = next.filter((id) =>
     id === joins || replicas.some((each) => each.id === id && each.state === "present")

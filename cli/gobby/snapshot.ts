@@ -123,31 +123,23 @@ export function readEntries(text: string, file: string): KeyEntry[] {
   const refuse = (problem: string): never => {
     throw new SyntaxError(`Cannot restore ${JSON.stringify(file)}: ${problem}`);
   };
+  const readLine = <T>(schema: Schema<T>, line: string, number: number): T => {
+    let value: unknown;
+    try {
+      value = JSON.parse(line);
+    } catch (error) {
+      return refuse(`line ${number} is not JSON: ${messageOf(error)}`);
+    }
+    const verdict = validate(schema, value);
+    return verdict.ok ? verdict.value : refuse(`line ${number}: ${describeIssues(verdict.issues)}`);
+  };
   // The rest of a newer header may be anything.
-  const problem = validateFormatVersion(
-    "gobby",
-    readLine(z.object({ gobby: z.int() }), first, 1, refuse).gobby,
-  );
+  const { gobby: version } = readLine(z.object({ gobby: z.int() }), first, 1);
+  const problem = validateFormatVersion("gobby", version);
   if (problem !== undefined) refuse(`line 1: ${problem}`);
-  const { keys } = readLine(header, first, 1, refuse);
+  const { keys } = readLine(header, first, 1);
   if (lines.length !== keys) refuse(`it has ${lines.length} keys, expected ${keys}`);
-  return lines.map((line, index) => readLine(keyEntry, line, index + 2, refuse));
-}
-
-function readLine<T>(
-  schema: Schema<T>,
-  line: string,
-  number: number,
-  refuse: (problem: string) => never,
-): T {
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch (error) {
-    return refuse(`line ${number} is not JSON: ${messageOf(error)}`);
-  }
-  const verdict = validate(schema, value);
-  return verdict.ok ? verdict.value : refuse(`line ${number}: ${describeIssues(verdict.issues)}`);
+  return lines.map((line, index) => readLine(keyEntry, line, index + 2));
 }
 
 function* batchesOf(entries: readonly KeyEntry[]): Generator<TransactionStep[]> {

@@ -4,6 +4,7 @@ import type { GobbyClient } from "../../client/gobby.ts";
 import { count } from "../../core/config/wording.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import { printOn } from "../shell/terminal.ts";
 import { runUnder } from "./hold.ts";
 import { changeMembers, showMembers } from "./members.ts";
 import { restore, snapshot } from "./snapshot.ts";
@@ -19,7 +20,6 @@ export interface Spoken {
   /** Stops a command that would run on. */
   readonly signal: AbortSignal;
   readonly json: boolean;
-  readonly print: (text: string) => void;
   readonly graceMs: number;
   readonly force: boolean;
   readonly waitMs: number | undefined;
@@ -72,16 +72,14 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   "range PREFIX [--stale]": {
     doc: "List the keys with this prefix, in order; '' for all",
     operands: [1, 1],
-    async run({ gobby, operands: [prefix = ""], signal, json, print, stale }) {
+    async run({ gobby, operands: [prefix = ""], signal, json, stale }) {
       if (stale) {
         for (let after: string | undefined, more = true; more;) {
           const options = after === undefined ? { stale, signal } : { stale, signal, after };
           const page = await gobby.range({ prefix }, options);
           for (const entry of page.entries) {
             const { ageMs } = page;
-            print(
-              json ? JSON.stringify({ ...entry, ageMs }) : `${showEntry(entry)}${ageText(ageMs)}`,
-            );
+            printResult({ json }, { ...entry, ageMs }, showEntry(entry) + ageText(ageMs));
           }
           after = page.entries.at(-1)?.key;
           more = page.more && after !== undefined;
@@ -89,7 +87,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
         return exitCodes.fine;
       }
       for await (const entry of gobby.prefix(prefix, { signal })) {
-        print(json ? JSON.stringify(entry) : showEntry(entry));
+        printResult({ json }, entry, showEntry(entry));
       }
       return exitCodes.fine;
     },
@@ -109,7 +107,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   "watch PREFIX [--from REVISION] [--count N]": {
     doc: "Print changes of keys and locks with this prefix",
     operands: [1, 1],
-    async run({ gobby, operands: [prefix = ""], signal, json, print, from, count = Infinity }) {
+    async run({ gobby, operands: [prefix = ""], signal, json, from, count = Infinity }) {
       const target = { kind: "prefix", prefix } as const;
       using watch = gobby.watch(target, from === undefined ? {} : { from });
       signal.addEventListener("abort", () => watch.close());
@@ -117,10 +115,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
         if (!signal.aborted) throw error;
       });
       if (start === undefined) return exitCodes.fine;
-      if (!json) print(`watching from revision ${start} on`);
+      if (!json) printOn(`watching from revision ${start} on`);
       let seen = 0;
       for await (const event of watch) {
-        print(json ? JSON.stringify(event) : showEvent(event));
+        printResult({ json }, event, `${event.revision}  ${describe(event)}`);
         if (++seen >= count) break;
       }
       return exitCodes.fine;
@@ -129,22 +127,14 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   "lock KEY -- COMMAND...": {
     doc: "Run a command while holding the lock",
     operands: [2, Infinity],
-    async run({ gobby, operands: [key = "", ...command], signal: end, waitMs, graceMs }) {
-      const options = waitMs === undefined ? {} : { waitMs };
-      const acquire = (signal: AbortSignal) => gobby.lock(key, { ...options, signal });
-      const holders = (signal: AbortSignal) => gobby.holders(key, { signal });
-      return await runUnder(acquire, command, { graceMs, end, holders });
-    },
+    run: (spoken) => runUnder(spoken, (key, options) => spoken.gobby.lock(key, options)),
   },
   "elect NAME -- COMMAND...": {
     doc: "Run a command as the leader; the key NAME then holds HOST:PID",
     operands: [2, Infinity],
-    async run({ gobby, operands: [name = "", ...command], signal: end, waitMs, graceMs }) {
-      const options = waitMs === undefined ? {} : { waitMs };
+    run(spoken) {
       const value = `${Deno.hostname()}:${Deno.pid}`;
-      const acquire = (signal: AbortSignal) => gobby.elect(name, { ...options, value, signal });
-      const holders = (signal: AbortSignal) => gobby.holders(name, { signal });
-      return await runUnder(acquire, command, { graceMs, end, holders });
+      return runUnder(spoken, (name, options) => spoken.gobby.elect(name, { ...options, value }));
     },
   },
   "status": {
@@ -223,12 +213,12 @@ function ageText(ageMs: number): string {
 }
 
 function printResult(
-  { json, print }: Pick<Spoken, "json" | "print">,
+  { json }: Pick<Spoken, "json">,
   result: unknown,
   text: string,
   code: number = exitCodes.fine,
 ): number {
-  print(json ? JSON.stringify(result) : text);
+  printOn(json ? JSON.stringify(result) : text);
   return code;
 }
 
@@ -240,11 +230,6 @@ export function showEntry({ key, value, modifyRevision, session, ttlMs }: KeyEnt
     ...ttlMs === null ? [] : [`for ${ttlMs} ms`],
   ];
   return `${word(key)} ${word(value)}  (${more.join(", ")})`;
-}
-
-/** An event as a line, starting with its revision. */
-export function showEvent(event: GobbyEvent): string {
-  return `${event.revision}  ${describe(event)}`;
 }
 
 /**

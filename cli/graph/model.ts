@@ -3,7 +3,7 @@
 
 import type { Json } from "../../core/data/data.ts";
 import type { AgentEntry, Grid, Target } from "../../core/grid/grid.ts";
-import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Sharding } from "../../core/grid/shard.ts";
 import { plural } from "../../core/config/wording.ts";
 
@@ -49,7 +49,7 @@ export function detailsOf({ type, replicas, shard }: GraphAgent): string[] {
       ? []
       : shard?.copies !== undefined
       ? [`each shard on ${shard.copies} of ${replicas} boxes`]
-      : [`replicated on ${replicas} ${replicas === 1 ? "box" : "boxes"}`],
+      : [`replicated on ${plural(replicas, "box", "boxes")}`],
     ...shard === undefined ? [] : [`${plural(shard.into, "shard")}, by ${shard.by}`],
   ];
 }
@@ -112,10 +112,7 @@ function routeNamings({ id, routes }: AgentEntry, grid: Grid): Naming[] {
     const known = targets.filter(({ agent }) => grid.agents.has(agent));
     const [only] = known;
     if (known.length === 1 && only !== undefined && String(only.agent) === String(virtual)) {
-      const label = portsOf(known);
-      const named = plain.get(label) ?? [];
-      named.push(only.agent);
-      plain.set(label, named);
+      plain.getOrInsert(portsOf(known), []).push(only.agent);
     } else if (known.length > 0) {
       const label = [virtual, portsOf(known)].filter((part) => part !== "").join(", ");
       namings.push({ kind: "route", from: id, label, targets: known.map(({ agent }) => agent) });
@@ -133,12 +130,8 @@ function portsOf(targets: readonly Target[]): string {
 
 // A single number may mean anything. A list of ids, or an id that is a word, names agents.
 function agentsNamed(value: Json, grid: Grid): AgentId[] {
-  const find = (item: Json) => {
-    const text = typeof item === "number" ? String(item) : item;
-    return typeof text === "string" && isToken(text)
-      ? grid.agents.get(text as AgentId)?.id
-      : undefined;
-  };
+  const find = (item: Json) =>
+    grid.agents.get((typeof item === "number" ? String(item) : item) as AgentId)?.id;
   if (Array.isArray(value)) {
     const found = value.map(find);
     return found.includes(undefined) ? [] : [...new Set(found.flatMap((id) => id ?? []))];
@@ -151,14 +144,11 @@ function agentsNamed(value: Json, grid: Grid): AgentId[] {
 function gather(namings: readonly Naming[]): Naming[][] {
   const keyOf = ({ kind, label }: Naming, ids: Iterable<AgentId>) =>
     JSON.stringify([kind, label, [...new Set(ids)].sort()]);
-  const closures = new Map<string, number>();
-  for (const naming of namings) {
-    const closure = keyOf(naming, [...naming.targets, naming.from]);
-    closures.set(closure, (closures.get(closure) ?? 0) + 1);
-  }
+  const closureOf = (naming: Naming) => keyOf(naming, [...naming.targets, naming.from]);
+  const closures = Map.groupBy(namings, closureOf);
   const groups = Map.groupBy(namings, (naming) => {
-    const closure = keyOf(naming, [...naming.targets, naming.from]);
-    return (closures.get(closure) ?? 0) > 1 ? closure : keyOf(naming, naming.targets);
+    const closure = closureOf(naming);
+    return (closures.get(closure)?.length ?? 0) > 1 ? closure : keyOf(naming, naming.targets);
   });
   return [...groups.values()];
 }
@@ -173,24 +163,20 @@ function directLinks(group: readonly Naming[]): GraphLink[] {
 
 /** Merges each pair of opposite links into one. */
 function pair(links: readonly GraphLink[]): GraphLink[] {
-  const paired = new Map<string, GraphLink>();
-  const waiting = new Map<string, string[]>();
-  for (const [index, link] of links.entries()) {
-    const { kind, from, to, label } = link;
-    const opposite = from === to
-      ? undefined
-      : waiting.get(JSON.stringify([kind, to, from]))?.shift();
-    const other = opposite === undefined ? undefined : paired.get(opposite);
-    if (opposite !== undefined && other !== undefined) {
-      paired.set(opposite, { ...other, back: label });
-      continue;
+  const paired: GraphLink[] = [];
+  // By kind and ends, the links that have no way back yet.
+  const waiting = new Map<string, { back?: string }[]>();
+  const waitingAt = (...key: string[]) => waiting.getOrInsert(JSON.stringify(key), []);
+  for (const link of links.map((link) => ({ ...link }))) {
+    const { kind, from, to, label, back } = link;
+    const opposite = from === to ? undefined : waitingAt(kind, to, from).shift();
+    if (opposite !== undefined) opposite.back = label;
+    else {
+      paired.push(link);
+      if (back === undefined) waitingAt(kind, from, to).push(link);
     }
-    paired.set(String(index), link);
-    if (link.back !== undefined) continue;
-    const ends = JSON.stringify([kind, from, to]);
-    waiting.set(ends, [...waiting.get(ends) ?? [], String(index)]);
   }
-  return [...paired.values()];
+  return paired;
 }
 
 function hubOf(

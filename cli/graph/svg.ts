@@ -142,9 +142,9 @@ export async function layOutGraph(graph: GridGraph): Promise<GraphLayout> {
   // Loaded only here, since it is large and no other command needs it.
   const { default: Elk } = await import("elkjs");
   const laid = await new Elk.default().layout(root);
-  const areas = new Map<string, Area>();
-  collectAreas(laid, areas);
-  const byId = new Map(edgesIn(laid).map((edge) => [edge.id, edge]));
+  const nodes = nodesIn(laid);
+  const areas = new Map(nodes.map((node) => [node.id, areaOf(node)]));
+  const byId = new Map(nodes.flatMap(({ edges = [] }) => edges).map((edge) => [edge.id, edge]));
   const links = graph.links.flatMap((link, index) => drawn(link, byId.get(`link ${index}`)));
   return { width: laid.width ?? 0, height: laid.height ?? 0, areas, links };
 }
@@ -209,24 +209,17 @@ function labelsOf({ label, back = label }: GraphLink) {
   return labels.filter(({ text }) => text !== "");
 }
 
-function collectAreas(node: ElkNode, areas: Map<string, Area>): void {
-  const { id, x = 0, y = 0, width = 0, height = 0, children = [] } = node;
-  areas.set(id, { x, y, width, height });
-  for (const child of children) collectAreas(child, areas);
-}
+const nodesIn = (node: ElkNode): ElkNode[] => [node, ...(node.children ?? []).flatMap(nodesIn)];
 
-function edgesIn(node: ElkNode): ElkExtendedEdge[] {
-  return [...node.edges ?? [], ...(node.children ?? []).flatMap(edgesIn)];
+function areaOf({ x = 0, y = 0, width = 0, height = 0 }: Partial<Area> = {}): Area {
+  return { x, y, width, height };
 }
 
 function drawn(link: GraphLink, edge: ElkExtendedEdge | undefined): DrawnLink[] {
   const [section] = edge?.sections ?? [];
   if (section === undefined) return [];
   const points = straighten([section.startPoint, ...section.bendPoints ?? [], section.endPoint]);
-  const labels = (edge?.labels ?? []).map(({ text = "", x = 0, y = 0, width = 0, height = 0 }) => ({
-    text,
-    area: { x, y, width, height },
-  }));
+  const labels = (edge?.labels ?? []).map(({ text = "", ...at }) => ({ text, area: areaOf(at) }));
   return [{ link, points, labels }];
 }
 
@@ -265,24 +258,19 @@ export async function graphSvg(graph: GridGraph, title: string): Promise<string>
     ...graph.hubs.map((hub) => hubLines(hub, layout)),
     ...layout.links.map(labelLines),
     ...legend.lines,
-    "</svg>",
-    "",
-  ].filter((line, index, all) => line !== "" || index === all.length - 1).join("\n");
-}
-
-function areaOf(layout: GraphLayout, name: string): Area {
-  return layout.areas.get(name) ?? { x: 0, y: 0, width: 0, height: 0 };
+    "</svg>\n",
+  ].filter((line) => line !== "").join("\n");
 }
 
 function boxLines(box: string, layout: GraphLayout): string {
-  const area = areaOf(layout, nodeName("box", box));
+  const area = areaOf(layout.areas.get(nodeName("box", box)));
   return `<rect ${placeOf(area)} rx="${cornerRadius}" fill="#f2f2f2" stroke="#777"/>` +
     text(box, area.x + 10, area.y + 18, `font-size="${fontSizes.box}" fill="#333"`);
 }
 
 function agentLines(agent: GraphAgent, layout: GraphLayout): string {
   const { id, type } = agent;
-  const area = areaOf(layout, nodeName("agent", id));
+  const area = areaOf(layout.areas.get(nodeName("agent", id)));
   const [depth, details] = [depthOf(agent), detailsOf(agent)];
   const middle = `text-anchor="middle" font-size=`;
   const x = area.x + (area.width - depth) / 2;
@@ -308,7 +296,7 @@ function frames({ x, y, width, height }: Area, depth: number): string {
 }
 
 function hubLines({ name, label }: { name: string; label: string }, layout: GraphLayout): string {
-  const area = areaOf(layout, nodeName("hub", name));
+  const area = areaOf(layout.areas.get(nodeName("hub", name)));
   const style = `text-anchor="middle" font-size="${fontSizes.label}"`;
   return `<rect ${placeOf(area)} rx="2"/>` +
     haloed(drawnName(label), area.x + area.width / 2, area.y - 5, style);

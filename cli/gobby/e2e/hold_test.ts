@@ -19,11 +19,12 @@ async function run(
   const { now } = Date;
   // Only the wall clock shows that the machine was suspended.
   const suspend = () => Date.now = () => now() + 3_600_000;
-  const acquire = async (signal: AbortSignal) =>
-    change(await gobby.lock("l", { signal }), suspend, place);
-  const { signal: end } = new AbortController();
+  const acquire = async (key: string, options: { signal: AbortSignal }) =>
+    change(await gobby.lock(key, options), suspend, place);
+  const { signal } = new AbortController();
   try {
-    return await runUnder(acquire, command, { graceMs, end, holders: () => Promise.resolve([]) });
+    const operands = ["l", ...command];
+    return await runUnder({ gobby, operands, graceMs, signal }, acquire);
   } finally {
     Date.now = now;
   }
