@@ -179,14 +179,13 @@ export class LiveTrace {
 
   /** An agent with `boxes` has one lane, wherever it runs. A box has one only if it has failed. */
   #byAgents({ events: all, spans }: Run): NonNullable<Run["byAgents"]> {
-    const laneOf = (name = "") =>
+    const laneOf = (name: string) =>
       this.#homes.has(name) || this.#wholes.names.has(name) ? name : outside;
     const lanes = new Set<string>();
     const events = all.map((event): TraceEvent => {
-      const [sender, arrow, receiver] = event.text.split(" ", 3);
-      if (arrow !== "->") return event;
+      if (event.agents === undefined) return event;
       const { box: _box, ...rest } = event;
-      const [from, to] = [laneOf(sender), laneOf(receiver)];
+      const [from = "", to = ""] = event.agents.map(laneOf);
       lanes.add(from).add(to);
       return from === to ? { ...rest, kind: "note", box: to } : { ...rest, kind: "mail", from, to };
     });
@@ -250,6 +249,7 @@ export class LiveTrace {
     this.#add({
       ...isLocal ? { kind: "note", box: receiver } : { kind: "mail", from: sender, to: receiver },
       atUs,
+      agents: [from, to],
       text: `${from} -> ${to}  ${mail} ${rest}`,
       ...cause === undefined ? {} : { cause: cause - this.forgotten },
     });

@@ -9,7 +9,7 @@ import { isObject } from "../../sim/checker/history.ts";
 import { isLost, named, nameOf, timeOf, unsyncedOf } from "./run.ts";
 import { bandAt, chosenBoxOf } from "./stage.ts";
 import type { TraceEvent } from "./trace.ts";
-import { type ActKind, button, type View } from "./view.ts";
+import { type ActKind, button, type Choice, select, type View } from "./view.ts";
 import { typeOf } from "./words.ts";
 
 /** More than a box sends of a running agent's map or list. */
@@ -72,29 +72,14 @@ export function statePanel(view: View): ComponentChild {
   const home = homeOf(view);
   const waiting = unsyncedOf(run, home, cursor);
   const names = new Set(Object.values(run.head.boxes).flat());
+  const choices = Array.from(names, (name): Choice => [name, name]);
+  choices.unshift(["", `${view.agent === undefined ? agent : "the agent"}, at this event`]);
+  const choose = (name: string) => view.choose(name || undefined);
   return h(
     "section",
     { "aria-label": "State" },
     view.hands !== undefined && home !== undefined && actButtons(view, home),
-    h(
-      "label",
-      null,
-      "State of ",
-      h(
-        "select",
-        {
-          value: view.agent ?? "",
-          onChange: (change: Event) =>
-            view.choose((change.target as HTMLSelectElement).value || undefined),
-        },
-        h(
-          "option",
-          { value: "" },
-          `${view.agent === undefined ? agent : "the agent"}, at this event`,
-        ),
-        Array.from(names, (name) => h("option", { value: name }, name)),
-      ),
-    ),
+    h("label", null, "State of ", select(view.agent ?? "", choices, choose)),
     waiting.length > 0 && h(
       "div",
       { class: "unsynced" },

@@ -26,9 +26,11 @@ import {
   type ActKind,
   actKinds,
   button,
+  checkbox,
   formatInternals,
   type Hands,
   type Internals,
+  onValue,
   readInternals,
   type View,
 } from "./view.ts";
@@ -175,14 +177,9 @@ class Player implements Hands {
     return this.#address.script;
   }
 
-  get #changes(): Changes {
-    const { show: { sizes = {} }, hasFaults, script } = this.#address;
-    return hasFaults ? { script } : { sizes, without: faultNames, script };
-  }
-
   get #simulated(): Task {
-    const { show: { name }, seed } = this.#address;
-    return { name, seed, changes: this.#changes };
+    const { show: { name, sizes = {} }, seed, hasFaults, script } = this.#address;
+    return { name, seed, changes: hasFaults ? { script } : { sizes, without: faultNames, script } };
   }
 
   /** The run as the reader wants to see it. */
@@ -359,32 +356,15 @@ class Player implements Hands {
     const begin = (address: Partial<Address>) => {
       location.hash = formatAddress({ ...this.#address, script: [], ...address });
     };
+    const onChange = onValue((text) => begin({ seed: text.replace(/\D/g, "") || "1" }));
+    const toggleFaults = () => begin({ hasFaults: !hasFaults });
     return h(
       "details",
       null,
       h("summary", null, "This run"),
       h("p", null, "Again with ", h("code", null, run.command), `, hash ${run.head.hash}`),
-      h(
-        "label",
-        null,
-        "Seed ",
-        h("input", {
-          value: seed,
-          inputMode: "numeric",
-          onChange: (change: Event) =>
-            begin({ seed: (change.target as HTMLInputElement).value.replace(/\D/g, "") || "1" }),
-        }),
-      ),
-      h(
-        "label",
-        null,
-        h("input", {
-          type: "checkbox",
-          checked: hasFaults,
-          onChange: () => begin({ hasFaults: !hasFaults }),
-        }),
-        " with the faults and sizes that the seed draws",
-      ),
+      h("label", null, "Seed ", h("input", { value: seed, inputMode: "numeric", onChange })),
+      checkbox(" with the faults and sizes that the seed draws", hasFaults, toggleFaults),
     );
   }
 }
@@ -405,7 +385,11 @@ function actOf(kind: ActKind, box: string, from: string | undefined): FaultAct {
 
 /** What there is to try. */
 function list(shows: readonly Show[]): ComponentChild {
-  const groups = [...new Set(shows.map(({ group = "" }) => group))];
+  const groups = Map.groupBy(shows, ({ group = "" }) => group);
+  const item = ({ name, start = name, title, hint }: Show) => {
+    const href = `#${encodeURI(start)}`;
+    return h("li", null, h("a", { href }, h("b", null, title), h("span", null, hint)));
+  };
   return h(
     "main",
     { class: "list" },
@@ -415,25 +399,7 @@ function list(shows: readonly Show[]): ComponentChild {
       null,
       "Each of these runs in your browser, on simulated machines. Kill them, cut their links, take their disks, and see whether they keep their promises.",
     ),
-    groups.map((group) => [
-      h("h2", null, group),
-      h(
-        "ul",
-        null,
-        shows.filter((show) => (show.group ?? "") === group).map((show) =>
-          h(
-            "li",
-            null,
-            h(
-              "a",
-              { href: `#${encodeURI(show.start ?? show.name)}` },
-              h("b", null, show.title),
-              h("span", null, show.hint),
-            ),
-          )
-        ),
-      ),
-    ]),
+    Array.from(groups, ([group, some]) => [h("h2", null, group), h("ul", null, some.map(item))]),
   );
 }
 

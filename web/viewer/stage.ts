@@ -5,7 +5,7 @@
 
 import { type ComponentChild, h } from "preact";
 import type { Span } from "../../sim/report/diagram/layout.ts";
-import { type Area, labelHeight, Room, widthOf } from "./labels.ts";
+import { type Area, labelHeight, Room, type Spot, widthOf } from "./labels.ts";
 import { runningAt, shardCountOf } from "./own.ts";
 import { briefly } from "./replay.ts";
 import {
@@ -22,11 +22,6 @@ import type { TraceCall, TraceEvent } from "./trace.ts";
 import type { View } from "./view.ts";
 import { mailWords } from "./words.ts";
 
-interface Place {
-  readonly x: number;
-  readonly y: number;
-}
-
 /** How many events ahead a message is looked for that is on its way now. */
 const flightMax = 300;
 
@@ -42,9 +37,9 @@ const lossReach = 0.55;
 const isNarrow = () => innerWidth < 700;
 
 /** People on the left, or above on narrow screens, and a ring of the boxes that serve them. */
-function placesOf({ boxes, people }: Run): ReadonlyMap<string, Place> {
+function placesOf({ boxes, people }: Run): ReadonlyMap<string, Spot> {
   const narrow = isNarrow();
-  const places = new Map<string, Place>();
+  const places = new Map<string, Spot>();
   const asking = boxes.filter((box) => people.has(box));
   for (const [index, box] of asking.entries()) {
     const share = 100 * (index + 0.5) / asking.length;
@@ -109,7 +104,7 @@ const isAt = ({ from, to }: Span, cursor: number) => from <= cursor && cursor < 
 export const bandAt = ({ spans }: Run, box: string, cursor: number): Span["what"] | undefined =>
   spans.find((span) => span.about === box && isAt(span, cursor))?.what;
 
-function boxShape(view: View, box: string, place: Place | undefined): ComponentChild {
+function boxShape(view: View, box: string, place: Spot | undefined): ComponentChild {
   const { run, cursor } = view;
   const event = run.events[cursor];
   const band = bandAt(run, box, cursor);
@@ -179,11 +174,8 @@ function dutyOf(run: Run, box: string, cursor: number): Role[] {
 
 /** What the agents of a box are at a moment. */
 export function rolesOf(run: Run, box: string, cursor: number): Role[] {
-  const roles = (run.head.boxes[box] ?? []).flatMap((agent) => {
-    const state = run.states.at(agent, cursor)?.state ?? null;
-    const role = roleOf(agent, state);
-    return role === undefined || role.text === "" ? [] : role;
-  });
+  const stateOf = (agent: string) => run.states.at(agent, cursor)?.state ?? null;
+  const roles = (run.head.boxes[box] ?? []).flatMap((agent) => roleOf(agent, stateOf(agent)) ?? []);
   return [...dutyOf(run, box, cursor), ...roles];
 }
 
@@ -243,7 +235,7 @@ export function flyingMail(view: View, stage: Element): ComponentChild {
 /** A dot on its link, with a label beside it where there is room. */
 function mailShape(
   event: TraceEvent,
-  [from, to]: readonly [Place, Place],
+  [from, to]: readonly [Spot, Spot],
   share: number,
   room: Room,
 ): ComponentChild {

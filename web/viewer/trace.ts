@@ -17,7 +17,7 @@ import { type Result, runScenario } from "../../sim/search/run.ts";
 import type { Changes } from "../../sim/search/plan.ts";
 import type { Definitions, Scenario } from "../../sim/search/scenario.ts";
 import type { World } from "../../sim/world/world.ts";
-import { formatEvent, type WorldEvent } from "../../sim/world/event.ts";
+import { describeEvent, type WorldEvent } from "../../sim/world/event.ts";
 import { type Change, followState } from "./changes.ts";
 
 /** The version of the format. A reader refuses others. */
@@ -91,6 +91,8 @@ export interface TraceEvent {
   readonly sentUs?: number;
   /** For `sync`: how many records are durable now that were not before. */
   readonly records?: number;
+  /** For a message of a running grid: the agents at its ends. */
+  readonly agents?: readonly [sender: string, receiver: string];
   /** The line of the transcript, without its time. */
   readonly text: string;
   /** The number of the event that caused it, counted from 0. */
@@ -219,7 +221,7 @@ function eventLine(event: WorldEvent, cause?: number): TraceEvent {
     ...kind === "mail" ? { sentUs: event.sentAtUs } : {},
     ...kind === "mail" && event.fate !== "delivered" ? { fate: event.fate } : {},
     ...kind === "sync" ? { records: event.records } : {},
-    text: formatEvent(event).trimStart().replace(/^\S+ {2}/, ""),
+    text: describeEvent(event),
     ...cause === undefined ? {} : { cause },
   };
 }

@@ -88,3 +88,23 @@ export const button = (
   onClick: () => void,
   more: { readonly [attribute: string]: unknown } = {},
 ): ComponentChild => h("button", { type: "button", onClick, ...more }, label);
+
+/** A checkbox in its label, which gets the attributes. */
+export const checkbox = (label: string, checked: boolean, onChange: () => void, more = {}) =>
+  h("label", more, h("input", { type: "checkbox", checked, onChange }), label);
+
+/** A listener that passes on the value of its control. */
+export const onValue = (take: (value: string) => void) => (event: Event): void =>
+  take((event.currentTarget as HTMLInputElement).value);
+
+export type Choice = readonly [value: string, words: string];
+
+export function select(
+  value: string,
+  choices: readonly Choice[],
+  change: (value: string) => void,
+  more = {},
+): ComponentChild {
+  const options = choices.map(([value, words]) => h("option", { key: value, value }, words));
+  return h("select", { value, onChange: onValue(change), ...more }, options);
+}

@@ -21,7 +21,16 @@ import {
 } from "./run.ts";
 import { chooseBox, flyingMail, stage } from "./stage.ts";
 import { timeline } from "./timeline.ts";
-import { button, type Hands, type Internals, type Other, type View } from "./view.ts";
+import {
+  button,
+  checkbox,
+  type Hands,
+  type Internals,
+  onValue,
+  type Other,
+  select,
+  type View,
+} from "./view.ts";
 
 /** What differs between a report, a run that is played, and a running grid. */
 export interface ViewerOptions {
@@ -41,6 +50,8 @@ export interface ViewerOptions {
 
 /** How many events a page may be behind a running grid. */
 const lagMax = 300;
+
+const paces = Object.entries({ 3: "slow", 8: "normal", 24: "fast", 80: "very fast" });
 
 /** The event that an address names. */
 export function readPlace({ events }: Run, hash = location.hash): number | undefined {
@@ -280,46 +291,28 @@ export class Viewer implements View {
         min: 0,
         max: last,
         value: cursor,
-        onInput: (input: Event) => this.goTo(Number((input.target as HTMLInputElement).value)),
+        onInput: onValue((event) => this.goTo(Number(event))),
       }),
-      !this.isLive && h(
-        "select",
-        {
+      !this.isLive &&
+        select(`${this.pace}`, paces, (pace) => this.pace = Number(pace), {
           "aria-label": "Speed",
-          value: this.pace,
-          onChange: (change: Event) =>
-            this.pace = Number((change.target as HTMLSelectElement).value),
-        },
-        [[3, "slow"], [8, "normal"], [24, "fast"], [80, "very fast"]].map(([pace, name]) =>
-          h("option", { value: pace }, name)
-        ),
-      ),
+        }),
       h("input", {
         type: "search",
         id: "search",
         placeholder: "Find (/)",
         "aria-label": "Find an event",
         value: this.query,
-        onInput: (input: Event) => this.#find((input.target as HTMLInputElement).value),
+        onInput: onValue((query) => this.#find(query)),
         onKeyDown: (key: KeyboardEvent) => {
           if (key.key === "Enter") this.#findNext();
           if (key.key === "Escape") (key.target as HTMLInputElement).blur();
           key.stopPropagation();
         },
       }),
-      internals && h(
-        "label",
-        {
-          title:
-            "Replicas, their heartbeats and records, and all else that Ovid adds to your agents",
-        },
-        h("input", {
-          type: "checkbox",
-          checked: internals.areShown,
-          onChange: () => internals.toggle(),
-        }),
-        " Show internals",
-      ),
+      internals && checkbox(" Show internals", internals.areShown, internals.toggle, {
+        title: "Replicas, their heartbeats and records, and all else that Ovid adds to your agents",
+      }),
       h(
         "output",
         { "aria-live": this.isPlaying ? "off" : "polite" },

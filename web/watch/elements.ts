@@ -5,7 +5,7 @@
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
 import { printable, printableLines } from "../../core/text/escape.ts";
-import { button } from "../viewer/view.ts";
+import { button, onValue } from "../viewer/view.ts";
 import type { Followed } from "./ask.ts";
 import { formatPlace, type Place } from "./place.ts";
 
@@ -135,8 +135,6 @@ export function searchField(
   change: (value: string) => void,
   more: object = {},
 ): ComponentChild {
-  const onInput = ({ currentTarget }: { currentTarget: HTMLInputElement }) =>
-    change(currentTarget.value);
   return h(
     "label",
     { key: label },
@@ -147,7 +145,7 @@ export function searchField(
       autocapitalize: "off",
       spellcheck: false,
       value,
-      onInput,
+      onInput: onValue(change),
       ...more,
     }),
   );

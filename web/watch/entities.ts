@@ -5,6 +5,7 @@ import { useRef } from "preact/hooks";
 import { valuesOf } from "../../core/contract/index_fields.ts";
 import type { EntitySummary, FailedEntity } from "../../core/messages/inspection.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
+import { checkbox } from "../viewer/view.ts";
 import { useAnswer } from "./ask.ts";
 import {
   answered,
@@ -138,16 +139,7 @@ function filters(
       }),
       h("datalist", { id: `values${at}` }, suggestions(field)),
     ]),
-    h(
-      "label",
-      { class: "check" },
-      h("input", {
-        type: "checkbox",
-        checked: failing,
-        onChange: () => change({ failing: !failing }),
-      }),
-      "Only failing",
-    ),
+    checkbox("Only failing", failing, () => change({ failing: !failing }), { class: "check" }),
   );
 }
 

@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { queryLimits } from "../../core/messages/list_query.ts";
 import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
 import { printable } from "../../core/text/escape.ts";
-import { button } from "../viewer/view.ts";
+import { button, type Choice, select } from "../viewer/view.ts";
 import { replacePlace, searchField, userText } from "./elements.ts";
 import type { Place } from "./place.ts";
 
@@ -115,29 +115,18 @@ function addedConditions(place: Place): ComponentChild {
   return groups.size > 0 && h("p", { class: "buttons conditions" }, Array.from(groups, remover));
 }
 
-type Choice = readonly [value: string, words: string];
-
 function selectField(
   label: string,
   value: string,
   choices: readonly Choice[],
   change: (value: string) => void,
 ): ComponentChild {
-  const onChange = ({ currentTarget }: { currentTarget: HTMLSelectElement }) =>
-    change(currentTarget.value);
   // The address may have a value that is not offered.
   const all: readonly Choice[] = choices.some(([each]) => each === value)
     ? choices
     : [...choices, [value, value]];
   const id = `select${label}`;
-  return h(
-    "div",
-    { key: label },
-    h("label", { for: id }, label),
-    h(
-      "select",
-      { id, value, onChange },
-      all.map(([value, words]) => h("option", { value }, printable(words))),
-    ),
-  );
+  const shown = all.map(([value, words]): Choice => [value, printable(words)]);
+  const control = select(value, shown, change, { id });
+  return h("div", { key: label }, h("label", { for: id }, label), control);
 }

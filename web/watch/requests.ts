@@ -4,6 +4,7 @@
 
 import { type ComponentChild, h } from "preact";
 import { useState } from "preact/hooks";
+import { type Choice, select } from "../viewer/view.ts";
 import { useAnswer } from "./ask.ts";
 import { quiet, replacePlace } from "./elements.ts";
 import type { Place } from "./place.ts";
@@ -47,10 +48,9 @@ export function Requests({ place }: { readonly place: Place }): ComponentChild {
   const { points = [], uncounted = [], agents = [] } = answer ?? {};
   const [pointedMs, point] = useState<number | undefined>(undefined);
   const shown = pointNear(points, pointedMs ?? 0);
-  const onChange = ({ currentTarget }: { currentTarget: HTMLSelectElement }) =>
-    replacePlace({ ...place, plot: currentTarget.value || undefined });
+  const onChange = (agent: string) => replacePlace({ ...place, plot: agent || undefined });
   const choices = [...new Set(["", ...agents, place.plot ?? ""])]
-    .map((value) => h("option", { key: value, value }, value || "All agents"));
+    .map((agent): Choice => [agent, agent || "All agents"]);
   const period = pointedMs === undefined
     ? `the last ${averagedMs / 1000} s`
     : `${Math.round(pointedMs / 1000)} s ago`;
@@ -59,7 +59,7 @@ export function Requests({ place }: { readonly place: Place }): ComponentChild {
       "div",
       { class: "plots-heading" },
       h("h2", null, "Requests"),
-      h("select", { "aria-label": "Plotted agent", value: place.plot ?? "", onChange }, choices),
+      select(place.plot ?? "", choices, onChange, { "aria-label": "Plotted agent" }),
       h("span", { class: "quiet" }, `${shown ? "Values" : "No values"} of ${period}`),
     ),
     h(
