@@ -25,6 +25,7 @@ import {
   resolveImport,
   runBundler,
 } from "./bundled_imports.ts";
+import { wantsDebugger } from "../debugger.ts";
 import { jsrUrl } from "./deno_cache.ts";
 import { isRemote, MissingPackage, Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
@@ -122,7 +123,7 @@ function settings(file: string, isConfined: boolean): BuildOptions {
     outfile: resolve(dirname(file), "plugin.js"),
     absWorkingDir: dirname(file),
     sourcemap: "external",
-    sourcesContent: false,
+    sourcesContent: wantsDebugger(),
     // Many packages look for a setting in the environment, which a sandbox may not read.
     define: { "import.meta": metaName, ...isConfined && { "process.env": "{}" } },
   };

@@ -1,12 +1,13 @@
 // Runs a plugin's code and takes its default export, a definition made by `defineAgent`.
 
 import { stripAnsiCode } from "@std/fmt/colors";
-import { basename } from "@std/path";
+import { basename, dirname, resolve, toFileUrl } from "@std/path";
 import {
   type AgentDefinition,
   isAgentDefinition,
   validateDefinition,
 } from "../../core/definitions/define.ts";
+import { wantsDebugger } from "../debugger.ts";
 import { exists } from "../if_there.ts";
 import type { BundleOptions, PluginBundle } from "./bundle.ts";
 import { importFromProject } from "./import.ts";
@@ -118,7 +119,8 @@ export async function importFile(
 
 /** Runs a bundle; `what` is how error messages refer to it. */
 export async function importBundle(bundle: PluginBundle, what: string): Promise<ImportedModule> {
-  const url = URL.createObjectURL(new Blob([bundle.code], { type: "text/javascript" }));
+  const code = wantsDebugger() ? await debuggableCode(bundle) : bundle.code;
+  const url = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
   const source = new PluginSource(bundle.file, { url, bundle });
   try {
     const { packages = [] } = bundle;
@@ -131,6 +133,14 @@ export async function importBundle(bundle: PluginBundle, what: string): Promise<
   } finally {
     URL.revokeObjectURL(url);
   }
+}
+
+/** A bundle's code with its source map, by which a debugger binds the breakpoints in the author's files. */
+async function debuggableCode({ file, code, map }: PluginBundle): Promise<string> {
+  const { withInlineMap } = await import("./rewriting.ts");
+  const parsed: { sources: string[] } = JSON.parse(map);
+  const sources = parsed.sources.map((path) => toFileUrl(resolve(dirname(file), path)).href);
+  return withInlineMap({ code, map: JSON.stringify({ ...parsed, sources }) });
 }
 
 /** Where else a name may be that `ovid` does not have. */

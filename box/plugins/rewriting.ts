@@ -31,7 +31,7 @@ export function scriptOf(file: string, code: string): Script {
 }
 
 /** Code with its source map in a last comment. */
-function withInlineMap({ code, map }: Rewritten): string {
+export function withInlineMap({ code, map }: Rewritten): string {
   const encoded = Buffer.from(map).toString("base64");
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
 }

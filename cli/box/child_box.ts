@@ -7,7 +7,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { BoxStarter } from "../../box/devices/processes.ts";
 import type { Call } from "../shell/command.ts";
-import { childDebugger } from "../shell/debugger.ts";
+import { childDebugger } from "../../box/debugger.ts";
 import { printRaw } from "../shell/output.ts";
 import { readLogFormat } from "../shell/log.ts";
 import { passSandbox } from "../grid/sandbox.ts";
@@ -61,7 +61,7 @@ export function startChild(
   const { command, args } = selfCommand(["box", path, box, "--supervised", ...flags]);
   const process = new Deno.Command(command, {
     args,
-    env: childDebugger("own"),
+    env: childDebugger("--inspect=127.0.0.1:0"),
     stdin: "piped",
     stdout: screen === undefined ? "inherit" : "piped",
     stderr: "piped",

@@ -25,7 +25,7 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
-import { debuggerUrl, wantsDebugger } from "../shell/debugger.ts";
+import { debuggerUrl, wantsDebugger } from "../../box/debugger.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { openLog, readLogFormat } from "../shell/log.ts";
 import { version } from "../shell/self.ts";

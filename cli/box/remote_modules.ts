@@ -6,7 +6,7 @@ import type { RemoteLoader } from "../../admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { type ActivityCode, remoteCode } from "../../box/devices/attempt.ts";
 import type { PluginBundle } from "../../box/plugins/bundle.ts";
-import { wantsDebugger } from "../shell/debugger.ts";
+import { wantsDebugger } from "../../box/debugger.ts";
 import { pinnedCommand, version } from "../shell/self.ts";
 import { stopSignals } from "../shell/signals.ts";
 import { textIfThere } from "../../box/if_there.ts";

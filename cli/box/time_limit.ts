@@ -7,7 +7,7 @@ import { isOverrun } from "../../box/isolation/time_limit/overruns.ts";
 import { describeOverrun, setTimeLimits } from "../../core/contract/time_limit.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { exitCodes } from "../shell/command.ts";
-import { debuggerUrl } from "../shell/debugger.ts";
+import { debuggerUrl } from "../../box/debugger.ts";
 import { selfCommand } from "../shell/self.ts";
 import { Watchdog } from "../shell/watchdog.ts";
 

@@ -5,7 +5,7 @@ import { type SandboxLimits, sandboxLimits } from "../../box/isolation/sandbox/l
 import type { SandboxOptions } from "../../box/isolation/sandbox/type.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type Call, exitCodes, type Flags, UsageError } from "../shell/command.ts";
-import { childDebugger } from "../shell/debugger.ts";
+import { childDebugger } from "../../box/debugger.ts";
 import { selfCommand } from "../shell/self.ts";
 
 export const sandboxFlags: Flags = {
@@ -58,7 +58,7 @@ export function startSandbox({ heapMegabytes }: SandboxLimits): Deno.ChildProces
   const { command, args } = selfCommand(["box", `--sandboxed=${heapMegabytes}`], ["--cached-only"]);
   return new Deno.Command(command, {
     args,
-    env: { ...childDebugger("none"), DENO_V8_FLAGS: `--max-old-space-size=${heapMegabytes}` },
+    env: { ...childDebugger(), DENO_V8_FLAGS: `--max-old-space-size=${heapMegabytes}` },
     stdin: "piped",
     stdout: "piped",
     stderr: "null",

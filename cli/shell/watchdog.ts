@@ -2,7 +2,7 @@
 // memory, and a second thread looks at them. That thread cannot interrupt the call, so it ends or replaces the process.
 
 import { keyLengthMax } from "../../core/contract/time_limit.ts";
-import { debuggerUrl } from "./debugger.ts";
+import { debuggerUrl } from "../../box/debugger.ts";
 import { codes } from "./signals.ts";
 import { type ProcessControl, startThread } from "./thread.ts";
 

@@ -160,6 +160,26 @@ Deno.test("under a debugger, each box of a grid has its own port, and runs its a
   assertStringIncludes(grid.stderr, "a debugger can attach at ws://127.0.0.1:");
 });
 
+Deno.test("with --watch, a debugger gets the author's files from a source map", async () => {
+  await using jobs = new Jobs("export default { work: () => 'done' };");
+  const env = { NODE_OPTIONS: `--inspect=127.0.0.1:${freePorts(1)[0]}` };
+  await using grid = new Running(["box", jobs.grid, "--watch"], { env });
+  await grid.up();
+  assertEquals(await jobs.go("a"), "done");
+  const socket = new WebSocket(/a debugger can attach at (ws:[\w/.:-]+)/.exec(grid.stderr)[1]);
+  const files = new Map();
+  socket.onopen = () => socket.send(JSON.stringify({ id: 1, method: "Debugger.enable" }));
+  socket.onmessage = ({ data }) => {
+    const { id, params } = JSON.parse(data);
+    if (id === 1) return socket.close();
+    if (!params.url?.startsWith("blob:") || !params.sourceMapURL) return;
+    const { sources, sourcesContent } = JSON.parse(atob(params.sourceMapURL.split(",")[1]));
+    sources.forEach((url, index) => files.set(sourcesContent[index], url));
+  };
+  await new Promise((closed) => socket.onclose = closed);
+  assertEquals(Deno.readTextFileSync(new URL(files.get(job))), job);
+});
+
 /** Names the process of its box. */
 const gated = `import { existsSync } from "node:fs";
 export default {

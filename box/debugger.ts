@@ -15,8 +15,7 @@ export function debuggerUrl(): string | undefined {
   return process.getBuiltinModule("node:inspector").url();
 }
 
-/** The variables that give a child process a debugger on a free port, or none, if this process has one. */
-export function childDebugger(kind: "own" | "none"): Record<string, string> {
-  const flag = kind === "own" ? "--inspect=127.0.0.1:0" : "";
+/** The variables that give a child process another debugger's flag, or none, if this process has a debugger. */
+export function childDebugger(flag = ""): Record<string, string> {
   return wantsDebugger() ? { NODE_OPTIONS: nodeOptions().replace(inspectFlag, flag) } : {};
 }
