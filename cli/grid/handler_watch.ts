@@ -1,11 +1,10 @@
 // Puts the code of a simulation under the watchdog, which names a function that does not return, and ends the program.
 
 import { setTimeLimits, type TimeLimit } from "../../core/contract/time_limit.ts";
+import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
+import { verdictCodes } from "../shell/command.ts";
 import { Watchdog } from "../shell/watchdog.ts";
-
-/** As for any other fault of a simulated agent. */
-const exitCode = 10;
 
 /** The parts of a definition that are objects of handlers. */
 const groups: readonly string[] = ["on", "onTimer", "onDevice", "onResult"];
@@ -31,7 +30,7 @@ export class HandlerWatch {
   /** `takesSignals`: whether the program listens for them. */
   constructor({ ms = 10_000, takesSignals = false } = {}) {
     this.#ms = ms;
-    this.#watchdog = new Watchdog({ exitCode, takesSignals });
+    this.#watchdog = new Watchdog({ exitCode: verdictCodes.safety, takesSignals });
     // A simulated handler may not start a thread or a timer.
     this.#watchdog.start();
     this.overSchemas("", "a generated value");
@@ -57,16 +56,14 @@ export class HandlerWatch {
   }
 
   #copy(part: object, prefix: string, name: string): object {
-    return Object.fromEntries(
-      Object.entries(part).map(([key, value]) => {
-        // The schemas of some libraries are functions.
-        if (typeof value === "function" && !("~standard" in value)) {
-          const act = prefix + key === "prepare" ? atOnce(value) : value;
-          return [key, this.#watched(act, prefix + key, name)];
-        }
-        return [key, groups.includes(key) ? this.#copy(value, `${key}.`, name) : value];
-      }),
-    );
+    return mapValues(part as Record<string, Act>, (value, key) => {
+      // The schemas of some libraries are functions.
+      if (typeof value === "function" && !("~standard" in value)) {
+        const act = prefix + key === "prepare" ? atOnce(value as () => Iterable<void>) : value;
+        return this.#watched(act, prefix + key, name);
+      }
+      return groups.includes(key) ? this.#copy(value, `${key}.`, name) : value;
+    });
   }
 
   #watched(act: Act, key: string, name: string): Act {

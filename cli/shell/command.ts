@@ -8,6 +8,7 @@ import type { GridErrorCode } from "../../admin/error.ts";
 import { exists } from "../../box/if_there.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { parseSeed } from "../../core/random.ts";
+import { printable } from "../../core/text/escape.ts";
 import { printError } from "./output.ts";
 
 export { drawSeed } from "../../admin/seed.ts";
@@ -374,4 +375,24 @@ export interface CommandEntry {
   readonly group: string;
   readonly summary: string;
   load(): Promise<Command>;
+}
+
+/** How the commands end that judge a run or a history. */
+export const verdictCodes = {
+  fine: exitCodes.fine,
+  safety: 10,
+  liveness: 11,
+  determinism: 12,
+  unknown: exitCodes.failure,
+} as const;
+
+/** Those of these flags that were given, with or without a value. */
+export const givenFlags = (call: Call, flags: readonly string[]): string[] =>
+  flags.filter((flag) => call.has(flag) || call.value(flag) !== undefined);
+
+/** @throws {UsageError} unless a word is one of the choices. */
+export function readChoice<T extends string>(what: string, word: string, choices: readonly T[]): T {
+  const found = choices.find((each) => each === word);
+  if (found !== undefined) return found;
+  throw new UsageError(unknownWord(`${what} ${printable(word)}`, word, choices));
 }

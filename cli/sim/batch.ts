@@ -2,13 +2,13 @@
 // result does not depend on the process that ran it.
 
 import { messageOf } from "../../core/error.ts";
-import { seedAfter } from "../../core/random.ts";
 import { checkDeterminism, confirmFailure } from "../../sim/search/determinism.ts";
-import { Coverage, type Guide, type Moment, type Trial } from "../../sim/search/guide.ts";
+import { Coverage, type Moment, type Trial } from "../../sim/search/guide.ts";
 import type { Changes } from "../../sim/search/plan.ts";
 import { formatChanges } from "../../sim/report/repeat_command.ts";
 import { type Result, runScenario } from "../../sim/search/run.ts";
 import { isFailure } from "../../sim/report/summary.ts";
+import { searchSeeds, type Seeds } from "../../sim/search/seeds.ts";
 import type { Hits, LineCoverage } from "../../sim/simulate/lines/line_coverage.ts";
 import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import type { Interruption } from "../shell/signals.ts";
@@ -17,18 +17,12 @@ import type { Named } from "../../sim/report/report.ts";
 import { serveJobs, WorkerProcess } from "./worker.ts";
 
 /** Which seeds to run, and how. */
-export interface Batch extends Named {
-  readonly first: bigint;
-  readonly runsMax: number;
-  /** No seed starts after this time, in milliseconds of real time. */
-  readonly msMax: number;
+export interface Batch extends Named, Seeds {
   /** Whether to start no more seeds after a failure. */
   readonly untilFailure: boolean;
   readonly jobs: number;
   readonly changes: Changes;
   readonly twice: boolean;
-  /** Chooses runs besides the new seeds; default: there are only those. */
-  readonly guide?: Guide | undefined;
   /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
   readonly lines?: LineCoverage | undefined;
   /** Ends the batch early. */
@@ -72,57 +66,39 @@ export function trialOf(
 
 /** Runs the seeds of a batch and passes on each result as it arrives, in any order. */
 export async function runBatch(batch: Batch, show: (result: Result) => void): Promise<void> {
-  const endAt = performance.now() + batch.msMax;
-  let count = 0;
-  let seeds = 0;
+  const { interruption, jobs, untilFailure } = batch;
   let failures = 0;
-  const recordResult = async ({ moments = [], hits = [], ...result }: Covered) => {
+  const onAnswer = async ({ moments = [], hits = [], ...result }: Covered) => {
     batch.lines?.add(hits);
     if (result.verdict === "fine") batch.guide?.learn(trialOf(batch, result), moments);
-    if (!isFailure(result) || batch.interruption.signal.aborted) return show(result);
+    if (!isFailure(result) || interruption.signal.aborted) return show(result);
     show(failures++ < confirmedMax ? await confirm(batch, result) : result);
   };
-  const next = (): Trial | undefined => {
-    if (
-      batch.interruption.signal.aborted || count >= batch.runsMax ||
-      (batch.untilFailure && failures > 0)
-    ) {
-      return undefined;
-    }
-    if (count++ > 0 && performance.now() >= endAt) return undefined;
-    return batch.guide?.next() ?? { seed: seedAfter(batch.first, seeds++), changes: batch.changes };
-  };
-  if (batch.jobs === 1 || batch.runsMax === 1) {
-    for (let trial = next(); trial !== undefined; trial = next()) {
-      await recordResult(runOne(batch, trial));
-      await batch.interruption.look();
-    }
-    return;
+  const isWanted = (result: Result) => untilFailure && isFailure(result);
+  if (jobs === 1 || batch.runsMax === 1) {
+    const runHere = async (trial: Trial) => {
+      await interruption.look();
+      return interruption.signal.aborted ? undefined : runOne(batch, trial);
+    };
+    return void await searchSeeds({ ...batch, runners: [runHere], isWanted, onAnswer });
   }
-  using _listening = batch.interruption.listen();
-  await Promise.all(Array.from({ length: batch.jobs }, () => runWorker(batch, next, recordResult)));
+  using _listening = interruption.listen();
+  await using workers = new AsyncDisposableStack();
+  const runners = Array.from({ length: jobs }, () => runnerOf(workers.use(startWorker(batch))));
+  await searchSeeds({ ...batch, runners, inFlight, isWanted, onAnswer });
 }
 
 /** Runs a failed seed again in a fresh process, like a user who reproduces the failure. */
 async function confirm(batch: Batch, failed: Result): Promise<Result> {
   if (failed.verdict === "determinism") return failed;
-  const trials = [trialOf(batch, failed)];
-  let confirmed = failed;
-  await runWorker(
-    { ...batch, twice: true },
-    () => trials.pop(),
-    ({ moments: _, hits: _hits, ...again }) => {
-      confirmed = confirmFailure(failed, again);
-    },
-  );
-  return confirmed;
+  await using worker = startWorker({ ...batch, twice: true });
+  const covered = await runnerOf(worker)(trialOf(batch, failed));
+  if (covered === undefined) return failed;
+  const { moments: _, hits: _hits, ...again } = covered;
+  return confirmFailure(failed, again);
 }
 
-async function runWorker(
-  batch: Batch,
-  next: () => Trial | undefined,
-  recordResult: (result: Covered) => Promise<void> | void,
-): Promise<void> {
+function startWorker(batch: Batch): WorkerProcess<string, Covered> {
   const { changes, twice, guide, lines, interruption } = batch;
   const flags = [
     ...formatChanges(changes),
@@ -130,20 +106,13 @@ async function runWorker(
     ...guide ? ["--guided"] : [],
     ...lines ? ["--count-lines"] : [],
   ];
-  await using worker = new WorkerProcess<string, Covered>(batch, flags, interruption.signal);
-  const give = () => {
-    const trial = next();
-    if (trial) void worker.send(`${trial.seed} ${formatScript(trial.changes.script ?? [])}`.trim());
-  };
-  for (let i = 0; i < inFlight; i++) give();
-  while (worker.waiting.length > 0) {
-    const [seed] = worker.waiting;
-    const result = await worker.receive(`Cannot run seed ${seed}: a process of the batch`);
-    if (result === undefined) return;
-    await recordResult(result);
-    give();
-  }
+  return new WorkerProcess(batch, flags, interruption.signal);
 }
+
+const runnerOf = (worker: WorkerProcess<string, Covered>) => ({ seed, changes }: Trial) => {
+  const job = `${seed} ${formatScript(changes.script ?? [])}`.trim();
+  return worker.ask(job, `Cannot run seed ${job}: a process of the batch`);
+};
 
 /** Runs a process of a batch. A job is a seed, perhaps with a script. */
 export function work(batch: Batch): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
-import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
 import { type AgentDefinition, isAgentDefinition } from "../../core/definitions/define.ts";
 import { type Changes, makePlan, requireScript } from "../../sim/search/plan.ts";
 import { type Scenario, validateScenario } from "../../sim/search/scenario.ts";
@@ -17,6 +17,7 @@ import {
   type Call,
   type Flags,
   givenByUser,
+  readChoice,
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
@@ -104,7 +105,9 @@ export function readChanges(call: Call): Changes {
     return [name, Number(number)];
   });
   const omitted = call.value("without");
-  const without = omitted === "all" ? faultNames : omitted?.split(",").map(readFault);
+  const without = omitted === "all"
+    ? faultNames
+    : omitted?.split(",").map((name) => readChoice("fault", name, faultNames));
   const steps = call.value("steps");
   const script = call.value("script");
   return {
@@ -113,12 +116,6 @@ export function readChanges(call: Call): Changes {
     ...steps === undefined ? {} : { steps: readSteps(steps) },
     ...script === undefined ? {} : { script: givenByUser(() => parseScript(script)) },
   };
-}
-
-function readFault(name: string): FaultKind {
-  const fault = faultNames.find((each) => each === name);
-  if (fault !== undefined) return fault;
-  throw new UsageError(unknownWord(`fault ${name}`, name, faultNames));
 }
 
 function readSteps(text: string): number[] {

@@ -17,6 +17,7 @@ import {
   givenByUser,
   unknownWord,
   UsageError,
+  verdictCodes,
 } from "../shell/command.ts";
 import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import { writeOutput } from "../shell/files.ts";
@@ -24,8 +25,6 @@ import { Interruption } from "../shell/signals.ts";
 import { Progress } from "../shell/progress.ts";
 import { muteAgents, print } from "../shell/output.ts";
 import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
-
-const violationCode = 10;
 
 const countMax = 1_000_000_000;
 
@@ -109,7 +108,7 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
         };
         await writeOutput(picture, diagramSvg(violation.events, { ...options, isSteps: true }));
       }
-      return violationCode;
+      return verdictCodes.safety;
     }
     return exitCodes.fine;
   },

@@ -15,7 +15,14 @@ import {
 } from "../../sim/checker/known_models.ts";
 import { checkLinearizable, verdictLines } from "../../sim/checker/linearizable.ts";
 import { type Model, validateModel } from "../../sim/checker/model.ts";
-import { blameUser, type Command, exitCodes, givenByUser, UsageError } from "../shell/command.ts";
+import {
+  blameUser,
+  type Command,
+  exitCodes,
+  givenByUser,
+  UsageError,
+  verdictCodes,
+} from "../shell/command.ts";
 import { readText, writeOutput } from "../shell/files.ts";
 import { print, printError } from "../shell/output.ts";
 import { asFlag } from "../shell/flag_name.ts";
@@ -89,22 +96,16 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
       await writeOutput(picture, callsSvg({ ...verdict, title, subtitle }));
     } else if (picture !== undefined) printError("ovid: there is no contradiction to draw");
     if (verdict.kind === "linearizable") return exitCodes.fine;
-    return verdict.kind === "unknown" ? exitCodes.failure : notLinearizable;
+    return verdict.kind === "unknown" ? verdictCodes.unknown : verdictCodes.safety;
   },
 };
-
-/** As `ovid sim` ends where something happened that must never happen. */
-const notLinearizable = 10;
 
 async function readHistory(path: string): Promise<FileHistory> {
   const text = await readText("history", path);
   const history = givenByUser(() => parseHistoryFile(text, path));
   if (history.lines.size + history.failed > 0) return history;
-  throw new UsageError(
-    `Cannot judge history ${
-      JSON.stringify(path)
-    }: it has no calls of clients; see ovid help judge for the formats`,
-  );
+  const why = "it has no calls of clients; see ovid help judge for the formats";
+  throw new UsageError(`Cannot judge history ${JSON.stringify(path)}: ${why}`);
 }
 
 async function translated(

@@ -8,7 +8,7 @@ import { type Report, run } from "../../master/maelstrom/run.ts";
 import { fateOf } from "../../master/maelstrom/workload.ts";
 import { workloads } from "../../master/maelstrom/workloads/all.ts";
 import { History, historyLines } from "../../sim/checker/history.ts";
-import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, UsageError, verdictCodes } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
 import { Progress } from "../shell/progress.ts";
 import { Interruption } from "../shell/signals.ts";
@@ -18,9 +18,6 @@ import { describeVerdict } from "../../sim/report/report.ts";
 import { print, printError } from "../shell/output.ts";
 
 const table = inColumns([...workloads].map(([name, { doc }]) => [`  ${name}`, doc]));
-
-/** As `ovid sim` ends. */
-const findingCodes = { safety: 10, liveness: 11, unknown: exitCodes.failure } as const;
 
 export const command: Command = {
   name: "maelstrom",
@@ -69,11 +66,9 @@ ended or broke the protocol, or the history is too hard to judge, 2 wrong usage.
 
 /** Runs one test, prints its report, writes its files, and returns the exit code. */
 async function runTest(call: Call, options: Options, signal: AbortSignal): Promise<number> {
-  const [isJson, diagram, historyFile] = [
-    call.has("json"),
-    call.value("diagram"),
-    call.value("history"),
-  ];
+  const isJson = call.has("json");
+  const diagram = call.value("diagram");
+  const historyFile = call.value("history");
   const recording = new Recording();
   const observe = diagram === undefined ? undefined : recording.add.bind(recording);
   const history = new History();
@@ -101,7 +96,7 @@ async function runTest(call: Call, options: Options, signal: AbortSignal): Promi
   const { finding } = outcome;
   if (finding === undefined) return exitCodes.fine;
   if (diagram !== undefined) await writeOutput(diagram, findingSvg(finding, recording.events));
-  return findingCodes[finding.kind];
+  return verdictCodes[finding.kind];
 }
 
 /** A folder that the user has not asked for must not prevent the run. */

@@ -20,7 +20,8 @@ import {
   type Call,
   type Flags,
   flagsIn,
-  unknownWord,
+  givenFlags,
+  readChoice,
   UsageError,
   warnIgnored,
 } from "../shell/command.ts";
@@ -98,13 +99,13 @@ export type Options = Omit<RunOptions, "signal" | "onLog"> & { readonly ids: rea
 
 /** @throws {UsageError} if a flag has a wrong value, or the program cannot be run. */
 export async function readOptions(call: Call): Promise<Options> {
-  const name = choice("workload", call.value("workload") ?? "lin-kv", [...workloads.keys()]);
+  const name = readChoice("workload", call.value("workload") ?? "lin-kv", [...workloads.keys()]);
   const [workload, bin] = [workloads.get(name), call.value("bin")];
   if (workload === undefined || bin === undefined) {
     throw new UsageError("Cannot run without a program, expected --bin FILE");
   }
   const ids = await readIds(call);
-  const shape = choice("topology", call.value("topology") ?? "grid", topologies);
+  const shape = readChoice("topology", call.value("topology") ?? "grid", topologies);
   const distribution = call.value("latency-dist") ?? "constant";
   const show = (verb: string) => (message: Message) =>
     printError(`${verb} ${printable(JSON.stringify(message))}`);
@@ -120,7 +121,7 @@ export async function readOptions(call: Call): Promise<Options> {
     clientCount: readConcurrency(call.value("concurrency") ?? "1n", ids.length),
     latency: {
       meanMs: call.integer("latency", 0, 100_000) ?? 0,
-      distribution: choice("latency-dist", distribution, latencyDistributions),
+      distribution: readChoice("latency-dist", distribution, latencyDistributions),
     },
     loss: (call.integer("loss", 0, 100) ?? 0) / 100,
     ...readFaults(call, ids.length),
@@ -138,24 +139,14 @@ export async function readOptions(call: Call): Promise<Options> {
 }
 
 function warnOfIdleFlags(call: Call, workload: string, { latency }: Options): void {
-  const warn = (flag: string, where: string) => {
-    if (call.has(flag) || call.value(flag) !== undefined) warnIgnored(flag, where);
-  };
-  for (const [flag, names] of Object.entries(usedBy)) {
-    if (!names.test(workload)) warn(flag, `on the workload ${workload}`);
-  }
-  for (const { name } of flagsIn(jepsenFlags)) warn(name, "in Ovid");
-  if (latency.meanMs === 0) warn("latency-dist", "without --latency");
-  if (call.value("nemesis") === undefined) warn("nemesis-interval", "without --nemesis");
-  if (call.value("node-count") === undefined) return;
-  for (const flag of ["nodes", "node", "nodes-file"]) warn(flag, "with --node-count");
-}
-
-/** The value of a flag that has only some. */
-function choice<T extends string>(flag: string, given: string, choices: readonly T[]): T {
-  const found = choices.find((each) => each === given);
-  if (found !== undefined) return found;
-  throw new UsageError(unknownWord(`${flag} ${printable(given)}`, given, choices));
+  const warn = (flags: readonly string[], where: string) =>
+    givenFlags(call, flags).forEach((flag) => warnIgnored(flag, where));
+  const unused = Object.keys(usedBy).filter((flag) => !usedBy[flag]?.test(workload));
+  warn(unused, `on the workload ${workload}`);
+  warn(flagsIn(jepsenFlags).map(({ name }) => name), "in Ovid");
+  if (latency.meanMs === 0) warn(["latency-dist"], "without --latency");
+  if (call.value("nemesis") === undefined) warn(["nemesis-interval"], "without --nemesis");
+  if (call.value("node-count")) warn(["nodes", "node", "nodes-file"], "with --node-count");
 }
 
 /** The value of a flag as a number that may have a fraction. */
@@ -196,7 +187,7 @@ async function readIds(call: Call): Promise<readonly string[]> {
 
 function readFaults(call: Call, nodeCount: number) {
   const chosen = new Set(
-    listIn(call.value("nemesis")).map((name) => choice("nemesis", name, faults)),
+    listIn(call.value("nemesis")).map((name) => readChoice("nemesis", name, faults)),
   );
   if (nodeCount === 1 && chosen.delete("partition")) {
     warnIgnored("nemesis partition", "on one node");
@@ -210,7 +201,7 @@ function readFaults(call: Call, nodeCount: number) {
 
 function readTxnOptions(call: Call): TxnOptions {
   const names = listIn(call.value("consistency-models")).map((name) =>
-    choice("consistency-models", name, [...models.keys()])
+    readChoice("consistency-models", name, [...models.keys()])
   );
   return {
     models: names.length > 0 ? names : txnDefaults.models,

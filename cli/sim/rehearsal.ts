@@ -28,12 +28,9 @@ export async function loadRehearsal(path: string, origin: Origin, call: Call): P
     : { from: origin.to, flag: "--apply-to", article: "a", noun: "change" };
   const other = [path, from].find((each) => !each.endsWith(".json"));
   if (other !== undefined) {
-    throw new UsageError(
-      `Cannot rehearse ${article} ${noun} with ${
-        JSON.stringify(other)
-      }, expected two grid files: ` +
-        `ovid sim NEW.json ${flag} OLD.json`,
-    );
+    const act = `rehearse ${article} ${noun} with ${JSON.stringify(other)}`;
+    const usage = `ovid sim NEW.json ${flag} OLD.json`;
+    throw new UsageError(`Cannot ${act}, expected two grid files: ${usage}`);
   }
   const next = await readSimulatedGrid(path, call);
   const old = await readSimulatedGrid(from, call);

@@ -37,16 +37,16 @@ export class ShrinkPool implements Screen, AsyncDisposable {
     while (began - this.#startedAt > aloneMs && this.#processes.length < jobs - 1) {
       const worker: Screener = new WorkerProcess(this.#batch, ["--shrink"], interruption.signal);
       this.#processes.push(worker);
-      void worker.send([]);
       // One that cannot start says why by itself, and the others do its work.
-      worker.receive(failure).then((answer) => answer && this.#ready.push(worker), () => {});
+      worker.ask([], failure).then((answer) => answer && this.#ready.push(worker), () => {});
     }
     const ready = [...this.#ready];
     const size = Math.ceil(candidates.length / (ready.length + 1));
     const shareOf = (index: number) => candidates.slice(index * size, (index + 1) * size);
-    await Promise.all(ready.map((each, index) => each.send(shareOf(index + 1))));
+    const asked = ready.map((each, index) => each.ask(shareOf(index + 1), failure));
+    await Promise.all(ready.map(({ sent }) => sent));
     const own = shareOf(0).map((candidate) => screenOne(scenario, candidate));
-    const others = await Promise.all(ready.map((each) => each.receive(failure)));
+    const others = await Promise.all(asked);
     const fitting = Math.ceil(size * shareMs / Math.max(1, performance.now() - began));
     this.#share = Math.min(2 * this.#share, fitting);
     await interruption.look();

@@ -5,7 +5,7 @@ import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
 import type { Reported } from "../../web/viewer/page.ts";
-import { type Call as HistoryCall, historyLines } from "../../sim/checker/history.ts";
+import { historyLines } from "../../sim/checker/history.ts";
 import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import { diagramEventsMaxDefault } from "../../sim/report/diagram/layout.ts";
 import { ownEventsOf } from "../../sim/report/own_story.ts";
@@ -14,7 +14,7 @@ import { mermaidText } from "../../sim/report/diagram/mermaid.ts";
 import { formatEvent, formatMs, type WorldEvent } from "../../sim/world/event.ts";
 import { type Origin, repeatCommand } from "../../sim/report/repeat_command.ts";
 import { findInevitable } from "../../sim/search/inevitable.ts";
-import { type Result, runScenario, type Verdict } from "../../sim/search/run.ts";
+import { type Result, runScenario } from "../../sim/search/run.ts";
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
 import { shrink, type Shrunk, shrunkStoryLines } from "../../sim/search/shrink.ts";
 import { isFailure, sometimesRunsMin, Summary } from "../../sim/report/summary.ts";
@@ -23,8 +23,10 @@ import {
   type Command,
   drawSeed,
   exitCodes,
+  givenFlags,
   readSeed,
   UsageError,
+  verdictCodes,
   warnIgnored,
 } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
@@ -47,14 +49,6 @@ import { runComparison } from "./compare.ts";
 import { loadUntested, objectTo } from "./untested.ts";
 import type { Untested } from "../../sim/simulate/untested.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";
-
-const verdictCodes: Readonly<Record<Verdict, number>> = {
-  fine: exitCodes.fine,
-  safety: 10,
-  liveness: 11,
-  determinism: 12,
-  unknown: exitCodes.failure,
-};
 
 /** How many failures of a batch are listed, each with its command. */
 const listedFailuresMax = 10;
@@ -156,7 +150,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
         ["from", "apply-to", "fail-on-untested", "accept-untested"],
         "in a comparison",
       );
-      for (const flag of given(call, notCompared)) warnIgnored(flag, "in a comparison");
+      for (const flag of givenFlags(call, notCompared)) warnIgnored(flag, "in a comparison");
       return runComparison(call);
     }
     if ((call.value("seed") ?? seed) !== seed) warnIgnored("seed", `beside the seed ${seed}`);
@@ -245,13 +239,9 @@ const notCompared = [
   "mermaid",
 ];
 
-function given(call: Call, flags: readonly string[]): string[] {
-  return flags.filter((flag) => call.has(flag) || call.value(flag) !== undefined);
-}
-
 /** @throws {UsageError} if one of these flags was given. */
 function refuseFlags(call: Call, flags: readonly string[], where: string): void {
-  const [flag] = given(call, flags);
+  const [flag] = givenFlags(call, flags);
   if (flag !== undefined) throw new UsageError(`Cannot use --${flag} ${where}`);
 }
 
@@ -263,6 +253,9 @@ async function quietly<T>(act: () => T | Promise<T>): Promise<T> {
   using _silence = muteAgents();
   return await act();
 }
+
+const formatQuietly = (...args: Parameters<typeof formatFailure>): Promise<string> =>
+  quietly(() => formatFailure(...args));
 
 async function runSeed(batch: Batch, call: Call): Promise<number> {
   const { first: seed, changes } = batch;
@@ -276,27 +269,20 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   const say = mermaid ? printError : print;
   const aloud = mermaid || call.has("json") ? quietly : (act: () => Promise<void>) => act();
   if (!mermaid && !call.has("json") && call.operands[1] === undefined) say(`seed ${seed}`);
-  const trace = call.value("trace");
-  if (trace !== undefined) await quietly(() => writeTrace(trace, batch));
-  const history = call.value("history");
-  if (history !== undefined) await write(history, await quietly(() => historyText(batch)));
+  await quietly(() => writeRecords(batch, call));
   let result: Result | undefined;
   await aloud(() => runBatch(batch, (each) => result = each));
   if (result === undefined) return exitCodes.failure;
   if (call.has("json")) print(formatJson(result));
-  else if (result.verdict !== "fine") {
-    const failed = result;
-    say(
-      call.has("shrink")
-        ? formatHeadline(batch, result, changes)
-        : await quietly(() => formatFailure(batch, failed, changes)),
-    );
-  } else if (!mermaid) say(formatRun(result, countOptions(batch, call)));
+  else if (result.verdict === "fine") {
+    if (!mermaid) say(formatRun(result, countOptions(batch, call)));
+  } else if (call.has("shrink")) say(formatHeadline(batch, result, changes));
+  else say(await formatQuietly(batch, result, changes));
   const shrunk = call.has("shrink") ? await tellShrunk(batch, result, say) : undefined;
   await draw(call, batch, shrunk ?? trial);
   const report = call.value("report");
   if (report !== undefined) {
-    await quietly(() => writeReport(report, batch, shrunk ?? trial, { finds: true, against }));
+    await writeReport(report, batch, shrunk ?? trial, { finds: true, against });
     if (!mermaid && !call.has("json")) say(`wrote ${report}`);
   }
   return verdictCodes[result.verdict];
@@ -311,17 +297,16 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
   if (!json) print(`seed ${first} and up`);
   const summary = new Summary(scenario);
   const progress = new Progress();
-  await quietly(() =>
-    runBatch(batch, (result) => {
-      summary.add(result);
-      if (json) print(formatJson(result));
-      progress.show(() =>
-        `${summary.runs}${batch.runsMax === Infinity ? "" : ` of ${batch.runsMax}`} seeds, ` +
-        `${formatCount(summary.events / progress.seconds)} events a second, ` +
-        plural(summary.failed - summary.verdicts.unknown, "failure")
-      );
-    })
-  );
+  const show = (result: Result) => {
+    summary.add(result);
+    if (json) print(formatJson(result));
+    progress.show(() =>
+      `${summary.runs}${batch.runsMax === Infinity ? "" : ` of ${batch.runsMax}`} seeds, ` +
+      `${formatCount(summary.events / progress.seconds)} events a second, ` +
+      plural(summary.failed, "failure")
+    );
+  };
+  await quietly(() => runBatch(batch, show));
   progress.end();
   const failures = summary.failures.filter(isFailure);
   const unjudged = summary.failures.filter((result) => !isFailure(result));
@@ -334,7 +319,7 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
     const more = failures.length - listedFailuresMax;
     if (more > 0) print(`and ${more} more`);
     if (failure !== undefined && !shrinks) {
-      print(`\n${await quietly(() => formatFailure(batch, failure, changesOf(failure)))}\n`);
+      print(`\n${await formatQuietly(batch, failure, changesOf(failure))}\n`);
     }
     print(formatSummary(summary, progress.seconds, countOptions(batch, call), guide?.reached));
     if (unjudged.length > 0) {
@@ -360,7 +345,7 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
     // Several runs of a guided search may have the same seed.
     const file = each.script === undefined ? `${each.seed}.html` : `${each.seed}_${index}.html`;
     await Deno.mkdir(`${folder}`, { recursive: true });
-    await quietly(() => writeReport(join(`${folder}`, file), batch, trial));
+    await writeReport(join(`${folder}`, file), batch, trial);
   }
   if (folder !== undefined && !json) print(`wrote reports to ${folder}`);
   return verdictCodes[failure.verdict];
@@ -404,7 +389,7 @@ async function tellShrunk(
   if (shrunk.seed !== seed) {
     say(`Seed ${shrunk.seed} fails in the same way as seed ${seed}, in a shorter run.\n`);
   }
-  say(await quietly(() => formatFailure(batch, result, shrunk.changes, { isShrunk: true })));
+  say(await formatQuietly(batch, result, shrunk.changes, { isShrunk: true }));
   return shrunk;
 }
 
@@ -416,34 +401,24 @@ async function draw(call: Call, batch: Batch, { seed, changes }: Trial): Promise
   const path = call.value("diagram");
   if (path === undefined && !call.has("mermaid")) return;
   const { scenario } = batch;
+  using _silence = muteAgents();
   let events: WorldEvent[] = [];
   const observer = (event: WorldEvent) => void events.push(event);
-  const result = await quietly(() =>
-    runScenario(scenario, seed, {
-      changes,
-      observer,
-      flying: observer,
-      // The last events of a long run have nothing to do with its contradictory answers.
-      storyLines: diagramEventsMaxDefault,
-      story: (story) => events = [...story],
-    })
-  );
-  const own = drawsParts(batch)
-    ? undefined
-    : await quietly(() => ownEventsOf(scenario, result, changes));
-  if (own !== undefined) {
-    events = own.filter(({ atUs }) => atUs <= (result.call?.returnUs ?? Infinity));
-  }
+  const result = runScenario(scenario, seed, {
+    changes,
+    observer,
+    flying: observer,
+    // The last events of a long run have nothing to do with its contradictory answers.
+    storyLines: diagramEventsMaxDefault,
+    story: (story) => events = [...story],
+  });
+  const own = drawsParts(batch) ? undefined : ownEventsOf(scenario, result, changes);
   const { failure, storyTitle } = own === undefined ? result : { ...result, storyTitle: undefined };
   const title = `${scenario.name} ${seed}${storyTitle === undefined ? "" : `: ${storyTitle}`}`;
   // The own events of a grid lack what its clients type and print.
-  const options = {
-    title,
-    showsFields: own !== undefined,
-    ...failure === undefined ? {} : { failure },
-  };
-  if (path !== undefined) await write(path, diagramSvg(events, options));
-  if (call.has("mermaid")) print(mermaidText(events, options).trimEnd());
+  const options = { title, showsFields: own !== undefined, ...failure && { failure } };
+  if (path !== undefined) await write(path, diagramSvg(own ?? events, options));
+  if (call.has("mermaid")) print(mermaidText(own ?? events, options).trimEnd());
 }
 
 /** A run that was written before. */
@@ -475,6 +450,7 @@ async function writeReport(
   ]);
   const { scenario, name, from } = batch;
   const command = repeatCommand(name, String(seed), changes, from);
+  using _silence = muteAgents();
   let trace = traceRun(scenario, seed, changes);
   let other = against === undefined ? undefined : await readOther(against);
   if (trace.head.verdict === "safety" && finds) {
@@ -496,21 +472,22 @@ async function writeReport(
   await writeOutput(path, await reportPage({ trace, command }, options));
 }
 
-function historyText({ scenario, first: seed, changes }: Batch): string {
-  let text = "";
-  const history = (calls: readonly HistoryCall[]) => text = [...historyLines(calls)].join("");
-  runScenario(scenario, seed, { changes, history });
-  return text;
-}
-
-async function writeTrace(path: string, { scenario, first: seed, changes }: Batch): Promise<void> {
-  if (path.endsWith(".jsonl")) {
+/** Writes the files of --trace and --history. */
+async function writeRecords({ scenario, first: seed, changes }: Batch, call: Call): Promise<void> {
+  const trace = call.value("trace");
+  if (trace?.endsWith(".jsonl")) {
     const { traceLines, traceRun } = await import("../../web/viewer/trace.ts");
-    return await write(path, traceLines(traceRun(scenario, seed, changes)).join(""));
+    await write(trace, traceLines(traceRun(scenario, seed, changes)).join(""));
+  } else if (trace !== undefined) {
+    let text = "";
+    runScenario(scenario, seed, { changes, observer: (each) => text += `${formatEvent(each)}\n` });
+    await write(trace, text);
   }
-  const lines: string[] = [];
-  runScenario(scenario, seed, { changes, observer: (event) => lines.push(formatEvent(event)) });
-  await write(path, lines.map((line) => `${line}\n`).join(""));
+  const path = call.value("history");
+  if (path === undefined) return;
+  let lines: string[] = [];
+  runScenario(scenario, seed, { changes, history: (calls) => lines = [...historyLines(calls)] });
+  await write(path, lines.join(""));
 }
 
 async function write(path: string, text: string): Promise<void> {

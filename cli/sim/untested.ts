@@ -47,15 +47,10 @@ export async function loadUntested(
 }
 
 /** Prints what --fail-on-untested objects to, and returns whether there is anything. */
-export function objectTo(untested: Untested, { tallies }: Summary, call: Call): boolean {
-  const objections = untested.objections(readDemand(call), (mark) => tallies.has(mark));
-  if (objections.length === 0) return false;
-  printError([
-    "ovid: the runs left something untested",
-    ...objections,
-    "Run more seeds, add a scripted client that reaches it, or list it in --accept-untested.",
-  ].join("\n"));
-  return true;
+export function objectTo(untested: Untested, { isReached }: Summary, call: Call): boolean {
+  const objection = untested.objection(readDemand(call), isReached, "--accept-untested");
+  if (objection !== undefined) printError(`ovid: the runs ${objection}`);
+  return objection !== undefined;
 }
 
 function readDemand(call: Call): Demand {

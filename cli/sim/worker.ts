@@ -13,8 +13,11 @@ const encoder = new TextEncoder();
 
 /** Answers its jobs in their order. */
 export class WorkerProcess<Job, Answer> implements AsyncDisposable {
-  /** The jobs whose answers have not been received, oldest first. */
-  readonly waiting: Job[] = [];
+  /** Resolves once the process has its latest job. Await it before keeping this thread busy. */
+  sent: Promise<void> = Promise.resolve();
+  #unanswered = 0;
+  /** Settles once all earlier answers have been read. */
+  #turn: Promise<unknown> = Promise.resolve();
   readonly #child: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
   readonly #lines: AsyncIterator<string>;
@@ -31,21 +34,24 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
     this.#lines = readLines(this.#child.stdout)[Symbol.asyncIterator]();
   }
 
-  async send(job: Job): Promise<void> {
-    this.waiting.push(job);
-    // Writing to an ended child fails; `receive` notices its end.
-    await this.#input.write(encoder.encode(`${JSON.stringify(job)}\n`)).catch(() => {});
-  }
-
   /**
-   * The next answer; undefined if the process was stopped.
+   * The answer to a job; undefined if the process was stopped.
    *
    * @param failure How the error begins if the process has ended by itself.
    */
-  async receive(failure: string): Promise<Answer | undefined> {
+  ask(job: Job, failure: string): Promise<Answer | undefined> {
+    this.#unanswered++;
+    // Writing to an ended child fails; reading notices its end.
+    this.sent = this.#input.write(encoder.encode(`${JSON.stringify(job)}\n`)).catch(() => {});
+    const answer = this.#turn.then(() => this.#receive(failure));
+    this.#turn = answer.catch(() => {});
+    return answer;
+  }
+
+  async #receive(failure: string): Promise<Answer | undefined> {
     for (let line; !(line = await this.#lines.next()).done;) {
       if (!line.value.startsWith(mark)) continue;
-      this.waiting.shift();
+      this.#unanswered--;
       return JSON.parse(line.value.slice(mark.length));
     }
     const { code } = await this.#child.status;
@@ -55,7 +61,7 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.waiting.length > 0) this.#stop.abort();
+    if (this.#unanswered > 0) this.#stop.abort();
     await Promise.allSettled([this.#child.status, this.#input.close(), this.#lines.return?.()]);
   }
 }

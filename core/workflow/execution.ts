@@ -27,7 +27,7 @@ import {
   type StepEnd,
 } from "./run.ts";
 import { Scheduler, type Steps } from "./scheduler.ts";
-import { isBug, lineOf, stuckAt, StuckError } from "./stuck.ts";
+import { divergenceWords, isBug, lineOf, stuckAt, StuckError } from "./stuck.ts";
 import { type Command, type FlowState, newFlow, restartInstruction, usedTwice } from "./tasks.ts";
 import { inputSource, readStored, type Source } from "./values.ts";
 
@@ -274,7 +274,7 @@ export class Execution implements Steps, GeneratorObserver {
 
   #addCommand(step: number, command: Command): void {
     const problem = this.#state.isReplaying
-      ? "the code takes another path, since the run had no such step at this point"
+      ? `the code ${divergenceWords}, since the run had no such step at this point`
       : validateRoom(step, this.#run) ?? command.validate?.();
     if (problem === undefined) return void this.commands.push([command, this.#flow.wallNow]);
     const error = stuckAt(
@@ -395,7 +395,7 @@ export class Execution implements Steps, GeneratorObserver {
 
   #otherPath(step: number, how: string): StuckError {
     return this.#diverged(
-      stuckAt(step, `The code takes another path at ${this.#describe(step)}: it ${how}`),
+      stuckAt(step, `The code ${divergenceWords} at ${this.#describe(step)}: it ${how}`),
     );
   }
 

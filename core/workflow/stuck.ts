@@ -20,6 +20,9 @@ export function stuckAt(
 /** How many events and steps of a run the code has repeated before it took another path. */
 export type Divergence = { readonly events: number; readonly steps: number };
 
+/** In the stored error of a run, these words are all that marks a divergence. */
+export const divergenceWords = "takes another path";
+
 /** Code throws these by mistake, and any other error on purpose. */
 const bugClasses = [TypeError, RangeError, ReferenceError, SyntaxError, URIError];
 const bugNames = [

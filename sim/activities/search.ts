@@ -4,7 +4,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { allFaults, choices, mainFaults } from "./faults.ts";
 import type { ActivitiesSummary, ActivityFunctions } from "./options.ts";
 import { type Options, Server, textOf } from "./server.ts";
-import { Surroundings } from "./surroundings.ts";
+import { divertFetch } from "./surroundings.ts";
 import { type Plan, type Run, Trial } from "./trial.ts";
 import {
   actsOf,
@@ -28,31 +28,19 @@ export async function search(
   const options = given as Options;
   const { key = "entity-1", agent, durable } = options;
   const summary = { trials: 0, isComplete: true };
-  const surroundings = new Surroundings();
-  try {
-    for (const [name, inputs = []] of Object.entries(options.inputs)) {
-      const runs = inputs.map((input) => ({
-        surroundings,
-        activities,
-        name,
-        input,
-        key,
-        agent,
-        durable,
-        idempotencyKey: "run-1",
-      }));
-      await requireCalls(runs, options);
-      for (const run of runs) {
-        const { trials, isComplete } = await tryFaults(run, options);
-        summary.trials += trials;
-        summary.isComplete &&= isComplete;
-        await trySecondRuns(run, runs, options);
-      }
+  const shared = { activities, key, agent, durable, idempotencyKey: "run-1" };
+  using _diverted = divertFetch();
+  for (const [name, inputs = []] of Object.entries(options.inputs)) {
+    const runs = inputs.map((input) => ({ ...shared, name, input }));
+    await requireCalls(runs, options);
+    for (const run of runs) {
+      const { trials, isComplete } = await tryFaults(run, options);
+      summary.trials += trials;
+      summary.isComplete &&= isComplete;
+      await trySecondRuns(run, runs, options);
     }
-    return summary;
-  } finally {
-    surroundings.close();
   }
+  return summary;
 }
 
 const play = (run: Run, options: Options, plan?: Plan) =>

@@ -13,15 +13,11 @@ let holders = 0;
 /** How long an attempt may take between two calls, in real time. */
 export const silenceMsMax = 30_000;
 
-/** Replaces `fetch` until the last one is closed. */
-export class Surroundings {
-  /** A test may have faked the timers. */
-  readonly #channel = new MessageChannel();
-
-  constructor() {
-    holders++;
-    const before = globalThis.fetch;
-    if (replaced.has(before)) return;
+/** Replaces `fetch` until the last result is disposed. */
+export function divertFetch(): Disposable {
+  holders++;
+  const before = globalThis.fetch;
+  if (!replaced.has(before)) {
     globalThis.fetch = new Proxy(before, {
       apply(target, self, args) {
         const isLocal = /^(data|blob|file):/.test(String(args[0]));
@@ -30,31 +26,36 @@ export class Surroundings {
     });
     replaced.set(globalThis.fetch, before);
   }
+  return { [Symbol.dispose]: restoreFetch };
+}
 
-  /** Runs `code`, whose calls go to `own`. */
-  run<T>(own: Fetch, code: () => T): T {
-    return (context ??= new AsyncLocalStorage()).run(own, code);
-  }
+function restoreFetch(): void {
+  if (--holders === 0) globalThis.fetch = replaced.get(globalThis.fetch) ?? globalThis.fetch;
+}
 
-  /** Resolves when all promises have settled that can. One caller at a time. */
-  turn(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#channel.port1.onmessage = () => resolve();
-      this.#channel.port2.postMessage(0);
-    });
-  }
+/** Runs `code`, whose calls go to `own`. */
+export function withFetch<T>(own: Fetch, code: () => T): T {
+  return (context ??= new AsyncLocalStorage()).run(own, code);
+}
 
-  /** Whether `event` comes within {@linkcode silenceMsMax}. */
-  inTime(event: Promise<void>): Promise<boolean> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(() => resolve(false), silenceMsMax);
-      void event.then(() => (clearTimeout(timer), resolve(true)));
-    });
-  }
+/** Resolves when all promises have settled that can. Not by a timer, which never fires in a test that has faked them. */
+export function turnOfEventLoop(): Promise<void> {
+  const { port1, port2 } = new MessageChannel();
+  return new Promise((resolve) => {
+    port1.onmessage = () => {
+      // The other port would close only later, and Deno's test runner may report it as a leak.
+      port1.close();
+      port2.close();
+      resolve();
+    };
+    port2.postMessage(undefined);
+  });
+}
 
-  close(): void {
-    this.#channel.port1.close();
-    this.#channel.port2.close();
-    if (--holders === 0) globalThis.fetch = replaced.get(globalThis.fetch) ?? globalThis.fetch;
-  }
+/** Whether `event` comes within {@linkcode silenceMsMax}. */
+export function comesInTime(event: Promise<void>): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(false), silenceMsMax);
+    void event.then(() => (clearTimeout(timer), resolve(true)));
+  });
 }

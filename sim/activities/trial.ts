@@ -15,11 +15,10 @@ import { copyInput } from "../world/devices/stand_in.ts";
 import { type Choose, cutOff, errorResponse, type Fault } from "./faults.ts";
 import type { ActivityFunctions } from "./options.ts";
 import { type Exchange, type Server, targetOf, textOf } from "./server.ts";
-import { silenceMsMax, type Surroundings } from "./surroundings.ts";
+import { comesInTime, silenceMsMax, turnOfEventLoop, withFetch } from "./surroundings.ts";
 import { redact } from "../../transport/redaction.ts";
 
 export interface Run {
-  readonly surroundings: Surroundings;
   readonly activities: ActivityFunctions;
   readonly name: string;
   readonly input: unknown;
@@ -75,7 +74,7 @@ export class Trial {
   async play(): Promise<this> {
     this.#start(++this.#number);
     for (let calls = 0; this.stuck === undefined;) {
-      await this.run.surroundings.turn();
+      await turnOfEventLoop();
       const attempt = this.#attempts.at(-1);
       if (attempt === undefined) break;
       const call = this.plan.overtake?.(attempt.calls.slice(1)) ?? attempt.calls[0];
@@ -84,7 +83,7 @@ export class Trial {
         calls++;
         await this.#deliver(attempt, call);
       } else if (attempt.hasEnded) this.#retire(attempt);
-      else if (!await this.run.surroundings.inTime(new Promise((wake) => this.#wake = wake))) {
+      else if (!await comesInTime(new Promise((wake) => this.#wake = wake))) {
         this.stuck = `it has neither ended nor called fetch for ${silenceMsMax} ms`;
       }
     }
@@ -154,7 +153,7 @@ export class Trial {
   }
 
   #within<T>(attempt: Attempt, code: () => T): T {
-    return this.run.surroundings.run((input, init) => {
+    return withFetch((input, init) => {
       const answer = Promise.withResolvers<Response>();
       // A call that nothing awaits must fail the check, and not the test runner.
       answer.promise.catch(() => {});

@@ -13,11 +13,10 @@ import { ignoredMark, looksLikeFailure } from "./ignored_results.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
 import { ReadOnly } from "./read_only.ts";
 import { statesToShow } from "./shown_states.ts";
-import { StateChanges } from "./state_changes.ts";
+import { StateChanges, watchSyncs } from "./state_changes.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
-import type { WorldEvent } from "../world/event.ts";
 import { outsideHandlers } from "../world/ambient.ts";
 import type { Finding } from "../world/failure.ts";
 
@@ -148,7 +147,7 @@ export type Watched =
 /** What invariants see of the state of an agent that runs this definition; undefined if they do not see the agent. */
 export type Shown = (definition: AgentDefinition, state: object) => object | undefined;
 
-type Placed = readonly [agent: Sighting & { readonly isKeyed: boolean }, since: number];
+type Placed = readonly [agent: Sighting, since: number];
 
 type When = "always" | "eventually" | "atEnd";
 
@@ -216,8 +215,7 @@ export class InvariantWatch {
   readonly #terms = new Map<string, number>();
   /** By agent: the latest {@linkcode sinceOf} of a place in which it has run. */
   readonly #places = new Map<string, number>();
-  /** How many records of each box a crash could still take. */
-  readonly #unsynced = new Map<string, number>();
+  readonly #isSynced: (box: string) => boolean = () => true;
 
   /**
    * @param grid The agents to check: those of the file, without the clients.
@@ -240,7 +238,7 @@ export class InvariantWatch {
       answers: { always: undefined, eventually: undefined, atEnd: undefined },
     }));
     if (invariants.length === 0) return;
-    world.observe((event) => this.#onEvent(event));
+    this.#isSynced = watchSyncs(world);
     this.#changes = new StateChanges(world, (agent) => this.#isOwn(agent));
     if (invariants.some(({ invariant }) => invariant.always)) this.#watchHandlers();
   }
@@ -249,6 +247,9 @@ export class InvariantWatch {
     const { handlers } = this.#world;
     if (handlers && this.#kept.some(({ invariant }) => invariant.memory)) {
       this.#past = new PastViews();
+      this.#world.observe((event) =>
+        event.kind === "output" && this.#printers.push(event.output.agent)
+      );
     }
     const hook = (look: (box: string, agent: AgentId) => void) => (box: string, agent: AgentId) => {
       if (!this.#hasBegun || this.#failure !== undefined || !this.#isOwn(agent)) return;
@@ -478,13 +479,16 @@ export class InvariantWatch {
   }
 
   /** @param stepping The box that is in the middle of a step, whose records are not even appended yet. */
-  #agents(stepping?: string): Placed[0][] {
+  #agents(stepping?: string): Sighting[] {
     const views: Placed[] = [];
     for (const entry of this.#grid.agents.values()) {
       const { id, type, box } = entry;
       // The data that an agent has left on its old box have its type, but never change.
       if (roleOf(type) === "former" || roleOf(type) === "importer") continue;
-      const view = this.#agent(id, box);
+      const own = this.#world.inspect(id);
+      if (own?.status !== "running") continue;
+      const name = this.#past && this.#isOwn(id) ? id : undefined;
+      const view = this.#sight(own, { id, box, name, synced: this.#isSynced(box) });
       if (view !== undefined) views.push([view, this.sinceOf(entry)]);
     }
     views.push(...this.#replicated());
@@ -507,52 +511,21 @@ export class InvariantWatch {
       const since = this.sinceOf(entry);
       const shard = `${groupOf(executor)} ${since}`;
       if ((this.#terms.get(shard) ?? 0) > running.term) continue;
-      const { id, term, definition, isCommitted: synced, state: life } = running;
-      const shown = this.shown(definition, life);
+      const { id, term, isCommitted: synced } = running;
+      const view = this.#sight(running, { id, box, name: groupOf(executor), synced });
       this.#terms.set(shard, term);
-      if (shown === undefined) {
-        views.delete(shard);
-        continue;
-      }
-      const name = groupOf(executor);
-      views.set(shard, [{
-        id,
-        box,
-        type: definition.type,
-        isKeyed: definition.keyedBy !== undefined,
-        state: shown,
-        name,
-        life,
-        synced,
-      }, since]);
+      if (view === undefined) views.delete(shard);
+      else views.set(shard, [view, since]);
     }
     return [...views.values()];
   }
 
-  #agent(id: AgentId, box: string): Placed[0] | undefined {
-    const inspected = this.#world.inspect(id);
-    if (inspected?.status !== "running") return undefined;
-    const shown = this.shown(inspected.definition, inspected.state);
-    return shown && {
-      id,
-      box,
-      type: inspected.definition.type,
-      isKeyed: inspected.definition.keyedBy !== undefined,
-      state: shown,
-      name: this.#past && this.#isOwn(id) ? id : undefined,
-      life: inspected.state,
-      synced: (this.#unsynced.get(box) ?? 0) === 0,
-    };
-  }
-
-  #onEvent(event: WorldEvent): void {
-    if (event.kind === "append") this.#add(event.box, 1);
-    else if (event.kind === "output" && this.#past) this.#printers.push(event.output.agent);
-    else if (event.kind === "sync") this.#add(event.box, -event.records);
-    else if (event.kind === "crash" || event.kind === "start") this.#unsynced.delete(event.box);
-  }
-
-  #add(box: string, records: number): void {
-    this.#unsynced.set(box, (this.#unsynced.get(box) ?? 0) + records);
+  #sight(
+    { definition, state: life }: { readonly definition: AgentDefinition; readonly state: object },
+    { id, box, name, synced }: Pick<Sighting, "id" | "box" | "name" | "synced">,
+  ): Sighting | undefined {
+    const { type, keyedBy } = definition;
+    const state = this.shown(definition, life);
+    return state && { id, box, type, isKeyed: keyedBy !== undefined, state, name, life, synced };
   }
 }

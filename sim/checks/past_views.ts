@@ -10,6 +10,7 @@ export interface Sighting {
   readonly id: string;
   readonly box: string;
   readonly type: string;
+  readonly isKeyed: boolean;
   readonly state: object;
   readonly synced: boolean;
   /** The name of the agent or its shard; undefined for Ovid's own parts, whose states are not copied. */
@@ -60,7 +61,7 @@ export class PastViews<W> {
     if (this.#lines.get(agent) !== count) this.#lines = new Map(this.#lines).set(agent, count);
   }
 
-  /** @param acting agent The agent whose handler has just run. No other state has changed since the last check. */
+  /** @param actingAgent The agent whose handler has just run. No other state has changed since the last check. */
   add(when: W, { now, wallNow, standIns, agents, printed }: Scene, actingAgent?: string): void {
     if (this.#checks?.length === checksMax) this.#checks = undefined;
     if (this.#checks === undefined) return;

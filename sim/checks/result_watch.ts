@@ -3,12 +3,13 @@
 
 import type { Note } from "../../core/messages/envelope.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
-import { groupOf, roleOf, shardIn } from "../../core/grid/parts.ts";
+import { groupOf, shardIn } from "../../core/grid/parts.ts";
 import type { Stage } from "../search/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { shortId } from "../world/service_words.ts";
+import { placesOf, runningAt } from "../world/workflow_runs.ts";
+import { watchSyncs } from "./state_changes.ts";
 import { pendingIn, type Runner } from "./work_checks.ts";
 import { brokenPromise } from "../world/failure.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -31,12 +32,12 @@ export class ResultWatch {
   readonly #taken = new Set<string>();
   readonly #uncommitted = new Set<Delivery>();
   readonly #committed = new Set<string>();
-  /** How many records of each box a crash could still take. */
-  readonly #unsynced = new Map<string, number>();
+  readonly #isSynced: ((box: string) => boolean) | undefined;
 
   constructor(stage: Stage<string>) {
     const { world } = this.#stage = stage;
     if (world.activities.states.size === 0) return;
+    this.#isSynced = watchSyncs(world);
     world.observe((event) => this.#onEvent(event));
     world.operator.onResult = (box, note) => this.#onResult(box, note);
   }
@@ -47,7 +48,7 @@ export class ResultWatch {
       const { id, name, agent, box, state, term } = delivery;
       const now = this.#runningAt(agent, box);
       const isSame = now?.state === state && now.term === term;
-      if (isSame && !now.isCommitted) continue;
+      if (isSame && !(now.host ? now.isCommitted : this.#isSynced?.(box))) continue;
       this.#uncommitted.delete(delivery);
       if (!isSame) continue;
       if (this.#committed.has(id)) this.#fail(id, name, "has reached onResult twice");
@@ -70,10 +71,8 @@ export class ResultWatch {
     const { id, name, shard } = note.detail as { id: string; name: string; shard: number };
     this.#awaited.delete(id);
     this.#taken.add(id);
-    const places = [...this.#stage.world.grid.agents.values()].flatMap((entry) => {
-      const isOwn = (roleOf(entry.type) ?? "executor") === "executor" &&
-        ownNameOf(entry) === note.agent &&
-        (shardIn(groupOf(entry.id), note.agent)?.shard ?? 0) === shard;
+    const places = placesOf(this.#stage.world.grid, note.agent).flatMap((entry) => {
+      const isOwn = (shardIn(groupOf(entry.id), ownNameOf(entry))?.shard ?? 0) === shard;
       const { state, term } = isOwn && this.#runningAt(entry.id, box) || {};
       return state === undefined ? [] : { id, name, agent: entry.id, box, state, term };
     });
@@ -83,10 +82,7 @@ export class ResultWatch {
 
   #onEvent(event: WorldEvent): void {
     const { agents } = this.#stage.world.grid;
-    if (event.kind === "append") this.#addUnsynced(event.box, 1);
-    else if (event.kind === "sync") this.#addUnsynced(event.box, -event.records);
-    else if (event.kind === "crash") this.#unsynced.delete(event.box);
-    else if (event.kind === "disk" && event.bytesMax === "lost") {
+    if (event.kind === "disk" && event.bytesMax === "lost") {
       for (const [id, { agent }] of this.#awaited) {
         if (agents.get(agent as AgentId)?.box === event.box) this.#awaited.delete(id);
       }
@@ -97,17 +93,10 @@ export class ResultWatch {
     }
   }
 
-  #addUnsynced(box: string, records: number): void {
-    this.#unsynced.set(box, (this.#unsynced.get(box) ?? 0) + records);
-  }
-
   #runningAt(agent: AgentId, box: string) {
     const { world } = this.#stage;
     const entry = world.grid.agents.get(agent);
-    const state = entry?.box === box ? world.stateOf(agent) : undefined;
-    if (state === undefined) return undefined;
-    if (roleOf(entry?.type ?? "") === "executor") return agentIn(state);
-    return { state, term: 0, isCommitted: !this.#unsynced.get(box) };
+    return entry?.box === box ? runningAt(world, entry) : undefined;
   }
 
   #fail(id: string, name: string, what: string): never {

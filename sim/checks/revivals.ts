@@ -3,11 +3,11 @@
 
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { HandlerCall } from "../../core/definitions/monitor.ts";
 import { dataOf, type Step } from "../../core/host/step.ts";
-import type { Use } from "./purity/tape.ts";
 import type { Stage } from "../search/scenario.ts";
-import { revivalWords } from "../world/service_words.ts";
+import { type AgentRemark, revivalWords } from "../world/service_words.ts";
+import { placesOf } from "../world/workflow_runs.ts";
+import type { StepObserver } from "./purity/step_checks.ts";
 import { remark } from "./work_waits.ts";
 
 /** The handlers that no new request calls. */
@@ -20,26 +20,24 @@ export class RevivalWatch {
   /** By agent and key, the entities that have ever been deleted. */
   readonly #deleted = new Set<string>();
   /** What the story has not been told yet. It cannot be told in the middle of a step. */
-  readonly #untold: { agent: string; handler: string; key: string }[] = [];
+  readonly #untold: AgentRemark[] = [];
 
   constructor(stage: Stage<string>) {
     this.#stage = stage;
-    stage.observeSteps?.((call) => this.#onStep(call));
+    stage.observeSteps?.(({ name }, step) => this.#onStep(name, step));
   }
 
   /** Call it after every event. */
   look(): void {
     if (this.#untold.length === 0) return;
-    for (const { agent, handler, key } of this.#untold.splice(0)) {
-      remark(this.#stage.world, { agent }, `${handler} of ${key} ${revivalWords}`, {
-        handler,
-        key,
-      });
+    const { world } = this.#stage;
+    for (const about of this.#untold.splice(0)) {
+      const [home] = placesOf(world.grid, about.agent);
+      if (home !== undefined) remark(world, home.box, about);
     }
   }
 
-  #onStep({ name, args, contextAt }: HandlerCall): ((uses: readonly Use[]) => void) | undefined {
-    const step = args[contextAt] as Step;
+  #onStep(name: string, step: Step): ReturnType<StepObserver> {
     const { self, scope, instance: { definition } } = step;
     if (scope?.key === undefined || isWorkflow(definition)) return undefined;
     const { key } = scope;
@@ -51,7 +49,8 @@ export class RevivalWatch {
       if (uses.some(({ method }) => method === "delete")) this.#deleted.add(entity);
       if (!isGone || scope.isChanged !== true) return;
       this.#stage.count(markOf(self, name));
-      this.#untold.push({ agent: self, handler: name, key });
+      const words = `${name} of ${key} ${revivalWords}`;
+      this.#untold.push({ agent: self, key, words, reviver: name });
     };
   }
 }

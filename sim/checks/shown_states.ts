@@ -2,20 +2,13 @@
 
 import type { Json } from "../../core/data/data.ts";
 import { outline } from "../../core/data/outline.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
 import { isInfrastructure, wordsOf } from "../world/service_words.ts";
+import type { Sighting } from "./past_views.ts";
 
 /** How many entities of an agent are shown, unless the failure names some. */
 const entitiesMax = 5;
-
-/** An agent, or a shard of one. */
-interface Running {
-  readonly id: string;
-  readonly type: string;
-  readonly state: unknown;
-  readonly isKeyed: boolean;
-}
 
 /**
  * The states by name: `counter`, or `orders key1` for an entity.
@@ -23,7 +16,7 @@ interface Running {
  * @param seen What the failure says. If it names entities of an agent, its others are left out.
  */
 export function statesToShow(
-  agents: readonly Running[],
+  agents: readonly Sighting[],
   standIns: ReadonlyMap<string, unknown>,
   seen: string,
 ): { [name: string]: Json } {
@@ -39,14 +32,11 @@ export function statesToShow(
     ]);
   });
   const shorten = (state: unknown) => outline(state, { depthMax: 5, entriesMax: 12, parts: 60 });
-  return Object.fromEntries(
-    [...states, ...standIns].filter(([, state]) => state !== undefined).map((
-      [name, state],
-    ) => [name, shorten(state)]),
-  );
+  const present = [...states, ...standIns].filter(([, state]) => state !== undefined);
+  return mapValues(Object.fromEntries(present), shorten);
 }
 
-function entitiesOf(id: string, shards: readonly Running[], seen: string): [string, unknown][] {
+function entitiesOf(id: string, shards: readonly Sighting[], seen: string): [string, unknown][] {
   const all = shards.flatMap(({ state }) => [...fieldsOf(state).durable as Map<string, unknown>]);
   const words = wordsOf(seen);
   const named = all.filter(([key]) => words.has(key));

@@ -87,3 +87,15 @@ export class StateChanges {
     execution.isSynced = isSynced;
   }
 }
+
+/** Follows the disks of a world. The result tells whether a crash could take no record of a box. */
+export function watchSyncs(world: Pick<World, "observe">): (box: string) => boolean {
+  const unsynced = new Map<string, number>();
+  const add = (box: string, count: number) => unsynced.set(box, (unsynced.get(box) ?? 0) + count);
+  world.observe((event) => {
+    if (event.kind === "append") add(event.box, 1);
+    else if (event.kind === "sync") add(event.box, -event.records);
+    else if (event.kind === "crash" || event.kind === "start") unsynced.delete(event.box);
+  });
+  return (box) => !unsynced.get(box);
+}

@@ -2,7 +2,7 @@
 // limit, an activity that has a result does not run again, and a queue keeps its order and its concurrency.
 
 import { activityDefaults } from "../../core/contract/activity.ts";
-import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { handlerThrewPrefix } from "../../core/host/handlers/faults.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import {
   type Activity,
@@ -17,19 +17,16 @@ import { waitAfterThrowMs } from "../../core/host/work/work.ts";
 import { describeGroup } from "../../core/grid/parts.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import { describeWork } from "../world/service_words.ts";
+import type { Running } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
 import { brokenPromise, type RunFailure } from "../world/failure.ts";
 
 /** An agent or a shard, where it runs now. */
-export interface Runner {
+export interface Runner extends Running {
   /** The name that the grid file has, and that of the shard. */
   readonly agent: string;
   readonly name: string;
   readonly box: string;
-  readonly term: number;
-  readonly isCommitted: boolean;
-  readonly state: object;
-  readonly definition: AgentDefinition | undefined;
   readonly timers: () => readonly Timer[];
 }
 
@@ -70,7 +67,8 @@ function broken({ name }: Runner, work: Activity, what: string): RunFailure {
 /** @throws {OvidError} if an attempt runs although `onResult` has had a result. */
 export function checkResultsKept(runner: Runner): void {
   for (const [id, work] of activitiesOf(runner)) {
-    const hadResult = work.error?.startsWith("its handler threw");
+    // The stored error is all that tells a throw of the handler from a failure of an attempt.
+    const hadResult = work.error?.startsWith(handlerThrewPrefix);
     if (!hadResult || !attemptsOf(runner).some(({ key }) => key === id)) continue;
     throw broken(runner, work, "runs again, although onResult has had its result");
   }
@@ -78,7 +76,7 @@ export function checkResultsKept(runner: Runner): void {
 
 /** @throws {OvidError} if an attempt runs although its activity is not among the first of its value. */
 export function checkQueues(runner: Runner): void {
-  for (const [name, { queue }] of Object.entries(runner.definition?.activities ?? {})) {
+  for (const [name, { queue }] of Object.entries(runner.definition.activities ?? {})) {
     if (queue === undefined) continue;
     const { concurrency = 1 } = queue;
     const running = new Set(attemptsOf(runner).map(({ key }) => key));
@@ -98,7 +96,7 @@ export function checkQueues(runner: Runner): void {
 /** With the random half by which a retry may wait longer. */
 function limitOf({ definition }: Runner, work: Activity): number {
   if (isPostponed(work)) return waitAfterThrowMs(Infinity);
-  return 1.5 * (definition?.activities?.[work.name]?.retryMsMax ?? activityDefaults.retryMsMax);
+  return 1.5 * (definition.activities?.[work.name]?.retryMsMax ?? activityDefaults.retryMsMax);
 }
 
 /** Watches the waits of activities once the faults are over. */

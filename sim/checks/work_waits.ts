@@ -2,10 +2,10 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { ownNameOf } from "../../core/grid/grid.ts";
 import { parseTimerKey } from "../../core/host/work/entities.ts";
 import { ledgerOf } from "../../core/host/records/ledger.ts";
-import { type AgentRemark, remarkNote } from "../world/service_words.ts";
+import type { AgentRemark } from "../world/service_words.ts";
+import { remarkOn } from "../world/transcript.ts";
 import type { World } from "../world/world.ts";
 import { isRetention } from "../world/workflow_runs.ts";
 import { pendingIn, type Runner } from "./work_checks.ts";
@@ -40,20 +40,9 @@ export function describeWait({ kind, name, entity, isDurable }: Wait): string {
   return `the ${sort}${kind} ${name}${entity === undefined ? "" : ` of ${entity}`}`;
 }
 
-/** Tells the story something about an agent. Words such as `of key1` tie it to that entity. */
-export function remark(
-  world: World,
-  { agent, box: home }: { readonly agent: string; readonly box?: string },
-  words: string,
-  revival?: AgentRemark["revival"],
-): void {
-  const { transcript, nowUs: atUs, grid } = world;
-  const box = home === undefined
-    ? grid.agents.values().find((entry) => ownNameOf(entry) === agent)?.box
-    : grid.boxes.find((each) => each === home);
-  const note = { agent: undefined, event: remarkNote, detail: `${agent}: ${words}` };
-  if (box === undefined) return;
-  transcript.record({ kind: "note", atUs, box, note, remark: { agent, words, revival } });
+/** Tells the story something about an entity. */
+export function remark(world: World, box: string, about: AgentRemark): void {
+  remarkOn(world, box, `${about.agent}: ${about.words}`, about);
 }
 
 export function waitsOf(runner: Runner, world: World): Wait[] {

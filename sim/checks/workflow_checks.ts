@@ -4,6 +4,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
 import { readCaller } from "../../core/host/requests/requests.ts";
 import { stuckNote } from "../../core/workflow/runner.ts";
+import { divergenceWords } from "../../core/workflow/stuck.ts";
 import type { Stage } from "../search/scenario.ts";
 import { inHandlers, muted } from "../world/ambient.ts";
 import { linesOfRun, openRunsOf } from "../world/workflow_runs.ts";
@@ -37,7 +38,7 @@ export class StuckWatch {
   conclude(runners: readonly Runner[]): void {
     for (const runner of runners) {
       for (const [key, run] of openRunsOf(runner)) {
-        const error = muted(() => inHandlers(() => runner.definition?.verify?.(run, key, {})));
+        const error = muted(() => inHandlers(() => runner.definition.verify?.(run, key, {})));
         if (error === undefined) continue;
         const line = linesOfRun(runner.definition, run, key)?.end;
         this.#fail(`${runner.agent} ${JSON.stringify(key)}`, error, line);
@@ -47,7 +48,7 @@ export class StuckWatch {
 
   #fail(run: string, error: string, line: unknown): never {
     const place = line ? ` (${line})` : "";
-    const advice = error.includes("takes another path") ? `\n${this.#advice}` : "";
+    const advice = error.includes(divergenceWords) ? `\n${this.#advice}` : "";
     const text = `A workflow gets stuck, in ${run}: ${error}${place}${advice}`;
     return failRun({ kind: "workflow", text });
   }

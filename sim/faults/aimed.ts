@@ -47,59 +47,46 @@ export function drawAimed(
   });
 }
 
-/** Carries out the aimed steps of a run. */
-export class AimedCrashes {
-  readonly #world: World;
-  readonly #count: Count;
-  readonly #waiting: Set<FaultStep>;
+/** Carries out the aimed steps of a run. Once the result is called, no more boxes crash, and those that are down start. */
+export function aimCrashes(
+  world: World,
+  steps: readonly FaultStep[],
+  count: Count,
+  momentsOf: (event: WorldEvent) => readonly string[],
+): () => void {
+  const waiting = new Set(steps.filter(isAimed));
   /** The boxes that it has brought down, and that have not started since. */
-  readonly #down = new Map<string, FaultStep>();
-  #isOver = false;
+  const down = new Map<string, FaultStep>();
+  let isOver = false;
+  const after = (us: number, act: () => void) =>
+    world.at((world.nowUs + us) / 1000, () => isOver || act());
 
-  constructor(
-    world: World,
-    steps: readonly FaultStep[],
-    count: Count,
-    momentsOf: (event: WorldEvent) => readonly string[],
-  ) {
-    this.#world = world;
-    this.#count = count;
-    this.#waiting = new Set(steps);
-    world.observe((event) => {
-      if (event.kind === "start") this.#down.delete(event.box);
-      if (this.#waiting.size > 0) { for (const moment of momentsOf(event)) this.#reach(moment); }
-    });
-  }
-
-  /** No more boxes crash, and those that are down start. */
-  end(): void {
-    this.#isOver = true;
-    for (const box of [...this.#down.keys()]) this.#world.start(box);
-  }
-
-  #reach(moment: string): void {
-    for (const step of this.#waiting) {
+  function reach(moment: string): void {
+    for (const step of waiting) {
       const { act } = step;
       if (act.kind !== "ambush" || act.at !== moment) continue;
-      this.#waiting.delete(step);
-      this.#after(act.delayUs, () => {
-        for (const box of act.victims ?? []) this.#crash(step, box, moment);
-      });
+      waiting.delete(step);
+      after(act.delayUs, () => act.victims?.forEach((box) => crash(step, box, moment)));
     }
   }
 
-  #crash(step: FaultStep, box: string, moment: string): void {
-    if (!this.#world.isUp(box)) return;
-    this.#count("fault.ambush");
-    this.#count(`crash when ${moment}`);
-    this.#world.crash(box);
-    this.#down.set(box, step);
-    this.#after(step.forUs, () => {
-      if (this.#down.get(box) === step) this.#world.start(box);
+  function crash(step: FaultStep, box: string, moment: string): void {
+    if (!world.isUp(box)) return;
+    count("fault.ambush");
+    count(`crash when ${moment}`);
+    world.crash(box);
+    down.set(box, step);
+    after(step.forUs, () => {
+      if (down.get(box) === step) world.start(box);
     });
   }
 
-  #after(us: number, act: () => void): void {
-    this.#world.at((this.#world.nowUs + us) / 1000, () => this.#isOver || act());
-  }
+  world.observe((event) => {
+    if (event.kind === "start") down.delete(event.box);
+    if (waiting.size > 0) momentsOf(event).forEach(reach);
+  });
+  return () => {
+    isOver = true;
+    for (const box of [...down.keys()]) world.start(box);
+  };
 }

@@ -4,7 +4,7 @@
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
 import { deriveSeed, pick, randomInteger, seededRandom } from "../../core/random.ts";
 import { drawSome } from "../world/chance.ts";
-import { formatMs, type WorldEvent } from "../world/event.ts";
+import { formatMs } from "../world/event.ts";
 import type { World } from "../world/world.ts";
 import type { Count } from "./injector.ts";
 import { drawLength, type FaultScene } from "./schedule.ts";
@@ -48,60 +48,45 @@ export function formatUpgrade({ atUs, act, forUs }: UpgradeStep): string {
 }
 
 /** Carries out the upgrades of a run. */
-export class Rollout {
-  readonly #world: World;
-  readonly #count: Count;
-  readonly #steps: UpgradeStep[];
+export function rollOut(world: World, steps: readonly UpgradeStep[], count: Count): void {
+  if (steps.length === 0) return;
+  const left = [...steps];
   /** The step whose box has the new code on its disk, and has not started with it yet. */
-  #current: UpgradeStep | undefined;
+  let current: UpgradeStep | undefined;
+  // A fault may bring the box down sooner than its step does, and the end of one may start it sooner.
+  world.observe((event) => {
+    if (event.kind === "upgrade") {
+      count(`upgrade.from${event.hasSnapshot ? "Snapshot" : "Journal"}`);
+    } else if (event.kind === "snapshot") {
+      count(`snapshot.${world.oldBoxes.includes(event.box) ? "old" : "new"}Code`);
+    }
+    if (current === undefined || !("box" in event) || event.box !== current.act.box) return;
+    if (event.kind === "crash") startLater(current);
+    else if (event.kind === "start") planNext();
+  });
+  planNext();
 
-  constructor(world: World, steps: readonly UpgradeStep[], count: Count) {
-    this.#world = world;
-    this.#count = count;
-    this.#steps = [...steps];
-    if (steps.length === 0) return;
-    world.observe((event) => this.#onEvent(event));
-    this.#planNext();
+  function planNext(): void {
+    current = undefined;
+    const step = left.shift();
+    if (step !== undefined) world.at(Math.max(step.atUs / 1000, world.now), () => begin(step));
   }
 
-  #planNext(): void {
-    const step = this.#steps.shift();
-    if (step === undefined) return;
-    this.#world.at(Math.max(step.atUs / 1000, this.#world.now), () => this.#begin(step));
-  }
-
-  #begin(step: UpgradeStep): void {
-    const world = this.#world;
+  function begin(step: UpgradeStep): void {
     const { kind, box } = step.act;
     // It has had data that its old code refuses.
-    if (!world.oldBoxes.includes(box)) return this.#planNext();
-    this.#current = step;
+    if (!world.oldBoxes.includes(box)) return planNext();
+    current = step;
     world.upgrade(box);
-    this.#count(`upgrade.${world.isUp(box) ? kind : "whileDown"}`);
-    if (!world.isUp(box)) this.#startLater(step);
+    count(`upgrade.${world.isUp(box) ? kind : "whileDown"}`);
+    if (!world.isUp(box)) startLater(step);
     else if (kind === "stop") world.stop(box);
     else world.crash(box, kind === "kill" ? "written" : "synced");
   }
 
-  /** A fault may bring the box down sooner than its step does, and the end of one may start it sooner. */
-  #onEvent(event: WorldEvent): void {
-    if (event.kind === "upgrade") {
-      this.#count(`upgrade.from${event.hasSnapshot ? "Snapshot" : "Journal"}`);
-    } else if (event.kind === "snapshot") {
-      this.#count(`snapshot.${this.#world.oldBoxes.includes(event.box) ? "old" : "new"}Code`);
-    }
-    const step = this.#current;
-    if (step === undefined || !("box" in event) || event.box !== step.act.box) return;
-    if (event.kind === "crash") this.#startLater(step);
-    else if (event.kind === "start") {
-      this.#current = undefined;
-      this.#planNext();
-    }
-  }
-
-  #startLater(step: UpgradeStep): void {
-    this.#world.at((this.#world.nowUs + step.forUs) / 1000, () => {
-      if (this.#current === step) this.#world.start(step.act.box);
+  function startLater(step: UpgradeStep): void {
+    world.at((world.nowUs + step.forUs) / 1000, () => {
+      if (current === step) world.start(step.act.box);
     });
   }
 }

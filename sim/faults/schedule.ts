@@ -7,6 +7,7 @@ import {
   aimedFaults,
   type FaultKind,
   faultNames,
+  fileFaults,
   type WorkFault,
   workFaults,
 } from "../../core/config/fault_kinds.ts";
@@ -295,13 +296,19 @@ export interface FaultScene {
   readonly suspends?: boolean;
 }
 
+type DrawnStep = Omit<FaultStep, "id">;
 type Draw = (random: Random, scene: FaultScene) => FaultAct | undefined;
 
 /** How many steps of one kind a run has, at most: some runs are stormy. */
 const stepsMax = 5;
 const stormyStepsMax = 20;
 
+/** The kinds that need nothing but a victim. */
+const plainKinds = ["kill", "stop", "powerCut", "snapshot", "hungDisk", ...fileFaults] as const;
+
 const drawActs: { readonly [K in FaultKind]?: Draw } = {
+  ...Object.fromEntries(plainKinds.map((kind) => [kind, onVictim((box) => ({ kind, box }))])),
+  ...Object.fromEntries(workFaults.map((kind) => [kind, () => ({ kind })])),
   clog(random, { boxes }) {
     const [from, to] = [pick(random, boxes), pick(random, boxes)];
     if (from === undefined || to === undefined || from === to) return undefined;
@@ -326,9 +333,6 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
     stepUs: drawDelay(random, { minUs: 100, maxUs: 20_000, heavyTail: true }),
     diskSlowness: randomInteger(random, 1, 50),
   })),
-  kill: onVictim((box) => ({ kind: "kill", box })),
-  stop: onVictim((box) => ({ kind: "stop", box })),
-  powerCut: onVictim((box) => ({ kind: "powerCut", box })),
   fullDisk: onVictim((box, random) => ({
     kind: "fullDisk",
     box,
@@ -347,22 +351,12 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
     // A wrong time server misleads all boxes.
     return { kind: "wrongClock", boxes: random() < 0.5 ? victims : [one], aheadMs };
   },
-  editedFile: onVictim((box) => ({ kind: "editedFile", box })),
-  editedFileNoDisk: onVictim((box) => ({ kind: "editedFileNoDisk", box })),
-  olderFile: onVictim((box) => ({ kind: "olderFile", box })),
-  olderFileNoDisk: onVictim((box) => ({ kind: "olderFileNoDisk", box })),
-  snapshot: onVictim((box) => ({ kind: "snapshot", box })),
   damagedStore: onVictim((box, random) => ({
     kind: "damagedStore",
     box,
     seed: randomInteger(random, 0, 1e9),
   })),
-  hungDisk: onVictim((box) => ({ kind: "hungDisk", box })),
   idle: (random) => ({ kind: "idle", beforeUs: randomInteger(random, 0, 100_000) }),
-  retryWork: () => ({ kind: "retryWork" }),
-  holdWork: () => ({ kind: "holdWork" }),
-  cancelWork: () => ({ kind: "cancelWork" }),
-  resolveWork: () => ({ kind: "resolveWork" }),
   straggler(random, { groups }) {
     const box = groups && pick(random, groups.boxes);
     const way = pick(random, ["in", "out", "both"] as const) ?? "both";
@@ -394,8 +388,7 @@ const numberedLast: readonly (readonly string[])[] = [
 
 /** The schedule that a seed draws for its weather, in the order of the steps' numbers. */
 export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene): FaultStep[] {
-  const steps: Omit<FaultStep, "id">[] = [];
-  const lengthUs = scene.untilUs - scene.fromUs;
+  const steps: DrawnStep[] = [];
   for (const kind of weather.faults) {
     const random = faultRandom(seed, kind);
     const draw = drawActs[kind];
@@ -405,12 +398,10 @@ export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene):
     const count = draw === undefined ? 0 : randomInteger(random, 1, most);
     for (let step = 0; step < count; step++) {
       const act = draw?.(random, scene);
-      if (act !== undefined) steps.push(timed(random, scene, lengthUs, act));
+      if (act !== undefined) steps.push(timed(random, scene, act));
     }
     if (kind === "lostDisk") {
-      for (const box of drawLosses(random, scene)) {
-        steps.push(timed(random, scene, lengthUs, { kind, box }));
-      }
+      for (const box of drawLosses(random, scene)) steps.push(timed(random, scene, { kind, box }));
     }
     if (kind === "ambush" && scene.chase !== undefined && !scene.isWhole && random() < 0.5) {
       const { at, from: chasedFrom } = scene.chase;
@@ -422,39 +413,26 @@ export function drawSchedule(seed: bigint, weather: Weather, scene: FaultScene):
   for (const kind of aimedFaults) {
     if (weather.faults.includes(kind)) steps.push(...drawAimedAtWork(seed, kind, scene));
   }
-  const rank = ({ act }: Omit<FaultStep, "id">) =>
-    numberedLast.findIndex((kinds) => kinds.includes(act.kind));
+  const rank = ({ act }: DrawnStep) => numberedLast.findIndex((kinds) => kinds.includes(act.kind));
   steps.sort((a, b) => rank(a) - rank(b) || a.atUs - b.atUs);
   return steps.map((step, index) => ({ id: index + 1, ...step }));
 }
 
 /** The first step waits from the beginning: with few keys, most work is done early in a run. */
-function drawAimedAtWork(
-  seed: bigint,
-  kind: AimedFault,
-  scene: FaultScene,
-): Omit<FaultStep, "id">[] {
+function drawAimedAtWork(seed: bigint, kind: AimedFault, scene: FaultScene): DrawnStep[] {
   const random = faultRandom(seed, kind);
   const drawAct = () => ({ kind, seed: randomInteger(random, 0, 2 ** 30) });
   if (kind === "longIdle") return [{ act: drawAct(), atUs: 0, forUs: Infinity }];
+  const lengthUs = Math.floor((scene.untilUs - scene.fromUs) / 4);
   const early = Array.from({ length: randomInteger(random, 1, 3) }, (_, index) => {
-    const act = drawAct();
-    const step = timed(random, scene, Math.floor((scene.untilUs - scene.fromUs) / 4), act);
-    return {
-      act,
-      atUs: index === 0 ? 0 : step.atUs,
-      forUs: kind === "busyCrash" ? step.forUs : Infinity,
-    };
+    const { act, atUs, forUs } = timed(random, scene, drawAct(), lengthUs);
+    return { act, atUs: index === 0 ? 0 : atUs, forUs: kind === "busyCrash" ? forUs : Infinity };
   });
   if (kind !== "busyCrash") return early;
   // The early steps are mostly used up by the first alarms and questions.
   const patient = (["activity", "activity", "late work"] as const).map((awaits) => {
     const act = { ...drawAct(), awaits };
-    return {
-      act,
-      atUs: 0,
-      forUs: drawLength(random, Math.floor((scene.untilUs - scene.fromUs) / 4)),
-    };
+    return { act, atUs: 0, forUs: drawLength(random, lengthUs) };
   });
   return [...early, ...patient];
 }
@@ -462,14 +440,11 @@ function drawAimedAtWork(
 function timed(
   random: Random,
   { fromUs, untilUs }: FaultScene,
-  lengthUs: number,
   act: FaultAct,
-): Omit<FaultStep, "id"> {
-  return {
-    atUs: randomInteger(random, fromUs, untilUs),
-    forUs: drawLength(random, lengthUs),
-    act,
-  };
+  lengthUs = untilUs - fromUs,
+): DrawnStep {
+  const atUs = randomInteger(random, fromUs, untilUs);
+  return { atUs, forUs: drawLength(random, lengthUs), act };
 }
 
 /** Mostly far shorter than the safety phase; sometimes about as long as time-outs, or any length. */

@@ -5,56 +5,46 @@ import { formatOffset } from "../../core/text/span.ts";
 import { formatMs } from "../world/event.ts";
 import type { FaultAct, FaultStep } from "./schedule.ts";
 
+/** The kinds whose length means nothing. */
+const instantKinds = ["jump", "snapshot", "call", "idle", "damagedStore", ...fileFaults]
+  .concat(workFaults.filter((kind) => kind !== "holdWork"));
+
+/** What happens to the box of a step. */
+const boxWords: { readonly [kind in FaultAct["kind"]]?: string } = {
+  kill: "is killed",
+  stop: "stops gracefully",
+  powerCut: "loses its power",
+  lostDisk: "loses its disk",
+  editedFile: "restarts from the new grid file",
+  editedFileNoDisk: "restarts from the new grid file, with an empty disk",
+  olderFile: "restarts from an older grid file",
+  olderFileNoDisk: "restarts from an older grid file, with an empty disk",
+};
+
 export function formatStep({ id, atUs, forUs, act }: FaultStep): string {
-  const isInstant =
-    ["jump", "snapshot", "call", "idle", "damagedStore", ...fileFaults, ...workFaults].includes(
-      act.kind,
-    ) &&
-    act.kind !== "holdWork";
-  const hasLength = forUs < Infinity && !isInstant &&
+  const hasLength = forUs < Infinity && !instantKinds.includes(act.kind) &&
     !("awaits" in act && act.awaits === "late work");
-  return `${String(id).padStart(3)}  ${formatMs(atUs).padStart(10)} ms  ${describeAct(act)}${
-    hasLength ? `, for ${formatMs(forUs)} ms` : ""
-  }`;
+  const words = describeAct(act) + (hasLength ? `, for ${formatMs(forUs)} ms` : "");
+  return `${String(id).padStart(3)}  ${formatMs(atUs).padStart(10)} ms  ${words}`;
+}
+
+function describeAmbush(act: FaultAct & { readonly kind: "ambush" }): string {
+  const { at, delayUs, victims, chasedFrom, boxes } = act;
+  if (victims) return `the power of ${victims.join(", ")} fails ${delayUs} us after ${at}`;
+  const but = boxes?.length ? ` but ${boxes.join(", ")}` : "";
+  const cut = `is cut off from ${chasedFrom?.join(", ") ?? `everyone${but}`}`;
+  return chasedFrom
+    ? `each box to reach "${at}" ${cut} ${delayUs} us later, until the next one does`
+    : `the next box to reach "${at}" ${boxes ? cut : "loses its power"} ${delayUs} us later`;
 }
 
 /** What a step does, in words. */
 export function describeAct(act: FaultAct): string {
   switch (act.kind) {
-    case "kill":
-      return `${act.box} is killed`;
-    case "stop":
-      return `${act.box} stops gracefully`;
-    case "powerCut":
-      return `${act.box} loses its power`;
-    case "lostDisk":
-      return `${act.box} loses its disk`;
     case "damagedStore":
       return `a row of a store on ${act.box} is damaged`;
-    case "editedFile":
-      return `${act.box} restarts from the new grid file`;
-    case "editedFileNoDisk":
-      return `${act.box} restarts from the new grid file, with an empty disk`;
-    case "olderFile":
-      return `${act.box} restarts from an older grid file`;
-    case "olderFileNoDisk":
-      return `${act.box} restarts from an older grid file, with an empty disk`;
     case "ambush":
-      if (act.victims !== undefined) {
-        return `the power of ${act.victims.join(", ")} fails ${act.delayUs} us after ${act.at}`;
-      }
-      if (act.chasedFrom !== undefined) {
-        return `each box to reach "${act.at}" is cut off from ${
-          act.chasedFrom.join(", ")
-        } ${act.delayUs} us later, until the next one does`;
-      }
-      return `the next box to reach "${act.at}" ${
-        act.boxes === undefined
-          ? "loses its power"
-          : `is cut off from everyone${
-            act.boxes.length === 0 ? "" : ` but ${act.boxes.join(", ")}`
-          }`
-      } ${act.delayUs} us later`;
+      return describeAmbush(act);
     case "hungDisk":
       return `the disk of ${act.box} hangs`;
     case "fullDisk":
@@ -89,6 +79,6 @@ export function describeAct(act: FaultAct): string {
       if (act.awaits === "activity") return "a box is killed while an activity there is pending";
       return `${act.awaits ? "after the other faults, " : ""}${faultKinds.busyCrash}`;
     default:
-      return faultKinds[act.kind];
+      return "box" in act ? `${act.box} ${boxWords[act.kind]}` : faultKinds[act.kind];
   }
 }

@@ -26,6 +26,9 @@ import {
 } from "../../core/config/simulation.ts";
 import { oneOf, type Path, perhaps, quote } from "../../core/config/wording.ts";
 import { offeredBy } from "../workload/generated/offers.ts";
+import { requestsOf } from "../workload/operations.ts";
+import { answersOf } from "../workload/template.ts";
+import { isList } from "../world/plain_grid.ts";
 
 const root = "simulation";
 
@@ -47,24 +50,8 @@ export function checkSimulation(draft: Draft, source: Source, lookUp: LookUp): C
   const read = readBy(simulationSchema, draft.simulation, "a simulation", [], report);
   const simulation = read && withOptionalClients(withDeclaredAnswers(read, checking), draft);
   if (simulation !== undefined) {
-    const { workload } = simulation;
     checkScripted(simulation, checking);
-    if (typeof workload !== "string" && workload.type === "generated") {
-      checkGenerated(simulation, workload, checking);
-    } else if (typeof workload !== "string") {
-      if (workload.type === "terminal") checkTerminals(workload, checking);
-      else {
-        checkMail(workload, checking);
-        checkAnswers(workload, checking);
-        checkTypes(
-          "mayWait",
-          workload.mayWait,
-          workload.messages.map(({ message }) => message.type),
-          checking,
-        );
-      }
-      checkTemplates(simulation, workload, checking);
-    }
+    checkWorkload(simulation, checking);
     checkFaults(simulation.faults, checking);
     checkActivities(simulation, checking);
   }
@@ -78,17 +65,32 @@ interface Checking {
   readonly report: Report;
 }
 
-/** The shape of the agent named at `path`; undefined if it does not exist, or its type has an error already. */
-function checkAgent(id: string, path: Path, checking: Checking): AgentShape | undefined {
-  const { draft, lookUp, report } = checking;
-  const entry = draft.agents.get(agentId(id));
-  if (entry === undefined) {
-    const ids = [...draft.agents.keys()];
-    report(path, { found: `is ${quote(id)}`, wanted: oneOf(ids), hint: perhaps(id, ids) });
-    return undefined;
+function checkWorkload(simulation: Simulation, checking: Checking): void {
+  const { workload } = simulation;
+  if (typeof workload === "string") return;
+  if (workload.type === "generated") return checkGenerated(simulation, workload, checking);
+  if (workload.type === "terminal") checkTerminals(workload, checking);
+  else {
+    checkMail(workload, checking);
+    checkAnswers(workload, checking);
+    const sent = workload.messages.map(({ message }) => message.type);
+    checkTypes("mayWait", workload.mayWait, sent, checking);
   }
-  const shape = entry.type === undefined ? undefined : lookUp(entry.type);
+  checkTemplates(simulation, workload, checking);
+}
+
+/** Undefined if the agent does not exist, or its type has an error already. */
+export function shapeOf(id: string, { draft, lookUp }: Omit<Checking, "report">) {
+  const { type } = draft.agents.get(agentId(id)) ?? {};
+  const shape = type === undefined ? undefined : lookUp(type);
   return shape === undefined || "error" in shape ? undefined : shape;
+}
+
+/** The shape of the agent named at `path`, which must exist. */
+function checkAgent(id: string, path: Path, checking: Checking): AgentShape | undefined {
+  const ids = [...checking.draft.agents.keys()];
+  if (ids.includes(agentId(id))) return shapeOf(id, checking);
+  checking.report(path, { found: `is ${quote(id)}`, wanted: oneOf(ids), hint: perhaps(id, ids) });
 }
 
 /** Gives each message without `answers` the one that its agent declares. */
@@ -96,7 +98,7 @@ function withDeclaredAnswers(simulation: Simulation, checking: Checking): Simula
   const { workload } = simulation;
   if (typeof workload === "string" || workload.type !== "mail") return simulation;
   const written = fieldsOf(fieldsOf(fieldsOf(checking.draft.simulation).workload).messages);
-  const shape = checkAgent([workload.to].flat()[0] ?? "", [], { ...checking, report() {} });
+  const shape = shapeOf([workload.to].flat()[0] ?? "", checking);
   const declared = new Map(Object.entries({ ...shape?.requests, ...shape?.queries }));
   const messages = workload.messages.map((each, index) => {
     if (fieldsOf(written[index]).answers !== undefined) return each;
@@ -156,7 +158,7 @@ function checkGenerated(
   });
   // Scripted clients may ask any agent.
   for (const id of to !== undefined && scriptedClients.length > 0 ? everyone : []) {
-    const shape = checkAgent(id, [], checking);
+    const shape = shapeOf(id, checking);
     offered.push(shape?.on && offeredBy(shape));
   }
   if (offered.includes(undefined)) return;
@@ -202,10 +204,8 @@ function checkTerminals({ agents }: TerminalSettings, checking: Checking): void 
 }
 
 function checkMail({ to, messages }: MailSettings, checking: Checking): void {
-  const targets: [string, Path][] = typeof to === "string"
-    ? [[to, ["workload", "to"]]]
-    : to.map((id, index) => [id, ["workload", "to", index]]);
-  for (const [id, path] of targets) {
+  for (const [at, id] of [to].flat().entries()) {
+    const path = typeof to === "string" ? ["workload", "to"] : ["workload", "to", at];
     const shape = checkAgent(id, path, checking);
     if (shape?.on === undefined) continue;
     const taken = Object.keys(shape.on);
@@ -223,21 +223,15 @@ function checkMail({ to, messages }: MailSettings, checking: Checking): void {
  * forwarded. So if any type is unknown, nothing is checked.
  */
 function checkAnswers({ messages }: MailSettings, { draft, lookUp, report }: Checking): void {
-  const protocols: NonNullable<AgentShape["protocol"]>[] = [];
-  for (const { type = "" } of draft.agents.values()) {
-    const shape = lookUp(type);
-    if (shape === undefined || "error" in shape || shape.protocol === undefined) return;
-    protocols.push(shape.protocol);
-  }
+  const protocols = [...draft.agents.keys()].map((id) => shapeOf(id, { draft, lookUp })?.protocol);
+  if (!protocols.every((each) => each !== undefined)) return;
   const types = [...new Set(protocols.flatMap(Object.keys))];
   for (const [index, { message, answers }] of messages.entries()) {
     const idField = idFieldOf(message);
     const part = isList(answers) ? "value" : "key";
-    const named: [type: string, step: string | number, result: unknown][] = isList(answers)
-      ? answers.map((type, step) => [type, step, undefined])
-      : Object.entries(answers).map(([type, result]) => [type, type, result]);
-    for (const [type, step, result] of named) {
+    for (const [type, result] of answersOf(answers)) {
       if (type === failureType) continue;
+      const step = isList(answers) ? answers.indexOf(type) : type;
       const path = ["workload", "messages", index, "answers", step];
       const schemas = protocols.flatMap((each) =>
         Object.hasOwn(each, type) ? each[type] ?? [] : []
@@ -269,29 +263,6 @@ function checkAnswers({ messages }: MailSettings, { draft, lookUp, report }: Che
       }
     }
   }
-}
-
-/** A request in the form that both workloads share. */
-interface Request {
-  readonly path: Path;
-  readonly template: unknown;
-  readonly operation?: unknown;
-  readonly judged?: boolean | undefined;
-  readonly answers?: readonly string[] | { readonly [answer: string]: unknown } | undefined;
-}
-
-function requestsOf(workload: TerminalSettings | MailSettings): Request[] {
-  if (workload.type === "terminal") {
-    return workload.lines.map((each, index) => ({
-      path: ["workload", "lines", index],
-      ...typeof each === "string" ? { template: each } : { ...each, template: each.line },
-    }));
-  }
-  return workload.messages.map((each, index) => ({
-    path: ["workload", "messages", index],
-    template: each.message,
-    ...each,
-  }));
 }
 
 function checkTemplates(
@@ -371,10 +342,4 @@ function checkFaults(
 function boxesOf(agents: readonly string[], draft: Draft): Set<BoxId | undefined> {
   const entries = agents.map((id) => draft.agents.get(agentId(id)));
   return new Set(entries.flatMap((entry) => entry?.boxes ?? entry?.box));
-}
-
-function isList(
-  answers: readonly string[] | { readonly [answer: string]: unknown },
-): answers is readonly string[] {
-  return Array.isArray(answers);
 }

@@ -6,9 +6,9 @@ import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { typeOfOpenQuestion } from "../../core/definitions/ask.ts";
 import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Grid } from "../../core/grid/grid.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
 import { answeredNumberOf } from "../../core/contract/tags.ts";
+import type { Program } from "../world/definitions.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
 import { effectMark, offersIn } from "../workload/generated.ts";
 import { waitingMark } from "../workload/open_requests.ts";
@@ -17,9 +17,7 @@ import { nameOfStep } from "../../core/workflow/execution.ts";
 import { childTypes, ownRequests } from "../../core/workflow/protocol.ts";
 import type { Run, RunRecord } from "../../core/workflow/run.ts";
 
-interface Simulated {
-  readonly grid: Grid;
-  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+interface Simulated extends Program {
   readonly simulation: Simulation;
 }
 
@@ -148,8 +146,8 @@ function reachedBy(record: RunRecord, { steps, since }: Run): string[] {
   ].map(nameOfStep);
 }
 
-/** The mark of each request that should have an effect, by its name; undefined unless the workload is generated. */
-function effectMarks(parts: Simulated): Map<string, string> | undefined {
+/** The mark of each request that should have an effect, by `AGENT.TYPE`; undefined unless the workload is generated. */
+export function effectMarks(parts: Simulated): Map<string, string> | undefined {
   const { workload } = parts.simulation;
   if (typeof workload === "string" || workload.type !== "generated") return undefined;
   const agents = ownAgentsOf(parts.grid, parts.definitions);
@@ -157,12 +155,6 @@ function effectMarks(parts: Simulated): Map<string, string> | undefined {
   const changing = offersIn(workload, [parts])
     .filter(({ agent, isRead }) => !isRead && agents.get(agent)?.durable !== undefined);
   return new Map(changing.map(({ agent, type }) => [`${agent}.${type}`, effectMark(agent, type)]));
-}
-
-/** The requests that should have an effect, as `AGENT.TYPE`; undefined if the workload does not tell. */
-export function changingRequests(parts: Simulated): string[] | undefined {
-  const marks = effectMarks(parts);
-  return marks && [...marks.keys()];
 }
 
 /** The types of requests that have had no effect in any run. */

@@ -1,19 +1,27 @@
-// Gives the play of a grid an operator, who acts on pending work and lists entities, and checks what comes of that.
-// It also gets the faults that are aimed at that work.
+// Adds to the play of a grid's clients all that its runs check: invariants, replicas and pending work. It also gets an
+// operator, who acts on that work and lists entities, and the faults that are aimed at the work.
 
 import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
+import { InvariantWatch, type NamedInvariant, type Shown } from "../checks/invariant.ts";
+import { withReads } from "../checks/invariant_reads.ts";
+import { beforeOverdue } from "../checks/overdue.ts";
+import { livenessMsDefault } from "../search/run.ts";
 import type { Play, Stage } from "../search/scenario.ts";
+import type { Replicated } from "../workload/replicated.ts";
+import type { SkippingPlay } from "../workload/scripted_play.ts";
 import type { StandIns } from "../world/devices/stand_in.ts";
 import { LateRounds } from "../workload/late_rounds.ts";
 import { ListWatch } from "../checks/list_watch.ts";
-import type { PendingWatch } from "../workload/pending.ts";
+import { PendingWatch } from "../workload/pending.ts";
 import { requireUsableResults, ResultWatch } from "../checks/result_watch.ts";
 import { RevivalWatch } from "../checks/revivals.ts";
-import { checkQueues } from "../checks/work_checks.ts";
+import { checkQueues, type Runner } from "../checks/work_checks.ts";
+import { failRun } from "../world/failure.ts";
 import { WorkAims } from "./work_aims.ts";
 import { WorkFaults } from "./work_faults.ts";
 import { StuckWatch } from "../checks/workflow_checks.ts";
@@ -21,7 +29,7 @@ import { priorityOf } from "../../core/host/scheduling/priority.ts";
 import type { World } from "../world/world.ts";
 
 /** The agents that a grid file names, with their definitions. */
-type OwnAgents = Iterable<readonly [name: string, definition: AgentDefinition]>;
+type OwnAgents = readonly (readonly [name: string, definition: AgentDefinition])[];
 
 /** The faults about work that the runs of a grid may have. To an agent, held work looks like a slow system or like lost mail. */
 export function workFaultsOf(
@@ -29,7 +37,7 @@ export function workFaultsOf(
   { spares, adds = [] }: Simulation["faults"],
 ): (WorkFault | AimedFault)[] {
   const some = (has: (definition: AgentDefinition) => unknown) =>
-    [...agents].some(([, definition]) => has(definition));
+    agents.some(([, definition]) => has(definition));
   const allows = (...kinds: FaultKind[]) => !kinds.some((kind) => spares.includes(kind));
   if (!some(({ activities, requests }) => activities ?? requests)) return [];
   const faults: (WorkFault | AimedFault)[] = ["busyCrash"];
@@ -46,27 +54,36 @@ export function workFaultsOf(
 
 export interface OperatedOptions {
   readonly agents: OwnAgents;
-  readonly standIns: StandIns | undefined;
+  /** Without the clients. */
+  readonly grid: Grid;
+  readonly simulation: Simulation;
+  readonly invariants: readonly NamedInvariant[];
+  readonly standIns?: StandIns;
+  readonly shown?: Shown;
+  readonly sinceOf?: InvariantWatch["sinceOf"];
+  readonly model: Play["model"];
+  readonly groups: Pick<Replicated, "bridged" | "mayLose" | "isWhole" | "conclude">;
   /**
    * Whether the clients are Ovid's own, which repeat their requests and ask whenever they are called. The workload of a
    * user may rely on the end of the faults.
    */
   readonly hasOwnClients?: boolean;
-  readonly hasModel?: boolean;
 }
 
-export function operated(
-  play: Play,
-  stage: Stage<string>,
-  pending: PendingWatch,
-  { agents, standIns = {}, hasOwnClients = false, hasModel = false }: OperatedOptions,
-): Play {
-  enableBatches(stage.world, [...agents]);
+/** `done` is called after every event, so the checks are made there. */
+export function operated(play: SkippingPlay, stage: Stage<string>, options: OperatedOptions): Play {
+  const { agents, grid, groups, standIns = {}, hasOwnClients = false, model = play.model } =
+    options;
+  const { livenessMs = livenessMsDefault } = options.simulation;
+  const watch = watchInvariants(stage, options, () => pending.allRunners());
+  const pending: PendingWatch = new PendingWatch(stage.world, grid, livenessMs);
+  play.watchWork?.(pending);
+  enableBatches(stage.world, agents);
   const runners = () => pending.runners();
   const faults = new WorkFaults(stage, runners, standIns);
   // The clients and replicas of groups have timers too.
   const whole = new WholeAgents(stage.world.grid.agents.values());
-  const own = [...agents].filter(([name, { replica, requests, activities, asks, durable }]) =>
+  const own = agents.filter(([name, { replica, requests, activities, asks, durable }]) =>
     !whole.isPart(name) && replica === undefined &&
     (requests ?? activities ?? asks ?? durable) !== undefined
   );
@@ -75,7 +92,7 @@ export function operated(
       ? () => stage.world.grid.boxes.forEach((box) => play.call?.(box))
       : undefined,
     visit: hasOwnClients ? play.visit : undefined,
-    callsAfterIdle: !hasModel,
+    callsAfterIdle: model === undefined,
   });
   const aiming = new WorkAims(stage, pending, {
     asks: new Map(own.map(([name, { asks = {} }]) => [name, asks])),
@@ -95,35 +112,48 @@ export function operated(
   const stuck = own.some(([, definition]) => isWorkflow(definition))
     ? new StuckWatch(stage)
     : undefined;
-  const indexed = new Set([...agents].flatMap(([name, { index }]) => index ? name : []));
+  const indexed = new Set(agents.flatMap(([name, { index }]) => index ? name : []));
   const lists = [...indexed].map((agent) => {
-    const definitions = [...agents].flatMap(([name, each]) => name === agent ? [each] : []);
+    const definitions = agents.flatMap(([name, each]) => name === agent ? [each] : []);
     return new ListWatch(stage, agent, runners, definitions);
   });
+  let core: readonly string[] = [];
   let awaited: ListWatch | undefined;
   const look = () => {
     aiming.look();
     results.look();
     revivals.look();
     for (const list of lists) list.look();
+    watch.checkAlways();
   };
   return {
-    ...play,
+    ...model && { model },
     aiming,
     rounds,
     actOnWork: (kind, forMs) => faults.strike(kind, forMs),
     done: () => (look(), play.done()),
-    healed(core) {
+    call: (box) => play.call?.(box),
+    committed: () => play.committed(),
+    waitsFor: () => play.waitsFor?.() ?? watch.waitsFor(),
+    broken: () => watch.broken,
+    states: (seen) => watch.states(seen),
+    skipToAlarm: (beforeMs) => pending.skipToAlarm(beforeMs),
+    bridged: () => groups.bridged(core),
+    mayLose: (box) => (play.mayLose?.(box) ?? true) && groups.mayLose(box),
+    healed(healed) {
+      core = healed;
       play.healed?.(core);
+      pending.heal(core, play);
       stage.world.operator.boxes = core;
       faults.heal();
       for (const list of lists) list.heal();
     },
-    pending: () => play.pending?.() ?? (awaited && `a list of ${awaited.agent} gets no answer`),
+    pending: () => pending.waitsFor() ?? (awaited && `a list of ${awaited.agent} gets no answer`),
     converged() {
       look();
       awaited = undefined;
-      if (play.converged?.() === false) return false;
+      if (play.converged?.() === false || !pending.isSettled()) return false;
+      if (watch.waitsFor() !== undefined || !groups.isWhole) return false;
       awaited = lists.find((list) =>
         pending.shardsOf(list.agent)[0]?.definition?.index && !list.finish()
       );
@@ -132,19 +162,26 @@ export function operated(
     conclude() {
       stuck?.conclude(runners());
       results.conclude((agent) => pending.shardsOf(agent));
+      watch.end();
+      groups.conclude();
       play.conclude?.();
     },
   };
+}
+
+function watchInvariants(stage: Stage<string>, options: OperatedOptions, runners: () => Runner[]) {
+  const { world, count } = stage;
+  const { invariants, grid, shown, sinceOf } = options;
+  const patient = world.staging ? invariants : beforeOverdue(invariants, world, runners);
+  const watch = new InvariantWatch(world, withReads(patient, stage), failRun, grid);
+  return Object.assign(watch, { count, ...shown && { shown }, ...sinceOf && { sinceOf } });
 }
 
 /**
  * Gives batches to all boxes of a service, and to any other box whose agents can send each other mail. A protocol with one
  * agent on each box gains little by them, and its stories are easier to read without.
  */
-export function enableBatches(
-  world: World,
-  agents: readonly (readonly [string, AgentDefinition])[],
-): void {
+export function enableBatches(world: World, agents: OwnAgents): void {
   const isService = agents.some(([, { requests, queries, activities }]) =>
     requests ?? queries ?? activities
   );

@@ -10,19 +10,12 @@ import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId, compareBytes } from "../../core/id.ts";
 import { isPartOf, roleOf } from "../../core/grid/parts.ts";
 import { validate } from "../../core/schema/schema.ts";
-import { InvariantWatch, type NamedInvariant, type Shown } from "../checks/invariant.ts";
+import type { NamedInvariant, Shown } from "../checks/invariant.ts";
 import { ignoredResults } from "../checks/ignored_results.ts";
-import { withReads } from "../checks/invariant_reads.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { groupsIn, quorumIn, Replicated, sparableDisks } from "../workload/replicated.ts";
-import {
-  defineScenario,
-  type Exposure,
-  type Play,
-  type Scenario,
-  type Sizes,
-} from "../search/scenario.ts";
+import { defineScenario, type Exposure, type Scenario, type Sizes } from "../search/scenario.ts";
 import type { StackOf } from "../world/thrown.ts";
 import { livenessMsDefault } from "../search/run.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
@@ -32,14 +25,11 @@ import { generatedWorkload } from "../workload/generated.ts";
 import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../workload/mail.ts";
 import { operated, workFaultsOf } from "./operated.ts";
-import { beforeOverdue } from "../checks/overdue.ts";
-import { PendingWatch } from "../workload/pending.ts";
 import { revivalsIn } from "../checks/revivals.ts";
 import type { ScriptedClient } from "../workload/scripted_client.ts";
-import { type SkippingPlay, unendedAdvice } from "../workload/scripted_play.ts";
+import { unendedAdvice } from "../workload/scripted_play.ts";
 import { terminalWorkload } from "../workload/terminal.ts";
 import type { Workload } from "../workload/workload.ts";
-import { failRun } from "../world/failure.ts";
 
 /** A grid with the "simulation" of its file, and the modules that it names. */
 export interface GridSimulation {
@@ -69,39 +59,22 @@ export interface GridSimulation {
 
 /** The scenario of a grid. */
 export function gridScenario(given: GridSimulation): Scenario {
-  const agents = ownAgentsOf(given.grid, given.definitions);
-  const standIns = withGeneratedStandIns(agents, given.standIns);
-  const parts = { ...given, ...standIns && { standIns } };
-  const { workload } = parts.simulation;
-  if (typeof workload === "string" || workload.type !== "generated") return scenarioOf(parts);
+  const { name, grid, simulation, simulation: { workload: settings }, stackOf } = given;
+  const isGenerated = typeof settings !== "string" && settings.type === "generated";
   // A rehearsal brings its own workload, and runs other definitions too.
-  const coverage = parts.workload === undefined ? new Coverage(parts) : undefined;
-  const plain = scenarioOf({ ...parts, definitions: (coverage ?? parts).definitions });
-  return defineScenario({
-    ...plain,
-    advice: (isReached) => [
-      ...unendedAdvice(parts.scriptedClients ?? [], isReached),
-      ...plain.advice?.(isReached) ?? [],
-      ...adviceFor(parts, workload, isReached, coverage?.unreached(isReached)),
-    ],
-    play(stage) {
-      coverage?.begin(stage.count);
-      return plain.play(stage);
-    },
-  });
-}
-
-function scenarioOf(parts: GridSimulation): Scenario {
-  const { name, grid, definitions, simulation, stackOf, standIns } = parts;
+  const coverage = isGenerated && given.workload === undefined ? new Coverage(given) : undefined;
+  const { definitions } = coverage ?? given;
+  const agents = [...ownAgentsOf(grid, definitions)];
+  const standIns = withGeneratedStandIns(agents, given.standIns);
+  const parts = { ...given, definitions, ...standIns && { standIns } };
   const { livenessMs = livenessMsDefault } = simulation;
   const missing = simulation.scriptedClients?.[parts.scriptedClients?.length ?? 0];
   if (missing !== undefined) throw new TypeError(`Cannot simulate: no ${missing} is given`);
   const workload = workloadOf(parts);
-  const model = modelOf(parts);
+  const checks = { ...parts, agents, model: modelOf(parts), hasOwnClients: hasOwnClients(parts) };
   const types = new Map(definitions);
   for (const definition of workload.definitions ?? []) types.set(definition.type, definition);
   const firstGrid = asNew(grid, definitions);
-  const agents = ownAgentsOf(grid, definitions);
   return defineScenario({
     name,
     doc: simulation.doc ?? `The grid ${name}`,
@@ -111,7 +84,7 @@ function scenarioOf(parts: GridSimulation): Scenario {
     laterGrid: (sizes) => withAskers(grid, workload, sizes),
     definitions: types,
     ...standIns && { standIns },
-    hasAlarms: [...agents.values()].some(maySetAlarms),
+    hasAlarms: agents.some(([, definition]) => maySetAlarms(definition)),
     workFaults: workFaultsOf(agents, simulation.faults),
     ...wrongClocksOf(parts),
     livenessMs,
@@ -119,35 +92,23 @@ function scenarioOf(parts: GridSimulation): Scenario {
     spares: [...simulation.faults.spares, ...hasLeases(parts) ? ["jump"] as const : []],
     exposure: () => exposureOf(parts),
     sometimes: [...simulation.sometimes, ...workload.sometimes ?? []],
-    advice: (
-      isReached,
-    ) => [...revivalsIn(agents, isReached), ...ignoredResults(parts.invariants, isReached)],
+    advice: (isReached) => [
+      ...unendedAdvice(parts.scriptedClients ?? [], isReached),
+      ...revivalsIn(agents, isReached),
+      ...ignoredResults(parts.invariants, isReached),
+      ...isGenerated ? adviceFor(parts, settings, isReached, coverage?.unreached(isReached)) : [],
+    ],
     // We cannot know what the agents of a grid file do on their own.
     writesByItself: true,
     ...stackOf === undefined ? {} : { stackOf },
     play(stage) {
+      coverage?.begin(stage.count);
       const play = workload.play(stage);
-      const patient = beforeOverdue(parts.invariants, stage.world, () => pending.allRunners());
-      const invariants = withReads(patient, stage);
-      const watch = new InvariantWatch(stage.world, invariants, failRun, grid);
-      watch.count = stage.count;
-      if (parts.shown !== undefined) watch.shown = parts.shown;
-      const replicated = new Replicated(stage.world, grid, stage.violated);
-      const pending = new PendingWatch(stage.world, grid, livenessMs);
-      const judging = model ?? play.model;
-      return {
-        ...operated(watched(play, watch, replicated, pending), stage, pending, {
-          agents,
-          standIns,
-          hasOwnClients: hasOwnClients(parts),
-          hasModel: judging !== undefined,
-        }),
-        ...play.core === undefined && !replicated.isAny ? {} : {
-          core: (random) =>
-            play.core?.(random) ?? replicated.core(random, simulation.faults.quorum),
-        },
-        ...judging === undefined ? {} : { model: judging },
-      };
+      const groups = new Replicated(stage.world, grid, stage.violated);
+      const checked = operated(play, stage, { ...checks, groups });
+      if (play.core === undefined && !groups.isAny) return checked;
+      const { quorum } = simulation.faults;
+      return { ...checked, core: (random) => play.core?.(random) ?? groups.core(random, quorum) };
     },
   });
 }
@@ -203,13 +164,15 @@ export function modelOf(
 export function withAskers(grid: Grid, { agents }: Workload, sizes: Sizes<string>): Grid {
   if (agents === undefined) return grid;
   const askers = plainGrid(agents(sizes));
-  const all = new Map<AgentId, AgentEntry>(grid.agents);
-  for (const [id, entry] of askers.agents) {
-    if (all.has(id)) throw new RangeError(`Cannot put agent "${id}" into the grid: it has one`);
-    all.set(id, entry);
-  }
-  const boxes = [...grid.boxes, ...askers.boxes].sort(compareBytes);
-  return { ...grid, agents: new Map([...all, ...proxiesOf(all, askers.boxes)]), boxes };
+  return withClients(grid, askers, proxiesOf(grid.agents, askers.boxes));
+}
+
+/** @throws {RangeError} if a client has the name of an agent. */
+export function withClients(grid: Grid, clients: Grid, proxies: [AgentId, AgentEntry][]): Grid {
+  const twin = clients.agents.keys().find((id) => grid.agents.has(id));
+  if (twin) throw new RangeError(`Cannot put agent "${twin}" into the grid: it has one`);
+  const boxes = [...grid.boxes, ...clients.boxes].sort(compareBytes);
+  return { ...grid, agents: new Map([...grid.agents, ...clients.agents, ...proxies]), boxes };
 }
 
 /** Which boxes faults hit: only the grid's own boxes fail on their own; clients keep running. */
@@ -243,46 +206,4 @@ function homesOf(name: string, { agents }: Grid): BoxId[] {
   return [...agents.values()].filter(({ id, type }) =>
     isPartOf(id, name) && roleOf(type) !== "proxy"
   ).map(({ box }) => box);
-}
-
-/** A play with its invariants. `done` is called after every event, so they are checked there. */
-export function watched(
-  play: SkippingPlay,
-  watch: InvariantWatch,
-  replicated: Pick<Replicated, "bridged" | "mayLose" | "isWhole" | "conclude">,
-  pending: PendingWatch,
-): Play {
-  let core: readonly string[] = [];
-  play.watchWork?.(pending);
-  return {
-    bridged: () => replicated.bridged(core),
-    call: (box) => play.call?.(box),
-    visit: play.visit,
-    committed: () => play.committed(),
-    done() {
-      watch.checkAlways();
-      return play.done();
-    },
-    waitsFor: () => play.waitsFor?.() ?? watch.waitsFor(),
-    healed(healed) {
-      core = healed;
-      play.healed?.(healed);
-      pending.heal(healed, play);
-    },
-    pending: () => pending.waitsFor(),
-    broken: () => watch.broken,
-    states: (seen) => watch.states(seen),
-    skipToAlarm: (beforeMs) => pending.skipToAlarm(beforeMs),
-    mayLose: (box) => (play.mayLose?.(box) ?? true) && replicated.mayLose(box),
-    converged() {
-      watch.checkAlways();
-      return (play.converged?.() ?? true) && pending.isSettled() &&
-        watch.waitsFor() === undefined && replicated.isWhole;
-    },
-    conclude() {
-      watch.end();
-      replicated.conclude();
-      play.conclude?.();
-    },
-  };
 }

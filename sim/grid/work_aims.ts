@@ -58,7 +58,6 @@ export class WorkAims implements Aiming {
   #healedAt = Infinity;
   /** True for a moment after a late crash, so that the time for liveness counts from there. */
   #hasJustCrashed = false;
-  readonly #agents: ReadonlySet<string>;
   /** The types of questions, and of their answers. */
   readonly #asked: ReadonlySet<string>;
 
@@ -66,7 +65,6 @@ export class WorkAims implements Aiming {
     const { asks } = this.#options = options;
     this.#stage = stage;
     this.#pending = pending;
-    this.#agents = new Set(asks.keys());
     this.#asked = new Set([...asks.values()].flatMap((each) => Object.entries(each).flat()));
   }
 
@@ -78,7 +76,7 @@ export class WorkAims implements Aiming {
     if (this.#whole !== undefined) return;
     this.#whole = new WholeAgents(world.grid.agents.values());
     world.handlers.observe({
-      ended: (_, agent) => this.#agents.has(agent) && this.#actingAgents.add(agent),
+      ended: (_, agent) => this.#options.asks.has(agent) && this.#actingAgents.add(agent),
     });
     world.activities.troubleOf = (attempt, hasFault) => this.#onAttempt(attempt, hasFault);
     if (this.#asked.size > 0) world.intercept((mail, release) => this.#onMail(mail, release));
@@ -119,9 +117,13 @@ export class WorkAims implements Aiming {
       (kind === "question" && !isDurable);
   }
 
-  #waits(isWanted = (agent: string) => this.#agents.has(agent)): Wait[] {
+  #waits(isWanted = (agent: string) => this.#options.asks.has(agent)): Wait[] {
     return this.#pending.runners().filter(({ agent }) => isWanted(agent))
       .flatMap((runner) => waitsOf(runner, this.#stage.world));
+  }
+
+  #remark({ runner: { agent, box }, entity: key }: Wait, words: string): void {
+    remark(this.#stage.world, box, { agent, key, words });
   }
 
   #has(kind: AimedFault): boolean {
@@ -154,7 +156,7 @@ export class WorkAims implements Aiming {
       if (!this.#mayCrash(wait) || !this.#waits().some(isPending) || !this.#armed.delete(armed)) {
         return;
       }
-      remark(world, wait.runner, `its box is killed while ${describeWait(wait)} is pending`);
+      this.#remark(wait, `its box is killed while ${describeWait(wait)} is pending`);
       count(`fault.busyCrash.${wait.kind}`);
       // The other crashes are better spent on other work.
       for (const { kind, passed } of this.#armed) {
@@ -205,7 +207,7 @@ export class WorkAims implements Aiming {
     const id = String(requestTagOf(message)?.[0] ?? answeredNumberOf(message));
     const letter: Letter = { from: own.from, to: own.to, type: message.type, id };
     if (this.#running === undefined) {
-      const wait = this.#waits((agent) => agent === own.from && this.#agents.has(agent))
+      const wait = this.#waits((agent) => agent === own.from && this.#options.asks.has(agent))
         .find((each) => each.kind === "question" && each.id === id && each.name === message.type);
       if (wait === undefined) return false;
       this.#begin(this.#choose("slowReceiver", wait), wait, (delay) => delay.slowReceiver(letter));
@@ -224,7 +226,7 @@ export class WorkAims implements Aiming {
       waits: () => this.#waits(),
       healedAt: () => this.#healedAt,
       isWhole: () => this.#pending.isWhole,
-      remark: (words) => remark(world, wait.runner, words),
+      remark: (words) => this.#remark(wait, words),
     });
     const course = courseOf(delay);
     this.#running = delay;

@@ -29,11 +29,10 @@ export function causesOf(
   boxOf: (agent: string) => BoxId | undefined,
 ): WorldEvent[] {
   const causes = new Causes(events, boxOf);
-  const found = new Set<number>();
-  for (const call of calls) for (const index of causes.of(call)) found.add(index);
-  for (const call of [...calls, ...others]) {
-    for (const index of causes.effectsOf(call)) found.add(index);
-  }
+  const found = new Set([
+    ...calls.flatMap((call) => [...causes.of(call)]),
+    ...[...calls, ...others].flatMap((call) => causes.effectsOf(call)),
+  ]);
   for (const index of crashesAmong(found, events)) found.add(index);
   for (const [index, { kind }] of events.entries()) {
     if (kind === "upgrade" && found.size > 0) found.add(index);
@@ -83,11 +82,7 @@ export class Causes {
     for (const index of printed) found.add(index);
     const open = printed.flatMap((index) => this.before(index));
     // Latest first, so that the events farthest from the answer are dropped.
-    for (
-      let next = open.shift();
-      next !== undefined && found.size < causesMax;
-      next = open.shift()
-    ) {
+    for (let next; found.size < causesMax && (next = open.shift()) !== undefined;) {
       if (found.has(next)) continue;
       found.add(next);
       open.push(...this.before(next));

@@ -1,4 +1,4 @@
-// The story of a failure in a grid with `boxes`, as its user knows the grid. The events of such a run are mostly the
+// The events of a run in a grid with `boxes`, as its user knows the grid. Most of what happens there is the
 // work of its replicas, and the agent's own messages and records travel inside theirs, some without leaving a box. So
 // the run is repeated, with an eye on the deliveries within the boxes too.
 
@@ -19,12 +19,12 @@ import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 
 /**
- * All events of a run that its user's agents took part in, under their own names. Undefined if no agent has `boxes`
- * and the grid does not change, or if the run does not repeat.
+ * The events of a run that its user's agents took part in, under their own names, up to a wrong answer. Undefined if no
+ * agent has `boxes` and the grid does not change, or if the run does not repeat.
  */
 export function ownEventsOf(
   scenario: Scenario,
-  { seed, hash }: Pick<Result, "seed" | "hash">,
+  { seed, hash, call }: Result,
   changes: Changes,
 ): WorldEvent[] | undefined {
   const { sizes } = makePlan(scenario, BigInt(seed), changes);
@@ -37,7 +37,8 @@ export function ownEventsOf(
     brief: true,
     world: (world) => own = new OwnEvents(world, whole),
   });
-  return again.hash === hash ? own?.events : undefined;
+  if (again.hash !== hash) return undefined;
+  return own?.events.filter(({ atUs }) => atUs <= (call?.returnUs ?? Infinity));
 }
 
 /** What a box does in every run, whatever its agents do. */
@@ -207,9 +208,14 @@ export class OwnEvents {
         return event.atUs === 0 ? undefined : event;
       case "append":
         return whole.isPart(event.append.agent) ? undefined : event;
-      case "note":
-        if (routineNotes.includes(event.note.event)) return undefined;
-        return whole.isPart(event.note.agent ?? "") ? this.#activityNote(event) : event;
+      case "note": {
+        const { agent, event: name } = event.note;
+        if (routineNotes.includes(name)) return undefined;
+        if (agent === undefined || !whole.isPart(agent)) return event;
+        // Of the notes of parts, only those of executors are about the agent, or about its activities.
+        if (roleOf(this.#world.grid.agents.get(agent)?.type ?? "") !== "executor") return undefined;
+        return { ...event, note: { ...event.note, agent: whole.nameOf(agent) } };
+      }
       case "input":
         // What is typed to an asker, and what it prints, is told as its mail.
         if (this.#isAsker(event.agent)) return undefined;
@@ -225,13 +231,6 @@ export class OwnEvents {
       default:
         return routineKinds.includes(event.kind) ? undefined : event;
     }
-  }
-
-  /** Of the notes of parts, only those of executors are about the agent, or about its activities. */
-  #activityNote(event: BoxEvent & { readonly kind: "note" }): BoxEvent | undefined {
-    const { agent = "" as AgentId } = event.note;
-    if (roleOf(this.#world.grid.agents.get(agent)?.type ?? "") !== "executor") return undefined;
-    return { ...event, note: { ...event.note, agent: this.#whole.nameOf(agent) } };
   }
 }
 

@@ -1,6 +1,8 @@
 // What `ovid sim` and `simulate` say: failures with the commands that reproduce them, and the summary of a batch.
 
 import { type Changes, makePlan } from "../search/plan.ts";
+import type { WorldEvent } from "../world/event.ts";
+import { applyNote, enteredNote } from "../world/service_words.ts";
 import { closerLook, type Origin, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
@@ -12,8 +14,7 @@ import type { Entity } from "./narrative/entry.ts";
 import { withoutInternals } from "./narrative/workflow_ends.ts";
 import { ownEventsOf } from "./own_story.ts";
 import { type ServiceStory, serviceStoryOf } from "./service_story.ts";
-import { tellBriefly, tellChange } from "./short_story.ts";
-import type { Result } from "../search/run.ts";
+import { lastLines, type Result } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 import type { Summary } from "./summary.ts";
 
@@ -104,13 +105,17 @@ function mismatchLines(result: Result, statesMax: number, service?: ServiceStory
   ];
 }
 
-function tellEvents(
-  { scenario, showsParts = false }: Named,
-  result: Result,
-  changes: Changes,
-): string[] {
-  const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
-  if (own !== undefined) return [...tellChange(own), ...tellBriefly(own, result)];
+/** When a change was applied, and when it came to each stage; nothing if the run has none. */
+function tellChange(events: readonly WorldEvent[] = []): string[] {
+  const steps = events.filter((event) =>
+    event.kind === "note" && [applyNote, enteredNote].includes(event.note.event)
+  );
+  return steps.length === 0 ? [] : ["How the change went:", ...lastLines(steps, Infinity), ""];
+}
+
+/** @param own The events without those of parts, if the grid has any. */
+function tellEvents(result: Result, own: readonly WorldEvent[] | undefined): string[] {
+  if (own !== undefined) return ["What happened last:", ...lastLines(own, serviceReport.lines)];
   const { story = [], storyTitle = `The last ${plural(story.length, "event")}` } = result;
   return [`${storyTitle}:`, ...story];
 }
@@ -158,7 +163,7 @@ export function tellFailure(
   const { seed, verdict, failure = "", virtualMs, events } = result;
   const what = [describeVerdict[verdict], ...failure.split("\n").map((line) => `  ${line}`)];
   const service = showsParts ? undefined : serviceStoryOf(scenario, result, changes);
-  if (service !== undefined) {
+  if (service?.standsAlone) {
     const head = [...what, ...mismatchLines(result, serviceReport.statesMax, service)];
     const room = serviceReport.lines - serviceReport.otherLines - head.length;
     return { head, story: service.tell(Math.max(serviceReport.storyLinesMin, room)) };
@@ -169,10 +174,12 @@ export function tellFailure(
     formatOptions(scenario, BigInt(seed), changes),
     "",
     ...what,
-    ...mismatchLines(result, statesMax),
+    ...mismatchLines(result, statesMax, service),
     ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
   ];
-  return { head, story: tellEvents(named, result, changes) };
+  const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
+  const story = service?.tell(serviceReport.lines) ?? tellEvents(result, own);
+  return { head, story: [...tellChange(own), ...story] };
 }
 
 /** The name and the text of each state. */
@@ -309,11 +316,8 @@ export function formatSummary(
     "",
   ];
   // The failure stands above, and should stay on the screen.
-  const hasFailure = summary.failed > verdicts.unknown;
-  if (hasFailure && options.askForAll !== undefined) {
-    return [...lines.slice(0, -1), `  to see what the runs reached, ${options.askForAll}`].join(
-      "\n",
-    );
+  if (summary.failed > 0 && options.askForAll !== undefined) {
+    return lines.with(-1, `  to see what the runs reached, ${options.askForAll}`).join("\n");
   }
   const rare = unreached.filter(({ runsMin }) => runs < runsMin)
     .map(({ mark, runsMin }) => `${mark} (in ${runsMin} seeds)`);

@@ -1,10 +1,14 @@
-// The story of a failure in a grid with services. The run is repeated with traced handlers: see sim/report/narrative/.
+// The story of a failure, step by step. The run is repeated with traced handlers: see sim/report/narrative/.
 
+import { WholeAgents } from "../../core/host/whole_agents.ts";
+import type { Course } from "../world/staging.ts";
+import type { Code } from "../world/upgrade.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Call } from "../checker/history.ts";
 import { abbreviatorOf } from "./narrative/abbreviations.ts";
 import { type Entity, type Entry, nameOf } from "./narrative/entry.ts";
 import { focusOf, type InvariantReads, type Lapse } from "./narrative/focus.ts";
+import { entryAt, Log } from "./narrative/log.ts";
 import { Recorder, type Recording } from "./narrative/recorder.ts";
 import { partsOf, tell } from "./narrative/tell.ts";
 import { isService, type Tracer, tracing } from "./narrative/traced.ts";
@@ -15,6 +19,8 @@ import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 
 export interface ServiceStory {
+  /** False for a change and for plain agents, whose failures need the list of all faults too. */
+  readonly standsAlone: boolean;
   /** The entities that the failure is about; empty if it points to none. */
   readonly focus: readonly Entity[];
   /** What is known of the runs of workflows beside their states. */
@@ -25,7 +31,7 @@ export interface ServiceStory {
   tell(room: number): string[];
 }
 
-/** Undefined if the grid has no service, if it changes during the run, or if nothing has happened to it. */
+/** Undefined if no agent of the user's has taken a step, and for plain agents that stay on single boxes: their events tell all. */
 export function serviceStoryOf(
   scenario: Scenario,
   result: Result,
@@ -33,7 +39,7 @@ export function serviceStoryOf(
 ): ServiceStory | undefined {
   const repeated = repeat(scenario, BigInt(result.seed), changes);
   if (repeated === undefined) return undefined;
-  const { again, entries: all, runEnds, clash, wasRead } = repeated;
+  const { again, entries: all, runEnds, clash, wasRead, standsAlone } = repeated;
 
   // If the second run differs, the story is still about the entities that the report names.
   const { failure = "", finding, seen } = result;
@@ -43,7 +49,7 @@ export function serviceStoryOf(
     : Math.max(...calls.map(({ returnUs = Infinity }) => returnUs));
   const entries = all.filter(({ atUs }) => atUs <= endUs);
   const isOfInvariant = finding?.kind === "invariant";
-  const steps = isOfInvariant ? [] : stepsOf(entries, calls, failure);
+  const steps = isOfInvariant ? [] : stepsOf(entries, calls, result);
   // What follows a step that has failed a check is no cause of that.
   const last = result.verdict === "determinism" ? steps.at(-1) : undefined;
   if (last !== undefined) entries.length = entries.indexOf(last) + 1;
@@ -71,12 +77,13 @@ export function serviceStoryOf(
     ]),
   ]);
   return {
+    standsAlone,
     focus,
     runEnds,
     abbreviate,
     tell(room) {
       const options = { focus, steps, room, isSudden, lapse, waits, abbreviate };
-      const [title = "", ...lines] = tell(entries, options);
+      const [title = "", ...lines] = tell(entries, { ...options, tellsAllFaults: !standsAlone });
       return [again.hash === result.hash ? title : `${title.slice(0, -1)}, ${differs}:`, ...lines];
     },
   };
@@ -88,10 +95,14 @@ const differs = "in a second run that went differently (does a module keep state
 
 /** Runs a seed again, and records its steps. */
 function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
-  if (scenario.course !== undefined) return undefined;
-  const { grid, definitions } = programOf(scenario, makePlan(scenario, seed, changes).sizes);
+  const { sizes } = makePlan(scenario, seed, changes);
+  const course = scenario.course?.(sizes);
+  const { grid: first, definitions } = programOf(scenario, sizes);
+  const grid = course?.all ?? first;
   const agents = ownAgentsOf(grid, definitions);
-  if (!agents.values().some(isService)) return undefined;
+  const whole = new WholeAgents(grid.agents.values());
+  const standsAlone = course === undefined && agents.values().some(isService);
+  if (!standsAlone && course === undefined && whole.names.size === 0) return undefined;
   let recorder: Recorder | undefined;
   let recording: Recording = { entries: [], runEnds: new Map() };
   let clash: readonly Call[] = [];
@@ -99,14 +110,16 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
   const again = runScenario(traced(noting(scenario, reads), definitions, tracer), seed, {
     changes,
-    world: (world) => recorder = new Recorder(world, agents, scenario.standIns ?? {}),
+    world: (world) =>
+      recorder = new Recorder(new Log(world, whole), agents, scenario.standIns ?? {}),
     // Further runs may follow, which are not told.
     history: (_all, calls) =>
       [clash, recording, recorder] = [calls, recorder?.conclude() ?? recording, undefined],
   });
   const wasRead = ({ agent, key }: Entity) =>
     reads.entities.some((read) => read.key === key && read.type === agents.get(agent)?.type);
-  return recording.entries.length === 0 ? undefined : { again, ...recording, clash, wasRead };
+  const isTold = recording.entries.some(({ kind }) => standsAlone || kind === "step");
+  return isTold ? { again, ...recording, clash, wasRead, standsAlone } : undefined;
 }
 
 /** Runs it a third time, to see when its `eventually` has become false. */
@@ -129,28 +142,33 @@ function traced(
   const trace = tracing(tracer);
   const traceAll = (all: typeof definitions) =>
     new Map(Array.from(all, ([type, each]) => [type, trace(each)]));
-  const { old } = scenario;
+  const traceCode = <T extends Pick<Code, "definitions">>(code: T): T => ({
+    ...code,
+    definitions: traceAll(code.definitions),
+  });
+  const traceCourse = (plain: Course): Course => ({
+    all: plain.all,
+    settingOf: (...args) => traceCode(plain.settingOf(...args)),
+  });
+  const { old, course } = scenario;
   return {
     ...scenario,
     definitionsFor: () => traceAll(definitions),
-    ...old && {
-      old(sizes) {
-        const code = old.call(scenario, sizes);
-        return { ...code, definitions: traceAll(code.definitions) };
-      },
-    },
+    ...old && { old: (sizes) => traceCode(old.call(scenario, sizes)) },
+    ...course && { course: (sizes) => traceCourse(course(sizes)) },
   };
 }
 
-/** The steps that have thrown the failure, left its request unanswered, run the handler that it names, or served these calls. */
-function stepsOf(entries: readonly Entry[], calls: readonly Call[], failure: string): Entry[] {
+/** The steps whose error or unanswered request the failure quotes, that ran the handler it blames, or that served these calls. */
+function stepsOf(entries: readonly Entry[], calls: readonly Call[], result: Result): Entry[] {
+  const { failure = "", finding: { culprit } = {} } = result;
   const isNamed = (text: string | undefined) => text !== undefined && failure.includes(text);
   const named = entries.findLast(({ thrown }) => isNamed(thrown)) ??
     entries.find(({ unanswered }) => isNamed(unanswered));
   if (named !== undefined) return [named];
-  if (calls.length === 0) {
-    return entries.filter(({ handler, entity: { agent, key } = {} }) =>
-      isNamed(`${handler} of ${agent} ${JSON.stringify(key) ?? ""}`)
+  if (culprit !== undefined) {
+    return entries.filter(({ handler, entity }) =>
+      handler === culprit.handler && entity?.agent === culprit.agent && entity.key === culprit.key
     ).slice(0, namedStepsMax);
   }
   return calls.flatMap(({ client, invokeUs, returnUs }) => {
@@ -167,13 +185,5 @@ function addHeld(entries: Entry[], atUs: number): void {
   const { skippedMs } = entries[index] ?? {};
   if (skippedMs === undefined) return;
   const head = "the invariant holds for the last time";
-  entries.splice(index + 1, 0, {
-    kind: "remark",
-    atUs,
-    skippedMs,
-    head,
-    effects: [],
-    losses: [],
-    clients: [],
-  });
+  entries.splice(index + 1, 0, entryAt({ nowUs: atUs, skippedMs }, "remark", head));
 }

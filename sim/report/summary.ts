@@ -78,9 +78,9 @@ export class Summary {
     }
   }
 
-  /** How many seeds have failed. */
+  /** How many runs are known to be wrong. */
   get failed(): number {
-    return this.#failures.length;
+    return this.#failures.length - this.verdicts.unknown;
   }
 
   /** The failures in the order of their seeds: processes end theirs in any order. */
@@ -111,9 +111,11 @@ export class Summary {
     });
   }
 
+  readonly isReached = (mark: string): boolean => this.#tallies.has(mark);
+
   /** What the runs have not tested, and what to write next. */
   get advice(): readonly string[] {
-    return this.#scenario.advice?.((mark) => this.#tallies.has(mark)) ?? [];
+    return this.#scenario.advice?.(this.isReached) ?? [];
   }
 
   /** Hash of the hashes of all runs: equal batches have equal hashes. */

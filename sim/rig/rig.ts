@@ -33,7 +33,6 @@ import type {
 import { QuickChecks } from "../../core/schema/quick_check.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { replay } from "../../core/host/records/replay.ts";
-import { validate } from "../../core/schema/schema.ts";
 import type { ActivityStart } from "../../core/contract/activity.ts";
 import { outcomeOfThrow, outcomeWith } from "../../core/activities/attempt_outcome.ts";
 import { ledgerOf, ownOf } from "../../core/host/records/ledger.ts";
@@ -49,14 +48,7 @@ import {
 import { endOf, playAttempt, type StandIn, unplayed } from "../world/devices/stand_in.ts";
 import { inHandlers } from "../world/ambient.ts";
 import { boxId } from "../world/plain_grid.ts";
-import {
-  askForAction,
-  askForCount,
-  askForCounts,
-  askForEntity,
-  askForList,
-  operatorName,
-} from "../world/inspections.ts";
+import { Inspector, operatorName } from "../world/inspections.ts";
 import { readEmitted } from "../../core/activities/emitted.ts";
 import { encodeState } from "../../core/host/work/attempt_calls.ts";
 import { RigAttempts, type StartOf } from "./rig_attempts.ts";
@@ -122,7 +114,6 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   readonly id: string;
   readonly #id: AgentId;
   readonly #definition: AgentDefinition;
-  readonly #attrs: unknown;
   readonly #peers: Set<string>;
   readonly #makeGrid: () => Grid;
   readonly #makeHost: (life: number) => Host;
@@ -140,6 +131,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   /** The messages that were sent, with their tags. */
   readonly #tagged = new WeakMap<Sent, AnyMessage>();
   readonly #attempts: RigAttempts;
+  readonly #inspector: Inspector;
   /** The latest question of {@linkcode list} and the like. */
   #operator: { readonly number: number; answer?: AnyMessage } = { number: 0 };
   readonly #standIn: StandIn | undefined;
@@ -149,7 +141,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
 
   /** Use {@linkcode rig}, which reads better. */
   constructor(definition: AgentDefinition, options: RigOptions<S>) {
-    const { id = definition.type, attrs = {}, textOnly = [], seed = 1n } = options;
+    const { id = definition.type, textOnly = [], seed = 1n } = options;
     this.id = id;
     this.#id = agentId(id);
     this.#definition = definition;
@@ -162,6 +154,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     this.#standIn = standIn;
     this.standInState = standIn?.state() as S;
     this.#attempts = new RigAttempts(this.#id);
+    this.#inspector = new Inspector(id, this.#inspect);
     this.#random = seededRandom(deriveSeed(seed, "activities"));
     this.#peers = peersIn(options);
     this.#peers.delete(id);
@@ -187,8 +180,6 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
         published: (each) => void (this.#effects.published ??= []).push(each),
       });
     this.#host = this.#makeHost(this.#life);
-    const verdict = validate(definition.attrs, attrs);
-    this.#attrs = verdict.ok ? verdict.value : undefined;
     this.#carryOut(inHandlers(() => this.#host.boot(this.#nowMs)));
   }
 
@@ -313,12 +304,12 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   /** A page of its entities, by fields that the compiler does not check. */
   list(options?: ListOptions): EntityList;
   list(options: object = {}): unknown {
-    return askForList(this.#inspect, this.id, options);
+    return this.#inspector.list(options);
   }
 
   /** How many entities a list would find, as `client.count` gives it. */
   count<A>(this: Rig<S, Start, A>, options: CountOptions<A> = {}): number {
-    return askForCount(this.#inspect, this.id, options);
+    return this.#inspector.count(options);
   }
 
   /** How many entities have each value of a field, as `client.countBy` gives it. */
@@ -327,12 +318,12 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     field: F,
     options: CountByOptions<A> = {},
   ): ValueCount<ValueOf<IndexOf<A>, F>>[] {
-    return askForCounts(this.#inspect, this.id, field, options);
+    return this.#inspector.countBy(field, options);
   }
 
   /** The state and the pending work of an entity, as `ovid entity` shows them. */
   entity(key: string): EntityView {
-    return askForEntity(this.#inspect, this.id, key);
+    return this.#inspector.entity(key);
   }
 
   /**
@@ -342,7 +333,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
    * @throws {Error} if there is no such work, or its schema refuses the value.
    */
   work(action: WorkAction, id: string, value?: Json): void {
-    askForAction(this.#inspect, action, id, value);
+    this.#inspector.work(action, id, value);
     this.advance(0);
   }
 
@@ -503,19 +494,17 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
 
   #carryOut(first: Batch): void {
     let batch = first;
-    let error: unknown;
-    let faulted = false;
+    let fault: Batch["faults"][number] | undefined;
     for (let steps = 0;; steps++) {
       if (steps === stepsMax) {
         throw new Error(`Cannot go on: ${this.id} writes to itself without end`);
       }
       this.#collect(batch);
       this.#wakeAt = batch.wakeAt;
-      const fault = batch.faults[0] ??
+      fault ??= batch.faults[0] ??
         batch.notes.find(({ agent, fault }) =>
           fault && agent === this.#id && this.#definition.keyedBy
         )?.fault;
-      if (fault !== undefined && !faulted) [error, faulted] = [fault.error, true];
       if (batch.faults.length > 0) {
         finish(this.#host.rebuild(this.#id, { records: this.#records }));
         batch = inHandlers(() => this.#host.revive(this.#nowMs, this.#id));
@@ -529,7 +518,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     }
     // A test may hold the Map of its entities, which is brought up to date when it is asked for.
     void fieldsOf(this.#host.inspect(this.#id)?.state).durable;
-    if (faulted) throw error;
+    if (fault !== undefined) throw fault.error;
   }
 
   #collect(batch: Batch): void {
@@ -554,9 +543,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
 
   /** Throws if `note` says that the current message was refused. */
   #refuse(from: string, { type }: AnyMessage, { agent, event, detail }: Note): void {
-    if (agent !== this.#id || typeof detail !== "object" || detail === null) return;
-    const said = new Map(Object.entries(detail));
-    if (said.get("from") !== from || said.get("type") !== type) return;
+    const said = fieldsOf(detail);
+    if (agent !== this.#id || said.from !== from || said.type !== type) return;
     const act = `Cannot deliver ${JSON.stringify(type)} to ${this.id}`;
     switch (event) {
       case "mail.undeliverable":
@@ -566,15 +554,15 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
           `${act}, expected one of ${Object.keys(this.#definition.on).join(", ")}`,
         );
       case "mail.invalid":
-        throw new TypeError(`${act}: ${said.get("why")}`);
+        throw new TypeError(`${act}: ${said.why}`);
     }
   }
 
   #requireReplay(): void {
-    const { state, definition } = this.#host.inspect(this.#id) ?? {};
+    const { state, definition, attrs } = this.#host.instanceOf(this.#id) ?? {};
     if (state === undefined || (definition?.durable ?? ledgerOf(state)) === undefined) return;
     const image = { records: this.#records };
-    const stored = finish(replay(this.#definition, new QuickChecks(), image, this.#attrs));
+    const stored = finish(replay(this.#definition, new QuickChecks(), image, attrs));
     // Entities have no order.
     const textOf = (own: unknown) =>
       encodeData(

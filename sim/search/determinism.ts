@@ -6,47 +6,35 @@ import { type Result, type RunOptions, runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import { agentOf, formatEvent, hashEvent, type WorldEvent } from "../world/event.ts";
 
-interface Difference {
-  /** From 1. */
-  readonly step: number;
-  readonly first: WorldEvent | undefined;
-  readonly second: WorldEvent | undefined;
-}
-
 /** Runs a scenario twice. Returns the first result, or one with verdict `determinism` if the second run differed. */
 export function checkDeterminism(
   scenario: Scenario,
   seed: bigint,
   options: RunOptions = {},
 ): Result {
+  const first = record(scenario, seed, options);
+  const second = record(scenario, seed, { ...options, observer() {} });
+  const { result } = first;
+  // The empty hash stands for the end of a run.
+  const at = [...first.hashes, ""].findIndex((hash, at) => hash !== (second.hashes[at] ?? ""));
+  if (at >= 0) return withDifference(result, at + 1, [first.events[at], second.events[at]]);
+  if (result.hash === second.result.hash && result.failure === second.result.failure) return result;
+  return asUnrepeatable(result, `Two runs with equal events end differently\n${cause}`);
+}
+
+function record(scenario: Scenario, seed: bigint, options: RunOptions) {
   const words = new HashWords();
   const events: WorldEvent[] = [];
   const hashes: string[] = [];
-  const result = runScenario(scenario, seed, {
-    ...options,
-    observer(event) {
-      // Hashed immediately: a later change to the event would hide the difference.
-      events.push(event);
-      hashes.push(hashOf(event, words));
-      options.observer?.(event);
-    },
-  });
-  let difference: Difference | undefined;
-  let step = 0;
-  const again = runScenario(scenario, seed, {
-    ...options,
-    observer(event) {
-      step++;
-      if (difference !== undefined || hashes[step - 1] === hashOf(event, words)) return;
-      difference = { step, first: events[step - 1], second: event };
-    },
-  });
-  if (difference === undefined && step < events.length) {
-    difference = { step: step + 1, first: events[step], second: undefined };
+  function observer(event: WorldEvent): void {
+    // Hashed immediately: a later change to the event would hide the difference.
+    const hash = new RunningHash(words);
+    hashEvent(hash, event);
+    hashes.push(hash.digest());
+    events.push(event);
+    options.observer?.(event);
   }
-  if (difference !== undefined) return withDifference(result, difference);
-  if (result.hash === again.hash && result.failure === again.failure) return result;
-  return asUnrepeatable(result, `Two runs with equal events end differently\n${cause}`);
+  return { events, hashes, result: runScenario(scenario, seed, { ...options, observer }) };
 }
 
 /**
@@ -71,13 +59,8 @@ const cause =
   "An agent depends on something outside its state, such as a variable at the top of its module, " +
   "which all runs of a process share. Keep it in what init or durable returns.";
 
-function hashOf(event: WorldEvent, words: HashWords): string {
-  const hash = new RunningHash(words);
-  hashEvent(hash, event);
-  return hash.digest();
-}
-
-function withDifference(result: Result, { step, first, second }: Difference): Result {
+function withDifference(result: Result, step: number, events: (WorldEvent | undefined)[]): Result {
+  const [first, second] = events;
   const line = (event: WorldEvent | undefined) =>
     event === undefined ? "(the end)" : formatEvent(event);
   const who = executorOf(first) ?? executorOf(second) ?? "the world";

@@ -9,6 +9,7 @@ import {
   fileFaults,
   workFaults,
 } from "../../core/config/fault_kinds.ts";
+import { mapValues } from "../../core/data/record.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../core/random.ts";
 import {
   boxesOf,
@@ -92,21 +93,14 @@ export function makePlan(scenario: Scenario, seed: bigint, changes: Changes = {}
     isWhole: climate.spares?.includes("partition") ?? false,
   };
   const sizes = { ...drawn, ...checkSizes(scenario, changes.sizes ?? {}) };
-  const drawnSteps = drawSchedule(seed, weather, scene);
+  const drawnSteps: ScriptStep[] = drawSchedule(seed, weather, scene);
   if (scene.aims !== undefined && !crashes.some((kind) => climate.spares?.includes(kind))) {
-    for (const step of drawAimed(seed, scene.aims, scene.victims)) {
-      drawnSteps.push({ id: drawnSteps.length + 1, ...step });
-    }
+    drawnSteps.push(...drawAimed(seed, scene.aims, scene.victims));
   }
-  const ownSteps = script.map((step, index): FaultStep => ({
-    id: drawnSteps.length + index + 1,
-    ...step,
-    byHand: true,
-  }));
-  const schedule = [
-    ...drawnSteps.filter(({ act }) => !without.some((kind) => kind === act.kind)),
-    ...ownSteps,
-  ].filter(({ id }) => steps === undefined || steps.includes(id));
+  const schedule = [...drawnSteps, ...script.map((step) => ({ ...step, byHand: true as const }))]
+    .map((step, index): FaultStep => ({ id: index + 1, ...step }))
+    .filter(({ act, byHand }) => byHand || !without.some((kind) => kind === act.kind))
+    .filter(({ id }) => steps === undefined || steps.includes(id));
   const oldBoxes = scenario.old?.(sizes).boxes ?? [];
   return {
     seed,
@@ -206,19 +200,13 @@ export function programOf(scenario: Scenario, sizes: Sizes<string>) {
 }
 
 export function drawSizes({ sizes }: Scenario, seed: bigint): Record<string, number> {
-  return Object.fromEntries(
-    Object.entries(sizes).map(([name, [least, most]]) => {
-      // Each size has its own stream, so that a new size does not change what existing seeds draw.
-      const random = seededRandom(deriveSeed(seed, `size ${name}`));
-      return [name, randomInteger(random, least, most)];
-    }),
-  );
+  return mapValues(sizes, ([least, most], name) => {
+    // Each size has its own stream, so that a new size does not change what existing seeds draw.
+    return randomInteger(seededRandom(deriveSeed(seed, `size ${name}`)), least, most);
+  });
 }
 
-function checkSizes(
-  { name: scenario, sizes }: Scenario,
-  changed: { readonly [name: string]: number },
-): { readonly [name: string]: number } {
+function checkSizes({ name: scenario, sizes }: Scenario, changed: Sizes<string>): Sizes<string> {
   for (const [name, value] of Object.entries(changed)) {
     const range = Object.hasOwn(sizes, name) ? sizes[name] : undefined;
     if (range === undefined) {

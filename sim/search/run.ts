@@ -10,17 +10,18 @@ import type { Note } from "../../core/messages/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { rollOut } from "../faults/rollout.ts";
 import { AmbientError } from "../world/ambient.ts";
 import { causesOf } from "../report/causes.ts";
 import { strokeAt } from "../report/diagram/layout.ts";
 import { describeWrongAnswer, findWrongAnswer, type Mismatch } from "../checker/expected.ts";
 import { type Call, History } from "../checker/history.ts";
-import { AimedCrashes, isAimed } from "../faults/aimed.ts";
+import { aimCrashes, isAimed } from "../faults/aimed.ts";
 import { ColdStart } from "../faults/cold_start.ts";
 import { drawCore, Injector } from "../faults/injector.ts";
-import { Rollout } from "../faults/rollout.ts";
 import { linksText, shorten } from "../report/diagram/mermaid.ts";
-import { type Changes, exposureOf, makePlan, type Plan } from "./plan.ts";
+import { clipped } from "../world/difference.ts";
+import { type Changes, exposureOf, makePlan, type Plan, programOf } from "./plan.ts";
 import {
   type CheckLimits,
   checkLinearizable,
@@ -203,10 +204,7 @@ export function lastLines(events: readonly WorldEvent[], linesMax: number): stri
   return lines.slice(-linesMax);
 }
 
-function storyLine(event: WorldEvent): string {
-  const line = formatEvent(event);
-  return line.length > storyLineLengthMax ? `${line.slice(0, storyLineLengthMax)} ...` : line;
-}
+const storyLine = (event: WorldEvent): string => clipped(formatEvent(event), storyLineLengthMax);
 
 class Run {
   readonly world: World;
@@ -221,7 +219,6 @@ class Run {
   flying: readonly Mail[] = [];
   readonly #scenario: Scenario;
   readonly #plan: Plan;
-  readonly #limits: CheckLimits;
   readonly #random: Random;
   readonly #counters = new Map<string, number>();
   /** The replicas that have stood by at some time. */
@@ -239,13 +236,11 @@ class Run {
     this.#plan = plan;
     this.storyLines = storyLines;
     this.#isBrief = brief;
-    this.#limits = brief ? { ...checkLimits, shrinkStepsMax: 0 } : checkLimits;
     const { seed, sizes, weather: { network, disk } } = plan;
     this.#random = seededRandom(deriveSeed(seed, "run"));
     this.world = new World({
-      grid: scenario.grid(sizes),
+      ...programOf(scenario, sizes),
       ...scenario.laterGrid === undefined ? {} : { laterGrid: scenario.laterGrid(sizes) },
-      definitions: scenario.definitionsFor?.(sizes) ?? scenario.definitions,
       ...scenario.old === undefined ? {} : { old: scenario.old(sizes) },
       ...scenario.course && { course: scenario.course(sizes) },
       ...scenario.standIns && { standIns: scenario.standIns },
@@ -335,9 +330,8 @@ class Run {
     const injector = new Injector(world, exposure, this.#count, play);
     injector.plan(schedule.filter((step) => !isAimed(step)));
     const { change } = play;
-    const aimed = change &&
-      new AimedCrashes(world, schedule.filter(isAimed), this.#count, change.momentsOf);
-    new Rollout(world, upgrades, this.#count);
+    const endCrashes = change && aimCrashes(world, schedule, this.#count, change.momentsOf);
+    rollOut(world, upgrades, this.#count);
     world.start();
     const isUpgraded = () => upgrades.length === 0 || world.oldBoxes.length === 0;
     const isChanged = () => isUpgraded() && (change?.isOver() ?? true);
@@ -352,7 +346,7 @@ class Run {
     if (change !== undefined) {
       injector.heal(core);
       this.#awaitChange(play, change);
-      aimed?.end();
+      endCrashes?.();
       play.healed?.(core);
     } else if (upgrades.length > 0) {
       // First, so that each client has an answer from the new code.
@@ -401,8 +395,8 @@ class Run {
     const boxes = random() < 0.5 ? play.bridged?.() ?? [] : [];
     if (boxes.length < 3) return;
     const first = randomInteger(random, 0, boxes.length - 1);
-    const second = (first + randomInteger(random, 1, boxes.length - 1)) % boxes.length;
-    const [a, b] = [boxes[first], boxes[second]];
+    const a = boxes[first];
+    const b = boxes[(first + randomInteger(random, 1, boxes.length - 1)) % boxes.length];
     if (a === undefined || b === undefined) return;
     this.world.cut(a, b);
     this.#count("broken link");
@@ -427,7 +421,8 @@ class Run {
 
   #explain(model: Model<unknown>): void {
     this.calls = this.history.calls();
-    const verdict = checkLinearizable(this.calls, model, this.#limits);
+    const limits = this.#isBrief ? { ...checkLimits, shrinkStepsMax: 0 } : checkLimits;
+    const verdict = checkLinearizable(this.calls, model, limits);
     if (verdict.kind === "linearizable") return;
     if (verdict.kind === "not linearizable") this.clash = verdict.clash;
     this.others = shownOthers(verdict);
@@ -448,13 +443,10 @@ class Run {
       return timedOut(withinMs, `${what} after the last fault`, why);
     };
     const inTime = `within ${withinMs / 1000} s of the last fault`;
-    this.#mismatch = () => {
-      const expected = `an answer to each call ${inTime}`;
-      return {
-        expected,
-        ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
-      };
-    };
+    this.#mismatch = () => ({
+      expected: `an answer to each call ${inTime}`,
+      ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
+    });
     this.#await(play, () => play.done(), { withinMs, explain: () => over("all answers") });
     if (play.committed() === 0) {
       throw new RunFailure("liveness", { kind: "history", text: "Nothing was ever answered" });

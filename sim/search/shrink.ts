@@ -3,6 +3,7 @@
 // smaller run that fails; then other seeds are tried, too. Most of these runs are of no use, so each ends as soon
 // as it has more events than the best one.
 
+import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { type Changes, drawSizes, makePlan, type Plan } from "./plan.ts";
@@ -185,15 +186,13 @@ class Shrinker {
   /** Draws each size up to its present value, or takes the new seed's: short waits do not make short stories. */
   #drawSizes(seed: bigint, present: Plan["sizes"]): { [name: string]: number } {
     const drawn = drawSizes(this.#scenario, seed);
-    return Object.fromEntries(
-      Object.entries(present).map(([name, size]) => {
-        if (this.#random() < 0.5) return [name, drawn[name] ?? size];
-        const least = this.#least(name);
-        // Two draws, to favour small sizes.
-        const most = randomInteger(this.#random, least, size);
-        return [name, randomInteger(this.#random, least, most)];
-      }),
-    );
+    return mapValues(present, (size, name) => {
+      if (this.#random() < 0.5) return drawn[name] ?? size;
+      const least = this.#least(name);
+      // Two draws, to favour small sizes.
+      const most = randomInteger(this.#random, least, size);
+      return randomInteger(this.#random, least, most);
+    });
   }
 
   #least(name: string): number {
@@ -219,10 +218,8 @@ class Shrinker {
     let steps = this.#plan.schedule.map(({ id }) => id);
     for (let count = steps.length; count >= 1; count = Math.floor(count / 2)) {
       for (let start = 0; start < steps.length;) {
-        const rest = [...steps.slice(0, start), ...steps.slice(start + count)];
-        if (
-          rest.length < steps.length && await this.#change({ ...this.now.changes, steps: rest })
-        ) {
+        const rest = steps.toSpliced(start, count);
+        if (await this.#change({ ...this.now.changes, steps: rest })) {
           steps = rest;
           some = true;
         } else start += count;

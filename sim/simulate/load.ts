@@ -10,6 +10,7 @@ import {
 import { sourcesOf } from "../../admin/load.ts";
 import { definitionsOf } from "../../box/start/loader.ts";
 import { compareProblems } from "../../core/config/problem.ts";
+import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { GridSimulation } from "../grid/scenario.ts";
 import type { Rehearsed } from "../rehearsal/change/rehearsal.ts";
@@ -111,29 +112,23 @@ export function withWrappedChecks(parts: GridSimulation, wrap: CodeWatch["over"]
     name,
     invariant: wrap(invariant, name),
   }));
-  const standIns = parts.standIns && Object.fromEntries(
-    Object.entries(parts.standIns).map(([agent, each]) => [agent, {
-      ...each,
-      activities: wrap(each.activities, `stand-in ${each.name}`),
-    }]),
-  );
+  const standIns = parts.standIns && mapValues(parts.standIns, (each) => ({
+    ...each,
+    activities: wrap(each.activities, `stand-in ${each.name}`),
+  }));
   return { ...parts, invariants, ...standIns && { standIns } };
 }
 
 /** A generator works only after it has returned, so each of its resumptions is watched. */
 function watchedClient(client: ScriptedClient, watch: CodeWatch): ScriptedClient {
-  const watched = watch.over(
-    { "a step": <T>(act: () => T) => act() },
-    `scripted client ${client.name}`,
-  );
+  const step = { "a step": <T>(act: () => T) => act() };
+  const { "a step": watched } = watch.over(step, `scripted client ${client.name}`);
   return {
     ...client,
     run(context) {
       const steps = client.run(context);
       const next = steps.next.bind(steps);
-      return Object.assign(steps, {
-        next: (reply: unknown) => watched["a step"](() => next(reply)),
-      });
+      return Object.assign(steps, { next: (reply: unknown) => watched(() => next(reply)) });
     },
   };
 }

@@ -5,9 +5,11 @@ import type { LoadGridOptions } from "../../admin/grid_file.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import { type ChangeRehearsal, rehearsalOfChange } from "../rehearsal/change/rehearsal.ts";
 import { formatFailure, type Named } from "../report/report.ts";
+import type { Trial } from "../search/guide.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 import { isFailure } from "../report/summary.ts";
+import { realNow, searchSeeds } from "../search/seeds.ts";
 import { Stretches } from "./stretches.ts";
 import { openUserModules } from "./user_modules.ts";
 import { type CodeWatch, loadRehearsed, readSimulatedFile } from "./load.ts";
@@ -48,7 +50,7 @@ export async function rehearseChange(
   to: string,
   options: RehearseOptions,
 ): Promise<Rehearsed> {
-  const { load = {}, texts = [], watch, signal } = options;
+  const { load = {}, texts = [], watch, signal, timeMsMax } = options;
   using modules = openUserModules();
   const { importModule } = modules;
   const { definitions, pluginFolders, nameOption } = load;
@@ -61,7 +63,7 @@ export async function rehearseChange(
   );
   const rehearse = (isIdle: boolean) => rehearsalOfChange(old, next, { lost, isIdle });
   const rehearsal = rehearse(false);
-  using search = new Search(options);
+  const search = new Search(options);
   const oldFile = options.isUnfiled ? join(dirname(from), "running.json") : from;
   const named = ({ scenario, isIdle }: ChangeRehearsal): Named => ({
     scenario,
@@ -89,7 +91,12 @@ export async function rehearseChange(
   }
   const { runs } = search;
   if (failed === undefined) return { runs, notices };
-  const { result, changes, isShrunk } = await search.shorten(failed);
+  using stretches = new Stretches({ isMuted: true });
+  const limits = { msMax: timeMsMax / 2, signal };
+  const trial = { seed: BigInt(failed.result.seed), changes: {} };
+  const { result, changes, isShrunk } = failed.result.verdict === "determinism"
+    ? { ...failed, ...trial, isShrunk: false }
+    : await stretches.shrink(failed.named.scenario, trial, limits);
   signal?.throwIfAborted();
   if (modules.needsNpx) notices.push("In your project, put npx before ovid.");
   const story = formatFailure(failed.named, result, changes, { isShrunk });
@@ -112,10 +119,10 @@ function isBeforeChange({ named: { from }, result: { verdict, counters } }: Fail
 }
 
 /** The runs of one rehearsal. */
-class Search implements Disposable {
+class Search {
   runs = 0;
   readonly #options: RehearseOptions;
-  readonly #stretches = new Stretches({ isMuted: true });
+  readonly #startAt = realNow();
 
   constructor(options: RehearseOptions) {
     this.#options = options;
@@ -127,49 +134,43 @@ class Search implements Disposable {
     first = "1",
     isExcused = (_: Failed) => false,
   ): Promise<Failed | undefined> {
-    const { runsMax = runsDefault } = this.#options;
-    let seed = BigInt(first);
-    do {
+    const { runsMax = runsDefault, timeMsMax } = this.#options;
+    const runEach = async ({ seed }: Trial) => {
       for (const named of all) {
         const result = await this.#run(named.scenario, seed);
         if (isFailure(result) && !isExcused({ named, result })) return { named, result };
       }
-      seed++;
-    } while (this.runs < runsMax && this.#stretches.elapsedMs < this.#options.timeMsMax);
-    return undefined;
+      return null;
+    };
+    return await searchSeeds({
+      first: BigInt(first),
+      runsMax: (runsMax - this.runs) / all.length,
+      msMax: this.#startAt + timeMsMax - realNow(),
+      runners: [runEach],
+      isWanted: (failed) => failed !== null,
+    }) ?? undefined;
   }
 
   /** A failure of the scenario, if one is about as easy to find as the one that has just been found. */
   async failureOf(scenario: Scenario | undefined): Promise<Result | undefined> {
-    const last = controlRunsMin + this.runs;
-    const endMs = this.#stretches.elapsedMs + this.#options.timeMsMax / 4;
-    for (let seed = 1n; scenario !== undefined && seed <= last; seed++) {
-      const result = await this.#run(scenario, seed);
-      if (isFailure(result)) return result;
-      if (this.#stretches.elapsedMs > endMs) break;
-    }
-    return undefined;
-  }
-
-  async shorten({ named: { scenario }, result }: Failed) {
-    if (result.verdict === "determinism") return { result, changes: {}, isShrunk: false };
-    const { timeMsMax, signal } = this.#options;
-    const trial = { seed: BigInt(result.seed), changes: {} };
-    return await this.#stretches.shrink(scenario, trial, { msMax: timeMsMax / 2, signal });
+    return scenario && await searchSeeds({
+      first: 1n,
+      runsMax: controlRunsMin + this.runs,
+      msMax: this.#options.timeMsMax / 4,
+      runners: [({ seed }) => this.#run(scenario, seed)],
+      isWanted: isFailure,
+    });
   }
 
   async #run(scenario: Scenario, seed: bigint): Promise<Result> {
-    await this.#stretches.next();
+    using stretch = new Stretches({ isMuted: true });
+    await stretch.next();
     this.#options.signal?.throwIfAborted();
     const result = runScenario(scenario, seed, { brief: true });
     // The caller may want to print.
-    this.#stretches[Symbol.dispose]();
+    stretch[Symbol.dispose]();
     this.runs++;
     this.#options.onProgress?.({ runs: this.runs });
     return result;
-  }
-
-  [Symbol.dispose](): void {
-    this.#stretches[Symbol.dispose]();
   }
 }

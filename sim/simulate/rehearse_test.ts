@@ -110,7 +110,14 @@ Deno.test("a failed rehearsal has the seed, the stages, a story and a command", 
     story,
     /How the change went:\n.* the change is applied\n.* enters stage 1: .*\n.* stage 2: run the new/,
   );
+  assertMatch(story, /^What happened to n:\n(.*\n)*.* n {2}client\d: add .* => append /m);
   assert(!story.includes("ovid.steward"), story);
+});
+
+Deno.test("the story of a change follows a plain agent from one box to several", async () => {
+  const agents = { n: { type: "durable", boxes: [a, b, c], attrs: { bonus: 1 } } };
+  const { story } = await rehearse(one, { agents, simulation }, { timeMsMax: 0 });
+  assertMatch(story, /^What happened to n\b[^]* n (starts again on|moves from) [^]* => append /m);
 });
 
 Deno.test("clients ask an agent that is added only once it is there", async () => {

@@ -6,14 +6,15 @@ import { plural, show } from "../../core/config/wording.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { assert, OvidError } from "../../core/error.ts";
-import { seedAfter } from "../../core/random.ts";
 import { gridScenario, type GridSimulation } from "../grid/scenario.ts";
 import { checkDeterminism, confirmFailure } from "../search/determinism.ts";
+import type { Trial } from "../search/guide.ts";
 import type { Changes } from "../search/plan.ts";
 import { repeatCommand } from "../report/repeat_command.ts";
 import { formatFailure, formatMissed, tellFailure } from "../report/report.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import { isFailure, Summary } from "../report/summary.ts";
+import { searchSeeds } from "../search/seeds.ts";
 import { SimulationError } from "./error.ts";
 import { type GridObject, type GridSource, sourceOfObject } from "./grid_object.ts";
 import { LineCoverage } from "./lines/line_coverage.ts";
@@ -64,36 +65,30 @@ export async function search(
   const changes = { without };
   const summary = new Summary(scenario);
   using stretches = new Stretches({ isMuted: runs > 1 });
-  let failed: Result | undefined;
-  for (let index = 0; index < runs && failed === undefined; index++) {
+  const run = async ({ seed }: Trial) => {
     await stretches.next();
     signal?.throwIfAborted();
-    const result = coverage.during(() =>
-      runScenario(scenario, seedAfter(first, index), { changes })
-    );
+    const result = coverage.during(() => runScenario(scenario, seed, { changes }));
     summary.add(result);
-    if (isFailure(result)) failed = inOwnFiles(result, modules);
-  }
+    return result;
+  };
+  const seeds = { first, changes, runsMax: runs };
+  const found = await searchSeeds({ ...seeds, runners: [run], isWanted: isFailure });
   stretches[Symbol.dispose]();
   // Otherwise a run that was too hard to judge.
-  failed ??= summary.failures[0];
-  if (failed !== undefined) throw await explain(source, failed, settings);
+  const failed = found ?? summary.failures[0];
+  if (failed !== undefined) throw await explain(source, inOwnFiles(failed, modules), settings);
   if (summary.missed.length > 0) {
     const message = `${plural(runs, "seed")} of ${source.path} ${formatMissed(summary.missed)}`;
     throw new OvidError("sim.unreached", message);
   }
   const { events, virtualMs, hash, tallies, advice } = summary;
   // Few tests print the advice.
-  const warnings = ignoredResults(parts.invariants, (mark) => tallies.has(mark));
+  const warnings = ignoredResults(parts.invariants, summary.isReached);
   if (warnings.length > 0) console.warn(warnings.join("\n"));
-  const objections = untested.objections(demand, (mark) => tallies.has(mark));
-  if (objections.length > 0) {
-    const message = [
-      `${plural(runs, "seed")} of ${source.path} left something untested`,
-      ...objections,
-      'Run more seeds, add a scripted client that reaches it, or list it in "acceptUntested".',
-    ];
-    throw new OvidError("sim.untested", message.join("\n"));
+  const objection = untested.objection(demand, summary.isReached, '"acceptUntested"');
+  if (objection !== undefined) {
+    throw new OvidError("sim.untested", `${plural(runs, "seed")} of ${source.path} ${objection}`);
   }
   const reached = Object.fromEntries(Array.from(tallies, ([mark, { count }]) => [mark, count]));
   return {

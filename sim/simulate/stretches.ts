@@ -1,33 +1,26 @@
 // Cuts a long search into short stretches. A stretch has the process to itself, as `ovid sim` has: its time zone is UTC,
 // and `console.log` prints nothing. Between stretches a test runner and other tests find all as they left it.
 
+import { turnOfEventLoop } from "../activities/surroundings.ts";
 import type { Trial } from "../search/guide.ts";
 import type { Changes } from "../search/plan.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
+import { realNow } from "../search/seeds.ts";
 import { shrink, shrunkStoryLines } from "../search/shrink.ts";
 
 /** How long a stretch is. A test may have stopped the clock, so its runs are counted, too. */
 const stretchMs = 50;
 const stretchRunsMax = 100;
 
-// deno-lint-ignore ovid/virtual -- This times the search, and no run.
-const realNow = (): number => performance.now();
-
 export class Stretches implements Disposable {
   readonly #isMuted: boolean;
-  readonly #startAt = realNow();
   #end: (() => void) | undefined;
   #endAt = 0;
   #runs = 0;
 
   constructor({ isMuted }: { readonly isMuted: boolean }) {
     this.#isMuted = isMuted;
-  }
-
-  /** The real time since the search began. */
-  get elapsedMs(): number {
-    return realNow() - this.#startAt;
   }
 
   /** Await this before each run. */
@@ -53,11 +46,11 @@ export class Stretches implements Disposable {
     trial: Trial,
     { msMax, signal }: { readonly msMax: number; readonly signal: AbortSignal | undefined },
   ): Promise<{ result: Result; changes: Changes; isShrunk: boolean }> {
-    const endMs = this.elapsedMs + msMax;
+    const endMs = realNow() + msMax;
     const enough = new AbortController();
     const tried = async () => {
       await this.next();
-      if (this.elapsedMs > endMs || signal?.aborted) enough.abort();
+      if (realNow() > endMs || signal?.aborted) enough.abort();
     };
     const options = { seedsMax: 0, tried, signal: enough.signal };
     const { seed, changes } = await shrink(scenario, trial.seed, trial.changes, options);
@@ -70,18 +63,4 @@ export class Stretches implements Disposable {
     this.#end?.();
     this.#end = undefined;
   }
-}
-
-// Not by a timer, which never fires in a test that has faked them.
-function turnOfEventLoop(): Promise<void> {
-  const { port1, port2 } = new MessageChannel();
-  return new Promise((resolve) => {
-    port1.onmessage = () => {
-      // The other port would close only later, and Deno's test runner may report it as a leak.
-      port1.close();
-      port2.close();
-      resolve();
-    };
-    port2.postMessage(undefined);
-  });
 }

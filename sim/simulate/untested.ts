@@ -5,7 +5,7 @@ import { dirname, isAbsolute, relative, resolve } from "@std/path";
 import { realPath } from "../../box/plugins/project.ts";
 import { textOf } from "../../box/plugins/shortcut.ts";
 import { oneOf, perhaps, show } from "../../core/config/wording.ts";
-import { changingRequests, idleRequests } from "../grid/coverage.ts";
+import { effectMarks, idleRequests } from "../grid/coverage.ts";
 import { gridScenario, type GridSimulation } from "../grid/scenario.ts";
 import { wrappedList } from "../grid/wrapped_list.ts";
 import { defineScenario, type Scenario } from "../search/scenario.ts";
@@ -39,6 +39,7 @@ export class Untested {
       ...plain,
       advice: (isReached) => [
         ...this.#adviceOnLines(),
+        ...this.#uncounted([]),
         ...plain.advice?.(isReached) ?? [],
         ...adviceOnActivities(parts),
       ],
@@ -47,7 +48,7 @@ export class Untested {
 
   /** Why a demand cannot be checked for this grid, whatever its runs do; undefined if it can. */
   problemWith({ kinds, accepted }: Demand): string | undefined {
-    const requests = changingRequests(this.#parts);
+    const requests = effectMarks(this.#parts);
     if (requests === undefined && kinds.includes("requests")) {
       return 'only a generated workload knows what its requests change, so ask for "lines" alone';
     }
@@ -55,7 +56,7 @@ export class Untested {
     const uncounted = [...this.coverage.uncounted.keys()].map((name) => this.#nameOf(name));
     for (const text of accepted) {
       const { name, first, last } = parseAccepted(text);
-      const known = last === Infinity ? [...files, ...uncounted, ...requests ?? []] : files;
+      const known = last === Infinity ? [...files, ...uncounted, ...requests?.keys() ?? []] : files;
       if (!known.includes(name)) {
         const advice = perhaps(name, known) ??
           (known.length === 0 ? "and the grid has neither" : `expected ${oneOf(known)}`);
@@ -67,8 +68,8 @@ export class Untested {
     return missing.length === 0 ? undefined : missing.join(" ");
   }
 
-  /** What the runs have left out against a demand, as lines to print. */
-  objections({ kinds, accepted }: Demand, isReached: IsReached): string[] {
+  /** What the runs have left out against a demand, if anything. `option` is the one that accepts it. */
+  objection({ kinds, accepted }: Demand, isReached: IsReached, option: string): string | undefined {
     const ranges = accepted.map(parseAccepted);
     const unrun = this.#unrun((file) => {
       const own = ranges.filter(({ name }) => name === this.#nameOf(file));
@@ -78,26 +79,26 @@ export class Untested {
         acceptingComment.test(texts[line - 1] ?? "");
     });
     const idle = idleRequests(this.#parts, isReached).filter((each) => !accepted.includes(each));
-    return [
-      ...kinds.includes("lines") ? wrappedList("Lines that never ran:", unrun) : [],
-      ...kinds.includes("requests")
-        ? wrappedList("Requests that never changed anything:", idle)
-        : [],
+    const lines = [
+      ...wrappedList("Lines that never ran:", kinds.includes("lines") ? unrun : []),
+      ...wrappedList(
+        "Requests that never changed anything:",
+        kinds.includes("requests") ? idle : [],
+      ),
     ];
+    const advice =
+      `Run more seeds, add a scripted client that reaches it, or list it in ${option}.`;
+    return lines.length === 0
+      ? undefined
+      : ["left something untested", ...lines, advice].join("\n");
   }
 
   #adviceOnLines(): string[] {
     const all = [...this.coverage.lines.values()].flatMap((lines) => [...lines.values()]);
     const ran = all.filter(Boolean).length;
     const count = `${ran} of ${all.length} lines of handlers ran`;
-    return [
-      ...all.length === 0
-        ? []
-        : ran === all.length
-        ? [`${count}.`]
-        : wrappedList(`${count}. Never ran:`, this.#unrun(() => () => false)),
-      ...this.#uncounted([]),
-    ];
+    if (ran === all.length) return ran === 0 ? [] : [`${count}.`];
+    return wrappedList(`${count}. Never ran:`, this.#unrun(() => () => false));
   }
 
   /** The lines that never ran, as items of a list. */
@@ -110,10 +111,7 @@ export class Untested {
   }
 
   #uncounted(accepted: readonly string[]): string[] {
-    const left = Array.from(
-      this.coverage.uncounted,
-      ([name, why]) => ({ name: this.#nameOf(name), why }),
-    )
+    const left = [...this.coverage.uncounted].map(([at, why]) => ({ name: this.#nameOf(at), why }))
       .filter(({ name }) => !accepted.some((text) => parseAccepted(text).name === name));
     return Array.from(
       Map.groupBy(left, ({ why }) => why),

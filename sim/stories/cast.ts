@@ -111,11 +111,8 @@ const textLengthMax = 60;
 
 /** The fields of an object, as `name=value`; undefined ones are omitted. */
 export function formatFields(object: object): string {
-  const fields: string[] = [];
-  for (const [name, value] of Object.entries(object)) {
-    if (value !== undefined) fields.push(`${name}=${formatValue(value)}`);
-  }
-  return fields.join(" ");
+  return Object.entries(object).filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${formatValue(value)}`).join(" ");
 }
 
 /** An object with a `kind`, which comes first: `opened session=1`. */

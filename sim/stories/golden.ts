@@ -61,28 +61,22 @@ const rule = "----";
  * block, or a command fails.
  */
 export function retell(text: string, { file, teller }: RetellOptions): string {
-  const paragraphs: string[] = [];
-  let blocks = 0;
-  for (const lines of paragraphsOf(text)) {
-    if (lines.every(isComment)) {
-      paragraphs.push(lines.map(({ text }) => text).join("\n"));
-      continue;
-    }
-    blocks++;
+  const paragraphs = paragraphsOf(text);
+  if (paragraphs.flat().every(isComment)) {
+    const wanted = `commands, a line ${rule}, and what happened`;
+    throw new SyntaxError(`Cannot tell ${file}: it has no block, expected ${wanted}`);
+  }
+  const retold = paragraphs.map((lines) => {
+    if (lines.every(isComment)) return lines.map(({ text }) => text).join("\n");
     const head = headOf(lines, file);
     for (const line of head) {
       if (!isComment(line)) tellLine(teller, line, file);
     }
     const happened = teller.take();
     requireLegible(happened, `${file}:${head[0]?.number}`);
-    paragraphs.push([...head.map(({ text }) => text), rule, ...happened].join("\n"));
-  }
-  if (blocks === 0) {
-    throw new SyntaxError(
-      `Cannot tell ${file}: it has no block, expected commands, a line ${rule}, and what happened`,
-    );
-  }
-  return `${paragraphs.join("\n\n")}\n`;
+    return [...head.map(({ text }) => text), rule, ...happened].join("\n");
+  });
+  return `${retold.join("\n\n")}\n`;
 }
 
 function paragraphsOf(text: string): Line[][] {

@@ -2,29 +2,26 @@
 // Its scripted clients run beside them.
 
 import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
-import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { failureType } from "../../core/messages/failure.ts";
-import type { Grid } from "../../core/grid/grid.ts";
+import type { Program } from "../world/definitions.ts";
 import { type Offer, offersOf } from "./generated/offers.ts";
 import { GeneratedRequests } from "./generated/requests.ts";
 import type { Play } from "../search/scenario.ts";
-import { ownAgentsOf } from "../world/devices/activities.ts";
+import { ownAgentsOf, ownAgentsOfAll } from "../world/devices/activities.ts";
 import { askerType } from "../world/plain_grid.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import { makeAsker } from "./asker.ts";
 import { GeneratedClient, type GeneratedSizes, type Run } from "./generated_client.ts";
 import { OpenRequests } from "./open_requests.ts";
-import { askerOn } from "./request_sender.ts";
+import { askerOn, clientBoxes } from "./request_sender.ts";
 import { Rivals } from "./rivals.ts";
 import type { ScriptedClient } from "./scripted_client.ts";
 import { scriptedBoxes, scriptedSizes, withScripted } from "./scripted_play.ts";
 import { ScriptedTargets } from "./scripted_targets.ts";
 import { playOf, type Workload } from "./workload.ts";
 
-interface Version {
-  readonly grid: Grid;
-  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+interface Version extends Program {
   readonly stackOf?: StackOf;
   readonly simulation?: Simulation | undefined;
   /** Only those of the last version run. */
@@ -36,8 +33,7 @@ export const effectMark = (agent: string, type: string): string => `effect.${age
 
 /** What clients may send to all of these versions of a grid. */
 export function offersIn({ to }: GeneratedSettings, versions: readonly Version[]): Offer[] {
-  const agents = versions.flatMap(({ grid, definitions }) => [...ownAgentsOf(grid, definitions)])
-    .filter(([name]) => [to ?? name].flat().includes(name));
+  const agents = ownAgentsOfAll(versions).filter(([name]) => [to ?? name].flat().includes(name));
   return [...Map.groupBy(agents, ([name]) => name)]
     .flatMap(([name, all]) => offersOf(name, all.map(([, definition]) => definition)));
 }
@@ -76,7 +72,7 @@ export function generatedWorkload(
     ],
     agents: (sizes) =>
       Object.fromEntries([
-        ...Array.from({ length: sizes.clients }, (_, index) => `client${index + 1}`),
+        ...clientBoxes(sizes.clients),
         ...definitions.flatMap((each) => scriptedBoxes(each, sizes)),
       ].map((box) => [askerOn(box), { type: askerType, box, isClient: true }])),
     play(stage) {
@@ -96,11 +92,10 @@ export function generatedWorkload(
         rivals: new Rivals(stage),
       };
       stage.observeSteps?.(run.requests.observe);
-      const { clients: length } = stage.sizes;
-      const asking = Array.from({ length }, (_, index) => new GeneratedClient(index + 1, run));
+      const asking = clientBoxes(stage.sizes.clients).map((box) => new GeneratedClient(box, run));
       run.rivals.clients.push(...asking);
       const visit: Play["visit"] = (aim, inMs) => asking.forEach((each) => each.visit(aim, inMs));
-      const play = { ...playOf(asking), ...run.requests.isDeep && length > 0 && { visit } };
+      const play = { ...playOf(asking), ...run.requests.isDeep && asking.length > 0 && { visit } };
       // A run without any answer is fine here: all of its requests may rightly wait.
       const generated = { ...play, committed: () => 1 + play.committed() };
       return definitions.length === 0

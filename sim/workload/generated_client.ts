@@ -3,10 +3,9 @@
 import { randomInteger } from "../../core/random.ts";
 import type { Aim } from "./generated/knowledge.ts";
 import type { Offer } from "./generated/offers.ts";
-import type { GeneratedRequest } from "./generated/composer.ts";
 import type { Stage } from "../search/scenario.ts";
 import { isPresent } from "./open_requests.ts";
-import { RequestSender, type Sending } from "./request_sender.ts";
+import { askerOn, copiesMax, RequestSender, sendDrawn, type Sending } from "./request_sender.ts";
 import type { Rival } from "./rivals.ts";
 import { paceOf } from "./typist.ts";
 import type { Client } from "./workload.ts";
@@ -32,7 +31,6 @@ export interface Run extends Sending {
 }
 
 export class GeneratedClient implements Client, Rival {
-  readonly box: string;
   readonly #sender: RequestSender;
   readonly #run: Run;
   readonly #think: () => number;
@@ -42,19 +40,14 @@ export class GeneratedClient implements Client, Rival {
   #spare: number;
   /** Infinity while faults last. */
   #endsAt = Infinity;
-  #latest: GeneratedRequest | undefined;
   /** Counts the plans to ask: those before the last one are ignored. */
   #plans = 0;
   /** How many requests around a deadline it has yet to make. */
   #visits = 0;
 
-  constructor(number: number, run: Run) {
+  constructor(readonly box: string, run: Run) {
     const { random, sizes, safetyMs } = run.stage;
-    this.box = `client${number}`;
-    this.#sender = new RequestSender(this.box, run, {
-      onFree: () => this.#plan(),
-      movesOn: () => this.#latest?.isWaiting === true,
-    });
+    this.#sender = new RequestSender(this.box, run.stage, () => this.#plan());
     this.#run = run;
     this.#left = this.#spare = sizes.requests;
     this.#think = paceOf(random, sizes.requests, safetyMs);
@@ -139,10 +132,10 @@ export class GeneratedClient implements Client, Rival {
     const { stage: { world }, requests, offers } = this.#run;
     this.#plans++;
     this.#left--;
-    const present = offers().filter(({ agent }) => isPresent(agent, this.#sender.asker, world));
+    const present = offers().filter(({ agent }) => isPresent(agent, askerOn(this.box), world));
     const drawn = requests.next(present, world.clock(this.box).wallNow(world.nowUs), aim);
     if (drawn === undefined) return this.#plan();
-    this.#latest = drawn;
-    this.#sender.send(drawn);
+    const persists = (copies: number) => copies < copiesMax && !drawn.isWaiting;
+    sendDrawn(this.#sender, { ...drawn, persists }, this.#run);
   }
 }

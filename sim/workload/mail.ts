@@ -4,13 +4,16 @@
 import { holesIn, idFieldOf, type MailSettings } from "../../core/config/simulation.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { pick } from "../../core/random.ts";
 import { anyResult } from "../checker/history.ts";
 import { equalJson } from "../checker/model.ts";
+import type { Program } from "../world/definitions.ts";
+import { ownAgentsOfAll } from "../world/devices/activities.ts";
 import { askerType, type PlainAgent } from "../world/plain_grid.ts";
 import type { Sizes, Stage } from "../search/scenario.ts";
 import { usualShare } from "../report/summary.ts";
+import { askerOn, clientBoxes, type Outgoing, RequestSender } from "./request_sender.ts";
 import { paceOf } from "./typist.ts";
 import type { WorldEvent } from "../world/event.ts";
 import type { World } from "../world/world.ts";
@@ -24,11 +27,8 @@ import {
   type Holes,
   spreadOverShards,
 } from "./template.ts";
-import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { failureType } from "../../core/messages/failure.ts";
-import type { Grid } from "../../core/grid/grid.ts";
-import { ownAgentsOf } from "../world/devices/activities.ts";
-import { formatRequest, makeAsker, numberIn, observeLines, parseMessage } from "./asker.ts";
+import { formatRequest, makeAsker, numberIn, parseMessage } from "./asker.ts";
 import { isPresent, OpenRequests, retryMsDefault, withheld } from "./open_requests.ts";
 import type { Aim } from "./generated/knowledge.ts";
 import { type Rival, Rivals } from "./rivals.ts";
@@ -59,25 +59,24 @@ interface Request {
   readonly mark: string;
 }
 
-interface Sent {
-  readonly asker: string;
+interface Sent extends Outgoing {
   readonly request: Request;
-  readonly message: AnyMessage;
   readonly holes: Holes;
   /** Undefined unless the request is judged. */
   readonly call: number | undefined;
-  /** Undefined unless the request is declared. */
-  readonly number: number | undefined;
   /** Whether the old code of an upgrade may answer it. */
   readonly isEarly: boolean;
   /** How many messages the network had duplicated before it. */
   readonly duplicated: number;
   /** Where its latest copy went. */
-  target?: string;
+  target?: string | undefined;
 }
 
 /** What the clients of a run share. */
 interface Shared {
+  readonly settings: MailSettings;
+  readonly repertoire: Repertoire;
+  readonly stage: Stage<MailSizes>;
   /** How many requests they have made. */
   values: number;
   readonly open: OpenRequests;
@@ -108,15 +107,10 @@ interface Repertoire extends Pick<MailTransition, "newFieldsOf" | "isOver"> {
 /** The types of a workload's messages that every receiver declares as requests or queries, in each of these programs. */
 export function declaredIn(
   { to, messages }: MailSettings,
-  programs: readonly {
-    readonly grid: Grid;
-    readonly definitions: ReadonlyMap<string, AgentDefinition>;
-  }[],
+  programs: readonly Program[],
 ): ReadonlySet<string> {
-  const receivers = programs.flatMap(({ grid, definitions }) => {
-    const agents = ownAgentsOf(grid, definitions);
-    return [to].flat().flatMap((name) => agents.get(name) ?? []);
-  });
+  const receivers = ownAgentsOfAll(programs).filter(([name]) => [to].flat().includes(name))
+    .map(([, definition]) => definition);
   return new Set(
     messages.map(({ message }) => message.type).filter((type) => {
       const takers = receivers.filter(({ on }) => Object.hasOwn(on, type));
@@ -131,11 +125,11 @@ function repertoireOf(
   declared: ReadonlySet<string>,
   transition?: MailTransition,
 ): Repertoire {
-  const after = messages.map((each, index) => requestOf(each, index, messages, declared));
+  const after = messages.map((each, index) => requestOf(each, markOf(index, messages), declared));
   const early = (some: MailSettings["messages"] = []) =>
     some.map((each) =>
       after[messages.indexOf(each)] ??
-        { ...requestOf(each, 0, [each], declared), mark: `answered.${each.message.type}.oldForm` }
+        requestOf(each, `answered.${each.message.type}.oldForm`, declared)
     );
   const [before, during] = [early(transition?.before), early(transition?.during)];
   const { newFieldsOf = () => [], isOver = () => true } = transition ?? {};
@@ -164,17 +158,15 @@ export function mailWorkload(
     agents: (sizes) => askersOf(sizes, all),
     asks(client, turn, { requests, keys }) {
       const holes = fixedHoles(client * requests + turn, keys).set("id", turn + 1);
-      const asker = askerOf(client + 1, haveIds(all) ? 1 : turn + 1);
+      const asker = askerOn(`client${client + 1}`, haveIds(all) ? 1 : turn + 1);
       return all.map((request) => askedIn(settings, request, holes, asker, turn + 1));
     },
     play(stage) {
       const open = new OpenRequests(stage, settings.mayWait);
-      const shared = { values: 0, open, rivals: declared.size > 0 ? new Rivals(stage) : undefined };
-      const asking = Array.from(
-        { length: stage.sizes.clients },
-        (_, index) => new MailClient(index + 1, settings, repertoire, stage, shared),
-      );
-      shared.rivals?.clients.push(...asking);
+      const rivals = declared.size > 0 ? new Rivals(stage) : undefined;
+      const shared = { settings, repertoire, stage, values: 0, open, rivals };
+      const asking = clientBoxes(stage.sizes.clients).map((box) => new MailClient(box, shared));
+      rivals?.clients.push(...asking);
       return open.awaitedBy(playOf(asking));
     },
   };
@@ -182,8 +174,7 @@ export function mailWorkload(
 
 function requestOf(
   { message, operation = message, answers, judged = true }: MailSettings["messages"][number],
-  index: number,
-  all: MailSettings["messages"],
+  mark: string,
   declared: ReadonlySet<string>,
 ): Request {
   return {
@@ -193,7 +184,7 @@ function requestOf(
     isJudged: judged,
     idField: idFieldOf(message),
     isDeclared: declared.has(message.type),
-    mark: markOf(index, all),
+    mark,
   };
 }
 
@@ -205,8 +196,7 @@ function markOf(index: number, all: MailSettings["messages"]): string {
 }
 
 function messageOf({ message }: Request, holes: Holes): AnyMessage {
-  const fields = Object.entries(message).map(([field, part]) => [field, fill(part, holes)]);
-  return { ...Object.fromEntries(fields), type: message.type };
+  return { ...mapValues(message, (part) => fill(part, holes)), type: message.type };
 }
 
 /** Whether every answer says which request it belongs to. */
@@ -252,15 +242,13 @@ function resultIn(
   { request: { answers, idField }, message, holes }: Pick<Sent, "request" | "message" | "holes">,
   reply: AnyMessage,
 ): Json | undefined {
-  const fields = new Map(Object.entries(reply).map(([f, v]) => [f, v ?? null] as const));
+  const fields = mapValues(reply, (value) => value ?? null);
   if (!answers.has(reply.type)) return undefined;
-  if (idField !== undefined && fields.get(idField) !== message[idField]) return undefined;
+  if (idField !== undefined && fields[idField] !== message[idField]) return undefined;
   const result = answers.get(reply.type);
-  if (result === undefined) return Object.fromEntries(fields);
-  return fill(
-    result,
-    new Map([...holes, ...[...fields].map(([f, v]) => [`reply.${f}`, v] as const)]),
-  );
+  if (result === undefined) return fields;
+  const ofReply = Object.entries(fields).map(([name, value]) => [`reply.${name}`, value] as const);
+  return fill(result, new Map([...holes, ...ofReply]));
 }
 
 /** Whether the result of a reply would need a field that only the new code sends. */
@@ -276,10 +264,6 @@ function lacksNewField(
   );
 }
 
-function askerOf(client: number, request: number): string {
-  return `client${client}/${request}`;
-}
-
 /**
  * The agents that make requests. Without ids an answer could belong to any earlier request of the same agent that was
  * given up or duplicated, so each request has an agent of its own.
@@ -291,9 +275,9 @@ function askersOf(
   const agents: Record<string, PlainAgent> = {};
   const asker = { type: askerType, ...mayFail(all) && { isClient: true as const } };
   const each = haveIds(all) ? 1 : requests + extraRequests;
-  for (let client = 1; client <= clients; client++) {
+  for (const box of clientBoxes(clients)) {
     for (let request = 1; request <= each; request++) {
-      agents[askerOf(client, request)] = { ...asker, box: `client${client}` };
+      agents[askerOn(box, request)] = { ...asker, box };
     }
   }
   return agents;
@@ -305,17 +289,11 @@ const thinkMsMax = 15_000;
 const healedThinkMsMax = 20;
 
 class MailClient implements Client, Rival {
-  committed = 0;
-  readonly box: string;
-  readonly #number: number;
-  readonly #settings: MailSettings;
-  readonly #repertoire: Repertoire;
+  readonly #sender: RequestSender<Sent>;
   /** With fewer old boxes than this, it uses what only the new code knows. */
   readonly #eagerBelow: number;
-  readonly #stage: Stage<MailSizes>;
-  readonly #shared: Shared;
+  readonly #run: Shared;
   readonly #think: () => number;
-  #asked = 0;
   #owed = false;
   #finished = false;
   /** Whether it makes only short pauses once the faults are over, and whether they are. */
@@ -323,24 +301,11 @@ class MailClient implements Client, Rival {
   #hurries = false;
   /** Counts the plans to ask: those before the last one are ignored. */
   #plans = 0;
-  #lives = 0;
-  #sent: Sent | undefined;
 
-  constructor(
-    number: number,
-    settings: MailSettings,
-    repertoire: Repertoire,
-    stage: Stage<MailSizes>,
-    shared: Shared,
-  ) {
-    this.#number = number;
-    this.box = `client${number}`;
-    this.#settings = settings;
-    this.#repertoire = repertoire;
+  constructor(readonly box: string, shared: Shared) {
+    const { stage } = this.#run = shared;
     const { length: oldBoxes } = stage.world.oldBoxes;
     this.#eagerBelow = oldBoxes > 0 && stage.random() < 0.75 ? oldBoxes : 0;
-    this.#stage = stage;
-    this.#shared = shared;
     const think = paceOf(stage.random, stage.sizes.requests, stage.safetyMs);
     // The faults of a change last longer, and so would pauses. Two of them must not use up the time for an answer.
     this.#think = stage.world.staging ? () => Math.min(think(), thinkMsMax) : think;
@@ -348,33 +313,33 @@ class MailClient implements Client, Rival {
     this.#willHurry = oldBoxes === 0 && !stage.world.staging &&
       groupsIn(stage.world.grid) !== undefined;
     stage.world.observe((event) => this.#onEvent(event));
-    observeLines(stage.world, (agent, line) => {
-      if (agent !== this.#sent?.asker || numberIn(line) !== this.#sent.number) return;
-      this.#onReply(this.#sent, parseMessage(line));
-    });
+    this.#sender = new RequestSender(box, stage, () => this.#plan());
     this.#plan();
   }
 
+  get committed(): number {
+    return this.#sender.committed;
+  }
+
   get done(): boolean {
-    return this.#finished && this.#sent === undefined;
+    return this.#finished && this.#sender.isFree;
   }
 
   get waitsFor(): string | undefined {
     if (this.done) return undefined;
-    const request = this.#sent === undefined ? "anything" : JSON.stringify(this.#sent.message);
-    return `client${this.#number} has no answer to ${request}`;
+    return this.#sender.waitsFor ?? `${this.box} has no answer to anything`;
   }
 
   askNow(): void {
     // Some agents are kept for the request that must be answered after the faults.
-    if (this.#sent !== undefined || !this.#mayGiveUp(extraRequests / 2)) return;
+    if (!this.#sender.isFree || !this.#mayGiveUp(extraRequests / 2)) return;
     this.#finished = false;
     this.#plans++;
     this.#beginRequest();
   }
 
   askAt({ key = "" }: Aim): boolean {
-    if (this.#sent !== undefined || this.#asked >= this.#stage.sizes.requests) return false;
+    if (!this.#sender.isFree || this.#sender.asked >= this.#run.stage.sizes.requests) return false;
     const [, number] = /key(\d+)/.exec(key) ?? [];
     this.#plans++;
     this.#beginRequest(number === undefined ? undefined : Number(number));
@@ -386,105 +351,94 @@ class MailClient implements Client, Rival {
     this.#hurries = this.#willHurry;
     if (!this.#finished && !this.#hurries) return;
     this.#finished = false;
-    if (this.#sent === undefined) this.#plan();
+    if (this.#sender.isFree) this.#plan();
   }
 
   #onEvent(event: WorldEvent): void {
-    if (event.kind !== "note" || event.note.event !== withheld || this.#sent === undefined) return;
+    const { sent } = this.#sender;
+    if (event.kind !== "note" || event.note.event !== withheld || sent === undefined) return;
     const { from, message, isFinal } = fieldsOf(event.note.detail);
-    const isOwn = from === this.#sent.asker &&
-      equalJson(message as Json, this.#sent.message as Json);
-    if (isOwn && isFinal) this.#withdraw(this.#sent);
+    const isOwn = from === sent.asker && equalJson(message as Json, sent.message as Json);
+    if (isOwn && isFinal) this.#withdraw(sent);
   }
 
   #plan(afterMs = this.#think() % (this.#hurries ? healedThinkMsMax : Infinity)): void {
-    const { world, sizes } = this.#stage;
+    const { world, sizes } = this.#run.stage;
     const plan = ++this.#plans;
     world.at(world.now + afterMs, () => {
       if (plan !== this.#plans) return;
-      this.#finished = this.#asked >= sizes.requests && !this.#owed;
+      this.#finished = this.#sender.asked >= sizes.requests && !this.#owed;
       if (!this.#finished) this.#beginRequest();
     });
   }
 
   /** In a change, those that are there now. */
   #targets(): readonly string[] {
-    const asker = askerOf(this.#number, 1);
-    return [this.#settings.to].flat().filter((name) => isPresent(name, asker, this.#stage.world));
+    const { settings: { to }, stage: { world } } = this.#run;
+    return [to].flat().filter((name) => isPresent(name, askerOn(this.box), world));
   }
 
   #beginRequest(key?: number): void {
     if (this.#targets().length === 0) return this.#plan(absentMs);
-    const { random, sizes, history, world } = this.#stage;
-    const { before, during, after, all, isOver } = this.#repertoire;
+    const { settings, stage: { random, sizes, world } } = this.#run;
+    const { before, during, after, all, isOver } = this.#run.repertoire;
     const { length: oldBoxes } = world.oldBoxes;
     const among = isOver(world) ? after : oldBoxes < this.#eagerBelow ? during : before;
     const request = pick(random, among);
     if (request === undefined) return;
-    this.#asked++;
-    const holes = drawHoles(random, sizes.keys, ++this.#shared.values, key).set("id", this.#asked);
-    if (sizes.keys < 3 && this.#settings.keys[1] >= 3 && hasShards(world.grid)) {
-      spreadOverShards(holes);
-    }
-    const message = messageOf(request, holes);
-    const operation = fill(request.operation, holes);
-    const call = request.isJudged
-      ? history.invoke(`client${this.#number}.${this.#lives}`, operation, world.nowUs)
-      : undefined;
-    const asker = askerOf(this.#number, haveIds(all) ? 1 : this.#asked);
-    const { duplicated } = world.mail;
-    const number = request.isDeclared ? this.#asked : undefined;
-    const isEarly = oldBoxes > 0;
-    const sent: Sent = { asker, request, message, holes, call, number, isEarly, duplicated };
-    this.#sent = sent;
-    this.#send(sent);
-    if (this.#mayGiveUp()) this.#later(this.#settings.patienceMs, () => this.#leaveOpen(sent));
+    const turn = this.#sender.asked + 1;
+    const holes = drawHoles(random, sizes.keys, ++this.#run.values, key).set("id", turn);
+    if (sizes.keys < 3 && settings.keys[1] >= 3 && hasShards(world.grid)) spreadOverShards(holes);
+    const sent: Sent = {
+      request,
+      holes,
+      asker: askerOn(this.box, haveIds(all) ? 1 : turn),
+      number: request.isDeclared ? turn : undefined,
+      message: messageOf(request, holes),
+      call: request.isJudged ? this.#sender.invoke(fill(request.operation, holes)) : undefined,
+      isEarly: oldBoxes > 0,
+      duplicated: world.mail.duplicated,
+      retryMs: settings.retryMs ?? (request.isDeclared ? retryMsDefault : undefined),
+      nextTarget: () => this.#nextTarget(sent),
+      onReply: (reply) => this.#onReply(sent, reply),
+    };
+    this.#sender.send(sent);
+    if (this.#mayGiveUp()) world.at(world.now + settings.patienceMs, () => this.#leaveOpen(sent));
     if (!request.isDeclared) return;
     const aim = { agent: sent.target ?? "", key: String(holes.get("key")) };
-    this.#shared.rivals?.follow(aim, () => sent === this.#sent);
+    this.#run.rivals?.follow(aim, () => sent === this.#sender.sent);
   }
 
   /** Goes on to the next request. A declared one must still be answered. */
   #leaveOpen(sent: Sent): void {
-    if (sent !== this.#sent) return;
+    if (sent !== this.#sender.sent) return;
     this.#giveUp();
     const { asker, number, message, target = [] } = sent;
     if (number === undefined) return;
-    const { retryMs, to } = this.#settings;
+    const { retryMs, to } = this.#run.settings;
     const targets = [retryMs === undefined ? target : to].flat();
     const isAfterFaults = this.#owed;
     const onReply = (reply: AnyMessage) => {
       if (reply.type === failureType || !this.#record(sent, reply)) return;
       // It may have set an alarm, which a run waits for only if this has grown.
-      this.committed++;
+      this.#sender.committed++;
       if (isAfterFaults) this.#owed = false;
     };
-    this.#shared.open.add({ asker, number, message, targets, onReply });
+    this.#run.open.add({ asker, number, message, targets, onReply });
   }
 
   /** The last agent that is left never gives up. */
   #mayGiveUp(extra = extraRequests): boolean {
-    return haveIds(this.#repertoire.all) ||
-      this.#asked < this.#stage.sizes.requests + extra;
+    return haveIds(this.#run.repertoire.all) ||
+      this.#sender.asked < this.#run.stage.sizes.requests + extra;
   }
 
-  #send(sent: Sent, only?: string): void {
-    if (sent !== this.#sent) return;
-    const { world, random } = this.#stage;
-    const { retryMs } = this.#settings;
+  #nextTarget(sent: Sent): string | undefined {
     const targets = this.#targets();
-    if (targets.length === 0) return;
-    const target = only ?? pick(random, targets) ?? "";
-    sent.target = target;
-    world.line(sent.asker, formatRequest(target, sent.message, sent.number));
-    if (retryMs !== undefined) this.#later(retryMs, () => this.#send(sent));
+    if (targets.length === 0) return undefined;
     // Another agent would not know that it has seen the request.
-    else if (sent.request.isDeclared) this.#later(retryMsDefault, () => this.#send(sent, target));
-  }
-
-  #later(ms: number, act: () => void): void {
-    const { world } = this.#stage;
-    world.at(world.now + ms, act);
+    const only = this.#run.settings.retryMs === undefined ? sent.target : undefined;
+    return sent.target = only ?? pick(this.#run.stage.random, targets);
   }
 
   /**
@@ -493,38 +447,33 @@ class MailClient implements Client, Rival {
    */
   #withdraw(sent: Sent): void {
     if (!this.#isOnlyCopy(sent) || !this.#mayGiveUp(extraRequests / 2)) return;
-    this.#sent = undefined;
-    if (sent.call !== undefined) this.#stage.history.fail(sent.call);
-    this.#plan();
+    if (sent.call !== undefined) this.#run.stage.history.fail(sent.call);
+    this.#sender.free();
   }
 
   #isOnlyCopy({ duplicated, request }: Sent): boolean {
-    return !request.isDeclared && this.#settings.retryMs === undefined &&
-      this.#stage.world.mail.duplicated === duplicated;
+    return !request.isDeclared && this.#run.settings.retryMs === undefined &&
+      this.#run.stage.world.mail.duplicated === duplicated;
   }
 
   /** A handler has thrown for the request, which had no effect. Another copy of it may have one. */
   #takeFailure(sent: Sent, { why, code, field, isLater }: AnyMessage): void {
-    const { violated, history, count } = this.#stage;
+    const { violated, history, count } = this.#run.stage;
     // A refusal for a unique field is an ordinary outcome.
     if (field === undefined && !sent.request.answers.has(failureType)) {
-      violated(
-        `${code === undefined ? "A handler threw for" : "Its agent refused"} ${
-          JSON.stringify(sent.message)
-        }: ${why}`,
-      );
+      const what = code === undefined ? "A handler threw for" : "Its agent refused";
+      violated(`${what} ${JSON.stringify(sent.message)}: ${why}`);
     }
     const isRemembered = code === "taken" && sent.request.isDeclared;
-    if (isLater || !(isRemembered || this.#isOnlyCopy(sent))) this.#lives++;
+    if (isLater || !(isRemembered || this.#isOnlyCopy(sent))) this.#sender.lives++;
     else if (sent.call !== undefined) history.fail(sent.call);
     count(sent.request.mark);
   }
 
   #giveUp(): void {
-    this.#sent = undefined;
-    this.#lives++;
-    this.#stage.count("requests given up");
-    this.#plan();
+    this.#sender.lives++;
+    this.#run.stage.count("requests given up");
+    this.#sender.free();
   }
 
   #onReply(sent: Sent, reply: AnyMessage): void {
@@ -532,20 +481,19 @@ class MailClient implements Client, Rival {
       if (unknownOutcomes.includes(reply.code)) return this.#giveUp();
       this.#takeFailure(sent, reply);
     } else if (!this.#record(sent, reply)) return;
-    this.#sent = undefined;
-    this.committed++;
+    this.#sender.committed++;
     this.#owed = false;
-    this.#plan();
+    this.#sender.free();
   }
 
   /** Returns whether the reply answers the request. */
   #record(sent: Sent, reply: AnyMessage): boolean {
     const result = resultIn(sent, reply);
     if (result === undefined) return false;
-    const { count, history, world } = this.#stage;
+    const { count, history, world } = this.#run.stage;
     count(sent.request.mark);
     // The model describes the new code. That the request has taken effect is all that it can say of this answer.
-    const isOldForm = sent.isEarly && lacksNewField(sent.request, reply, this.#repertoire);
+    const isOldForm = sent.isEarly && lacksNewField(sent.request, reply, this.#run.repertoire);
     if (sent.call !== undefined) {
       history.answer(sent.call, isOldForm ? anyResult : result, world.nowUs);
     }

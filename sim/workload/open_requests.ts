@@ -5,11 +5,11 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { ledgerOf, workIn } from "../../core/host/records/ledger.ts";
 import { readCaller } from "../../core/host/requests/requests.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
 import { agentId } from "../../core/id.ts";
-import { proxyOn, roleOf } from "../../core/grid/parts.ts";
+import { proxyOn } from "../../core/grid/parts.ts";
 import type { Play, Stage } from "../search/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
+import { runningAt } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
 import { formatRequest, numberIn, observeLines, parseMessage } from "./asker.ts";
 
@@ -135,10 +135,8 @@ function describeOwed(request: OpenRequest | undefined): string | undefined {
 /** The requests that an agent could still answer, by asker and number. */
 function keptCallers(world: World): Set<string> {
   const parts = new Set<unknown>(world.activities.states.values());
-  for (const { id, type } of world.grid.agents.values()) {
-    const role = roleOf(type);
-    const outer = (role ?? "executor") === "executor" ? world.stateOf(id) : undefined;
-    const state = outer && role === "executor" ? agentIn(outer)?.state : outer;
+  for (const entry of world.grid.agents.values()) {
+    const state = runningAt(world, entry)?.state;
     if (state === undefined) continue;
     parts.add(state).add(fieldsOf(state).durable).add([...workIn(ledgerOf(state))]);
   }

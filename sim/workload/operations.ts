@@ -6,7 +6,12 @@ import { counter } from "../../agents/machine/counter.ts";
 import { kv } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
 import type { Problem } from "../../core/config/problem.ts";
-import { holesIn, type Simulation } from "../../core/config/simulation.ts";
+import {
+  holesIn,
+  type MailSettings,
+  type Simulation,
+  type TerminalSettings,
+} from "../../core/config/simulation.ts";
 import { type Path, show } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import {
@@ -34,19 +39,34 @@ export interface WorkloadProblem extends Pick<Problem, "found" | "wanted" | "hin
   readonly steps: Path;
 }
 
+/** A request in the form that both workloads share. */
+interface Written {
+  readonly path: Path;
+  readonly template: unknown;
+  readonly operation?: unknown;
+  readonly judged?: boolean | undefined;
+  readonly answers?: readonly string[] | { readonly [answer: string]: unknown } | undefined;
+}
+
+export function requestsOf(workload: TerminalSettings | MailSettings): Written[] {
+  const key = workload.type === "terminal" ? "lines" : "messages";
+  const all = workload.type === "terminal"
+    ? workload.lines.map((each) =>
+      typeof each === "string" ? { template: each } : { ...each, template: each.line }
+    )
+    : workload.messages.map((each) => ({ ...each, template: each.message }));
+  return all.map((each, index) => ({ ...each, path: ["workload", key, index] }));
+}
+
 /** The operations and results that a built-in model does not know; none for a custom model. */
 export function validateOperations({ model, workload }: Simulation): WorkloadProblem[] {
   const machine = [counter, kv].find(({ name }) => name === model);
   if (machine === undefined || typeof workload === "string" || workload.type === "generated") {
     return [];
   }
-  const [key, requests] = workload.type === "terminal"
-    ? ["lines", workload.lines.map((each) => typeof each === "string" ? { line: each } : each)]
-    : ["messages", workload.messages];
-  return requests.flatMap(({ operation, answers }, index) => {
+  return requestsOf(workload).flatMap(({ path: steps, operation, answers }) => {
     // Such a request is not judged, or `checkSimulation` has said what it lacks.
     if (operation === undefined || answers === undefined || Array.isArray(answers)) return [];
-    const steps = ["workload", key, index];
     return [
       ...operationProblems(machine, [...steps, "operation"], operation),
       ...resultProblems(machine, [...steps, "answers"], answers),
@@ -90,14 +110,12 @@ export function validateMessages(
   schemaOf: (agent: string, type: string) => Schema<unknown> | undefined,
 ): WorkloadProblem[] {
   if (typeof workload === "string" || workload.type !== "mail") return [];
-  const targets = typeof workload.to === "string" ? [workload.to] : workload.to;
   return workload.messages.flatMap(({ message }, index) => {
     const sent = fill(message, sample);
-    const mismatches = targets.flatMap((agent) => {
+    const [hint] = [workload.to].flat().flatMap((agent) => {
       const schema = schemaOf(agent, message.type);
       return schema === undefined ? [] : describeMismatch(schema, bodyFor(schema, sent)) ?? [];
     });
-    const [hint] = mismatches;
     if (hint === undefined) return [];
     const steps = ["workload", "messages", index, "message"];
     return [{

@@ -2,7 +2,6 @@
 // as if every box and the network had paused. No agent may rely on that never happening.
 
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
 import { plural } from "../../core/config/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
@@ -19,7 +18,7 @@ import { isMajority } from "../../core/grid/majority.ts";
 import { checkResultsKept, RetryWatch, type Runner } from "../checks/work_checks.ts";
 import { type Wait, waitsOf } from "../checks/work_waits.ts";
 import { awaitsRunAmong, hasLoop } from "../checks/workflow_checks.ts";
-import { isRetention } from "../world/workflow_runs.ts";
+import { isRetention, runningAt } from "../world/workflow_runs.ts";
 
 /** How often it looks whether time can be skipped. */
 const lookMs = 50;
@@ -314,21 +313,15 @@ export class PendingWatch {
   #runnersOn(boxes: readonly string[] | undefined): Map<string, Runner> {
     const runners = new Map<string, Runner>();
     for (const entry of this.#grid.agents.values()) {
-      const { id, type, box } = entry;
-      const isExecutor = roleOf(type) === "executor";
-      if (!isExecutor && roleOf(type) !== undefined) continue;
-      if (boxes?.includes(box) === false) continue;
-      const name = isExecutor ? groupOf(id) : ownNameOf(entry);
-      const state = this.#world.stateOf(id);
-      const runner = state && (isExecutor ? actingIn(state) : {
-        term: 0,
-        isCommitted: true,
-        state,
-        definition: this.#world.inspect(id)?.definition,
-        timers: () => this.#world.hostOf(id)?.timers.filter(({ agent }) => agent === id) ?? [],
-      });
-      if (runner === undefined || (runners.get(name)?.term ?? 0) > runner.term) continue;
-      runners.set(name, { ...runner, agent: ownNameOf(entry), name, box });
+      const { id, box } = entry;
+      const running = boxes?.includes(box) === false ? undefined : runningAt(this.#world, entry);
+      if (running === undefined) continue;
+      const { host, term } = running;
+      const name = host ? groupOf(id) : id;
+      if ((runners.get(name)?.term ?? 0) > term) continue;
+      const timers = () =>
+        host?.timers ?? this.#world.hostOf(id)?.timers.filter(({ agent }) => agent === id) ?? [];
+      runners.set(name, { ...running, agent: ownNameOf(entry), name, box, timers });
     }
     return runners;
   }
@@ -344,11 +337,6 @@ export class PendingWatch {
     return this.#core?.includes(this.#world.boxOf(name)) === true &&
       status !== "stopped" && status !== "failed";
   }
-}
-
-function actingIn(executor: object): Omit<Runner, "agent" | "name" | "box"> | undefined {
-  const agent = agentIn(executor);
-  return agent && { ...agent, timers: () => agent.host.timers };
 }
 
 /** A run may end with an alarm that is set, but not with one whose handler throws. */

@@ -156,35 +156,25 @@ export class GroupJudge<S extends JudgedState> {
   }
 
   #requireSame(agents: readonly string[], sharedBy: (agent: string) => unknown): void {
-    const [first = "", other] = [agents[0], this.#oddOne(agents, sharedBy)];
-    if (other === undefined) return;
-    const found = differenceOf(sharedBy(first), sharedBy(other));
-    const where = found === undefined
-      ? ""
-      : `: ${found.place} is ${found.first} on the one, and ${found.second} on the other`;
-    this.#violated(
-      `${first} and ${other} have executed the same, and have different states${where}`,
-    );
+    const states = agents.map(sharedBy);
+    const odd = indexOfOdd(states);
+    if (odd < 0) return;
+    const found = differenceOf(states[0], states[odd]);
+    const where = found &&
+      `: ${found.place} is ${found.first} on the one, and ${found.second} on the other`;
+    const both = `${agents[0]} and ${agents[odd]}`;
+    this.#violated(`${both} have executed the same, and have different states${where ?? ""}`);
   }
 
   /** Whether these replicas have the same replicated state. */
   areEqual(agents: readonly string[]): boolean {
-    return this.#oddOne(agents) === undefined;
+    return indexOfOdd(agents.map((agent) => this.#sharedBy(agent))) < 0;
   }
 
   /** Without the former members in Paxos: a replica that a change has added takes those of its own grid for the founders. */
   #sharedBy(agent: string): unknown {
     const { application } = this.member(agent) ?? {};
     return application && { ...application, old: undefined };
-  }
-
-  /** A replica whose state is not that of the first. */
-  #oddOne(
-    agents: readonly string[],
-    sharedBy = (agent: string) => this.#sharedBy(agent),
-  ): string | undefined {
-    const states = agents.map((agent) => digestOf(sharedBy(agent)));
-    return agents.find((_, index) => states[index] !== states[0]);
   }
 
   /**
@@ -207,6 +197,10 @@ export class GroupJudge<S extends JudgedState> {
     return isMajority(whole.length, latest.members.length);
   }
 }
+
+/** That of a state which is not like the first; -1 if all are equal. */
+const indexOfOdd = (states: readonly unknown[]): number =>
+  states.map((state) => digestOf(state)).findIndex((digest, _, all) => digest !== all[0]);
 
 /** What a judge asks the state of a `vr_replica`. */
 export const vrGroup: GroupProtocol<ReplicaState> = {

@@ -1,5 +1,5 @@
-// Sends the requests of one generated or scripted client. It repeats each under the same number, records it in the
-// history, and judges the failures that it gets.
+// Sends the requests of one client through its askers: it repeats each until a reply ends it, and names the client in
+// the history. Generated and scripted clients also share how replies are judged.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { GeneratedSettings } from "../../core/config/simulation.ts";
@@ -13,21 +13,29 @@ import type { GeneratedRequests } from "./generated/requests.ts";
 import type { Stage } from "../search/scenario.ts";
 import { describeThrown, type StackOf } from "../world/thrown.ts";
 import { formatRequest, numberIn, observeLines, parseMessage } from "./asker.ts";
-import { isPresent, type OpenRequest, type OpenRequests, retryMsDefault } from "./open_requests.ts";
+import { isPresent, type OpenRequests, retryMsDefault } from "./open_requests.ts";
 import type { Rivals } from "./rivals.ts";
 
 /** How many copies are sent before a request is left to `OpenRequests`. */
-const copiesMax = 4;
+export const copiesMax = 4;
 
 /** The codes of failures that are no mistake of an agent. */
 const blameless: readonly unknown[] = ["tooOld", "clockAhead", "deleted"];
 
-/** The agent through which the client on this box sends. */
-export const askerOn = (box: string): string => `${box}/1`;
+/** The boxes of so many clients of a kind. */
+export const clientBoxes = (length = 0, kind = "client"): string[] =>
+  Array.from({ length }, (_, index) => `${kind}${index + 1}`);
+
+/** The agent through which the client on this box sends, or one of several. */
+export const askerOn = (box: string, number = 1): string => `${box}/${number}`;
 
 /** A request, and the entity that it is for. */
 export interface Drawn extends Aim {
   readonly message: AnyMessage;
+  /** Whether to send another copy, after so many. If not, it is left to `OpenRequests`. */
+  persists(copies: number): boolean;
+  /** It has its answer or its failure. That may come after its sender is free. */
+  onReply?(reply: AnyMessage): void;
 }
 
 /** What the senders of a run share. */
@@ -40,95 +48,106 @@ export interface Sending {
   readonly rivals: Rivals;
 }
 
-/** What a client hears of its requests. */
-export interface SenderHooks {
-  /** A request has its answer or its failure. That may come after `onFree`. */
-  onReply?(reply: AnyMessage): void;
-  /** The sender can take another request: the last one is answered, or left to `OpenRequests`. */
-  onFree?(): void;
-  /** Whether to go on repeating after the usual number of copies; default: no. */
-  persists?(): boolean;
-  /** Whether to stop repeating before that; default: no. */
-  movesOn?(): boolean;
+/** A request that awaits its reply. */
+export interface Outgoing {
+  readonly asker: string;
+  /** Undefined unless its agent declares it. */
+  readonly number: number | undefined;
+  readonly message: AnyMessage;
+  /** Undefined if it is sent only once. */
+  readonly retryMs: number | undefined;
+  /** The receiver of the next copy, after so many; undefined to send no more. */
+  nextTarget(copies: number): string | undefined;
+  onReply(reply: AnyMessage): void;
 }
 
-export class RequestSender {
-  /** How many requests have had a reply. */
+export class RequestSender<Sent extends Outgoing = Outgoing> {
+  /** How many requests it has sent. */
+  asked = 0;
+  /** How many have had a reply. */
   committed = 0;
-  readonly asker: string;
-  readonly #box: string;
-  readonly #run: Sending;
-  readonly #hooks: SenderHooks;
-  #asked = 0;
-  /** In a history, a client has one open call at most. */
-  #lives = 0;
-  #sent: OpenRequest | undefined;
+  /** Counts the calls of unknown outcome: in a history, a client has one open call at most. */
+  lives = 0;
+  /** Undefined if it can take another request. */
+  sent: Sent | undefined;
 
-  constructor(box: string, run: Sending, hooks: SenderHooks) {
-    this.asker = askerOn(box);
-    this.#box = box;
-    this.#run = run;
-    this.#hooks = hooks;
-    observeLines(run.stage.world, (agent, line) => {
-      if (agent !== this.#sent?.asker || numberIn(line) !== this.#sent.number) return;
-      this.#sent.onReply(parseMessage(line));
-      this.#free();
+  /** @param onFree Called when the last request is answered, or given up. */
+  constructor(readonly box: string, readonly stage: Stage<never>, readonly onFree: () => void) {
+    observeLines(stage.world, (agent, line) => {
+      if (agent !== this.sent?.asker || numberIn(line) !== this.sent.number) return;
+      this.sent.onReply(parseMessage(line));
     });
   }
 
   get isFree(): boolean {
-    return this.#sent === undefined;
+    return this.sent === undefined;
   }
 
   get waitsFor(): string | undefined {
-    return this.#sent && `${this.#box} has no answer to ${JSON.stringify(this.#sent.message)}`;
+    return this.sent && `${this.box} has no answer to ${JSON.stringify(this.sent.message)}`;
   }
 
-  send(drawn: Drawn): void {
+  /** Adds a call to the history, and returns its number. */
+  invoke(operation: Json): number {
+    const { history, world } = this.stage;
+    return history.invoke(`${this.box}.${this.lives}`, operation, world.nowUs);
+  }
+
+  send(sent: Sent): void {
     assert(this.isFree, "a client sends one request at a time");
-    const { stage: { world, history, count }, rivals } = this.#run;
-    const { agent, message } = drawn;
-    const call = history.invoke(`${this.#box}.${this.#lives}`, message as Json, world.nowUs);
-    // A model describes only the new code.
-    const isEarly = world.oldBoxes.length > 0;
-    const onReply = (reply: AnyMessage) => {
-      this.committed++;
-      if (reply.type === failureType) {
-        if (reply.code === "taken" && !reply.isLater) {
-          history.fail(call);
-          this.#run.requests.retract(message);
-        } else this.#lives++;
-        // A refusal for a unique field is an ordinary outcome.
-        if (reply.field !== undefined) count(`answered.${message.type}`);
-        else judgeFailure(drawn, reply, this.#run);
-      } else {
-        count(`answered.${message.type}`);
-        history.answer(call, isEarly ? anyResult : reply as Json, world.nowUs);
-      }
-      this.#hooks.onReply?.(reply);
-    };
-    const sent = { asker: this.asker, number: ++this.#asked, targets: [agent], message, onReply };
-    this.#sent = sent;
-    this.#repeat(sent, agent, 0);
-    rivals.follow(drawn, () => sent === this.#sent);
+    this.asked++;
+    this.sent = sent;
+    this.#repeat(sent, 0);
   }
 
-  #repeat(sent: OpenRequest, agent: string, copies: number): void {
-    if (sent !== this.#sent) return;
-    const { stage: { world }, open } = this.#run;
-    const hasSentAll = copies >= copiesMax && !this.#hooks.persists?.();
-    if (hasSentAll || this.#hooks.movesOn?.() || !isPresent(agent, sent.asker, world)) {
-      this.#lives++;
-      open.add(sent);
-      return this.#free();
-    }
-    world.line(sent.asker, formatRequest(agent, sent.message, sent.number));
-    world.at(world.now + retryMsDefault, () => this.#repeat(sent, agent, copies + 1));
+  free(): void {
+    this.sent = undefined;
+    this.onFree();
   }
 
-  #free(): void {
-    this.#sent = undefined;
-    this.#hooks.onFree?.();
+  #repeat(sent: Sent, copies: number): void {
+    const target = sent === this.sent ? sent.nextTarget(copies) : undefined;
+    if (target === undefined) return;
+    const { world } = this.stage;
+    const { asker, message, number, retryMs } = sent;
+    world.line(asker, formatRequest(target, message, number));
+    if (retryMs !== undefined) world.at(world.now + retryMs, () => this.#repeat(sent, copies + 1));
+  }
+}
+
+/** Sends a request of a generated or scripted client. */
+export function sendDrawn(sender: RequestSender, drawn: Drawn, run: Sending): void {
+  const { stage: { world, history, count }, open, rivals, requests } = run;
+  const { agent, message } = drawn;
+  const asker = askerOn(sender.box);
+  const call = sender.invoke(message as Json);
+  // A model describes only the new code.
+  const isEarly = world.oldBoxes.length > 0;
+  const number = sender.asked + 1;
+  const sent = { asker, number, message, retryMs: retryMsDefault, nextTarget, onReply };
+  sender.send(sent);
+  rivals.follow(drawn, () => sent === sender.sent);
+
+  function nextTarget(copies: number): string | undefined {
+    if (drawn.persists(copies) && isPresent(agent, asker, world)) return agent;
+    sender.lives++;
+    open.add({ ...sent, targets: [agent] });
+    sender.free();
+  }
+
+  function onReply(reply: AnyMessage): void {
+    sender.committed++;
+    const isFailure = reply.type === failureType;
+    if (!isFailure) history.answer(call, isEarly ? anyResult : reply as Json, world.nowUs);
+    else if (reply.code === "taken" && !reply.isLater) {
+      history.fail(call);
+      requests.retract(message);
+    } else sender.lives++;
+    // A refusal for a unique field is an ordinary outcome.
+    if (isFailure && reply.field === undefined) judgeFailure(drawn, reply, run);
+    else count(`answered.${message.type}`);
+    drawn.onReply?.(reply);
+    if (sent === sender.sent) sender.free();
   }
 }
 

@@ -3,10 +3,9 @@
 // A wait for an agent on the same box takes no time at all. On a real box, a request still gets into it in two ways: it is
 // in one batch with the input that begins the wait, or the budget ends before the local mail is delivered.
 
-import type { HandlerCall } from "../../core/definitions/monitor.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
-import { roleOf } from "../../core/grid/parts.ts";
 import type { Step } from "../../core/host/step.ts";
+import { placesOf } from "../world/workflow_runs.ts";
 import type { Aim } from "./generated/knowledge.ts";
 import type { Use } from "../checks/purity/tape.ts";
 import type { Stage } from "../search/scenario.ts";
@@ -48,7 +47,7 @@ export class Rivals {
   constructor(stage: Stage<never>) {
     const { world } = this.#stage = stage;
     world.observe((event) => this.#onEvent(event));
-    stage.observeSteps?.((call) => (uses) => this.#onStep(call, uses));
+    stage.observeSteps?.((_call, step) => (uses) => this.#onStep(step, uses));
     world.handlers.observe({
       ended: (box) => {
         if (this.#isSlow) world.inboxOf(box).spendBudget();
@@ -89,9 +88,8 @@ export class Rivals {
     }
   }
 
-  #onStep({ args, contextAt }: HandlerCall, uses: readonly Use[]): void {
+  #onStep(step: Step, uses: readonly Use[]): void {
     const { world, random } = this.#stage;
-    const step = args[contextAt] as Step;
     this.#isSlow = this.#isNextSlow;
     this.#isNextSlow &&= random() < 0.5;
     if (!this.#targets.has(step.self)) return;
@@ -131,9 +129,8 @@ export class Rivals {
   /** The running boxes on which the entity may be served. */
   #boxesOf({ agent }: Aim): string[] {
     const { world } = this.#stage;
-    return [...world.grid.agents.values()].filter((entry) =>
-      (roleOf(entry.type) ?? "executor") === "executor" && ownNameOf(entry) === agent
-    ).map(({ box }) => box).filter((box) => world.isUp(box));
+    return placesOf(world.grid, agent)
+      .map(({ box }) => box).filter((box) => world.isUp(box));
   }
 
   #send(aim: Aim): void {

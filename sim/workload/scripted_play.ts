@@ -6,7 +6,7 @@ import { livenessMsDefault } from "../search/run.ts";
 import type { Play, Sizes } from "../search/scenario.ts";
 import type { World } from "../world/world.ts";
 import type { PendingWatch } from "./pending.ts";
-import type { Sending } from "./request_sender.ts";
+import { clientBoxes, type Sending } from "./request_sender.ts";
 import type { ScriptedClient } from "./scripted_client.ts";
 import { endedMark, ScriptedPlayer, type Scripting } from "./scripted_player.ts";
 import type { ScriptedTargets } from "./scripted_targets.ts";
@@ -48,8 +48,7 @@ export function scriptedSizes(definitions: readonly ScriptedClient[]): Workload[
 
 /** The boxes of the clients that run a definition. */
 export function scriptedBoxes(definition: ScriptedClient, sizes: Sizes<string>): string[] {
-  const length = sizes[sizeOf(definition)] ?? 0;
-  return Array.from({ length }, (_, index) => `${definition.name}${index + 1}`);
+  return clientBoxes(sizes[sizeOf(definition)], definition.name);
 }
 
 /** A line of the summary, unless each definition has run to its end at least once. */

@@ -5,8 +5,9 @@ import { messageOf } from "../../core/error.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { AmbientError, StepError } from "../world/ambient.ts";
+import { clipped } from "../world/difference.ts";
 import { isPresent, retryMsDefault } from "./open_requests.ts";
-import { RequestSender, type Sending } from "./request_sender.ts";
+import { askerOn, copiesMax, RequestSender, sendDrawn, type Sending } from "./request_sender.ts";
 import type { ScriptedClient } from "./scripted_client.ts";
 import { type Instruction, ScriptedCode } from "./scripted_code.ts";
 import type { ScriptedTargets } from "./scripted_targets.ts";
@@ -64,11 +65,7 @@ export class ScriptedPlayer implements Client {
     // With a stream of its own, a client makes the same choices when shrinking removes others.
     const random = seededRandom(deriveSeed(world.seed, `scripted client ${box}`));
     this.#code = new ScriptedCode(definition, { name: box, world, random, targets, stackOf });
-    this.#sender = new RequestSender(box, run, {
-      onReply: (reply) => this.#take(reply),
-      onFree: () => this.#wait(),
-      persists: () => world.now < this.#healedAt,
-    });
+    this.#sender = new RequestSender(box, run.stage, () => this.#wait());
     world.at(startMs, () => this.#resume());
   }
 
@@ -133,14 +130,17 @@ export class ScriptedPlayer implements Client {
     const { kind, agent, message } = question;
     const isEarly = targets.isChanged(agent) && !isCurrent();
     const isKnown = !isEarly || targets.isKnownToAll(agent, message);
-    if (!isKnown || !isPresent(agent, this.#sender.asker, world)) {
+    if (!isKnown || !isPresent(agent, askerOn(this.box), world)) {
       return world.at(world.now + retryMsDefault, () => this.#ask(question));
     }
     this.#asked = { ...question, isEarly };
+    const onReply = (reply: AnyMessage) => this.#take(reply);
     if (kind === "ask") {
-      return this.#sender.send({ agent, key: targets.keyOf(agent, message), message });
+      const key = targets.keyOf(agent, message);
+      const persists = (copies: number) => copies < copiesMax || world.now < this.#healedAt;
+      return sendDrawn(this.#sender, { agent, key, message, persists, onReply }, this.#run);
     }
-    world.operator.ask(agent, message, (reply) => this.#take(reply));
+    world.operator.ask(agent, message, onReply);
     this.#wait();
   }
 
@@ -184,6 +184,5 @@ export class ScriptedPlayer implements Client {
 
 function shown(message: AnyMessage | undefined): string {
   const { type, ...fields } = message ?? {};
-  const text = JSON.stringify({ type, ...fields });
-  return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)} ...` : text;
+  return clipped(JSON.stringify({ type, ...fields }), shownLengthMax);
 }

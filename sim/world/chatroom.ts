@@ -33,16 +33,8 @@ interface Link {
   lastUs: number;
 }
 
-type Line =
-  | { readonly kind: "hello" }
-  | { readonly kind: "ping" }
-  | { readonly kind: "text"; readonly text: string }
-  /** The end of the connection, as the operating system reports it when a process dies. */
-  | { readonly kind: "close" };
-
-type ChatroomEvent =
-  | { readonly kind: "tick"; readonly run: Run }
-  | { readonly kind: "line"; readonly from: Run; readonly to: Run; readonly line: Line };
+/** `close`: the end of the connection, as the operating system reports it when a process dies. */
+type Line = "hello" | "ping" | "close" | { readonly text: string };
 
 /**
  * Boxes that chat in virtual time, which advances only in {@linkcode SimulatedChatroom.advance}.
@@ -57,7 +49,7 @@ type ChatroomEvent =
  * ```
  */
 export class SimulatedChatroom {
-  readonly #timeline = new Timeline<ChatroomEvent>();
+  readonly #timeline = new Timeline<() => void>();
   readonly #numeric: boolean;
   readonly #random: Random;
   readonly #runs = new Map<BoxId, Run>();
@@ -91,7 +83,7 @@ export class SimulatedChatroom {
       if (knows(peer.name) && peer.knows(name)) this.#connect(run, peer);
     }
     this.#runs.set(name, run);
-    this.#timeline.schedule(this.#timeline.nowUs, { kind: "tick", run });
+    this.#timeline.schedule(this.#timeline.nowUs, () => this.#tick(run));
   }
 
   /**
@@ -102,7 +94,7 @@ export class SimulatedChatroom {
   crash(box: string): void {
     const run = this.#running(box);
     this.#runs.delete(run.name);
-    for (const peer of run.links.keys()) this.#send(run, peer, { kind: "close" });
+    for (const peer of run.links.keys()) this.#send(run, peer, "close");
   }
 
   /**
@@ -113,9 +105,7 @@ export class SimulatedChatroom {
   command(box: string, line: string): string | undefined {
     const run = this.#running(box);
     const { reply, broadcast, crash } = run.membership.command(line, this.now);
-    for (const peer of broadcast?.to ?? []) {
-      this.#send(run, peer, { kind: "text", text: broadcast?.text ?? "" });
-    }
+    broadcast?.to.forEach((peer) => this.#send(run, peer, broadcast));
     if (crash) this.crash(box);
     return reply;
   }
@@ -127,12 +117,7 @@ export class SimulatedChatroom {
    */
   advance(ms: number): void {
     const endUs = this.#timeline.nowUs + toUs(ms);
-    while (true) {
-      const event = this.#timeline.next(endUs);
-      if (event === undefined) break;
-      if (event.kind === "tick") this.#tick(event.run);
-      else this.#receive(event.from, event.to, event.line);
-    }
+    for (let act; (act = this.#timeline.next(endUs));) act();
     this.#timeline.pass(endUs);
   }
 
@@ -149,7 +134,7 @@ export class SimulatedChatroom {
   #connect(one: Run, other: Run): void {
     for (const [from, to] of [[one, other], [other, one]] as const) {
       from.links.set(to.name, { to, lastUs: 0 });
-      this.#send(from, to.name, { kind: "hello" });
+      this.#send(from, to.name, "hello");
     }
   }
 
@@ -158,17 +143,17 @@ export class SimulatedChatroom {
     if (link === undefined) return;
     const latencyUs = randomInteger(this.#random, latencyUsMin, latencyUsMax);
     link.lastUs = Math.max(link.lastUs, this.#timeline.nowUs + latencyUs);
-    this.#timeline.schedule(link.lastUs, { kind: "line", from, to: link.to, line });
+    this.#timeline.schedule(link.lastUs, () => this.#receive(from, link.to, line));
   }
 
   #receive(from: Run, to: Run, line: Line): void {
     if (!this.#isRunning(to)) return;
     // A peer that has restarted has a new link. Lines on its old link say nothing about the new one.
     const current = to.links.get(from.name)?.to === from;
-    if (line.kind === "text") to.membership.received(line.text);
+    if (typeof line === "object") to.membership.received(line.text);
     if (!current) return;
-    if (line.kind === "hello") to.membership.up(from.name, this.now);
-    else if (line.kind !== "close") to.membership.heard(from.name, this.now);
+    if (line === "hello") to.membership.up(from.name, this.now);
+    else if (line !== "close") to.membership.heard(from.name, this.now);
     else {
       to.links.delete(from.name);
       to.membership.down(from.name);
@@ -179,9 +164,9 @@ export class SimulatedChatroom {
     if (!this.#isRunning(run)) return;
     // No peer is silent for long enough to be dropped.
     const { ping, nextAt } = run.membership.tick(this.now);
-    for (const peer of ping) this.#send(run, peer, { kind: "ping" });
+    for (const peer of ping) this.#send(run, peer, "ping");
     // Wait at least 1 ms, as real boxes do: after rounding, the time of a ping may seem to be slightly ahead.
     const waitMs = Math.min(Math.max(nextAt - this.now, 1), heartbeatMs.busy);
-    this.#timeline.schedule(this.#timeline.nowUs + toUs(waitMs), { kind: "tick", run });
+    this.#timeline.schedule(this.#timeline.nowUs + toUs(waitMs), () => this.#tick(run));
   }
 }

@@ -5,6 +5,12 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { WorldOptions } from "./options.ts";
 
+/** A grid, and the definitions by the names that it has for them. */
+export interface Program {
+  readonly grid: Grid;
+  readonly definitions: ReadonlyMap<string, AgentDefinition>;
+}
+
 /** The types of the agents of a grid, as their definitions call them. One that lives on several boxes has its own. */
 export function typesIn(
   { agents }: Grid,
@@ -39,9 +45,6 @@ export function requireMessageType(
   const types = new Set([...definitions.values()].flatMap((each) => Object.keys(each.protocol)));
   if (type === "text" || types.has(type)) return;
   const hint = perhaps(type, [...types]);
-  throw new RangeError(
-    `Cannot drop mail of type "${type}": no agent has such messages${
-      hint === undefined ? "" : `; ${hint}`
-    }`,
-  );
+  const why = `no agent has such messages${hint === undefined ? "" : `; ${hint}`}`;
+  throw new RangeError(`Cannot drop mail of type "${type}": ${why}`);
 }

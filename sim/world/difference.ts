@@ -12,6 +12,14 @@ export interface Difference {
 
 const shownLengthMax = 80;
 
+/** The start of a text, if it is longer than this. */
+export const clipped = (text: string, lengthMax: number): string =>
+  text.length > lengthMax ? `${text.slice(0, lengthMax)} ...` : text;
+
+/** The parts of a Map, a Set or another object, each with its key or its position. */
+export const entriesIn = (value: object): [key: unknown, part: unknown][] =>
+  value instanceof Map ? [...value] : Object.entries(value instanceof Set ? [...value] : value);
+
 /** Compares plain data, whatever the order of their keys; undefined if they are equal. */
 export function differenceOf(
   first: unknown,
@@ -53,7 +61,4 @@ function textOf(data: unknown): string {
   return typeof data === "number" ? String(data) : encodeData(data);
 }
 
-function shown(data: unknown): string {
-  const text = textOf(data);
-  return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)} ...` : text;
-}
+const shown = (data: unknown): string => clipped(textOf(data), shownLengthMax);

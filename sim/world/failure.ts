@@ -27,6 +27,8 @@ export interface Finding {
   readonly subject?: string;
   /** Where the user's code has thrown, as `/own/counter.ts:3:7`. */
   readonly place?: string | undefined;
+  /** The handler that acts differently when it is repeated, as `on.add`, with its entity. */
+  readonly culprit?: { readonly handler: string; readonly agent: string; readonly key: unknown };
   /** For an invariant: what it expects, and what it has seen. */
   readonly mismatch?: { readonly expected: string; readonly seen: string };
 }
@@ -86,19 +88,14 @@ export function isForClient({ client, then, error }: Fault, { agents }: Grid): b
  */
 export function describeFault(
   fault: Fault,
-  { grid, stackOf }: { readonly grid: Grid; readonly stackOf: StackOf },
+  { grid, stackOf }: { readonly grid: Grid; readonly stackOf: StackOf | undefined },
   which: string,
 ): Finding {
-  const { agent, error } = fault;
-  const stack = stackOf(typeOf(agent, grid) ?? "", error);
+  const { agent, error, client, then } = fault;
+  const isStopped = client !== undefined && then === "stopped";
+  const end = isStopped ? ", and was stopped for a client's message" : "";
+  const stack = stackOf?.(typeOf(agent, grid) ?? "", error);
   const thrown = describeThrown(error, stack);
-  const text = `Agent "${agent}" faulted${which}${describeEnd(fault)}: ${thrown}`;
+  const text = `Agent "${agent}" faulted${which}${end}: ${thrown}`;
   return { kind: "other", text, place: placeOfThrow(error, stack) };
-}
-
-/** What to add to "faulted" if a client's message has ended the agent. */
-function describeEnd({ client, then }: Fault): string {
-  return client !== undefined && then === "stopped"
-    ? ", and was stopped for a client's message"
-    : "";
 }

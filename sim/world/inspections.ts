@@ -24,82 +24,52 @@ import { withoutTags } from "../../core/contract/tags.ts";
 /** The name of the client that asks them. */
 export const operatorName = "ovid.operator" as AgentId;
 
-/** Sends a question to an agent, and returns its result or its failure. */
-export type Exchange = (question: AnyMessage) => AnyMessage;
+/** The questions to one agent. Each throws a `TypeError` if it is wrong, or the agent refuses it. */
+export class Inspector {
+  /** @param exchange Sends a question to the agent, and returns its result or its failure. */
+  constructor(readonly agent: string, readonly exchange: (question: AnyMessage) => AnyMessage) {}
 
-/** @throws {TypeError} if the question is wrong, or the agent refuses it. */
-function resultOf<T extends InspectionType>(
-  exchange: Exchange,
-  act: string,
-  question: { readonly type: T } & Inspections[T],
-): Results[T] {
-  const message = question as AnyMessage;
-  const problem = validateInspection(message);
-  if (problem !== undefined) throw new TypeError(`Cannot ${act}: ${problem.why}`);
-  const { type, ...result } = withoutTags(exchange(message));
-  if (type !== resultType) throw new TypeError(`Cannot ${act}: ${result.why}`);
-  return result as Results[T];
-}
-
-/** Asks all questions of a list or a count. */
-function complete<Result>(
-  exchange: Exchange,
-  act: string,
-  begin: (errorOf: ErrorOf) => ListCall<Result>,
-): Result {
-  const call = begin((why) => new TypeError(`Cannot ${act}: ${why}`));
-  let step = call.next();
-  while (!step.done) {
-    step = call.next(resultOf(exchange, act, step.value as { type: InspectionType }));
+  /** A full page, although those of a host may be short. */
+  list<Page>(options: object): Page {
+    return this.#complete("list", (errorOf) => listCall(options, errorOf, console.warn)) as Page;
   }
-  return step.value;
-}
 
-/** A full page, although those of a host may be short. */
-export function askForList<Page>(exchange: Exchange, agent: string, options: object): Page {
-  return complete(
-    exchange,
-    `list ${agent}`,
-    (errorOf) => listCall(options, errorOf, console.warn),
-  ) as Page;
-}
+  count(options: object): number {
+    return this.#complete("count", (errorOf) => countCall(options, errorOf));
+  }
 
-export function askForCount(exchange: Exchange, agent: string, options: object): number {
-  return complete(exchange, `count ${agent}`, (errorOf) => countCall(options, errorOf));
-}
+  countBy<Value>(field: string, options: object): ValueCount<Value>[] {
+    const counts = this.#complete("count", (errorOf) => countByCall(field, options, errorOf));
+    return counts as ValueCount<Value>[];
+  }
 
-export function askForCounts<Value>(
-  exchange: Exchange,
-  agent: string,
-  field: string,
-  options: object,
-): ValueCount<Value>[] {
-  const begin = (errorOf: ErrorOf) => countByCall(field, options, errorOf);
-  return complete(exchange, `count ${agent}`, begin) as ValueCount<Value>[];
-}
+  entity(key: string): Results["ovid.entity"] {
+    return this.#ask(`show an entity of ${this.agent}`, { type: "ovid.entity", key });
+  }
 
-export function askForEntity(
-  exchange: Exchange,
-  agent: string,
-  key: string,
-): Results["ovid.entity"] {
-  return resultOf(exchange, `show an entity of ${agent}`, { type: "ovid.entity", key });
-}
+  /** @throws {RangeError} if the agent has no such work. */
+  work(action: WorkAction, id: string, value?: Json): void {
+    const act = `${action} ${JSON.stringify(id)}`;
+    const fields = { action, work: id, ...value !== undefined && { value } };
+    if (this.#ask(act, { type: "ovid.work", ...fields }).work !== undefined) return;
+    throw new RangeError(`Cannot ${act}: no pending work has this id`);
+  }
 
-/** @throws {RangeError} if the agent has no such work. */
-export function askForAction(
-  exchange: Exchange,
-  action: WorkAction,
-  id: string,
-  value?: Json,
-): void {
-  const act = `${action} ${JSON.stringify(id)}`;
-  const question = {
-    type: "ovid.work",
-    action,
-    work: id,
-    ...value !== undefined && { value },
-  } as const;
-  if (resultOf(exchange, act, question).work !== undefined) return;
-  throw new RangeError(`Cannot ${act}: no pending work has this id`);
+  #ask<T extends InspectionType>(act: string, question: { type: T } & Inspections[T]): Results[T] {
+    const message = question as AnyMessage;
+    const problem = validateInspection(message);
+    if (problem !== undefined) throw new TypeError(`Cannot ${act}: ${problem.why}`);
+    const { type, ...result } = withoutTags(this.exchange(message));
+    if (type !== resultType) throw new TypeError(`Cannot ${act}: ${result.why}`);
+    return result as Results[T];
+  }
+
+  /** Asks all questions of a list or a count. */
+  #complete<Result>(verb: string, begin: (errorOf: ErrorOf) => ListCall<Result>): Result {
+    const act = `${verb} ${this.agent}`;
+    const call = begin((why) => new TypeError(`Cannot ${act}: ${why}`));
+    let step = call.next();
+    while (!step.done) step = call.next(this.#ask(act, step.value as { type: InspectionType }));
+    return step.value;
+  }
 }

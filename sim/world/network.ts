@@ -69,10 +69,7 @@ export type Interceptor = (mail: Mail, release: () => void) => boolean;
 /** A box, as the network sees it. */
 export interface Addressee {
   readonly up: boolean;
-  /** Whether new events have to wait. */
-  readonly waits: boolean;
-  /** Defers `event` until a waiting box goes on. */
-  defer(event: () => void): void;
+  readonly inbox: { readonly waits: boolean; defer(event: () => void): void };
   takeMail(packet: Packet): void;
 }
 
@@ -193,19 +190,12 @@ export class Network {
     }
   }
 
-  /** Until {@linkcode heal}, all mail from one box to another is lost when it is sent, or when it would arrive. */
-  cut(nowUs: number, from: BoxId, to: BoxId): void {
+  /** While a link is cut, all mail on it is lost when it is sent, or when it would arrive. */
+  setCut(nowUs: number, from: BoxId, to: BoxId, isCut: boolean): void {
     const link = this.#linkOf(from, to);
-    if (link.cut) return;
-    link.cut = true;
-    this.#world.transcript.record({ kind: "cut", atUs: nowUs, from, to });
-  }
-
-  heal(nowUs: number, from: BoxId, to: BoxId): void {
-    const link = this.#linkOf(from, to);
-    if (!link.cut) return;
-    link.cut = false;
-    this.#world.transcript.record({ kind: "heal", atUs: nowUs, from, to });
+    if (link.cut === isCut) return;
+    link.cut = isCut;
+    this.#world.transcript.record({ kind: isCut ? "cut" : "heal", atUs: nowUs, from, to });
   }
 
   /** See `World.intercept`. */

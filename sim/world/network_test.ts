@@ -13,7 +13,7 @@ interface Arrival {
   readonly fate: Fate;
 }
 
-const downBox = { up: false, waits: false, defer() {}, takeMail() {} };
+const downBox = { up: false, inbox: { waits: false, defer() {} }, takeMail() {} };
 
 /** A network with only a timeline around it. */
 class Bench {
@@ -122,23 +122,23 @@ Deno.test("Network: latency keeps to its range", () => {
 Deno.test("Network.cut(): stops one direction, at the sending and at the arrival", () => {
   const bench = new Bench();
   bench.send(0, 1);
-  bench.network.cut(10, b1, b2);
+  bench.network.setCut(10, b1, b2, true);
   bench.send(20, 2);
   bench.send(20, 3, b2, b1);
   const fates = bench.arrive().map(({ number, fate }) => [number, fate]);
   // The second one was lost when it was sent, and never arrives.
   assertEquals(fates.toSorted(), [[1, "cut"], [3, "delivered"]]);
   assertEquals(bench.network.counters.cut, 2);
-  bench.network.heal(30, b1, b2);
+  bench.network.setCut(30, b1, b2, false);
   bench.send(2000, 4);
   assertEquals(bench.arrive().map(({ fate }) => fate), ["delivered"]);
 });
 
 Deno.test("Network.cut(): is recorded once, and so is its end", () => {
   const bench = new Bench();
-  bench.network.heal(0, b1, b2);
-  for (const atUs of [1, 2]) bench.network.cut(atUs, b1, b2);
-  for (const atUs of [3, 4]) bench.network.heal(atUs, b1, b2);
+  bench.network.setCut(0, b1, b2, false);
+  for (const atUs of [1, 2]) bench.network.setCut(atUs, b1, b2, true);
+  for (const atUs of [3, 4]) bench.network.setCut(atUs, b1, b2, false);
   assertEquals(bench.events, [
     { kind: "cut", atUs: 1, from: b1, to: b2 },
     { kind: "heal", atUs: 3, from: b1, to: b2 },

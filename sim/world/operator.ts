@@ -16,15 +16,7 @@ import type {
 } from "../../core/messages/list_types.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
 import { answerField, requestField } from "../../core/contract/tags.ts";
-import {
-  askForAction,
-  askForCount,
-  askForCounts,
-  askForEntity,
-  askForList,
-  type Exchange,
-  operatorName,
-} from "./inspections.ts";
+import { Inspector, operatorName } from "./inspections.ts";
 import type { RunUntilOptions } from "./options.ts";
 
 /** How long it waits for an answer before it asks again, through the next box. */
@@ -75,27 +67,27 @@ export class Operator {
     agent: string,
     options: PageOptions<Protocol, K> = {},
   ): PageOf<Protocol, K> {
-    return askForList(this.#exchangeWith(agent), agent, options);
+    return this.#inspectorOf(agent).list(options);
   }
 
   /** How many entities a list would find, as `client.count` gives it. */
   count(agent: string, options: CountOptions = {}): number {
-    return askForCount(this.#exchangeWith(agent), agent, options);
+    return this.#inspectorOf(agent).count(options);
   }
 
   /** How many entities have each value of a field, as `client.countBy` gives it. */
   countBy(agent: string, field: string, options: CountByOptions = {}): ValueCount[] {
-    return askForCounts(this.#exchangeWith(agent), agent, field, options);
+    return this.#inspectorOf(agent).countBy(field, options);
   }
 
   /** The state and the pending work of an entity, as `ovid entity` shows them. */
   entity(agent: string, key: string): EntityView {
-    return askForEntity(this.#exchangeWith(agent), agent, key);
+    return this.#inspectorOf(agent).entity(key);
   }
 
   /** Retries, holds, cancels or resolves some pending work, as `ovid work` does. */
   work(agent: string, action: WorkAction, id: string, value?: Json): void {
-    askForAction(this.#exchangeWith(agent), action, id, value);
+    this.#inspectorOf(agent).work(action, id, value);
   }
 
   /**
@@ -140,11 +132,11 @@ export class Operator {
     return boxes.filter((box) => agents.get(id)?.box === box || agents.has(proxyOn(box, id)));
   }
 
-  #exchangeWith(agent: string): Exchange {
+  #inspectorOf(agent: string): Inspector {
     if (this.#boxesOf(agent).length === 0) {
       throw new RangeError(`Cannot ask ${JSON.stringify(agent)}: the grid has no such agent`);
     }
-    return (question) => {
+    return new Inspector(agent, (question) => {
       const answers: AnyMessage[] = [];
       const giveUp = this.ask(agent, question, (answer) => answers.push(answer));
       try {
@@ -153,6 +145,6 @@ export class Operator {
         giveUp();
       }
       return answers[0] as AnyMessage;
-    };
+    });
   }
 }

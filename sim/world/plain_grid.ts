@@ -77,23 +77,18 @@ export function plainGrid(agents: { readonly [id: string]: PlainAgent }): Grid {
 
 /** Routes in the form that hosts use. */
 export function routingTable(routes: PlainRoutes): Map<VirtualId, readonly Target[]> {
-  const table = new Map<VirtualId, readonly Target[]>();
-  for (const [destination, targets] of Object.entries(routes)) {
-    const ports = isList(targets)
-      ? targets.map((target) => [target, 0] as const)
-      : Object.entries(targets);
-    table.set(
-      virtualId(destination),
-      ports.map(([target, port]) => ({ agent: agentId(target), port })),
-    );
-  }
-  return table;
+  return new Map(
+    Object.entries(routes).map(([destination, targets]) => {
+      const ports = isList(targets)
+        ? targets.map((target) => ({ agent: agentId(target), port: 0 }))
+        : Object.entries(targets).map(([target, port]) => ({ agent: agentId(target), port }));
+      return [virtualId(destination), ports];
+    }),
+  );
 }
 
 // Array.isArray does not narrow read-only arrays.
-function isList(targets: PlainRoutes[string]): targets is readonly string[] {
-  return Array.isArray(targets);
-}
+export const isList = (value: object): value is readonly string[] => Array.isArray(value);
 
 /** Uses a box's name as its id: in a world without sockets it need not be an address. */
 export function boxId(name: string): BoxId {

@@ -32,9 +32,10 @@ export const remarkNote = "story.remark";
  */
 export interface AgentRemark {
   readonly agent: string;
+  readonly key: string | undefined;
   readonly words: string;
   /** The handler that has stored a deleted entity again, if that is the remark. */
-  readonly revival?: { readonly handler: string; readonly key: string } | undefined;
+  readonly reviver?: string;
 }
 
 /** How a remark ends that says `AGENT: HANDLER of KEY` has brought an entity back. */
@@ -158,18 +159,14 @@ export function describeAttempt(told: ActivityOutput | ActivityEvent): string {
   }
 }
 
-const attemptNotes: ReadonlyMap<string, string> = new Map([
+/** What the notes about an attempt say that it does. */
+export const attemptNotes: ReadonlyMap<string, string> = new Map([
   ["activity.acts", "acts"],
   ["fault.failBefore", "fails before it acts"],
   ["fault.failAfter", "fails after it has acted"],
   ["fault.runTwice", "runs a second time"],
   ["fault.lateAnswer", "is held up"],
 ]);
-
-/** What a note says that an attempt does; undefined if it is about something else. */
-export function describeAttemptNote({ event }: Note): string | undefined {
-  return attemptNotes.get(event);
-}
 
 /** The detail of the note `work.action`. */
 export function describeAction(detail: Note["detail"]): string {
@@ -186,7 +183,7 @@ export function describeServiceNote({ agent, event, detail }: Note): string | un
   }
   if (event === skipNote && agent === undefined) return `${formatSpan(Number(ms))} pass`;
   if (event === remarkNote || event === applyNote) return String(detail);
-  const words = describeAttemptNote({ agent, event });
+  const words = attemptNotes.get(event);
   if (words === undefined || typeof id !== "string") return undefined;
   return `${agent} *  ${name} ${shortId(id)} ${words}`;
 }

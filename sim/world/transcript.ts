@@ -3,7 +3,7 @@
 import { RunningHash } from "./running_hash.ts";
 import { formatEvent, hashEvent, type WorldEvent } from "./event.ts";
 import type { BoxId } from "../../core/id.ts";
-import { remarkNote } from "./service_words.ts";
+import { type AgentRemark, remarkNote } from "./service_words.ts";
 
 /** How many events a transcript keeps by default. */
 export const transcriptLinesDefault = 1000;
@@ -85,13 +85,8 @@ export class Transcript {
 
   /** As {@linkcode lines}, but not formatted. */
   latest(count: number): WorldEvent[] {
-    const first = Math.max(0, this.#events - Math.min(count, this.#linesMax));
-    const events: WorldEvent[] = [];
-    for (let i = first; i < this.#events; i++) {
-      const event = this.#ring[i % this.#linesMax];
-      if (event !== undefined) events.push(event);
-    }
-    return events;
+    const kept = [...this.#ring.slice(this.#next), ...this.#ring.slice(0, this.#next)];
+    return kept.slice(Math.max(0, kept.length - count));
   }
 }
 
@@ -100,7 +95,8 @@ export function remarkOn(
   { transcript, nowUs: atUs }: { readonly transcript: Transcript; readonly nowUs: number },
   box: string,
   detail: string,
+  remark?: AgentRemark,
 ): void {
   const note = { agent: undefined, event: remarkNote, detail };
-  transcript.record({ kind: "note", atUs, box: box as BoxId, note });
+  transcript.record({ kind: "note", atUs, box: box as BoxId, note, ...remark && { remark } });
 }

@@ -1,10 +1,11 @@
-// Finds the runs of workflows in a simulated grid.
+// Finds the agents that run in a simulated grid, and the runs of workflows in them.
 
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { CodeLines } from "../../core/contract/timeline.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { ownNameOf } from "../../core/grid/grid.ts";
+import { type AgentEntry, type Grid, ownNameOf } from "../../core/grid/grid.ts";
+import type { Host } from "../../core/host/host.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
 import { roleOf } from "../../core/grid/parts.ts";
@@ -13,9 +14,31 @@ import { inHandlers, muted, takeRefusal } from "./ambient.ts";
 import type { World } from "./world.ts";
 
 /** An agent or a shard that runs. */
-interface Running {
-  readonly definition: AgentDefinition | undefined;
+export interface Running {
+  readonly definition: AgentDefinition;
   readonly state: object;
+  /** 0 on a single box. */
+  readonly term: number;
+  /** Whether its group has all of its steps; true on a single box. */
+  readonly isCommitted: boolean;
+  /** The host within its executor; undefined on a single box. */
+  readonly host?: Host;
+}
+
+/** Whether an entry is an agent of the grid file, or an executor of one. */
+export const runsOwnCode = ({ type }: AgentEntry): boolean =>
+  (roleOf(type) ?? "executor") === "executor";
+
+/** The entries that may run an agent of the grid file. */
+export const placesOf = ({ agents }: Grid, agent: string | undefined): AgentEntry[] =>
+  [...agents.values()].filter((entry) => runsOwnCode(entry) && ownNameOf(entry) === agent);
+
+/** The agent of the grid file that an entry runs now. */
+export function runningAt(world: World, entry: AgentEntry): Running | undefined {
+  const outer = runsOwnCode(entry) ? world.inspect(entry.id) : undefined;
+  if (outer?.status !== "running") return undefined;
+  const { state, definition } = outer;
+  return roleOf(entry.type) ? agentIn(state) : { state, definition, term: 0, isCommitted: true };
 }
 
 /** No time is skipped for the alarm that deletes an ended run: invariants would then find none. */
@@ -42,11 +65,7 @@ export function linesOfRun(
 
 /** Those of an agent of the grid file, on any box that runs it now. */
 export function openRunsIn(world: World, agent: string): [key: string, run: Run][] {
-  return [...world.grid.agents.values()].flatMap((entry) => {
-    const role = roleOf(entry.type);
-    if ((role ?? "executor") !== "executor" || ownNameOf(entry) !== agent) return [];
-    const outer = world.inspect(entry.id);
-    const running = outer?.status === "running" && (role ? agentIn(outer.state) : outer);
-    return running ? openRunsOf(running) : [];
-  });
+  return placesOf(world.grid, agent).flatMap((entry) => runningAt(world, entry) ?? []).flatMap(
+    openRunsOf,
+  );
 }

@@ -24,7 +24,6 @@ import { Operator } from "./operator.ts";
 import { requireRanges, type RunUntilOptions, type WorldOptions } from "./options.ts";
 import { SimulatedBox } from "./box/simulated_box.ts";
 import { Staging } from "./staging.ts";
-import type { StackOf } from "./thrown.ts";
 import { Timeline, toUs } from "./timeline.ts";
 import { type Observer, Transcript } from "./transcript.ts";
 import { formatMs, type Mail } from "./event.ts";
@@ -36,7 +35,6 @@ import {
   RunFailure,
   timedOut,
 } from "./failure.ts";
-import type { OldCode } from "./upgrade.ts";
 
 /** After more events than this at the same time, the world is taken to be stuck. */
 const eventsAtOnceMax = 1_000_000;
@@ -94,14 +92,12 @@ export class World {
   /** @internal */
   readonly handlers: Handlers = new Handlers();
   readonly #activities: SimulatedActivities;
-  readonly #allowFaults: boolean;
-  readonly #stackOf: StackOf;
+  readonly #options: WorldOptions;
   readonly #definitions: ReadonlyMap<string, AgentDefinition>;
   readonly #boxes: Boxes;
   readonly #network: Network;
   readonly #devices = new Devices();
   readonly #timeline = new Timeline<Due>();
-  readonly #old: OldCode | undefined;
   #failuresSeen = 0;
   #skippedUs = 0;
 
@@ -117,10 +113,8 @@ export class World {
     this.seed = seed;
     this.random = seededRandom(deriveSeed(seed, "test"));
     this.transcript = new Transcript(options.transcriptLines);
-    this.#allowFaults = options.allowFaults ?? false;
-    this.#stackOf = options.stackOf ?? (() => undefined);
+    this.#options = { ...options };
     this.#definitions = definitionsOf(options);
-    this.#old = options.old;
     this.#network = new Network(deriveSeed(seed, "network"), {
       addressee: (box) => this.#boxes.get("send to", box),
       timeline: this.#timeline,
@@ -229,7 +223,7 @@ export class World {
 
   /** The boxes that have not started with the new code yet; none unless the world rehearses an upgrade. */
   get oldBoxes(): readonly string[] {
-    return this.#old?.boxes.filter((box) => this.#boxes.get("look at", box).isOld) ?? [];
+    return this.#options.old?.boxes.filter((box) => this.#boxes.get("look at", box).isOld) ?? [];
   }
 
   /** Pauses a box while time goes on, until {@linkcode resume}. */
@@ -247,14 +241,14 @@ export class World {
 
   #running(act: string, box: string): SimulatedBox {
     const running = this.#boxes.up(act, box);
-    if (running.paused) throw new Error(`Cannot ${act} box "${box}": it stands still`);
+    if (this.isPaused(box)) throw new Error(`Cannot ${act} box "${box}": it stands still`);
     return running;
   }
 
   /** Lets a paused box go on, with everything that has waited for it. */
   resume(box: string): void {
     const resuming = this.#boxes.up("resume", box);
-    if (!resuming.paused) throw new Error(`Cannot resume box "${box}": it does not stand still`);
+    if (!this.isPaused(box)) throw new Error(`Cannot resume box "${box}": it does not stand still`);
     inHandlers(() => resuming.resume());
   }
 
@@ -328,20 +322,20 @@ export class World {
 
   /** Whether a box is paused. */
   isPaused(box: string): boolean {
-    return this.#boxes.get("look at", box).paused;
+    return this.inboxOf(box).isPaused;
   }
 
   /** Cuts the links between two boxes; with `oneWay` only that from `a` to `b`, while `b` still reaches `a`. */
   cut(a: string, b: string, options: OneWay = {}): void {
     for (const [from, to] of this.#boxes.links("cut off", a, b, options)) {
-      this.#network.cut(this.#timeline.nowUs, from, to);
+      this.#network.setCut(this.nowUs, from, to, true);
     }
   }
 
   /** Heals both directions between two boxes; with `oneWay` only that from `a` to `b`; without names everything. */
   heal(a?: string, b?: string, options: OneWay = {}): void {
     for (const [from, to] of this.#boxes.links("heal", a, b, options)) {
-      this.#network.heal(this.#timeline.nowUs, from, to);
+      this.#network.setCut(this.nowUs, from, to, false);
     }
   }
 
@@ -440,7 +434,7 @@ export class World {
 
   /** What `ovid status` would show of an agent; undefined if it says nothing, or its box is down. */
   statusOf(agent: string): AgentStatus | undefined {
-    return this.#boxes.of(agent).statusOf(agent as AgentId);
+    return this.#boxes.probe(agent).box.statusOf(agent as AgentId);
   }
 
   /** @internal */
@@ -455,12 +449,12 @@ export class World {
 
   /** @internal */
   hostOf(agent: string): SimulatedBox["agents"] {
-    return this.#boxes.of(agent).agents;
+    return this.#boxes.probe(agent).box.agents;
   }
 
   /** The box of an agent. */
   boxOf(agent: string): BoxId {
-    return this.#boxes.of(agent).id;
+    return this.#boxes.probe(agent).box.id;
   }
 
   /** Shows `observer` every event from now on. */
@@ -534,9 +528,9 @@ export class World {
       due.act();
       return true;
     }
-    const box = due.kind === "mail" ? due.link.addressee : due.box;
-    if (!box.waits || due.kind === "ready") return inHandlers(() => this.#reach(due));
-    box.defer(() => this.#reach(due));
+    const { inbox } = due.kind === "mail" ? due.link.addressee : due.box;
+    if (!inbox.waits || due.kind === "ready") return inHandlers(() => this.#reach(due));
+    inbox.defer(() => this.#reach(due));
     return due.kind === "input";
   }
 
@@ -582,10 +576,10 @@ export class World {
     const failure = this.failures.slice(this.#failuresSeen)
       .find(({ fault }) => !isForClient(fault, this.grid));
     this.#failuresSeen = this.failures.length;
-    if (failure === undefined || this.#allowFaults) return;
-    const old = this.oldBoxes.includes(failure.box) ? this.#old : undefined;
-    const code = { grid: (old ?? this).grid, stackOf: old?.stackOf ?? this.#stackOf };
-    const which = this.#old === undefined ? "" : ` with the ${old ? "old" : "new"} code`;
+    if (failure === undefined || this.#options.allowFaults) return;
+    const old = this.oldBoxes.includes(failure.box) ? this.#options.old : undefined;
+    const code = { grid: (old ?? this).grid, stackOf: old?.stackOf ?? this.#options.stackOf };
+    const which = this.#options.old === undefined ? "" : ` with the ${old ? "old" : "new"} code`;
     const { error } = failure.fault;
     const verdict = error instanceof AmbientError ? "determinism" : "safety";
     throw this.#error(verdict, describeFault(failure.fault, code, which), error);

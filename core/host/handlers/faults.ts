@@ -163,12 +163,15 @@ function senderOf(context: RecordingContext, { grid }: HostOptions): FaultFacts[
   return from === self || isPart ? "self" : "agent";
 }
 
+/** The start of the error that is stored with work whose handler has thrown. */
+export const handlerThrewPrefix = "its handler threw: ";
+
 /** Records that the pending work of a failed handler is tried again later. Returns false if it had no such work. */
 function postpone(context: RecordingContext, error: unknown): boolean {
   const { work, result } = context.scope ?? {};
   const isInterrupted = error instanceof Interruption;
   if (work === undefined && isInterrupted && !error.isFinal) return false;
-  const why = isInterrupted ? error.message : `its handler threw: ${messageOf(error)}`;
+  const why = isInterrupted ? error.message : handlerThrewPrefix + messageOf(error);
   const delay = work ? postponement(context, work, why, result) : ownFailure(context, error);
   if (delay === undefined) return false;
   context.appendToLedger(delay);

@@ -17,7 +17,8 @@ import type { Step } from "../../../core/host/step.ts";
 import { ownState } from "../../../core/host/whole_agents.ts";
 import type { HandlerCall, Monitor } from "../../../core/definitions/monitor.ts";
 import { AmbientError, inHandlers, muted, StepError, takeRefusal } from "../../world/ambient.ts";
-import { differenceOf } from "../../world/difference.ts";
+import { differenceOf, entriesIn } from "../../world/difference.ts";
+import { type Finding, RunFailure } from "../../world/failure.ts";
 import {
   type Code,
   durableAfter,
@@ -48,11 +49,13 @@ type State = { durable: unknown };
  *
  * @internal
  */
-export type StepObserver = (call: HandlerCall) => ((uses: readonly Use[]) => void) | undefined;
+export type StepObserver = (call: HandlerCall, step: Step) => StepEnd | undefined;
+type StepEnd = (uses: readonly Use[]) => void;
 
 /** A step that can be repeated. */
 interface Recorded {
   readonly who: string;
+  readonly culprit: Required<Finding>["culprit"];
   readonly call: HandlerCall;
   readonly code: Code;
   readonly tape: Tape;
@@ -84,10 +87,7 @@ class SharedObjects {
         shared.push([object, digestOf(object)]);
       }
       if (ArrayBuffer.isView(object)) continue;
-      const parts = object instanceof Map
-        ? object
-        : Object.entries(object instanceof Set ? [...object] : object);
-      for (const [name, part] of parts) {
+      for (const [name, part] of entriesIn(object)) {
         if (typeof part === "object" && part !== null) places.getOrInsert(part, `${place}.${name}`);
       }
     }
@@ -120,7 +120,7 @@ export class StepChecks {
     const who = `${name} of ${owner}`;
     const [context, tape] = recording(step);
     const check = this.#begin(call, step, owner);
-    const observing = this.observers.map((observer) => observer(call));
+    const observing = this.observers.map((observer) => observer(call, step));
     let result: unknown;
     try {
       result = handler(...args.with(contextAt, context));
@@ -161,7 +161,7 @@ export class StepChecks {
       this.#shared.claim({ durable: initialOf(code) }, noOwner);
     }
     const changedPlace = this.#shared.claim(own(), owner);
-    const isQuery = step.scope?.isQuery;
+    const { isQuery, key } = step.scope ?? {};
     return (who, tape) => {
       const place = changedPlace();
       if (place !== undefined) {
@@ -180,14 +180,15 @@ export class StepChecks {
       const after = count < repeatedMax ? textOf(own()) : undefined;
       if (before === undefined || after === undefined) return;
       this.#counts.set(handler, count + 1);
-      this.#recorded.push({ who, call, code, tape, before, after });
+      const culprit = { handler: call.name, agent: self, key };
+      this.#recorded.push({ who, culprit, call, code, tape, before, after });
     };
   }
 
   /**
    * Repeats the recorded steps: the last one first, and each twice, so that they find their module in other states.
    *
-   * @throws {AmbientError} if one ends differently, or any other code of an agent has caught that of a forbidden call.
+   * @throws {Error} if one ends differently, or any other code of an agent has caught the error of a forbidden call.
    */
   conclude(): void {
     const refusal = takeRefusal();
@@ -195,13 +196,14 @@ export class StepChecks {
     for (const step of this.#recorded.reverse()) {
       const difference = repeat(step) ?? repeat(step);
       if (difference === undefined) continue;
-      throw new AmbientError(
+      const advice = isWorkflow(step.code.definition)
+        ? "Get it from the input, or from an activity."
+        : "Keep it in the durable state.";
+      const text =
         `${step.who} depends on something outside its state, such as a variable of its module\n` +
-          `With the same state, message and context, ${difference}.\n` +
-          "A restart or another box would not have that value. " + (isWorkflow(step.code.definition)
-            ? "Get it from the input, or from an activity."
-            : "Keep it in the durable state."),
-      );
+        `With the same state, message and context, ${difference}.\n` +
+        `A restart or another box would not have that value. ${advice}`;
+      throw new RunFailure("determinism", { kind: "other", text, culprit: step.culprit });
     }
   }
 }
@@ -214,11 +216,8 @@ function checkAlarm(who: string, { text }: Use, wallNow: number, message: unknow
   if (at > wallNow - 20 * yearMs) return;
   // Its sender has asked for this time, unless that was meant as a duration.
   const isDuration = /ms$|seconds|delay|timeout|ttl|duration/i;
-  if (
-    Object.entries(fieldsOf(message)).some(([field, value]) =>
-      value === at && !isDuration.test(field)
-    )
-  ) return;
+  const fields = Object.entries(fieldsOf(message));
+  if (fields.some(([field, value]) => value === at && !isDuration.test(field))) return;
   const years = Math.round((wallNow - at) / yearMs);
   throw new StepError(
     `${who} sets alarm ${name} for ${Math.round(at)}, which is ${years} years ago; ` +

@@ -20,8 +20,9 @@ import { discardedIn, type Plan, planChange } from "../../../core/config/change/
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
 import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
-import { type AgentId, type BoxId, compareBytes } from "../../../core/id.ts";
+import { type BoxId, compareBytes } from "../../../core/id.ts";
 import { groupOf, nameOfProxy, proxyOn, roleOf } from "../../../core/grid/parts.ts";
+import { withClients } from "../../grid/scenario.ts";
 import type { Course, Images, Setting } from "../../world/staging.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
@@ -65,9 +66,8 @@ export interface Planned {
 
 /** A stage as people count it. */
 export function stageName(number: number, stage: number): string {
-  return `${stage < 0 ? "its wait" : `stage ${stage + 1}`}${
-    number > 1 ? ` of change ${number}` : ""
-  }`;
+  const name = stage < 0 ? "its wait" : `stage ${stage + 1}`;
+  return number > 1 ? `${name} of change ${number}` : name;
 }
 
 /** The changes of an itinerary, planned once for all runs. */
@@ -186,16 +186,10 @@ export class RunCourse implements Course {
     const order = planned && stage ? planned.order + progress.stage : 0;
     const title = stage &&
       { stage: stageName(progress.change.number, progress.stage), words: stage.words };
-    const number = progress?.change.number ?? 0;
+    const shared = { definitions, order, number: progress?.change.number ?? 0 };
     if (this.#clients.boxes.includes(box)) {
       const { boxes } = this.first;
-      return {
-        grid: { ...this.#withClients(grid), boxes },
-        definitions,
-        discarded: [],
-        order,
-        number,
-      };
+      return { ...shared, grid: { ...this.#withClients(grid), boxes }, discarded: [] };
     }
     if (progress !== undefined && stage !== undefined) {
       grid = onDisk(grid, definitions, {
@@ -208,31 +202,19 @@ export class RunCourse implements Course {
     const own = { box, fingerprint: fingerprintOf(file) };
     return {
       grid: this.#withClients(withConfigAgents(grid, own, progress)),
-      definitions,
       discarded: planned && stage ? discardedIn(planned.plan, progress.stage, box) : [],
-      order,
-      number,
+      ...shared,
       ...title && { title },
     };
   }
 
   /** Their boxes have the same proxies as all others. */
   #withClients(grid: Grid): Grid {
-    const { agents: clients, boxes } = this.#clients;
-    const agents = new Map<AgentId, AgentEntry>(grid.agents);
-    for (const [id, entry] of clients) {
-      if (agents.has(id)) {
-        throw new RangeError(`Cannot put agent "${id}" into the grid: it has one`);
-      }
-      agents.set(id, entry);
-    }
-    for (const proxy of grid.agents.values()) {
+    const proxies = [...grid.agents.values()].flatMap((proxy) => {
       const name = nameOfProxy(proxy.box, proxy.id);
-      if (name === undefined) continue;
-      for (const box of boxes) {
-        agents.set(proxyOn(box, name), { ...proxy, id: proxyOn(box, name), box });
-      }
-    }
-    return { ...grid, agents, boxes: [...grid.boxes, ...boxes].sort(compareBytes) };
+      if (name === undefined) return [];
+      return this.#clients.boxes.map((box) => ({ ...proxy, id: proxyOn(box, name), box }));
+    });
+    return withClients(grid, this.#clients, proxies.map((proxy) => [proxy.id, proxy]));
   }
 }

@@ -10,7 +10,7 @@ import { withGeneratedStandIns } from "../../workload/generated_stand_ins.ts";
 import { exposureOf, gridScenario, type GridSimulation } from "../../grid/scenario.ts";
 import type { Workload } from "../../workload/workload.ts";
 import type { Scenario } from "../../search/scenario.ts";
-import { ownAgentsOf } from "../../world/devices/activities.ts";
+import { ownAgentsOf, ownAgentsOfAll } from "../../world/devices/activities.ts";
 import { differenceOf } from "../../world/difference.ts";
 import type { StandIn, StandIns } from "../../world/devices/stand_in.ts";
 import { changeScenario } from "./scenario.ts";
@@ -61,15 +61,9 @@ export function rehearsalOfChange(
   const whyIdle = whyNoClients({ ...old, ...parts }, old, next);
   const isIdle = whyIdle !== undefined || options.isIdle === true;
   const { model: _module, simulation: { model: _name, ...unjudged }, ...others } = parts;
+  const simulation = { ...unjudged, sometimes: [] };
   const scenario = changeScenario({
-    ...isIdle
-      ? {
-        ...others,
-        simulation: { ...unjudged, sometimes: [] },
-        workload: noClients,
-        invariants: [],
-      }
-      : parts,
+    ...isIdle ? { ...others, simulation, workload: noClients, invariants: [] } : parts,
     stackOf,
     versions: [old, next],
     definitions: new Map([...old.definitions, ...next.definitions]),
@@ -137,16 +131,12 @@ function restarts(entry: AgentEntry, grid: Grid): boolean {
 
 /** Those of both grids. The activities of an agent that only a grid without a "simulation" has all fail. */
 function standInsOf(old: Rehearsed, next: Rehearsed): StandIns | undefined {
-  const agents = [old, next].flatMap((
-    { grid, definitions },
-  ) => [...ownAgentsOf(grid, definitions)]);
-  const absent = agents.flatMap(([name, { activities }]) =>
-    activities === undefined ? [] : [[name, absentSystem(activities)] as const]
-  );
+  const absent = ownAgentsOfAll([old, next])
+    .flatMap(([name, { activities }]) =>
+      activities === undefined ? [] : [[name, absentSystem(activities)] as const]
+    );
   const played = withGeneratedStandIns(
-    [next, old].flatMap(({ grid, definitions, parts }) =>
-      parts ? [...ownAgentsOf(grid, definitions)] : []
-    ),
+    ownAgentsOfAll([next, old].filter(({ parts }) => parts)),
     { ...old.parts?.standIns, ...next.parts?.standIns },
   );
   const all = { ...Object.fromEntries(absent), ...played };

@@ -4,21 +4,17 @@ import { type AgentEntry, agentsOf, type Grid } from "../../../core/grid/grid.ts
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { keepsData } from "../../../core/contract/keeps_data.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
-import { InvariantWatch } from "../../checks/invariant.ts";
 import { operated } from "../../grid/operated.ts";
-import { PendingWatch } from "../../workload/pending.ts";
 import { Replicated, sparableDisks } from "../../workload/replicated.ts";
 import {
   exposureOf,
   gridScenario,
   type GridSimulation,
   modelOf,
-  watched,
   workloadOf,
 } from "../../grid/scenario.ts";
 import type { Workload } from "../../workload/workload.ts";
 import { agreementIn } from "../upgrade/play.ts";
-import { livenessMsDefault } from "../../search/run.ts";
 import {
   defineScenario,
   type Exposure,
@@ -34,7 +30,6 @@ import { type Itinerary, Plans, RunCourse } from "./course.ts";
 import { aimsOf } from "./moments.ts";
 import { changeSizes, Changing } from "./play.ts";
 import { WrongFiles } from "./wrong_files.ts";
-import { failRun } from "../../world/failure.ts";
 
 /** The grids of a run, and the "simulation" that holds for all of them. */
 export interface ChangeSimulation extends Itinerary, Omit<GridSimulation, "grid" | "shown"> {
@@ -114,13 +109,10 @@ function playOf(
   exposure: Exposure,
 ): Play {
   const { world, violated } = stage;
-  const { lost = [], simulation: { livenessMs = livenessMsDefault } } = parts;
+  const { lost = [] } = parts;
   const change = new Changing(stage, plans, lost);
   const play = workload.play(stage);
   const own = new OwnGrid(world, plans);
-  const watch = new InvariantWatch(world, parts.invariants, failRun, own);
-  watch.count = stage.count;
-  watch.sinceOf = (entry) => own.sinceOf(entry);
   const judges = new Map<Grid, Replicated>();
   const version = () => change.agreed?.to ?? plans.first;
   const replicated = (of = version()) =>
@@ -158,10 +150,13 @@ function playOf(
   };
   let isHealed = false;
   change.call = (box) => isHealed || play.call?.(box);
-  const pending = new PendingWatch(world, own, livenessMs);
-  const whole = operated(watched(play, watch, groups, pending), stage, pending, {
+  const whole = operated(play, stage, {
+    ...parts,
+    grid: own,
+    groups,
+    model: modelOf(parts),
+    sinceOf: (entry) => own.sinceOf(entry),
     agents: plans.grids.flatMap((grid) => [...ownAgentsOf(grid, plans.definitionsFor(grid))]),
-    standIns: parts.standIns,
   });
   const wrongFiles = new WrongFiles({
     stage,
@@ -183,7 +178,6 @@ function playOf(
     },
   });
   change.restartFrom = (act) => wrongFiles.restartFrom(act);
-  const model = modelOf(parts) ?? play.model;
   return {
     ...whole,
     change,
@@ -191,7 +185,6 @@ function playOf(
       isHealed = true;
       whole.healed?.(core);
     },
-    ...model && { model },
   };
 }
 

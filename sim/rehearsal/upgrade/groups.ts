@@ -4,7 +4,7 @@ import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
 import { consensusOf } from "../../world/upgrade.ts";
 import type { World } from "../../world/world.ts";
-import type { Program } from "./mismatch.ts";
+import type { Program } from "../../world/definitions.ts";
 
 /** The replicas and spares of each group. */
 export function groupsIn({ grid, definitions }: Program): AgentEntry[][] {

@@ -3,7 +3,6 @@
 
 import { quote } from "../../../core/config/wording.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import type { Grid } from "../../../core/grid/grid.ts";
 import { agentId } from "../../../core/id.ts";
 import {
   consensusOfType,
@@ -13,12 +12,7 @@ import {
   roleOf,
   wholeType,
 } from "../../../core/grid/parts.ts";
-
-/** A grid, and the definitions by the names that it has for them. */
-export interface Program {
-  readonly grid: Grid;
-  readonly definitions: ReadonlyMap<string, AgentDefinition>;
-}
+import type { Program } from "../../world/definitions.ts";
 
 /** An entry of a grid file, as far as an upgrade must leave it alone. */
 interface Placed {

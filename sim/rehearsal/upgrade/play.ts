@@ -14,7 +14,7 @@ import type { Play, Stage } from "../../search/scenario.ts";
 import { consensusOf, refusal, sameVersionAdvice } from "../../world/upgrade.ts";
 import type { World } from "../../world/world.ts";
 import { groupsIn, hasVersion } from "./groups.ts";
-import type { Program } from "./mismatch.ts";
+import type { Program } from "../../world/definitions.ts";
 import { FieldCheck, readOnlyStorage } from "../../../agents/field_check.ts";
 
 /** How long replicas may differ once all have the new code: one of them has yet to hand its state to the others. */
@@ -61,9 +61,7 @@ export function rehearsed(
   world.observe((event) => {
     if (event.kind !== "upgrade") return;
     const refused = refusedFields(world, event.box, next, acceptedLosses);
-    if (refused !== "") {
-      violated(`The new code would harm the data of box ${event.box}:\n${refused}`);
-    }
+    if (refused) violated(`The new code would harm the data of box ${event.box}:\n${refused}`);
     callAll();
   });
   return {
@@ -115,11 +113,22 @@ function refusedFields(
   }
 }
 
-/** Makes the test of whether the replicas of every group have agreed. Call that after each event, once all is answered. */
+/** Makes the test of whether the replicas of every group have the new version, and agree. Call that after each event, once all is answered. */
 export function agreementIn(program: Program, stage: Stage<string>): () => boolean {
-  const judges = groupsIn(program).map((group) => judgeOf(group, program, stage));
-  const agreement = new Agreement(stage.world, judges);
-  return () => agreement.isReached();
+  const { world } = stage;
+  /** The groups that have not been seen to agree. */
+  let open = groupsIn(program).map((group) => judgeOf(group, program, stage));
+  let beganAt: number | undefined;
+  return () => {
+    const isLate = world.now >= (beganAt ??= world.now) + settleMs;
+    open = open.filter((judge) => {
+      const members = judge.members();
+      if (!judge.agree(members) || !members.every((id) => hasVersion(world, id))) return true;
+      if (isLate) judge.requireEqual(members);
+      return !judge.areEqual(members);
+    });
+    return open.length === 0;
+  };
 }
 
 /** Whether a replica keeps the records of an agent whose version the upgrade raises. */
@@ -139,30 +148,4 @@ function judgeOf(
   return group.every(({ type }) => consensusOf(definitions.get(type)) === "paxos")
     ? new GroupJudge(paxosGroup, world, boxes, violated)
     : new GroupJudge(vrGroup, world, boxes, violated);
-}
-
-/** Watches the groups of a run until their replicas have the new version, and agree. */
-class Agreement {
-  readonly #world: World;
-  /** The groups that have not been seen to agree. */
-  #open: readonly Judge[];
-  #beganAt: number | undefined;
-
-  constructor(world: World, groups: readonly Judge[]) {
-    this.#world = world;
-    this.#open = groups;
-  }
-
-  /** Whether every group has agreed. Call it after each event, once all is answered. */
-  isReached(): boolean {
-    this.#beganAt ??= this.#world.now;
-    const isLate = this.#world.now >= this.#beganAt + settleMs;
-    this.#open = this.#open.filter((judge) => {
-      const members = judge.members();
-      if (!judge.agree(members) || !members.every((id) => hasVersion(this.#world, id))) return true;
-      if (isLate) judge.requireEqual(members);
-      return !judge.areEqual(members);
-    });
-    return this.#open.length === 0;
-  }
 }

@@ -21,7 +21,7 @@ import { sample } from "../../workload/operations.ts";
 import { answersOf, fill } from "../../workload/template.ts";
 import type { MailTransition } from "../../workload/mail.ts";
 import { withheld } from "../../workload/open_requests.ts";
-import type { Program } from "./mismatch.ts";
+import type { Program } from "../../world/definitions.ts";
 import { bodyFor } from "../../../core/schema/fields/message.ts";
 
 type Request = MailSettings["messages"][number];

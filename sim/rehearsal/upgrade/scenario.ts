@@ -21,12 +21,13 @@ import {
 import { terminalWorkload } from "../../workload/terminal.ts";
 import type { Workload } from "../../workload/workload.ts";
 import { defineScenario, type Scenario, type Sizes } from "../../search/scenario.ts";
-import { ownAgentsOf } from "../../world/devices/activities.ts";
+import { ownAgentsOfAll } from "../../world/devices/activities.ts";
 import { differenceOf } from "../../world/difference.ts";
 import type { StackOf } from "../../world/thrown.ts";
 import { consensusOf } from "../../world/upgrade.ts";
 import { groupsIn, upgradeTest } from "./groups.ts";
-import { findMismatches, type Program } from "./mismatch.ts";
+import type { Program } from "../../world/definitions.ts";
+import { findMismatches } from "./mismatch.ts";
 import { rehearsed, upgradeCallsRange } from "./play.ts";
 import { deafToNovelties, mailTransition, type Release, terminalTransition } from "./requests.ts";
 import { completeWhole } from "../../../core/schema/updates/updates.ts";
@@ -68,8 +69,7 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
     throw new RangeError([...mismatches, rule].join("\n"));
   }
   const { workload, notices } = workloadFor(next, old);
-  const agents = [next, old].flatMap((each) => [...ownAgentsOf(each.grid, each.definitions)]);
-  const standIns = withGeneratedStandIns(agents, next.standIns);
+  const standIns = withGeneratedStandIns(ownAgentsOfAll([next, old]), next.standIns);
   const plain = gridScenario({
     ...next,
     ...standIns && { standIns },
@@ -129,11 +129,8 @@ function restartNotices(next: GridSimulation, boxes: readonly string[]): string[
   const { spares } = next.simulation.faults;
   const spared = boxes.filter((box) => spares.includes("kill") || !victims.includes(box));
   if (spared.length === 0) return [];
-  return [
-    `"faults" keeps ${
-      spared.join(", ")
-    } from being killed, but an upgrade restarts a box: its agents keep only their durable state`,
-  ];
+  const loss = "an upgrade restarts a box: its agents keep only their durable state";
+  return [`"faults" keeps ${spared.join(", ")} from being killed, but ${loss}`];
 }
 
 /** The new grid's workload, adapted to the old code. One that is a module can ask `World.oldBoxes`. */

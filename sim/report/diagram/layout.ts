@@ -98,15 +98,11 @@ function agentsIn(events: readonly WorldEvent[]): Map<string, Set<string>> {
 
 /** Messages that are copies of an earlier one: same link, same time of sending, same text. */
 export function copiesIn(events: readonly WorldEvent[]): ReadonlySet<Mail> {
-  const seen = new Set<string>();
-  const copies = new Set<Mail>();
-  for (const event of events) {
-    if (event.kind !== "mail") continue;
-    const key = JSON.stringify([event.from, event.to, event.sentAtUs, event.envelope]);
-    if (seen.has(key)) copies.add(event);
-    seen.add(key);
-  }
-  return copies;
+  const equals = Map.groupBy(
+    events.filter((event) => event.kind === "mail"),
+    ({ from, to, sentAtUs, envelope }) => JSON.stringify([from, to, sentAtUs, envelope]),
+  );
+  return new Set([...equals.values()].flatMap((all) => all.slice(1)));
 }
 
 /** Whether an event belongs to the line of the previous one: the same thing happened to other links at once. */
@@ -155,8 +151,7 @@ export function gapOf(from: number, to: number, fate: Mail["fate"]): number {
 
 /** Gives each event a row. Simultaneous events share one if they do not get in each other's way. */
 export function layOut({ shown, boxes }: Excerpt): Layout {
-  const columnOf = new Map(boxes.map((box, index) => [box, index]));
-  const column = (box: string) => columnOf.get(box) ?? 0;
+  const column = (box: string) => boxes.indexOf(box);
   const origins = originsOf(shown);
   const placer = new Placer(pauseUsMin(shown));
   const rowOf = new Map<WorldEvent, number>();
@@ -175,11 +170,9 @@ export function layOut({ shown, boxes }: Excerpt): Layout {
       const end = event.fate === "delivered" ? column(event.to) : undefined;
       rowOf.set(event, placer.place(event.atUs, end, gap, sent + 1));
     } else if (isLink(event)) {
-      const before = shown[index - 1];
-      const row = before !== undefined && isSameStroke(before, event)
-        ? rowOf.get(before)
-        : undefined;
-      rowOf.set(event, row ?? placer.placeAlone(event.atUs));
+      // A row of links is always the last one so far.
+      const isSame = isSameStroke(shown[index - 1], event);
+      rowOf.set(event, isSame ? placer.rows.length - 1 : placer.placeAlone(event.atUs));
     } else {
       rowOf.set(event, placer.place(event.atUs, column(event.box), column(event.box)));
     }
@@ -226,13 +219,8 @@ function originsOf(shown: readonly WorldEvent[]): Origins {
 
 /** The shortest silence that is marked: much longer than most, and at least a millisecond. */
 function pauseUsMin(shown: readonly WorldEvent[]): number {
-  const silences: number[] = [];
-  let lastUs = shown[0]?.atUs ?? 0;
-  for (const { atUs } of shown) {
-    if (atUs > lastUs) silences.push(atUs - lastUs);
-    lastUs = atUs;
-  }
-  silences.sort((a, b) => a - b);
+  const silences = shown.map(({ atUs }, index) => atUs - (shown[index - 1]?.atUs ?? atUs))
+    .filter((us) => us > 0).sort((a, b) => a - b);
   return Math.max(1000, 10 * (silences[Math.floor(silences.length / 2)] ?? 0));
 }
 

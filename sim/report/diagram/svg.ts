@@ -97,7 +97,6 @@ class Drawing {
   readonly #excerpt: Excerpt;
   readonly #layout: Layout;
   readonly #options: DiagramOptions;
-  readonly #columnOf: ReadonlyMap<string, number>;
   readonly #columnWidth: number;
   readonly #failure: readonly string[];
   readonly #width: number;
@@ -114,7 +113,6 @@ class Drawing {
     this.#excerpt = excerpt;
     this.#layout = layout;
     this.#options = options;
-    this.#columnOf = new Map(excerpt.boxes.map((box, index) => [box, index]));
     const captions = excerpt.shown.map((event) => "box" in event ? captionOf(event).text : "");
     const wanted = captionMargin + characterWidthMax * Math.max(0, ...captions.map(columnsOf));
     const most = Math.max(columnWidthMin, Math.floor(columnsWidthMax / excerpt.boxes.length));
@@ -172,7 +170,7 @@ class Drawing {
   }
 
   #column(box: string): number {
-    return this.#columnOf.get(box) ?? 0;
+    return this.#excerpt.boxes.indexOf(box);
   }
 
   #xOf(box: string): number {
@@ -248,13 +246,10 @@ class Drawing {
   }
 
   #bands(): string[] {
-    const bands = new Map<string, { from: number; to: number; columns: number[] }>();
-    for (const { what, about, from, to } of spansOf(this.#excerpt, this.#layout)) {
-      if (what !== "cut") continue;
-      const band = bands.getOrInsertComputed(`${from} ${to}`, () => ({ from, to, columns: [] }));
-      band.columns.push(...about.split(" ").map((box) => this.#column(box)));
-    }
-    return [...bands.values()].map(({ from, to, columns }) => {
+    const cuts = spansOf(this.#excerpt, this.#layout).filter(({ what }) => what === "cut");
+    return [...Map.groupBy(cuts, ({ from, to }) => `${from} ${to}`).values()].map((band) => {
+      const { from = 0, to = 0 } = band[0] ?? {};
+      const columns = band.flatMap(({ about }) => about.split(" ")).map((box) => this.#column(box));
       const [left, right] = [this.#x(Math.min(...columns)), this.#x(Math.max(...columns))];
       const y = this.#y(from);
       return element("rect", {
@@ -274,14 +269,9 @@ class Drawing {
   /** Arrows first, so that no arrow crosses a label. */
   #mail(): string[] {
     const copies = copiesIn([...this.#excerpt.before, ...this.#excerpt.shown]);
-    const arrows: string[] = [];
-    const labels: string[] = [];
-    for (const event of this.#excerpt.shown) {
-      if (event.kind !== "mail") continue;
-      arrows.push(this.#arrow(event, copies.has(event)));
-      labels.push(this.#mailLabel(event, copies.has(event)));
-    }
-    return [...arrows, ...labels];
+    const all = this.#excerpt.shown.filter((event) => event.kind === "mail");
+    const arrows = all.map((mail) => this.#arrow(mail, copies.has(mail)));
+    return [...arrows, ...all.map((mail) => this.#mailLabel(mail, copies.has(mail)))];
   }
 
   #arrow(mail: Mail, again: boolean): string {
@@ -347,9 +337,7 @@ class Drawing {
   }
 
   #hue({ envelope: { message: { type } } }: Mail): string {
-    const hue = this.#hueOf.get(type) ?? hues[this.#hueOf.size % hues.length] ?? ink;
-    this.#hueOf.set(type, hue);
-    return hue;
+    return this.#hueOf.getOrInsert(type, hues[this.#hueOf.size % hues.length] ?? ink);
   }
 
   #incidents(): string[] {

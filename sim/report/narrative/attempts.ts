@@ -4,7 +4,7 @@ import type { ActivityEvent, ActivityOutput } from "../../../core/contract/activ
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { Note } from "../../../core/messages/envelope.ts";
 import type { WorldEvent } from "../../world/event.ts";
-import { describeAttemptNote, shortId } from "../../world/service_words.ts";
+import { attemptNotes, shortId } from "../../world/service_words.ts";
 import type { StandIns } from "../../world/devices/stand_in.ts";
 import type { Entity, Entry } from "./entry.ts";
 import type { Life, Lives } from "./lives.ts";
@@ -103,7 +103,7 @@ export class Attempts {
       this.#acting = { entry: this.#add(id, activity), name, before: this.#snapshotOf(name) };
       return;
     }
-    const words = describeAttemptNote(note);
+    const words = attemptNotes.get(note.event);
     if (words !== undefined) this.#add(id, activity, `an attempt ${words}`);
   }
 

@@ -6,9 +6,9 @@ import { digestOf } from "../../../core/data/digest.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { RecordingContext } from "../../../core/host/handlers/context.ts";
 import { Host } from "../../../core/host/host.ts";
-import { roleOf } from "../../../core/grid/parts.ts";
+import { placesOf } from "../../world/workflow_runs.ts";
 import type { Entry, Loss } from "./entry.ts";
-import type { Log } from "./log.ts";
+import { entryAt, type Log } from "./log.ts";
 
 /** An agent or a shard from one start to the next. */
 export interface Life {
@@ -16,6 +16,8 @@ export interface Life {
   readonly box: string;
   /** Undefined on a single box. */
   readonly term: number | undefined;
+  /** The `Setting.order` of its box at its start. A change may count terms and records anew. */
+  readonly stage: number;
   /** What its end would destroy, under any unique names. */
   readonly volatile: Map<string, Loss>;
   /** The steps that have changed its stored data, with {@linkcode versionOf} before and after. */
@@ -64,21 +66,22 @@ export class Lives {
   /** The life that a handler belongs to. A new one ends the one before. */
   of(ctx: RecordingContext): Life {
     return this.#byState.getOrInsertComputed(ctx.instance.state, () => {
-      const life: Life = { agent: ctx.self, ...this.#placeOf(ctx), volatile: new Map(), steps: [] };
+      const place = this.#placeOf(ctx);
+      const stage = this.#log.world.staging?.orderOf(place.box) ?? 0;
+      const life: Life = { agent: ctx.self, ...place, stage, volatile: new Map(), steps: [] };
       const shard = `${ctx.self} ${ctx.shard}`;
       const before = this.#latest.get(shard);
-      if ((before?.term ?? 0) > (life.term ?? 0)) {
-        return { ...life, end: this.#log.draft("fault", "a later term has begun") };
+      if (before && before.stage >= stage && (before.term ?? 0) > (life.term ?? 0)) {
+        return { ...life, end: entryAt(this.#log.world, "fault", "a later term has begun") };
       }
       this.#latest.set(shard, life);
       if (before === undefined) return life;
       const how = before.box === life.box ? "starts again on" : `moves from ${before.box} to`;
-      if (before.end === undefined) this.#end([before], `${ctx.self} ${how} ${life.box}`);
-      undoLostSteps(
-        before,
-        versionOf(ctx, life),
-        ctx.instance.hasEntities && ctx.instance.placement !== "memory",
-      );
+      this.#end(before.end ? [] : [before], `${ctx.self} ${how} ${life.box}`);
+      const hasStore = ctx.instance.hasEntities && ctx.instance.placement !== "memory";
+      if (before.stage === stage || !hasStore) {
+        undoLostSteps(before, versionOf(ctx, life), hasStore);
+      }
       return life;
     });
   }
@@ -91,13 +94,11 @@ export class Lives {
 
   #placeOf({ self, instance }: RecordingContext): Pick<Life, "box" | "term"> {
     const { world } = this.#log;
-    for (const { id, type, box } of world.grid.agents.values()) {
-      if (roleOf(type) !== "executor") continue;
+    for (const { id, box } of placesOf(world.grid, self)) {
       const { phase, term } = fieldsOf(world.stateOf(id));
       const { host } = fieldsOf(phase);
-      if (host instanceof Host && host.instanceOf(self) === instance) {
-        return { box, term: Number(term) };
-      }
+      const runsIt = host instanceof Host && host.instanceOf(self) === instance;
+      if (runsIt) return { box, term: Number(term) };
     }
     return { box: instance.entry.box, term: undefined };
   }

@@ -1,30 +1,28 @@
 // The entries of one run, and the names in them.
 
-import { WholeAgents } from "../../../core/host/whole_agents.ts";
+import type { WholeAgents } from "../../../core/host/whole_agents.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { askerType } from "../../world/plain_grid.ts";
 import type { World } from "../../world/world.ts";
 import type { Entity, Entry } from "./entry.ts";
 
+/** An entry of a moment, which is in no list yet. */
+export function entryAt(
+  { nowUs: atUs, skippedMs }: Pick<World, "nowUs" | "skippedMs">,
+  kind: Entry["kind"],
+  head: string,
+): Entry {
+  return { kind, head, atUs, skippedMs, effects: [], losses: [], clients: [] };
+}
+
 export class Log {
-  readonly world: World;
-  readonly whole: WholeAgents;
   readonly entries: Entry[] = [];
   readonly #entities = new Map<string, Entity>();
 
-  constructor(world: World) {
-    this.world = world;
-    this.whole = new WholeAgents(world.grid.agents.values());
-  }
-
-  /** An entry of this moment, which is not in the list yet. */
-  draft(kind: Entry["kind"], head: string): Entry {
-    const { nowUs: atUs, skippedMs } = this.world;
-    return { kind, head, atUs, skippedMs, effects: [], losses: [], clients: [] };
-  }
+  constructor(readonly world: World, readonly whole: WholeAgents) {}
 
   add(kind: Entry["kind"], head: string, more?: Partial<Entry>): Entry {
-    const entry = { ...this.draft(kind, head), ...more };
+    const entry = { ...entryAt(this.world, kind, head), ...more };
     this.entries.push(entry);
     return entry;
   }

@@ -45,17 +45,14 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
 }
 
 /** The remark of a fault that is aimed at some work belongs to the step that has begun that work. */
-export function addRemark(log: Log, { agent, words, revival }: AgentRemark): void {
-  const isMeant = (key: string | undefined, handler: string | undefined) =>
-    revival === undefined
-      ? key === undefined || `${words} `.replaceAll(",", " ").includes(` of ${key} `)
-      : key === revival.key && handler === revival.handler;
+export function addRemark(log: Log, { agent, key, words, reviver }: AgentRemark): void {
   const cause = log.entries.findLast(({ kind, changes, entity, handler }) =>
-    kind === "step" && changes && entity?.agent === agent && isMeant(entity.key, handler)
+    kind === "step" && changes && entity?.agent === agent && entity.key === key &&
+    handler === (reviver ?? handler)
   );
   if (cause?.entity === undefined) return;
   const { entity } = cause;
-  if (revival !== undefined) {
+  if (reviver !== undefined) {
     cause.effects.push(`(${revivalWords})`);
     cause.isUnusual = true;
   } else log.add("delay", words.replaceAll(` of ${entity.key}`, ""), { entity, cause });

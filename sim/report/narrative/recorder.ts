@@ -17,20 +17,26 @@ import { answeredNumberOf, withoutTags } from "../../../core/contract/tags.ts";
 import { describeEvent, type WorldEvent } from "../../world/event.ts";
 import { skipNote } from "../../world/service_words.ts";
 import type { StandIns } from "../../world/devices/stand_in.ts";
-import type { World } from "../../world/world.ts";
 import type { Run } from "../../../core/workflow/run.ts";
 import { asRun } from "../../../core/workflow/views.ts";
 import { type RunEnd, WorkflowEnds } from "./workflow_ends.ts";
 import { tellWorkflowCall } from "./workflow_words.ts";
 import { Attempts } from "./attempts.ts";
-import { type Entity, type Entry, formatMessage, nameOf, nameOfType } from "./entry.ts";
+import {
+  type Entity,
+  type Entry,
+  formatMessage,
+  formatValue,
+  nameOf,
+  nameOfType,
+} from "./entry.ts";
 import { type Life, Lives, versionOf } from "./lives.ts";
-import { Log } from "./log.ts";
+import { entryAt, type Log } from "./log.ts";
 import { Messages, type Sent } from "./messages.ts";
 import { addNote, addRemark } from "./notes.ts";
 import { describeChange, describeUpdate, type Snapshot, snapshotOf } from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
-import type { ContextCall, HandlerCall, Tracer } from "./traced.ts";
+import { type ContextCall, type HandlerCall, isService, type Tracer } from "./traced.ts";
 
 /** A message or an answer that takes this long is late. */
 const lateMs = 500;
@@ -77,14 +83,14 @@ export class Recorder {
   #skippedAtUs: number | undefined;
 
   /** @param agents The agents to follow, by the names in the grid file. */
-  constructor(world: World, agents: ReadonlyMap<string, AgentDefinition>, standIns: StandIns) {
-    this.log = new Log(world);
+  constructor(log: Log, agents: ReadonlyMap<string, AgentDefinition>, standIns: StandIns) {
+    this.log = log;
     this.#agents = agents;
     this.#lives = new Lives(this.log);
     this.#attempts = new Attempts(this.log, this.#lives, standIns);
     this.#messages = new Messages(this.log);
     this.#workflowEnds = new WorkflowEnds(this.log, agents);
-    world.observe((event) => this.#onEvent(event));
+    log.world.observe((event) => this.#onEvent(event));
   }
 
   readonly trace: Tracer = (call, run) => {
@@ -97,7 +103,7 @@ export class Recorder {
     const life = this.#lives.of(ctx);
     // Another box has taken over, so nothing of this step will count.
     if (life.end !== undefined) return run(() => {});
-    const running: Running = { step: this.log.draft("step", ""), ctx, life };
+    const running: Running = { step: entryAt(this.log.world, "step", ""), ctx, life };
     const before = versionOf(ctx, life);
     const question = this.#begin(running, call);
     if (ctx.instance.definition.keyedBy === undefined) this.#enter(running, ctx.instance.state);
@@ -218,6 +224,10 @@ export class Recorder {
     switch (method) {
       case "run":
         return this.#attempts.begin(String(result), { name: String(first), entity, step });
+      case "note":
+        // The notes of a service are mostly those of its host.
+        if (isService(ctx.instance.definition)) return;
+        return void step.effects.push(`note ${first} ${formatValue(second ?? null)}`);
       case "delete":
         return forgetVolatile(life, entity);
       case "setTimer":

@@ -1,6 +1,7 @@
 // Says what has changed in a state, such as that of a stand-in.
 
 import { fieldsOf } from "../../../core/data/record.ts";
+import { entriesIn } from "../../world/difference.ts";
 import { formatValue } from "./entry.ts";
 
 /** A copy of a state to compare with: its parts by their names, or a text to compare. */
@@ -21,13 +22,9 @@ export function snapshotOf(value: unknown, depth = 0): Snapshot {
       content: typeof value === "string" ? JSON.stringify(value) : formatValue(value),
     };
   }
-  const parts = value instanceof Map
-    ? [...value]
-    : Object.entries(value instanceof Set ? [...value] : value);
-  return {
-    value,
-    content: new Map(parts.map(([name, part]) => [String(name), snapshotOf(part, depth + 1)])),
-  };
+  const content = new Map<string, Snapshot>();
+  for (const [name, part] of entriesIn(value)) content.set(`${name}`, snapshotOf(part, depth + 1));
+  return { value, content };
 }
 
 /** `charges.a = 5`, or undefined if they are equal. The state must still be as it was for `after`. */

@@ -35,6 +35,8 @@ export interface TellOptions {
   readonly room: number;
   /** Whether the failure was seen as soon as it happened. */
   readonly isSudden: boolean;
+  /** Whether crashes and moves are told even if they are not known to have lost anything. */
+  readonly tellsAllFaults: boolean;
   /** For an invariant that points to no entity. */
   readonly lapse?: Lapse | undefined;
   /** Where open runs stand in the end. Those are told that have a part in the story. */
@@ -96,7 +98,7 @@ function waitsOf(lines: readonly Line[], { waits, focus }: TellOptions): Line[] 
 
 type IsOwn = (entity: Entity | undefined) => boolean;
 
-function rank(all: readonly Entry[], isOwn: IsOwn, { steps }: TellOptions): Map<Entry, number> {
+function rank(all: readonly Entry[], isOwn: IsOwn, options: TellOptions): Map<Entry, number> {
   const ranked = new Map<Entry, number>();
   const raise = (entry: Entry | undefined, rank: number) =>
     entry && ranked.set(entry, Math.max(rank, ranked.get(entry) ?? ranks.none));
@@ -106,9 +108,10 @@ function rank(all: readonly Entry[], isOwn: IsOwn, { steps }: TellOptions): Map<
     const { cause, entity } = entry;
     if (isOwn(entity) || followed.has(cause)) followed.add(entry);
     if (entity === undefined || followed.has(entry)) raise(entry, rankAlone(entry, isOwn));
+    if (options.tellsAllFaults && entry.kind === "fault") raise(entry, ranks.unusual);
     if (isOwn(entity) && entry.changes) raise(cause, ranks.context);
   }
-  for (const step of steps) {
+  for (const step of options.steps) {
     raise(step, ranks.failure);
     for (let { cause } = step; cause !== undefined; cause = cause.cause) {
       raise(cause, ranks.unusual);

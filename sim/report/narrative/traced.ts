@@ -1,6 +1,7 @@
 // Copies of definitions whose handlers report to a tracer. Only the repetition of a failed run has them, so other runs
 // pay nothing. The events of a world would not do: they have neither timers nor the mail within a box.
 
+import { mapValues } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { RecordingContext } from "../../../core/host/handlers/context.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
@@ -64,15 +65,10 @@ function copyOf(definition: AgentDefinition, tracer: Tracer): AgentDefinition {
     (part: HandlerCall["part"], name: string, handler: Handler) => (...args: unknown[]) => {
       const ctx = args.find((each) => each instanceof RecordingContext);
       if (ctx === undefined) return Reflect.apply(handler, undefined, args);
-      return tracer(
-        { part, name, args, ctx },
-        (listen) =>
-          Reflect.apply(
-            handler,
-            undefined,
-            args.map((each) => each === ctx ? observed(ctx, listen) : each),
-          ),
-      );
+      return tracer({ part, name, args, ctx }, (listen) => {
+        const traced = args.with(args.indexOf(ctx), observed(ctx, listen));
+        return Reflect.apply(handler, undefined, traced);
+      });
     };
   const copy = { ...definition, start: definition.start ?? (() => {}) };
   for (const part of ["start", "onStop", "~failed"] as const) {
@@ -80,10 +76,8 @@ function copyOf(definition: AgentDefinition, tracer: Tracer): AgentDefinition {
   }
   for (const part of parts) {
     if (copy[part] === undefined) continue;
-    const handlers = Object.entries(copy[part]).map((
-      [name, each],
-    ) => [name, wrap(part, name, each)]);
-    Reflect.set(copy, part, Object.fromEntries(handlers));
+    const handlers = copy[part] as Record<string, Handler>;
+    Reflect.set(copy, part, mapValues(handlers, (each, name) => wrap(part, name, each)));
   }
   return Object.freeze(copy);
 }

@@ -9,7 +9,7 @@ import { formatSpan } from "../../../core/text/span.ts";
 import { isOpen, type Run } from "../../../core/workflow/run.ts";
 import { linesOfRun, openRunsIn } from "../../world/workflow_runs.ts";
 import type { Entity, Entry } from "./entry.ts";
-import type { Log } from "./log.ts";
+import { entryAt, type Log } from "./log.ts";
 import { atLine, describeFailure, describeStuck, nameStep } from "./workflow_words.ts";
 
 /** How many of the steps that a run waits for are named. */
@@ -88,7 +88,10 @@ export class WorkflowEnds {
 
   #endOfOpen(entity: Entity, run: Run, lines: CodeLines | undefined): RunEnd {
     const { wallNow } = this.#log.world;
-    const entryOf = (head: string): Entry => ({ ...this.#log.draft("wait", head), entity });
+    const entryOf = (head: string): Entry => ({
+      ...entryAt(this.#log.world, "wait", head),
+      entity,
+    });
     if (lines?.trouble !== undefined) {
       const head = `a replay => ${describeStuck(lines.trouble, lines.end)}`;
       return { entry: { ...entryOf(head), isUnusual: true } };

@@ -48,7 +48,7 @@ export class LineCoverage implements Rewriter {
   readonly #rewritten = new Map<string, Module | string>();
   readonly #modules: Module[] = [];
   readonly #hits = new Map<string, number>();
-  #news: [string, number][] = [];
+  readonly #news: [string, number][] = [];
 
   /**
    * Loads a grid, and finds its modules.
@@ -100,38 +100,35 @@ export class LineCoverage implements Rewriter {
 
   /** Counts the lines that `run` reaches. */
   during<T>(run: () => T): T {
-    const flags = this.#flags;
-    const [before = 0] = flags;
-    flags[0] = byHandlers;
     try {
-      return run();
+      return this.#runAs(byHandlers, run);
     } finally {
-      flags[0] = before;
       this.#collect();
     }
   }
 
   /** A copy of an object whose functions are no handlers: the lines that they call do not count as run. */
   apart<T extends object>(part: T): T {
-    const flags = this.#flags;
+    const apply = (act: () => unknown, self: unknown, args: unknown[]) =>
+      this.#runAs(byOthers, () => Reflect.apply(act, self, args));
     const wrapped = Object.entries(part).filter(([, value]) => typeof value === "function")
-      .map(([key, act]) => [key, function (this: unknown, ...args: unknown[]) {
-        const before = flags[0] ?? 0;
-        flags[0] = byOthers;
-        try {
-          return Reflect.apply(act, this, args);
-        } finally {
-          flags[0] = before;
-        }
-      }]);
+      .map(([key, act]) => [key, new Proxy(act, { apply })]);
     return { ...part, ...Object.fromEntries(wrapped) };
+  }
+
+  #runAs<T>(who: number, run: () => T): T {
+    const [before = 0] = this.#flags;
+    this.#flags[0] = who;
+    try {
+      return run();
+    } finally {
+      this.#flags[0] = before;
+    }
   }
 
   /** The hits since the last call, for another process to add. */
   takeNews(): Hits {
-    const news = this.#news;
-    this.#news = [];
-    return news;
+    return this.#news.splice(0);
   }
 
   add(hits: Hits): void {

@@ -115,8 +115,7 @@ export class Knowledge {
     return this.#made.get(value);
   }
 
-  readonly observe: StepObserver = (call) => {
-    const step = call.args[call.contextAt] as Step;
+  readonly observe: StepObserver = (call, step) => {
     const [aim, { definition }] = [{ agent: step.self, key: step.scope?.key }, step.instance];
     const subject = subjectOf(definition.keyedBy ?? "");
     const about = subject.length > 0 ? subject : subjectOf(definition.type);

@@ -77,24 +77,9 @@ export class Boxes {
   ): [from: BoxId, to: BoxId][] {
     const froms = a === undefined ? this.#grid.boxes : [this.get(act, a).id];
     const tos = b === undefined ? this.#grid.boxes : [this.get(act, b).id];
-    const links: [BoxId, BoxId][] = [];
-    for (const from of froms) {
-      for (const to of tos) {
-        if (from === to) continue;
-        links.push([from, to]);
-        if (!oneWay) links.push([to, from]);
-      }
-    }
-    return links;
-  }
-
-  /**
-   * The box of an agent.
-   *
-   * @throws {RangeError} if the grid has no such agent.
-   */
-  of(agent: string): SimulatedBox {
-    return this.probe(agent).box;
+    const links = froms.flatMap((from) => tos.map((to): [BoxId, BoxId] => [from, to]))
+      .filter(([from, to]) => from !== to);
+    return oneWay ? links : links.flatMap(([from, to]): typeof links => [[from, to], [to, from]]);
   }
 
   /** @throws {RangeError} if the grid has no such agent. */

@@ -90,7 +90,7 @@ export function drive(options: DriverOptions): CommitPath {
   }, options);
 
   function revive(agent: AgentId): void {
-    finish(host.rebuild(agent, disk.image(host.instanceOf(agent)?.diskName ?? agent)));
+    finish(host.rebuild(agent, disk.images().get(host.instanceOf(agent)?.diskName ?? agent)));
     commit.rebuilt(agent);
     commit.take(host.revive(clock.now(time.nowUs), agent));
   }

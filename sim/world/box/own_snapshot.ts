@@ -12,6 +12,7 @@ import type { Host } from "../../../core/host/host.ts";
 import { fieldsOf, isObject } from "../../../core/data/record.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
+import { entriesIn } from "../difference.ts";
 
 /** In a few pieces, even if the state is small. */
 const slicing = { entriesMin: 1, length: 256 };
@@ -105,11 +106,7 @@ function isAlike(old: object, read: object): boolean {
   return Object.getPrototypeOf(old) === Object.getPrototypeOf(read);
 }
 
-function partsOf(value: object): Part[] {
-  if (value instanceof Map) return [...value];
-  if (value instanceof Set) return Array.from(value, (element, index) => [index, element]);
-  return value instanceof Uint8Array ? [] : Object.entries(value);
-}
+const partsOf = (value: object): Part[] => value instanceof Uint8Array ? [] : entriesIn(value);
 
 function refill(object: object, parts: readonly Part[]): void {
   if (object instanceof Map) {

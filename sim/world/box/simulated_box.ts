@@ -20,6 +20,7 @@ import { type StoreLimits, type StoreRules, storeRules } from "../../../core/hos
 import { resultNote } from "../../../core/host/work_rules.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../../core/random.ts";
+import type { Program } from "../definitions.ts";
 import { Capacity } from "../disk/capacity.ts";
 import { Clock, firstWallMs, skewUsMax, standstillPpm } from "../clock.ts";
 import { compactBytesDefault, Disk } from "../disk/disk.ts";
@@ -156,15 +157,6 @@ export class SimulatedBox {
     return this.#life !== undefined;
   }
 
-  get paused(): boolean {
-    return this.inbox.isPaused;
-  }
-
-  /** Whether new events have to wait. */
-  get waits(): boolean {
-    return this.inbox.waits;
-  }
-
   /** The clock that its agents see, for checkers, which know the true time. */
   get clock(): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches"> {
     return this.#clock;
@@ -282,7 +274,9 @@ export class SimulatedBox {
   }
 
   #hooks(): Pick<HostOptions, "wallNow" | "acting"> {
-    const hooks = this.timeOfDay.start((agent) => this.#needsOwnClock(agent));
+    const hooks = this.timeOfDay.start((agent) =>
+      needsOwnClock(agent, this.#program.grid, this.#program.definitions)
+    );
     const isIdle = (agent: AgentId) => this.#booting?.inspect(agent)?.status === "idle";
     const isWhole = () => !this.#isRegridding && !this.#booting?.agents.some(isIdle);
     return { ...hooks, acting: this.#options.handlers.actingOn(this.id, isWhole, hooks.acting) };
@@ -378,7 +372,7 @@ export class SimulatedBox {
   }
 
   #handOver(activities: StoppingActivities): void {
-    const { grid, definitions } = this.#life?.setting ?? this.#old ?? this.#options;
+    const { grid, definitions } = this.#program;
     const told = agentsOf(grid, this.id).filter(({ type }) => definitions.get(type)?.onStop);
     const { nowUs } = this.#time;
     activities.admitOnly(this.id, told.map(({ id }) => id));
@@ -464,11 +458,6 @@ export class SimulatedBox {
     this.#life?.commit.wakeUp.clockChanged();
   }
 
-  /** Defers `event` until a box that {@linkcode waits} goes on. */
-  defer(event: () => void): void {
-    this.inbox.defer(event);
-  }
-
   takeMail(mail: MailInput): void {
     // A load gives each message its own cost.
     if (this.inbox.takesBatches && this.load === undefined) return this.inbox.take([mail]);
@@ -495,9 +484,9 @@ export class SimulatedBox {
     if (this.#life) this.#carryOut(this.#life.host.step(this.#now, inputs));
   }
 
-  #needsOwnClock(agent: AgentId | undefined): boolean {
-    const { grid, definitions } = this.#life?.setting ?? this.#old ?? this.#options;
-    return needsOwnClock(agent, grid, definitions);
+  /** What it runs now. */
+  get #program(): Program {
+    return this.#life?.setting ?? this.#old ?? this.#options;
   }
 
   get #storeRules(): StoreRules {

@@ -4,6 +4,7 @@
 // A stand-in cannot wait for the committed state. So the first attempt of an activity that reads it is interrupted and
 // played again, and all later ones ask their host before they act.
 
+import type { Code } from "../upgrade.ts";
 import type {
   ActivityEvent,
   ActivityOutput,
@@ -100,6 +101,12 @@ export function ownAgentsOf(
     return definition === undefined ? [] : [[ownNameOf(entry), definition] as const];
   }));
 }
+
+/** Those of several grids, in their order. A name comes once for each grid that has it. */
+export const ownAgentsOfAll = (
+  programs: readonly Pick<Code, "grid" | "definitions">[],
+): [string, AgentDefinition][] =>
+  programs.flatMap(({ grid, definitions }) => [...ownAgentsOf(grid, definitions)]);
 
 /** @throws {TypeError} if an agent has an activity that no stand-in plays. */
 export function requireStandIns(

@@ -121,8 +121,9 @@ export class SimulatedHttp {
   constructor(world: HttpWorld) {
     this.#world = world;
     world.observe((event) => {
-      if (event.kind === "crash") this.#crashed(event.box);
-      else if (event.kind === "output" && event.output.output.device === "http") {
+      if (event.kind === "crash") {
+        for (const [agent, { box }] of this.#ports) if (box === event.box) this.#close(agent);
+      } else if (event.kind === "output" && event.output.output.device === "http") {
         this.#onOutput(event.box, event.output.agent, event.output.output.output);
       }
     });
@@ -240,10 +241,6 @@ export class SimulatedHttp {
     this.#world.at(this.#world.now, () => {
       if (this.#ports.get(agent) === port) this.#deliverEvent(agent, { type: "closed", id });
     });
-  }
-
-  #crashed(box: string): void {
-    for (const [agent, port] of this.#ports) if (port.box === box) this.#close(agent);
   }
 
   #close(agent: string): void {

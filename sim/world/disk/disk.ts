@@ -291,12 +291,7 @@ export class Disk {
     return { ...this.#read(), tornBytes };
   }
 
-  /** What a running box reads of an agent: everything that was written. */
-  image(agent: AgentId): DurableImage | undefined {
-    return this.#read().images.get(agent);
-  }
-
-  /** The same of all agents. */
+  /** What a running box reads of its agents: everything that was written. */
   images(): ReadonlyMap<AgentId, DurableImage> {
     return this.#read().images;
   }

@@ -83,7 +83,7 @@ Deno.test("Disk: with lying syncs a crash may lose what they said was durable", 
   for (let seed = 0n; seed < 50n; seed++) {
     const disk = makeDisk({ syncs: false }, seed);
     for (let i = 1; i <= 5; i++) sync(disk, i);
-    assertEquals(disk.image(agent)?.records.length, 5);
+    assertEquals(disk.images().get(agent)?.records.length, 5);
     disk.crash();
     const records = read(disk);
     assertEquals(records, [1, 2, 3, 4, 5].slice(0, records.length));
