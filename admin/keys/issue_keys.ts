@@ -5,6 +5,7 @@ import { isGatewayEntry } from "../../core/grid/gateway.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { type Identity, revokedBefore, type Right, rights } from "../../transport/identity.ts";
 import { exists, textIfThere } from "../../box/if_there.ts";
+import { ifPermitted } from "../../box/owner_only.ts";
 import { type Certified, certify, makeAuthority, readCertificate } from "./certificates.ts";
 import { gridError, optionError } from "../error.ts";
 import { fileNameOf } from "../folders.ts";
@@ -50,7 +51,7 @@ export async function issueKeys(
     const { cert, key } = ownFiles(files, file);
     const hosts = gatewayHosts(grid, identity.name);
     if (!renew && exists(cert) && exists(key)) {
-      await requireCertificate({ ca, cert, key }, identity).then(
+      await requireCertificate(isHandedOver(key) ? { ca, cert } : { ca, cert, key }, identity).then(
         () => warnOfHosts(files, cert, hosts),
         (error) => problems.push(`${messageOf(error)}; ${nameOption("renew")} writes another`),
       );
@@ -64,6 +65,11 @@ export async function issueKeys(
     written.push(identity.name);
   }
   return { written, kept, problems };
+}
+
+/** Whether only another user, such as that of a container, can read a private key. */
+function isHandedOver(key: string): boolean {
+  return Deno.statSync(key).uid !== Deno.uid() && !ifPermitted(() => Deno.readFileSync(key));
 }
 
 /** A box or client that is to have a certificate. */

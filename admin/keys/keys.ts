@@ -3,6 +3,7 @@
 import { readBox } from "../../core/config/address.ts";
 import { formatRevocation, type Right } from "../../transport/identity.ts";
 import { exists } from "../../box/if_there.ts";
+import { writeAll } from "../../box/streams.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
 import { fileNameOf } from "../folders.ts";
@@ -101,7 +102,16 @@ export async function revokeKeys(
   });
   // Certificates count in seconds. What is written from now on is valid from this one on.
   const now = new Date(Math.floor(Date.now() / 1000) * 1000);
-  await writePem(ca, `${authority.trimEnd()}\n${formatRevocation(owner, now)}\n`, 0o644);
+  const line = `${authority.endsWith("\n") ? "" : "\n"}${formatRevocation(owner, now)}\n`;
+  try {
+    // A container that mounts this file would not see a replacement.
+    using file = Deno.openSync(ca, { append: true });
+    writeAll(file, line);
+    file.syncSync();
+  } catch {
+    await writePem(ca, authority + line, 0o644);
+    warn(`could not append to ${ca}, and replaced it; restart the containers that mount it`);
+  }
   if (!exists(cert)) warn(`there is no ${cert}; is ${name} the right name?`);
   for (const file of [cert, key]) await Deno.remove(file).catch(() => {});
 }

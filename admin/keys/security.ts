@@ -93,7 +93,7 @@ async function tlsOptions(
  * @throws {OvidError} `keys.unusable` if others would refuse it. The files may be replaced at any time, so this is not a mistake of the grid.
  */
 export async function requireCertificate(
-  { ca, cert, key }: GridSecurity,
+  { ca, cert, key }: Omit<GridSecurity, "key"> & { readonly key?: string },
   owner?: Identity,
 ): Promise<void> {
   const { createPrivateKey, X509Certificate } = await import("node:crypto");
@@ -108,9 +108,11 @@ export async function requireCertificate(
   };
   const authorities = certificatesIn(ca);
   const [own, ...between] = certificatesIn(cert);
-  const privateKey = readPem(key);
-  const isPair = unlessThrown(() => own.checkPrivateKey(createPrivateKey(privateKey)));
-  if (!isPair) throw refuse(`${key} is not the private key of ${cert}`);
+  if (key !== undefined) {
+    const privateKey = readPem(key);
+    const isPair = unlessThrown(() => own.checkPrivateKey(createPrivateKey(privateKey)));
+    if (!isPair) throw refuse(`${key} is not the private key of ${cert}`);
+  }
   // Deno cannot check all kinds of signatures, but can check those of ovid keys.
   const mayHaveSigned = authorities.some(({ publicKey }) =>
     publicKey.asymmetricKeyType !== "ec" || own.verify(publicKey)

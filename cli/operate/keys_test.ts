@@ -56,8 +56,10 @@ Deno.test("ovid keys: keeps existing files, and only their owner reads private k
     await keys("--renew");
     const revokedBefore = new Date(Math.floor(Date.now() / 1000) * 1000);
     const stolen = await Promise.all(["crt", "key"].map((end) => read(`10.0.0.1_5000.${end}`)));
+    // A hard link stays with a file that is replaced, as the mount of a container does.
+    await Deno.link(join(folder, "keys", "ca.crt"), join(folder, "keys", "mounted"));
     await keys("--revoke", "10.0.0.1:5000");
-    const lines = (await read("ca.crt")).split("\n");
+    const lines = (await read("mounted")).split("\n");
     const revocation = /^Revoked: box 10.0.0.1:5000 before (.*)$/.exec(lines.at(-2) ?? "");
     assert(Date.parse(revocation?.[1] ?? "") >= revokedBefore.getTime());
     await assertRejects(() => read("10.0.0.1_5000.crt"), Deno.errors.NotFound);
