@@ -199,6 +199,7 @@ function headOf(
     ...privateKeys.length === 0 ? [] : [
       "The containers' user must be able to read the private keys:",
       shellLine(["sudo", "chown", "10001", ...privateKeys.map(mountable)]),
+      "After ovid keys --renew, repeat that command, and restart each container.",
     ],
     ...running === undefined ? [changeHint] : [
       "For a change alone. Start the new boxes, and change the grid:",

@@ -7,8 +7,13 @@ import { envFileOf } from "../grid/env_file.ts";
 import { BadGridError } from "../shell/command.ts";
 import { selfCommand } from "../shell/self.ts";
 
-const asRoot =
-  "# Or, as root: save it in /etc/systemd/system, add User=NAME below [Service], and leave out --user.";
+const installHints = [
+  "# Once, so that your units run while you are logged out: sudo loginctl enable-linger $USER",
+  "# Or, as root: save it in /etc/systemd/system, add User=NAME below [Service], and leave out --user.",
+];
+
+/** The end of both units. Without an identifier, the journal would name all of them after the program's file. */
+const lastLines = ["SyslogIdentifier=%N", "", "[Install]", "WantedBy=default.target", ""];
 
 /** The text of a unit that runs any box of the grid, by this program and its present place. */
 export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
@@ -22,8 +27,7 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     "# Made by `ovid export systemd`. Each machine needs the program and the grid at the places in ExecStart.",
     `# Save this there as ~/.config/systemd/user/${name}@.service, and start each box on its own machine:`,
     ...starts,
-    "# Once, so that they run while you are logged out: loginctl enable-linger",
-    asRoot,
+    ...installHints,
     ...access.includes("--secret")
       ? ["# The boxes share a secret. Run commands as their user, and with the same grid file."]
       : [],
@@ -49,10 +53,7 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     "OOMPolicy=continue",
     "TimeoutStopSec=30",
     "SuccessExitStatus=143",
-    "",
-    "[Install]",
-    "WantedBy=default.target",
-    "",
+    ...lastLines,
   ].join("\n");
 }
 
@@ -70,8 +71,7 @@ export function backupUnit(
       : ["# That machine also needs the certificate of the client, which may control."],
     `# Save this there as ~/.config/systemd/user/${name}-backup.service, and start it:`,
     `# systemctl --user enable --now ${name}-backup.service`,
-    "# Once, so that it runs while you are logged out: loginctl enable-linger",
-    asRoot,
+    ...installHints,
     `# ${shipHint}`,
     "[Unit]",
     `Description=Backup of ${name}`,
@@ -84,10 +84,7 @@ export function backupUnit(
     // No exit code is final: the folder's disk may be full, or not mounted yet.
     "Restart=on-failure",
     "RestartSec=10",
-    "",
-    "[Install]",
-    "WantedBy=default.target",
-    "",
+    ...lastLines,
   ].join("\n");
 }
 
