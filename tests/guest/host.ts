@@ -31,7 +31,11 @@ export async function onHost(script: string, env: Variables = {}): Promise<strin
  * The folder that `script` fills as its working directory. It is kept in `~/.cache/ovid-guest`, and built again when the
  * script or a variable changes. A stage depends on another by having that one's folder in a variable.
  */
-export async function cachedStage(name: string, script: string, env: Variables = {}): Promise<string> {
+export async function cachedStage(
+  name: string,
+  script: string,
+  env: Variables = {},
+): Promise<string> {
   const cache = join(Deno.env.get("XDG_CACHE_HOME") ?? join(homedir(), ".cache"), "ovid-guest");
   const hash = createHash("sha256").update(JSON.stringify([script, env])).digest("hex");
   const folder = join(cache, `${name}-${hash.slice(0, 12)}`);

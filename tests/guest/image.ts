@@ -64,5 +64,9 @@ export async function buildImage(): Promise<Image> {
     SHELL_SCRIPT: Deno.readTextFileSync(new URL("serial_shell.sh", import.meta.url)),
     SHELL_UNIT: shellUnit,
   });
-  return { kernel: join(folder, "kernel"), initrd: join(folder, "initrd"), root: join(folder, "root") };
+  return {
+    kernel: join(folder, "kernel"),
+    initrd: join(folder, "initrd"),
+    root: join(folder, "root"),
+  };
 }

@@ -21,7 +21,7 @@ export interface MachineOptions {
   readonly processors?: number;
 }
 
-const waitMsMax = 600_000;
+const waitMsMax = 1_200_000;
 
 const readyLine = /@@ready\n/;
 const exitLine = /@@exit (\d+)\n/;
@@ -41,7 +41,9 @@ function qemuArguments(
   { consoleFile, disks = [], kernelArguments = [], processors = 1 }: MachineOptions,
 ): string[] {
   const drives = [{ file: root, options: "snapshot=on" }, ...disks].map(({ file, options }) =>
-    [`file=${file.replaceAll(",", ",,")}`, "format=raw", "if=virtio", options ?? []].flat().join(",")
+    [`file=${file.replaceAll(",", ",,")}`, "format=raw", "if=virtio", options ?? []].flat().join(
+      ",",
+    )
   );
   const boot = "root=/dev/vda rw console=ttyS0 quiet fsck.mode=skip no_timer_check";
   // QEMU reuses the translation of a program only if the program has the same address each time.

@@ -29,7 +29,8 @@ async function main(): Promise<number> {
   let code = 0;
   for (const [name, run] of Object.entries(parts).filter(([name]) => names.includes(name))) {
     const folder = join(scratch, name);
-    const print = (line: string) => console.log(new Date().toISOString().slice(11, 19), `${name}: ${line}`);
+    const print = (line: string) =>
+      console.log(new Date().toISOString().slice(11, 19), `${name}: ${line}`);
     Deno.mkdirSync(folder);
     try {
       await run({ folder, program, print });

@@ -11,18 +11,22 @@ systemctl enable --now containerd docker
 docker import /srv/node_image.tar node:22-bookworm-slim`;
 
 const limits = {
-  services: Object.fromEntries(ports.map((port) => [`box-${port}`, { mem_limit: "512m", cpus: 1 }])),
+  services: Object.fromEntries(
+    ports.map((port) => [`box-${port}`, { mem_limit: "512m", cpus: 1 }]),
+  ),
 };
 
-const exportWithBackup = "ovid export compose grid.json --backup-every 10s --backup-keep 7d --out compose.yaml";
+const exportWithBackup =
+  "ovid export compose grid.json --backup-every 3s --backup-keep 7d --out compose.yaml";
 
 export const compose: Supervisor = {
   commands: {
     // The export's first lines show how to send a message, and the other commands take the same flags.
-    status: `eval "$(sed -n 's/^# \\(.* ovid\\) send \\(.*\\) AGENT MESSAGE/\\1 status \\2/p' compose.yaml)"`,
+    status:
+      `eval "$(sed -n 's/^# \\(.* ovid\\) send \\(.*\\) AGENT MESSAGE/\\1 status \\2/p' compose.yaml)"`,
     log: "docker compose logs",
     points: "docker compose exec backup ovid points /data",
-    fetchBackup: "docker compose cp backup:/data ~/saved",
+    fetchBackup: "docker compose cp backup:/data/. ~/saved",
   },
 
   async start(server) {
@@ -42,13 +46,15 @@ export const compose: Supervisor = {
   },
 
   async replaceData(server, copy) {
-    await server.run(`unpack='cd /data && { test ! -e journal || mv journal journal.\`date +%s\`; } && tar -xf -'
+    await server.run(
+      `unpack='cd /data && { test ! -e journal || mv journal journal.\`date +%s\`; } && tar -xf -'
       docker compose stop
       for port in ${ports.join(" ")}; do
         tar -C ${copy}/.ovid/grid/127.0.0.1_$port -cf - journal |
           docker compose run --rm -T --entrypoint sh box-$port -c "$unpack"
       done
-      docker compose up --detach`);
+      docker compose up --detach`,
+    );
   },
 
   steps: {

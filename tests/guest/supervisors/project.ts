@@ -28,7 +28,7 @@ export default {
 
 const installTools = `
 install() { micromamba create -q -y -p "$PWD/$1" --override-channels -c conda-forge "\${@:2}"; }
-install node nodejs=22
+install node --relocate-prefix /opt/node nodejs=22
 install others docker-compose=2 rclone
 cp -L "$(find others -name docker-compose -type f -size +1M)" others/bin/rclone .
 rm -rf others node/{include,share,conda-meta} node/lib/*.a`;
@@ -38,6 +38,8 @@ const installPackages = `
 cd "$DISK/shop"
 npm install --package-lock-only --prefer-offline --no-audit
 npm ci --omit=dev --no-audit --cache ../node_image/var/cache/npm
+"$OVID" keys grid.json
+"$OVID" keys grid.json --client app --may write
 cd ..
 chown -R ${operatorId}:${operatorId} shop
 chown -R 10001 node_image/var/cache/npm
@@ -59,7 +61,11 @@ function editService(project: string): void {
   }
   const boxes = ports.map((port) => `127.0.0.1:${port}`);
   const security = { ca: "keys/ca.crt", cert: "keys/{name}.crt", key: "keys/{name}.key" };
-  edit("grid.json", '"box": "127.0.0.1:5100"', `"boxes": ${JSON.stringify(boxes)}`);
+  edit(
+    "grid.json",
+    '"box": "127.0.0.1:5100"',
+    `"handlerMs": 3000, "boxes": ${JSON.stringify(boxes)}`,
+  );
   edit("grid.json", ":5100", `:${ports[0]}`);
   edit("grid.json", '"agents"', `"security": ${JSON.stringify(security)}, "agents"`);
   edit("grid.json", '"expose"', '"token": { "env": "GATEWAY_TOKEN" }, "expose"');

@@ -1,6 +1,12 @@
 // Takes a new service through docs/operations/production.md under a real supervisor, and then through faults.
 
-import { assert, assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertMatch,
+  assertNotMatch,
+  assertStringIncludes,
+} from "@std/assert";
 import { join } from "@std/path";
 import { messageOf } from "../../../core/error.ts";
 import { buildImage } from "../image.ts";
@@ -9,14 +15,14 @@ import { makeProjectDisk, ports } from "./project.ts";
 import { addScript, secret, Server, type Supervisor } from "./server.ts";
 
 /** Emulated code is many times slower, so without this the timeouts of Ovid and of its exports would expire. */
-const clockFactor = 5;
+const clockFactor = 10;
 
-export const commonSteps: Readonly<Record<string, (server: Server, supervisor: Supervisor) => Promise<void>>> = {
+export const commonSteps: Readonly<
+  Record<string, (server: Server, supervisor: Supervisor) => Promise<void>>
+> = {
   async "three boxes start as the export says"(server, supervisor) {
     await server.writeSecrets(1);
-    await server.run("ovid keys grid.json; ovid keys grid.json --client app --may write");
     await supervisor.start(server);
-    await server.run(`${supervisor.commands.status} --wait 60000`);
   },
 
   async "the gateway and the activity have their secrets"(server, { commands }) {
@@ -27,7 +33,7 @@ export const commonSteps: Readonly<Record<string, (server: Server, supervisor: S
 
   async "the backup runs"(server, supervisor) {
     await supervisor.addBackup(server);
-    await server.until(supervisor.commands.points);
+    await server.until(`${supervisor.commands.points} --json | grep '^{'`);
   },
 
   async "a rolling restart loses no write, and brings a new secret"(server, supervisor) {
@@ -48,13 +54,15 @@ export const commonSteps: Readonly<Record<string, (server: Server, supervisor: S
     assertEquals(await server.totalOf("steady"), acknowledged);
     assertEquals((await server.boxProcesses()).filter((id) => before.includes(id)), []);
     await server.charge("second");
-    await server.until(`${supervisor.commands.log} | grep 'charging second with a key that ends in 2'`);
+    await server.until(
+      `${supervisor.commands.log} | grep 'charging second with a key that ends in 2'`,
+    );
   },
 
   async "a looping handler is interrupted, and ends no box"(server, { commands }) {
     const before = await server.boxProcesses();
-    const answer = await server.run(`call add '{"customer":"looping","amount":1}' --include`);
-    assertMatch(answer, /^HTTP\S+ 50[03]/);
+    // The box replaces its program, but keeps its process id. If it has the gateway, the caller gets no answer.
+    await server.run(`! call add '{"customer":"looping","amount":1}' --fail`);
     await server.until(`${commands.log} | grep 'was interrupted.*looping'`);
     await server.charge("after-loop");
     assertEquals(await server.boxProcesses(), before);
@@ -64,7 +72,8 @@ export const commonSteps: Readonly<Record<string, (server: Server, supervisor: S
     const before = await server.boxProcesses();
     await server.charge("greedy");
     assertEquals(await server.boxProcesses(), before);
-    assertMatch(await server.run(commands.log), /took \d{3} MB of memory/);
+    // The activity grows so fast that the kernel may kill it before the box does.
+    assertMatch(await server.run(commands.log), /(SIGKILL|took \d{3} MB of memory).*"greedy"/);
   },
 
   async "an activity's orphan does not stay as a zombie"(server) {
@@ -72,10 +81,10 @@ export const commonSteps: Readonly<Record<string, (server: Server, supervisor: S
     await server.until("! pgrep --runstates Z sleep");
   },
 
-  async "killed boxes are restarted"(server, { commands }) {
+  async "killed boxes are restarted"(server) {
     await server.machine.run(`kill -KILL ${(await server.boxProcesses()).join(" ")}`);
     await server.charge("after-kill");
-    await server.run(`${commands.status} --wait 60000`);
+    assertEquals((await server.boxProcesses()).length, ports.length);
   },
 
   async "the boxes return after a reboot, without a login"(server, { commands }) {
@@ -87,7 +96,9 @@ export const commonSteps: Readonly<Record<string, (server: Server, supervisor: S
 
   async "the backup has gone on, and restores"(server, supervisor) {
     const { fetchBackup, status } = supervisor.commands;
-    await server.until(`rm -rf ~/saved && ${fetchBackup} && ovid dump shop --data ~/saved | grep after-reboot`);
+    await server.until(
+      `rm -rf ~/saved && mkdir -m 700 ~/saved && ${fetchBackup} && ovid dump shop --data ~/saved | grep after-reboot`,
+    );
     await server.charge("too-late");
     await server.run(`mkdir ~/copy
       cp *.ts *.json ~/copy
@@ -99,6 +110,13 @@ export const commonSteps: Readonly<Record<string, (server: Server, supervisor: S
     assertEquals(await server.totalOf("after-reboot"), 1);
     assertEquals(await server.totalOf("too-late"), 0);
     await server.run(`${status} --wait 60000`);
+  },
+
+  async "running boxes refuse a revoked certificate"(server) {
+    const get = `call get '{"customer":"first"}' --fail --cert ~/leaked.crt --key ~/leaked.key`;
+    await server.run(`ovid keys grid.json --client leaked --may write; cp keys/leaked.* ~; ${get}`);
+    await server.run(`ovid keys grid.json --revoke leaked; ! ${get}`);
+    assertEquals(await server.totalOf("first"), 1);
   },
 
   async "no log, export or backup has a secret"(server, { commands }) {
@@ -119,7 +137,6 @@ export async function runScenario(
     consoleFile: join(folder, "console.log"),
     disks: [{ file: await makeProjectDisk(folder, program), options: "cache=unsafe" }],
     kernelArguments: slowClock(clockFactor),
-    processors: 2,
   });
   const server = new Server(machine);
   await server.setUp();

@@ -9,7 +9,7 @@ import { operatorId } from "./project.ts";
 export const secret = "very-secret";
 
 /** By the guest's clock. */
-const waitSecondsMax = 75;
+const waitSecondsMax = 45;
 
 /** Usage: call REQUEST BODY [CURL_FLAG ...] */
 const callScript = `#!/bin/bash
@@ -45,7 +45,7 @@ export interface Supervisor {
     readonly status: string;
     readonly log: string;
     readonly points: string;
-    /** Copies the backup to ~/saved. */
+    /** Copies the backup into the empty folder ~/saved. */
     readonly fetchBackup: string;
   };
   /** The steps that follow the common ones. */
@@ -111,7 +111,7 @@ function repeated(command: string): string {
   return `SECONDS=0
     until output=$({ ${command}; } 2>&1); do
       ((SECONDS < ${waitSecondsMax})) || { echo "$output"; exit 1; }
-      sleep 0.5
+      sleep 1
     done
     echo "$output"`;
 }

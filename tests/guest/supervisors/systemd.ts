@@ -1,6 +1,6 @@
 // The exported units under systemd: first as units of the operator, and in the end as units of the system.
 
-import { assertEquals, assertNotMatch } from "@std/assert";
+import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { ports } from "./project.ts";
 import type { Supervisor } from "./server.ts";
 
@@ -25,19 +25,21 @@ export const systemd: Supervisor = {
     await server.run(`mkdir -p ${boxUnit}.d
       printf '%s\\n' [Service] MemoryMax=512M CPUQuota=100% >${boxUnit}.d/limits.conf
       npx ovid export systemd grid.json --new --out ${boxUnit}`);
-    await server.follow(boxUnit, ["systemctl --user enable", "loginctl"]);
+    await server.follow(boxUnit, ["systemctl --user enable", "sudo"]);
   },
 
   async addBackup(server) {
     await server.run(`ovid export systemd grid.json --out ${boxUnit}
-      ovid export systemd grid.json --backup-every 10s --backup-keep 7d --backup-folder ~/backup --out ${backupUnit}`);
+      ovid export systemd grid.json --backup-every 3s --backup-keep 7d --backup-folder ~/backup --out ${backupUnit}`);
     await server.follow(backupUnit, ["systemctl --user enable"]);
   },
 
   async restart(server, port) {
     await server.run(`systemctl --user restart ${instanceOf(port)}
       ovid status grid.json 127.0.0.1:${port} --ready --wait 60000`);
-    assertNotMatch(await server.run(commands.log), /Failed with result|Killing process/);
+    const log = await server.run(commands.log);
+    assertNotMatch(log, /Failed with result|Killing process/);
+    assertStringIncludes(log, `shop@127.0.0.1:${port}[`);
   },
 
   async replaceData(server, copy) {
@@ -50,7 +52,9 @@ export const systemd: Supervisor = {
   steps: {
     async "a box with a wrong grid stays down"(server) {
       const unit = instanceOf(ports[0]);
-      await server.run(`mv grid.json right.json; echo { >grid.json; systemctl --user restart ${unit}`);
+      await server.run(
+        `mv grid.json right.json; echo { >grid.json; systemctl --user restart ${unit}`,
+      );
       await server.until(`systemctl --user is-failed ${unit}`);
       assertEquals(await server.run(`systemctl --user show -P ExecMainStatus ${unit}`), "3");
       await server.run("mv right.json grid.json");
