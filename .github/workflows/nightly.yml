@@ -29,5 +29,8 @@ jobs:
           node-version: 24
       - name: Install the servers and clients that tests use
         run: sudo apt-get update && sudo apt-get install -y nats-server nginx-light python3-requests postgresql prometheus rclone
+      - name: Install what builds and runs the guest
+        run: sudo apt-get install -y qemu-system-x86 debootstrap debian-archive-keyring
+      - uses: mamba-org/setup-micromamba@v2
       - name: Run the tests as root, since some make networks and change users
         run: sudo env "PATH=$PATH:$(pg_config --bindir)" CI=true npx -y deno@2.9.5 task ${{ matrix.task }}
