@@ -20,7 +20,8 @@ export class QueueListener implements Listener {
   accept(): Promise<Connection | undefined> {
     const first = this.waiting.shift();
     if (first !== undefined || this.#closed) return Promise.resolve(first);
-    return (this.#accepting = Promise.withResolvers()).promise;
+    this.#accepting = Promise.withResolvers();
+    return this.#accepting.promise;
   }
 
   /** Rejects the accept that waits, if one does. */

@@ -101,8 +101,8 @@ export async function requireCertificate(
     gridError("keys.unusable", `Cannot use certificates: ${problem}`);
   const certificatesIn = (path: string) => {
     const texts = readPem(path).match(/-----BEGIN [^]*?-----END [^-]*-----/g) ?? [];
-    const [first, ...rest] = unlessThrown(() => texts.map((text) => new X509Certificate(text))) ??
-      [];
+    const parsed = unlessThrown(() => texts.map((text) => new X509Certificate(text)));
+    const [first, ...rest] = parsed ?? [];
     if (first === undefined) throw refuse(`${path} is not a certificate`);
     return [first, ...rest] as const;
   };

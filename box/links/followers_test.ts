@@ -12,7 +12,7 @@ Deno.test("a box that lacks an agent keeps saying whether a change may bring it"
   const follower = new Follower(hello, {
     options: () => options,
     host: { stateOf: () => undefined },
-    now: () => 0,
+    clock: { now: () => 0 },
     tell: ({ mayGet }) => told.push(mayGet),
   });
   for (stageDriver.isUnsettled of [true, false, false, true]) {

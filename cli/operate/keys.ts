@@ -12,7 +12,7 @@ import { clientDefault } from "../../admin/keys/security.ts";
 import { count } from "../../core/config/wording.ts";
 import { rights } from "../../transport/identity.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
-import { type Command, exitCodes, oneWordOf, UsageError } from "../shell/command.ts";
+import { type Command, exitCodes, readChoice, UsageError } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
 
 export const command: Command = {
@@ -64,7 +64,7 @@ If somebody may have copied a key, --revoke adds a line to ca.crt, by which all 
     const { written, kept, problems } = await writeKeys(grid, {
       days: call.integer("days", 1, authorityDays),
       client: call.value("client"),
-      may: may === undefined ? undefined : oneWordOf("right", may, rights),
+      may: may === undefined ? undefined : readChoice("right", may, rights),
       renew: call.has("renew"),
       warn,
     });

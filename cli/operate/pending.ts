@@ -61,8 +61,8 @@ export const stuckIn = (says: AgentStatus): number =>
 
 /** How much an agent has pending, as phrases. */
 export function countPending(says: AgentStatus): string[] {
-  const { alarms, activities, questions, nextAlarmAt, failing, held, givenUp } = pendingIn(says) ??
-    {};
+  const pending = pendingIn(says);
+  const { alarms, activities, questions, nextAlarmAt, failing, held, givenUp } = pending ?? {};
   // Null for a time that no date can hold.
   const next: string | null = new Date(nextAlarmAt ?? NaN).toJSON();
   const when = next === null ? "" : ` (next at ${next.replace(/\.\d+Z$/, "Z")})`;

@@ -8,7 +8,7 @@ import type { Grid } from "../../core/grid/grid.ts";
 import { isInternalType, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { clientFlags } from "../grid/addresses.ts";
-import { type Call, type Command, exitCodes, oneWordOf } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, readChoice } from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
 import { wantsColour } from "../shell/log.ts";
@@ -67,7 +67,7 @@ Boxes on other machines can be traced if the grid has "security", GoOvid boxes n
 
 function readFilter(agents: readonly AgentId[], call: Call): TraceFilter {
   const agent = call.value("agent");
-  if (agent !== undefined) oneWordOf("agent", agent, agents);
+  if (agent !== undefined) readChoice("agent", agent, agents);
   const given = ["agent", "type", "text"].map((flag) => [flag, call.value(flag)]);
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 }

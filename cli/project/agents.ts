@@ -84,7 +84,7 @@ function describe({ name, definition, file }: KnownAgent): string {
   section("Ports", Object.entries(ports).map(([port, meaning]) => `${port}  ${meaning}`));
   section("Routes", routes);
   const messages = (isTaken: boolean) =>
-    Object.entries(protocol).filter(([type]) => type in on === isTaken)
+    Object.entries(protocol).filter(([type]) => (type in on) === isTaken)
       .flatMap(([type, schema]) => titled(type, fieldRows(schema)));
   section("Takes", messages(true));
   section("Sends only", messages(false));

@@ -4,7 +4,7 @@ import { readOnlyStorage } from "../../agents/field_check.ts";
 import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
-import { messageOf } from "../../core/error.ts";
+import { assert, messageOf } from "../../core/error.ts";
 import {
   checkpointOf,
   countRecords,
@@ -44,7 +44,7 @@ export function dataToCheck(
       return view;
     });
   const refuse = (): never => {
-    throw new Error("Broken belief: a check writes to no store");
+    assert(false, "a check writes to no store");
   };
   const storage = readOnlyStorage({
     open: (name) => Object.assign(viewOf(name), { name, commit: refuse }),

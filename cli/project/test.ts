@@ -110,29 +110,27 @@ function mayLoadPackages(test: string): boolean {
  */
 async function runInProject(files: readonly string[], flags: readonly string[]): Promise<number> {
   const loader = new URL("../../box/plugins/import.ts", import.meta.url);
-  return await inDraft(
-    { dir: Deno.realPathSync(tmpdir()), prefix: "ovid-test-" },
-    async (mirror) => {
-      // Deno runs no tests in a node_modules, where the examples of the npm package are.
-      const mirrored = (path: string) =>
-        join(mirror, resolve(path).replaceAll("/node_modules", "/_node_modules"));
-      const cwd = mirrored(".");
-      await Deno.mkdir(cwd, { recursive: true });
-      const modules = files.map((file) => mirrored(file).replace(/\.c([jt]s)$/, ".m$1"));
-      for (const [index, module] of modules.entries()) {
-        await Deno.mkdir(dirname(module), { recursive: true });
-        await Deno.writeTextFile(
-          module,
-          `import { importFromProject } from ${JSON.stringify(loader)};
+  const place = { dir: Deno.realPathSync(tmpdir()), prefix: "ovid-test-" };
+  return await inDraft(place, async (mirror) => {
+    // Deno runs no tests in a node_modules, where the examples of the npm package are.
+    const mirrored = (path: string) =>
+      join(mirror, resolve(path).replaceAll("/node_modules", "/_node_modules"));
+    const cwd = mirrored(".");
+    await Deno.mkdir(cwd, { recursive: true });
+    const modules = files.map((file) => mirrored(file).replace(/\.c([jt]s)$/, ".m$1"));
+    for (const [index, module] of modules.entries()) {
+      await Deno.mkdir(dirname(module), { recursive: true });
+      await Deno.writeTextFile(
+        module,
+        `import { importFromProject } from ${JSON.stringify(loader)};
 Deno.chdir(${JSON.stringify(Deno.cwd())});
 ${Deno.env.has("DENO_DIR") ? "" : 'Deno.env.delete("DENO_DIR"); // Packages are in the usual one.'}
 Deno.test.sanitizer({ ops: false }); // The runtime's hooks look like a leak.
 await importFromProject(${JSON.stringify(resolve(files[index] ?? ""))});`,
-        );
-      }
-      return await runTool(testCommand([...flags, ...modules]), cwd);
-    },
-  );
+      );
+    }
+    return await runTool(testCommand([...flags, ...modules]), cwd);
+  });
 }
 
 async function runTool({ command, args, env }: ToolCommand, cwd = "."): Promise<number> {

@@ -13,7 +13,7 @@ import {
 } from "../../core/messages/inspection.ts";
 import { readJsonInput } from "../../core/json_input.ts";
 import { pastable } from "../grid/next_command.ts";
-import { type Call, type Command, exitCodes, oneWordOf, UsageError } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, readChoice, UsageError } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
 import { Progress } from "../shell/progress.ts";
 import {
@@ -88,7 +88,7 @@ interface Report {
 }
 
 function readAction(verb: string, call: Call): Action {
-  const action = oneWordOf("action", verb, workActions);
+  const action = readChoice("action", verb, workActions);
   const paged = ["limit", "after"].find((flag) => call.value(flag) !== undefined);
   if (paged !== undefined) {
     throw new UsageError(`Cannot use --${paged} with ${action}: it is for lists`);

@@ -122,13 +122,6 @@ export function givenByUser<T>(read: () => T): T {
   }
 }
 
-/** @throws {UsageError} unless `text` is one of the `known` words, each of which names a `what`. */
-export function oneWordOf<T extends string>(what: string, text: string, known: readonly T[]): T {
-  const word = known.find((each) => each === text);
-  if (word === undefined) throw new UsageError(unknownWord(`${what} ${text}`, text, known));
-  return word;
-}
-
 /** Says that a flag has no effect. For uses that a release has accepted, which must not become errors. */
 export function warnIgnored(flag: string, where: string): void {
   printError(`ovid: warning: --${flag} has no effect ${where}`);
