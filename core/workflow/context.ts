@@ -1,7 +1,7 @@
 // The context in which the handlers of a workflow run, and its alarms.
 
 import type { ActivityDeclarations } from "../contract/activity.ts";
-import type { AnyMessage, AskOptions, Context, Nothing, Protocol } from "../contract/agent.ts";
+import type { AnyMessage, AskOptions, ContextOf, Protocol } from "../contract/agent.ts";
 import type { RunRecord } from "./run.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import type { Rules } from "../contract/compatibility.ts";
@@ -18,18 +18,12 @@ export const requiredAlarms = {
 /** The context of a workflow's handlers, whose messages only its definition knows. */
 export interface RunContext extends
   Pick<
-    Context<
-      Nothing,
-      Protocol,
-      string,
-      typeof runAlarms[number],
-      never,
-      never,
-      never,
-      Nothing,
-      ActivityDeclarations,
-      "key"
-    >,
+    ContextOf<{
+      protocol: Protocol;
+      timers: typeof runAlarms;
+      activities: ActivityDeclarations;
+      keyedBy: "key";
+    }>,
     | "self"
     | "key"
     | "request"

@@ -9,7 +9,7 @@ import { assert, stackOf } from "../error.ts";
 import { describeIssues } from "../schema/schema.ts";
 import { endingWith, failureOf } from "./ending.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
-import { type GeneratorObserver, GeneratorWatch } from "./generators.ts";
+import { type GeneratorObserver, watchGenerators } from "./generators.ts";
 import { Inbox } from "./inbox.ts";
 import { notices } from "./notices.ts";
 import { nothing, type Outcome } from "./outcome.ts";
@@ -18,12 +18,12 @@ import {
   type Closing,
   type Ending,
   isStepEnd,
+  nameOfStep,
   type Notice,
   type Parsed,
   type Run,
   type RunEvent,
   runLimits,
-  type RunStep,
   type StepEnd,
 } from "./run.ts";
 import { Scheduler, type Steps } from "./scheduler.ts";
@@ -34,8 +34,8 @@ import { inputSource, readStored, type Source } from "./values.ts";
 /** How often tasks may go on after one event. A loop over `all([])` takes no step, and would never end. */
 const turnsMax = 50 * runLimits.steps;
 
-export const nameOfStep = ({ kind, name }: Pick<RunStep, "kind" | "name">): string =>
-  `${kind} ${name}`.trim();
+export const cannotBegin = (step: number, command: Command, problem: string): StuckError =>
+  stuckAt(step, `Cannot begin step ${step + 1} (${nameOfStep(command)}): ${problem}`);
 
 export class Execution implements Steps, GeneratorObserver {
   /** What is not recorded yet: steps, each with the time at which the code asked for it, and ends of steps. */
@@ -47,7 +47,6 @@ export class Execution implements Steps, GeneratorObserver {
   readonly #run: Readonly<Run>;
   readonly #history: readonly RunEvent[];
   readonly #state: FlowState;
-  readonly #watch: GeneratorWatch = new GeneratorWatch(this);
   /** The stack of the call of each step, if the execution is traced. */
   readonly #traces: Error[] = [];
   readonly #flow: { wallNow: number };
@@ -72,7 +71,7 @@ export class Execution implements Steps, GeneratorObserver {
       isFormat4: beginning.format === undefined,
       isTraced,
       events: [],
-      notice: (notice) => this.#notice(notice),
+      notice: (notice) => this.notice(notice),
       unused: new Map(),
       excused: new Map(),
     };
@@ -151,7 +150,7 @@ export class Execution implements Steps, GeneratorObserver {
       for (let event; (event = history[this.#position]) !== undefined; this.#position++) {
         if (this.isOver) continue;
         this.#state.isReplaying = this.#position < handled;
-        this.#watch.during(this.#take.bind(this, event));
+        watchGenerators(this, this.#take.bind(this, event));
       }
       if (isFirst) this.#requireRecordedSteps();
       return this.#ending();
@@ -234,10 +233,7 @@ export class Execution implements Steps, GeneratorObserver {
         return nothing;
       case "refused": {
         const problem = `the key ${JSON.stringify(command.detail)} has a run with another input`;
-        throw stuckAt(
-          step,
-          `Cannot begin ${this.#describe(step)}: ${problem}. Give this child a key of its own`,
-        );
+        throw cannotBegin(step, command, `${problem}. Give this child a key of its own`);
       }
       case "done": {
         const value = this.#read(command, event[3], event[4], step);
@@ -277,10 +273,7 @@ export class Execution implements Steps, GeneratorObserver {
       ? `the code ${divergenceWords}, since the run had no such step at this point`
       : validateRoom(step, this.#run) ?? command.validate?.();
     if (problem === undefined) return void this.commands.push([command, this.#flow.wallNow]);
-    const error = stuckAt(
-      step,
-      `Cannot begin step ${step + 1} (${nameOfStep(command)}): ${problem}`,
-    );
+    const error = cannotBegin(step, command, problem);
     throw this.#state.isReplaying ? this.#diverged(error) : error;
   }
 
@@ -301,30 +294,7 @@ export class Execution implements Steps, GeneratorObserver {
     unused.clear();
   }
 
-  errorDropped(error: unknown): void {
-    this.#notice(notices.errorDropped(error));
-  }
-
-  signalDropped(name: string): void {
-    this.#notice(notices.signalDropped(name));
-  }
-
-  errorReplaced(error: unknown): void {
-    this.#notice(notices.errorReplaced(error));
-  }
-
-  waitSkipped(instruction: Instruction): void {
-    const command = instruction as Command;
-    if (command.kind === "sleep" || command.kind === "signal") return;
-    const name = command.waitsFor === "step" ? nameOfStep(command) : `flow.${command.waitsFor}`;
-    this.#notice(notices.waitSkipped(name));
-  }
-
-  stopIgnored(): void {
-    this.#notice(notices.stopIgnored());
-  }
-
-  #notice(notice: Notice): void {
+  notice(notice: Notice): void {
     if (!this.#state.isReplaying) this.notices.push(notice);
   }
 
@@ -373,7 +343,7 @@ export class Execution implements Steps, GeneratorObserver {
         `flow.${unused} was called without yield*, so it never ran. If it is not always needed, keep it as () => flow.${unused}(...)`,
       );
     }
-    for (const method of this.#state.excused.values()) this.#notice(notices.taskUnused(method));
+    for (const method of this.#state.excused.values()) this.notice(notices.taskUnused(method));
     this.#state.excused.clear();
     if (outcome === undefined || this.restart !== undefined) {
       return this.#run.isCancelled ? failureOf(new CancelledError()) : undefined;

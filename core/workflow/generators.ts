@@ -23,7 +23,7 @@ type Result = IteratorResult<unknown, unknown>;
 const unwind: Instruction = { waitsFor: "restart" };
 
 // deno-lint-ignore ovid/pure -- It is set only during a synchronous call, so no step sees that of another.
-let running: GeneratorWatch | undefined;
+let running: GeneratorObserver | undefined;
 // deno-lint-ignore ovid/pure -- The hook has no effect while `running` is undefined.
 let isHooked = false;
 
@@ -38,40 +38,31 @@ function hook(): void {
   isHooked = true;
 }
 
-function setRunning(watch: GeneratorWatch | undefined): GeneratorWatch | undefined {
+/** The observer under which a generator has waited, thrown or returned a value. Any other one may only list values, and be read in several loops. */
+const begunIn = weakField<GeneratorObserver>();
+
+/** Runs some code of the workflow. */
+export function watchGenerators(observer: GeneratorObserver, code: () => void): void {
+  if (!isHooked) hook();
   const outer = running;
-  running = watch;
-  return outer;
-}
-
-/** The watch under which a generator has waited, thrown or returned a value. Any other one may only list values, and be read in several loops. */
-const begunIn = weakField<GeneratorWatch>();
-
-export class GeneratorWatch {
-  constructor(readonly observer: GeneratorObserver) {}
-
-  /** Runs some code of the workflow. */
-  during<T>(code: () => T): T {
-    if (!isHooked) hook();
-    const outer = setRunning(this);
-    try {
-      return code();
-    } finally {
-      setRunning(outer);
-    }
+  running = observer;
+  try {
+    code();
+  } finally {
+    running = outer;
   }
 }
 
 /** Stands between a generator and the one that delegates to it. */
 class Delegation {
   readonly #generator: Generator;
-  readonly #watch: GeneratorWatch;
+  readonly #observer: GeneratorObserver;
   #isReturning = false;
 
-  constructor(generator: Generator, watch: GeneratorWatch) {
+  constructor(generator: Generator, observer: GeneratorObserver) {
     this.#generator = generator;
-    this.#watch = watch;
-    if (begunIn.get(generator) === watch) watch.observer.reused();
+    this.#observer = observer;
+    if (begunIn.get(generator) === observer) observer.reused();
   }
 
   [Symbol.iterator](): this {
@@ -93,20 +84,20 @@ class Delegation {
   }
 
   #resume(method: "next" | "throw", argument: unknown): Result {
-    const { observer } = this.#watch;
     let result: Result;
     try {
       result = this.#generator[method](argument);
     } catch (error) {
-      begunIn.set(this.#generator, this.#watch);
+      begunIn.set(this.#generator, this.#observer);
       throw error;
     }
     if (!result.done) {
-      if (isInstruction(result.value)) begunIn.set(this.#generator, this.#watch);
+      if (isInstruction(result.value)) begunIn.set(this.#generator, this.#observer);
       return result;
     }
-    if (result.value !== undefined) begunIn.set(this.#generator, this.#watch);
-    const restart = observer.restartIn(result.value) ?? (this.#isReturning ? unwind : undefined);
+    if (result.value !== undefined) begunIn.set(this.#generator, this.#observer);
+    const restart = this.#observer.restartIn(result.value) ??
+      (this.#isReturning ? unwind : undefined);
     return restart === undefined ? result : { done: false, value: restart };
   }
 }
@@ -115,5 +106,5 @@ const isInstruction = (yielded: unknown): boolean => fieldsOf(yielded).waitsFor 
 
 /** Ends the watch over code that was interrupted, since no `finally` has run. */
 export function endGeneratorWatch(): void {
-  setRunning(undefined);
+  running = undefined;
 }

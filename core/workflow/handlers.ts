@@ -50,12 +50,8 @@ export function clientHandlers(
       (_, name): RequestHandler => ({ durable: run }, message, ctx) => {
         if (isOpen(run) || run.status === "unknown") {
           requireRoom(run, name);
-          const fields = toStore(
-            workflow,
-            ctx,
-            { kind: "signal", name },
-            signalFieldsOf(message) as Json,
-          );
+          const sent = signalFieldsOf(message) as Json;
+          const fields = toStore(workflow, ctx, { kind: "signal", name }, sent);
           runner.add(run, ctx, ["signal", nowOf(ctx), name, ...fields]);
         } else report(run, ctx, [notices.signalLate(name)]);
         ctx.answer(answerOf(run));
@@ -143,7 +139,7 @@ export function stepHandlers(
   asks: Readonly<Record<string, unknown>>,
   runner: Runner,
 ): object {
-  const end = ({ durable: run }: State, ctx: RunContext, result: Result) => {
+  const end = ({ durable: run }: State, result: Result, ctx: RunContext) => {
     const [number, at] = [completedStep(run, ctx), nowOf(ctx)];
     const step = run.steps[number];
     if (step === undefined) return;
@@ -154,7 +150,6 @@ export function stepHandlers(
     if (result.value === undefined) return runner.add(run, ctx, ["done", at, number]);
     runner.add(run, ctx, ["done", at, number, ...toStore(workflow, ctx, step, result.value)]);
   };
-  const onResult = (state: State, result: Result, ctx: RunContext) => end(state, ctx, result);
   const onAnswer = (
     state: State,
     [answer]: [AnyMessage],
@@ -163,8 +158,8 @@ export function stepHandlers(
   ) => {
     const [{ durable: run }, step] = [state, completedStep(state.durable, ctx)];
     if (type === childTypes.cancel && step < 0) report(run, ctx, noticesOfEnd(String(key), answer));
-    else if (type !== childTypes.start) end(state, ctx, { ok: true, value: answer as Json });
-    else if (!answer.otherInput) end(state, ctx, resultOfChild(answer));
+    else if (type !== childTypes.start) end(state, { ok: true, value: answer as Json }, ctx);
+    else if (!answer.otherInput) end(state, resultOfChild(answer), ctx);
     else if (step >= 0) runner.add(run, ctx, ["refused", nowOf(ctx), step]);
   };
   // Without `onFailure`, a question whose receiver throws is repeated. So a bug there ends no run.
@@ -173,10 +168,10 @@ export function stepHandlers(
     // The wait for a child has no timeout, so an operator has cancelled it.
     const step = state.durable.steps[completedStep(state.durable, ctx)];
     if (step !== undefined) cancelChildren([step], ctx);
-    end(state, ctx, { ok: false, error: why ?? "it got no answer in time", ...cause && { cause } });
+    end(state, { ok: false, error: why ?? "it got no answer in time", ...cause && { cause } }, ctx);
   };
   return {
-    onResult: mapValues(workflow.activities ?? {}, () => onResult),
+    onResult: mapValues(workflow.activities ?? {}, () => end),
     onAnswer: mapValues(asks, () => onAnswer),
     onTimeout: mapValues(asks, () => onTimeout),
     onTimer: {

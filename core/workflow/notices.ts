@@ -58,12 +58,8 @@ export const notices = {
 export function report(run: Run, ctx: RunContext, found: readonly Notice[]): void {
   if (found.length === 0) return;
   const cut = found.map((each) => ({ ...each, detail: each.detail.slice(0, errorLengthMax) }));
-  for (
-    const [text, { 0: notice, length }] of Map.groupBy(
-      cut,
-      ({ name, status, detail }) => `${name} ${status}: ${detail}`,
-    )
-  ) {
+  const byText = Map.groupBy(cut, ({ name, status, detail }) => `${name} ${status}: ${detail}`);
+  for (const [text, { 0: notice, length }] of byText) {
     if (notice === undefined) continue;
     if (findNotice(run, notice) === undefined) ctx.note(noticeNote, { key: ctx.key, notice: text });
     if (!isFormat4(ctx) && run.status !== "unknown") {

@@ -3,8 +3,7 @@
 // for one of them, and none runs twice.
 
 import { nowOf, type RunContext } from "./context.ts";
-import { nameOfStep } from "./execution.ts";
-import type { Run } from "./run.ts";
+import { nameOfStep, type Run } from "./run.ts";
 import { stopStep } from "./steps.ts";
 import type { Divergence } from "./stuck.ts";
 

@@ -67,6 +67,9 @@ export type RunStep = {
   end?: readonly [how: "done" | "failed" | "cancelled" | "timed out", at: number];
 };
 
+export const nameOfStep = ({ kind, name }: Pick<RunStep, "kind" | "name">): string =>
+  `${kind} ${name}`.trim();
+
 /** A step that the run's code has ended: a signal that it has taken, or what it no longer waits for. */
 export type Closing = readonly [step: number, how: "done" | "cancelled"];
 

@@ -194,16 +194,10 @@ export class Runner {
       ctx.append(stored ? ["stuck", nowOf(ctx), error, stored] : ["stuck", nowOf(ctx), error]);
       ctx.note(stuckNote, { key: ctx.key, error, ...line && { line } });
     }
-    const waitMs = Math.min(
-      Math.max((ctx.wallNow - run.since) * retry.share, retry.msMin),
-      retry.msMax,
-    );
-    ctx.setAlarm(
-      "resume",
-      Math.ceil(ctx.wallNow + waitMs),
-      undefined,
-      `the run is stuck: ${error}${advice}`,
-    );
+    const stuckMs = ctx.wallNow - run.since;
+    const waitMs = Math.min(Math.max(stuckMs * retry.share, retry.msMin), retry.msMax);
+    const retryAt = Math.ceil(ctx.wallNow + waitMs);
+    ctx.setAlarm("resume", retryAt, undefined, `the run is stuck: ${error}${advice}`);
   }
 
   #answerWaiting(run: Run, ctx: RunContext): void {

@@ -4,6 +4,7 @@
 // A task is *stopped* in one of two ways. A cancellation throws into it. A restart makes it return, which runs its
 // `finally` blocks but no `catch`, and goes up through its parents as an error would.
 
+import { notices } from "./notices.ts";
 import type { Instruction, Task } from "./flow.ts";
 import {
   cancelled,
@@ -15,7 +16,7 @@ import {
   restarting,
   wrapsCancellation,
 } from "./outcome.ts";
-import type { RunStep } from "./run.ts";
+import { nameOfStep, type Notice, type RunStep } from "./run.ts";
 
 /** What `all`, `race` and `shield` yield. */
 export interface Fork extends Instruction {
@@ -75,16 +76,8 @@ export interface Steps {
   interrupt(): void;
   /** Whether the run's code may go on. It is asked each time that code has returned, yielded or thrown. */
   mayGoOn(thrown?: unknown): boolean;
-  /** A task has thrown an error that its parent does not get. */
-  errorDropped(error: unknown): void;
-  /** A task has got an error, and is stopped at its next wait. */
-  errorReplaced(error: unknown): void;
-  /** A restart takes the place of a wait, which may be that of a `finally` block. No `catch` sees this. */
-  waitSkipped(instruction: Instruction): void;
-  /** A task has taken a signal, and its parent does not get its result. */
-  signalDropped(name: string): void;
-  /** A stopped task seems to go on with its work, where it should undo it. */
-  stopIgnored(): void;
+  /** Reports what the run's code does not get. */
+  notice(notice: Notice): void;
 }
 
 /** A stopped task that begins so many waits is reported, whatever they are. */
@@ -189,8 +182,8 @@ export class Scheduler {
     if (instruction.waitsFor === "restart") return this.#wake(fiber, restarting);
     const { stop } = fiber;
     if (stop?.due !== undefined && instruction.waitsFor !== "shield") {
-      for (const error of stop.errors.splice(0)) this.#steps.errorReplaced(error);
-      if (stop.due === restarting) this.#steps.waitSkipped(instruction);
+      for (const error of stop.errors.splice(0)) this.#steps.notice(notices.errorReplaced(error));
+      if (stop.due === restarting) this.#reportSkipped(instruction);
       this.#wake(fiber, stop.due);
       stop.due = undefined;
       stop.interrupted = instruction;
@@ -203,6 +196,13 @@ export class Scheduler {
     } else this.#fork(fiber, instruction as Fork);
   }
 
+  /** A restart takes the place of a wait, which may be that of a `finally` block. No `catch` sees this. */
+  #reportSkipped({ waitsFor, kind, name = "" }: Wait): void {
+    if (kind === "sleep" || kind === "signal") return;
+    const skipped = kind === undefined ? `flow.${waitsFor}` : nameOfStep({ kind, name });
+    this.#steps.notice(notices.waitSkipped(skipped));
+  }
+
   /** An undo seldom sleeps, waits for a signal, or repeats the step that was interrupted. A loop with a catch-all does. */
   #watchLateWait(fiber: Fiber, { kind, name }: Wait): void {
     const stop = fiber.stop ?? fiber.inherited;
@@ -213,7 +213,7 @@ export class Scheduler {
       kind === "signal";
     if (!goesOn || stop.isReported || this.#steps.isFormat4) return;
     stop.isReported = true;
-    this.#steps.stopIgnored();
+    this.#steps.notice(notices.stopIgnored());
   }
 
   #fork(parent: Fiber, { waitsFor: kind, tasks }: Fork): void {
@@ -249,13 +249,8 @@ export class Scheduler {
       return;
     }
     join.outcome = outcome;
-    for (const each of join.children) {
-      this.#stop(
-        each,
-        outcome === restarting ? () => restarting : cancelled,
-        false,
-      );
-    }
+    const how = outcome === restarting ? () => restarting : cancelled;
+    for (const each of join.children) this.#stop(each, how, false);
   }
 
   /** Reports the error and the signals of a child, unless its parent gets its outcome. */
@@ -264,8 +259,10 @@ export class Scheduler {
       for (const name of child.signals) parent.signals.push(name);
       return;
     }
-    for (const name of child.signals) this.#steps.signalDropped(name);
-    if (!outcome.ok && !isCancelled(outcome)) this.#steps.errorDropped(outcome.error);
+    for (const name of child.signals) this.#steps.notice(notices.signalDropped(name));
+    if (!outcome.ok && !isCancelled(outcome)) {
+      this.#steps.notice(notices.errorDropped(outcome.error));
+    }
   }
 
   /** @param isRepeated Whether to interrupt tasks that are stopped already, too. */

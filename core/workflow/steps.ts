@@ -5,10 +5,9 @@ import { jsonLength } from "../data/lengths.ts";
 import { messageOf } from "../error.ts";
 import { startOfChild } from "./children.ts";
 import { atOnce, nowOf, type RunContext } from "./context.ts";
-import { type Execution, nameOfStep } from "./execution.ts";
+import { cannotBegin, type Execution } from "./execution.ts";
 import { report } from "./notices.ts";
 import type { Closing, Run, RunStep, SetAside } from "./run.ts";
-import { stuckAt } from "./stuck.ts";
 import type { Command } from "./tasks.ts";
 
 export function takeSteps(run: Run, ctx: RunContext, execution: Execution): void {
@@ -28,11 +27,7 @@ export function takeSteps(run: Run, ctx: RunContext, execution: Execution): void
       begun.push(reuses < 0 ? step : { ...step, reuses });
     } catch (cause) {
       if (begun.length > 0) recordSteps(run, ctx, execution, begun);
-      throw stuckAt(
-        number,
-        `Cannot begin step ${number + 1} (${nameOfStep(command)}): ${messageOf(cause)}`,
-        { cause },
-      );
+      throw Object.assign(cannotBegin(number, command, messageOf(cause)), { cause });
     }
     if (commands.length > 1) length += jsonLength(command.body ?? 0);
   }

@@ -9,12 +9,8 @@ export class StuckError extends Error {
   divergence: Divergence | undefined;
 }
 
-export function stuckAt(
-  step: number | undefined,
-  message: string,
-  options?: ErrorOptions,
-): StuckError {
-  return Object.assign(new StuckError(message, options), { step });
+export function stuckAt(step: number | undefined, message: string): StuckError {
+  return Object.assign(new StuckError(message), { step });
 }
 
 /** How many events and steps of a run the code has repeated before it took another path. */

@@ -2,10 +2,10 @@
 
 import type { Json } from "../data/data.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
-import { Execution, nameOfStep } from "./execution.ts";
+import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { isAtRefusedChild } from "./rewind.ts";
-import { isOpen, type Run, type RunStep } from "./run.ts";
+import { isOpen, nameOfStep, type Run, type RunStep } from "./run.ts";
 
 /** The steps of a run, what it has set aside or reported, and its cancel; then its end, or why it is stuck. */
 export function timelineOf(run: Run): TimelineEntry[] {
@@ -96,11 +96,8 @@ export function historyOf(state: unknown): RunHistory {
     if (event[0] !== "done" && event[0] !== "failed") return [];
     const { kind = "sleep", name = "" } = steps[event[2]] ?? {};
     if (kind === "sleep") return [];
-    return [
-      event[0] === "done"
-        ? { kind, name, value: event[3] }
-        : { kind, name, value: undefined, error: event[3] },
-    ];
+    if (event[0] === "done") return [{ kind, name, value: event[3] }];
+    return [{ kind, name, value: undefined, error: event[3] }];
   });
   return { input: beginning?.input, results };
 }

@@ -13,9 +13,8 @@ import { ownAgentsOf } from "../world/devices/activities.ts";
 import { effectMark, offersIn } from "../workload/generated.ts";
 import { waitingMark } from "../workload/open_requests.ts";
 import { wrappedList } from "./wrapped_list.ts";
-import { nameOfStep } from "../../core/workflow/execution.ts";
 import { childTypes, ownRequests } from "../../core/workflow/protocol.ts";
-import type { Run, RunRecord } from "../../core/workflow/run.ts";
+import { nameOfStep, type Run, type RunRecord } from "../../core/workflow/run.ts";
 
 interface Simulated extends Program {
   readonly simulation: Simulation;
