@@ -11,11 +11,10 @@
 import type { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
 import { replicaTimes } from "../../core/grid/timing.ts";
-import type { ReplicaAttrs } from "./attrs.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
 import { noteBusyLeader, noteDelay } from "./delay.ts";
 import type { leaseClock, leaseRecord } from "./protocol.ts";
-import { type Grant, type GroupState, quorumOf, type Step } from "./step.ts";
+import { quorumOf, type Step } from "./step.ts";
 
 const million = 1_000_000;
 
@@ -73,12 +72,7 @@ export function renewForgottenPromises(step: Step): void {
 }
 
 /** For how many more milliseconds this replica must help no other leader; 0 if it may. */
-export function promisedMs(
-  { state, ctx }: {
-    readonly state: Pick<GroupState, "promisedUntil">;
-    readonly ctx: { readonly now: number };
-  },
-): number {
+export function promisedMs({ state, ctx }: Step): number {
   return Math.max(0, state.promisedUntil - ctx.now);
 }
 
@@ -88,20 +82,11 @@ export function takeGrant(step: Step, { lease }: Stamp): void {
   // An earlier life of this replica had another clock.
   if (lease === undefined || lease.start !== state.durable.starts) return;
   noteDelay(step, ctx.now - lease.sentAt);
-  const terms = { leaseMs: lease.forMs ?? usualMs(step), clockDriftPpm: ctx.attrs.clockDriftPpm };
-  state.grants.set(ctx.from, laterGrant(state.grants.get(ctx.from), lease, terms));
-}
-
-/** Combines a new promise with the one before: the later end counts. */
-function laterGrant(
-  before: Grant | undefined,
-  { sentAt, sentAtWall = Infinity }: z.infer<typeof leaseClock>,
-  { leaseMs, clockDriftPpm }: Pick<ReplicaAttrs, "leaseMs" | "clockDriftPpm">,
-): Grant {
-  const ms = countedMs(leaseMs, clockDriftPpm);
-  // By the monotonic clock. A time of day from before the clock was set back would hide a suspension.
-  if (before !== undefined && before.until > sentAt + ms) return before;
-  return { until: sentAt + ms, wallUntil: sentAtWall + ms };
+  const { sentAt, sentAtWall = Infinity, forMs = usualMs(step) } = lease;
+  const ms = countedMs(forMs, ctx.attrs.clockDriftPpm);
+  // The later end counts, by the monotonic clock. A time of day from before the clock was set back would hide a suspension.
+  if ((state.grants.get(ctx.from)?.until ?? -Infinity) > sentAt + ms) return;
+  state.grants.set(ctx.from, { until: sentAt + ms, wallUntil: sentAtWall + ms });
 }
 
 /**

@@ -94,10 +94,8 @@ export class OfflineGroup {
     });
     const logs = new Map<AgentId, DurableImage>();
     for (const { id, type } of replicas) {
-      const [image, hasStore] = [
-        images.get(id),
-        definitions.get(type)?.["~replicaOf"] !== undefined,
-      ];
+      const image = images.get(id);
+      const hasStore = definitions.get(type)?.["~replicaOf"] !== undefined;
       if (hasStore) this.#journals.set(id, { image, records: [] });
       if (image !== undefined) logs.set(id, hasStore ? logOnly(image) : image);
     }

@@ -25,7 +25,7 @@ export const agentSchema = z.string().refine(
   isToken,
   "expected an agent id",
 ) as unknown as z.ZodType<AgentId>;
-const json = z.unknown() as unknown as z.ZodType<Json>;
+export const json = z.unknown() as unknown as z.ZodType<Json>;
 const count = z.int().nonnegative();
 
 /**
@@ -160,13 +160,17 @@ export const leaseClock = z.object({
 /** The leader's clock and its number of starts, which a member sends back. Only used with leases. */
 export const lease = { lease: leaseClock.optional(), busy: z.boolean().optional() };
 
-/** A part of the text of a checkpoint: see `CheckpointPart`. */
+/** A part of the text of a checkpoint. */
 export const checkpointPartSchema = z.object({
+  /** The op-number of the checkpoint. */
   op: count,
   offset: count,
+  /** The length of the whole text; `lengthUnknown` while its sender is still encoding it. */
   length: count,
   text: z.string(),
+  /** Set if another source may have another text for the same checkpoint. */
   source: z.string().optional(),
+  /** Set if the entities are in stores: how many records a store must have. See store_copy.ts. */
   records: count.optional(),
 });
 

@@ -13,11 +13,16 @@ import { type Entry, type GroupMessage, type Outcome, waitingMax } from "./proto
 import { applicationOf, isMember, type Step } from "./step.ts";
 import { partLengthOf } from "./supply.ts";
 
+type ClientRequest = GroupMessage<"request">;
+
 /**
  * A request from a client, or one that another replica forwards. A replica that does not lead tells the client who does.
  */
-export function onRequest(step: Step, message: GroupMessage<"request">): void {
-  takeOrHold(step, step.ctx.from, message);
+export function onRequest(step: Step, message: ClientRequest, from: AgentId = step.ctx.from): void {
+  const { state: { held }, consensus } = step;
+  if (consensus.mayPropose(step, message.command)) takeRequest(step, from, message);
+  else if (!consensus.awaitsLeader(step)) return passOn(step, from, message);
+  else if (held.size < waitingMax) held.set(message.client, { from, message });
 }
 
 /** Retries the requests that were held while there was no leader. */
@@ -25,18 +30,11 @@ export function takeHeld(step: Step): void {
   if (step.state.held.size === 0) return;
   const held = [...step.state.held.values()];
   step.state.held.clear();
-  for (const { from, message } of held) takeOrHold(step, from, message);
-}
-
-function takeOrHold(step: Step, from: AgentId, message: GroupMessage<"request">): void {
-  const { state: { held }, consensus } = step;
-  if (consensus.mayPropose(step, message.command)) takeRequest(step, from, message);
-  else if (!consensus.awaitsLeader(step)) return passOn(step, from, message);
-  else if (held.size < waitingMax) held.set(message.client, { from, message });
+  for (const { from, message } of held) onRequest(step, message, from);
 }
 
 /** The client may be unable to reach the leader. No request is forwarded twice. */
-function passOn(step: Step, from: AgentId, message: GroupMessage<"request">): void {
+function passOn(step: Step, from: AgentId, message: ClientRequest): void {
   if (from !== message.client) return;
   redirect(step, from);
   if (message.forward === true) step.ctx.sendTo(step.consensus.leader(step), message);
@@ -48,7 +46,7 @@ export function passBack(step: Step, message: GroupMessage<"reply">): void {
   if (isMember(step, step.ctx.from) && isToken(client)) step.ctx.sendTo(agentId(client), message);
 }
 
-function takeRequest(step: Step, from: AgentId, message: GroupMessage<"request">): void {
+function takeRequest(step: Step, from: AgentId, message: ClientRequest): void {
   const { state, ctx, rules, machine, consensus } = step;
   const { client, session, request, command, more } = message;
   const length = JSON.stringify(command).length;
@@ -89,7 +87,7 @@ function takeRequest(step: Step, from: AgentId, message: GroupMessage<"request">
 /** Why no replica would ever execute a command. Problems that depend on the state show when the entry is executed. */
 export function validateRequest(
   { machine, lengths }: { readonly machine: AnyMachine; readonly lengths: Lengths },
-  command: GroupMessage<"request">["command"],
+  command: ClientRequest["command"],
   length: number,
 ): string | undefined {
   const problem = validateSize(command, lengths.operation, length);
@@ -105,7 +103,7 @@ export function validateRequest(
 }
 
 /** The outcome of a request that was executed before; `stale` if it is no longer known. */
-function findAnswer(step: Step, message: GroupMessage<"request">): Outcome | "stale" | undefined {
+function findAnswer(step: Step, message: ClientRequest): Outcome | "stale" | undefined {
   const { sessions } = applicationOf(step);
   if (message.command.kind === "open") {
     const known = sessions.get(message.client);

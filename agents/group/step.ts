@@ -18,6 +18,7 @@ import {
   type Member,
   type ReplicaProtocol,
   replicasMax,
+  type Report,
   waitingMax,
 } from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
@@ -38,12 +39,9 @@ export interface GroupApplication {
 }
 
 /** What a member has said of its code, and when. */
-export interface MemberCode {
+export interface MemberCode extends Pick<Report, "stores" | "format" | "impaired"> {
   readonly version: number;
   readonly isUnfit: boolean;
-  readonly stores?: true;
-  readonly format?: number;
-  readonly impaired?: true;
   readonly heardAt: number;
 }
 

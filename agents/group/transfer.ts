@@ -17,20 +17,11 @@
 import type { Data, DeepReadonly } from "../../core/data/data.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "../../core/data/reader.ts";
 import type { AgentId } from "../../core/id.ts";
+import type { Infer } from "../../core/schema/schema.ts";
+import type { checkpointPartSchema } from "./protocol.ts";
 
 /** A part of the text of a checkpoint. */
-export interface CheckpointPart {
-  /** The op-number of the checkpoint. */
-  readonly op: number;
-  readonly offset: number;
-  /** The length of the whole text; {@linkcode lengthUnknown} while its sender is still encoding it. */
-  readonly length: number;
-  readonly text: string;
-  /** Set if another source may have another text for the same checkpoint. */
-  readonly source?: string | undefined;
-  /** Set if the entities are in stores: how many records a store must have. See store_copy.ts. */
-  readonly records?: number | undefined;
-}
+export type CheckpointPart = Readonly<Infer<typeof checkpointPartSchema>>;
 
 /** The parts of a checkpoint that have arrived. */
 export interface Fetched {

@@ -64,10 +64,7 @@ function onPull(state: Former, pull: Pull, ctx: FormerContext): void {
   if (data === undefined || entry === undefined || !isPartOf(ctx.from, groupOf(ctx.self))) return;
   const division = { from: undefined, into: undefined, shard: 0 };
   const source = { data, attrs: entry.attrs, division, isClosed: true };
-  const part = supplyRows(state.rows ??= new Map(), source, pull, {
-    from: ctx.from,
-    name: String(pull.id),
-  });
+  const part = supplyRows(state.rows ??= new Map(), source, pull, ctx.from, String(pull.id));
   if (part !== undefined) ctx.reply({ type: "ovid.part", ...part });
 }
 

@@ -6,11 +6,10 @@ import { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
 import { lengths } from "../../core/data/lengths.ts";
 import { quickParse } from "../../core/schema/quick_check.ts";
-import { agentSchema } from "../group/protocol.ts";
+import { agentSchema, json } from "../group/protocol.ts";
 import { pieceSchema } from "./handover/protocol.ts";
 import { newestFormat } from "../../core/contract/stored_format.ts";
 
-const json = z.unknown() as unknown as z.ZodType<Json>;
 const count = z.int().nonnegative();
 
 /** A message of any protocol. */

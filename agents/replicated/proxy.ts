@@ -19,6 +19,7 @@ import { scaledIntervalMs, scaledMs } from "../../core/grid/timing.ts";
 import { askingShardOf, receiptType, requestTagOf } from "../../core/contract/tags.ts";
 import { deadlineIn, withDeadline } from "../../core/messages/deadline.ts";
 import { agentIdAttr } from "../ids.ts";
+import { setNewest } from "../maps.ts";
 import { proxyProtocol } from "./protocol.ts";
 import {
   isInspection,
@@ -151,12 +152,8 @@ export function proxyOf(inner: AgentDefinition, rules: ProxyRules = proxyRules):
       ...Object.fromEntries(taken.map((type) => [type, forward])),
       "ovid.acting": onActing,
       "ovid.busy": onBusy,
-      "ovid.back"(state: ProxyState, mail: Returned, ctx: ProxyContext) {
-        if (!ctx.attrs.leaving?.includes(ctx.from)) return onReturned(state, mail, ctx);
-        const { from, message, number = 0 } = mail;
-        const old = shardIn(groupOf(ctx.from), nameOf(ctx))?.shard ?? 0;
-        readmit(state, withTrace({ from, message, number }, ctx), old, ctx, rules);
-      },
+      "ovid.back": (state: ProxyState, mail: Returned, ctx: ProxyContext) =>
+        onReturned(state, mail, ctx, rules),
       "ovid.hand": onHanded,
     },
     onTimer: { ask: askWhoActs },
@@ -287,9 +284,13 @@ function onReturned(
   state: ProxyState,
   { from, message, number = 0, term }: Returned,
   ctx: ProxyContext,
+  rules: ProxyRules,
 ): void {
-  const proxy = proxyTo(state, ctx);
   const mail = withTrace({ from, message, number }, ctx);
+  if (ctx.attrs.leaving?.includes(ctx.from)) {
+    return readmit(state, mail, shardIn(groupOf(ctx.from), nameOf(ctx))?.shard ?? 0, ctx, rules);
+  }
+  const proxy = proxyTo(state, ctx);
   if (proxy !== undefined && !isOvertaken(proxy, mail, term)) holdMail(proxy, mail, ctx);
 }
 
@@ -387,18 +388,8 @@ function isInOrder(proxy: ShardProxy, to: AgentId, term: number): boolean {
   if (term === latest && to === proxy.lastReceiver) return true;
   if (term < (latest ?? proxy.heardByOthers)) return false;
   proxy.lastReceiver = to;
-  proxy.heardByOthers = Math.max(proxy.heardByOthers, rememberAgent(heard, to, term) ?? 0);
+  proxy.heardByOthers = Math.max(proxy.heardByOthers, setNewest(heard, to, term, knownMax) ?? 0);
   return true;
-}
-
-/** Adds an entry, and returns the oldest one if there are too many. */
-function rememberAgent<T>(known: Map<AgentId, T>, agent: AgentId, value: T): T | undefined {
-  known.delete(agent);
-  known.set(agent, value);
-  const [oldest] = known.size > knownMax ? known : [];
-  if (oldest === undefined) return undefined;
-  known.delete(oldest[0]);
-  return oldest[1];
 }
 
 /** Keeps a message until an executor says that it runs the agent. What an executor returns came before newer mail. */
@@ -447,6 +438,6 @@ function passToExecutor(
   assert(executor === proxy.executor, "mail goes to the executor of the proxy's term");
   assert(proxy.held.length === 0, "no mail overtakes mail that waits");
   if (from === proxy.lastSender) passed.set(from, { number, term });
-  else rememberAgent(passed, proxy.lastSender = from, { number, term });
+  else setNewest(passed, proxy.lastSender = from, { number, term }, knownMax);
   passTo(ctx, executor, { type: "ovid.mail", door: ctx.self, from, message, number, term });
 }

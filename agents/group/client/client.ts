@@ -6,7 +6,14 @@
 
 import { awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
-import { cancel, onDeadline, onRetry, proceed, takeOutcome } from "./client_calls.ts";
+import {
+  cancel,
+  finishRequest,
+  onDeadline,
+  onRetry,
+  proceed,
+  takeOutcome,
+} from "./client_calls.ts";
 import { reconfigure, renew } from "./client_changes.ts";
 import { endInquiry, inquire, locate, membersOf } from "./client_inquiries.ts";
 import {
@@ -161,7 +168,7 @@ function onReply(
   if (state.request !== undefined && rules.isAnswer(message, state.request)) {
     state.through = ctx.from === primaryOfView(state.group) ? undefined : ctx.from;
     state.version = message.version;
-    takeOutcome(state, message.outcome, ctx);
+    finishRequest(state, takeOutcome(state, message.outcome, ctx), ctx);
   }
 }
 
@@ -175,19 +182,12 @@ function onGroup(state: Client, message: GroupMessage<"group">, ctx: ClientConte
     ctx.sendTo(primaryOfView(state.group), state.request);
   }
   const call = state.inquiredAt === undefined ? undefined : state.inquiries[0]?.call;
-  if (call?.kind === "reconfigure") {
-    if (call.replicas.includes(ctx.from)) state.located.set(ctx.from, message.incarnation);
-    if (call.replicas.every((agent) => state.located.has(agent))) {
-      reconfigure(state, call, ctx);
-    }
-  } else if (call?.kind === "members") {
-    if (state.group.known.includes(ctx.from)) {
-      state.located.set(ctx.from, message.incarnation);
-    }
-    if (state.group.known.every((agent) => state.located.has(agent))) {
-      endInquiry(state, membersOf(state), ctx);
-    }
-  }
+  if (call === undefined) return;
+  const awaited = call.kind === "reconfigure" ? call.replicas : state.group.known;
+  if (awaited.includes(ctx.from)) state.located.set(ctx.from, message.incarnation);
+  if (!awaited.every((agent) => state.located.has(agent))) return;
+  if (call.kind === "reconfigure") reconfigure(state, call, ctx);
+  else endInquiry(state, membersOf(state), ctx);
 }
 
 /** Queues a call, or refuses it if too many wait. */

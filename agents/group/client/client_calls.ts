@@ -47,13 +47,8 @@ export function proceed(state: Client, ctx: ClientContext): void {
   if (session === 0 || ctx.now >= state.openedAt + sessionMs) {
     // The number distinguishes this request from those of earlier lives, whose replies may still be on their way.
     const command = { kind: "open" } as const;
-    return sendRequest(state, {
-      type: "request",
-      client,
-      session: 0,
-      request: incarnation,
-      command,
-    }, ctx);
+    const opening = { type: "request", client, session: 0, request: incarnation, command } as const;
+    return sendRequest(state, opening, ctx);
   }
   const { command } = first;
   const request = { type: "request", client, session, request: ++state.requests, command } as const;
@@ -111,47 +106,39 @@ export function onRetry(state: Client, ctx: ClientContext): void {
   ctx.setTimer("retry", [state.retryMs, 1.5 * state.retryMs]);
 }
 
-/** Takes the reply to the request under way. */
+/** Takes the reply to the request under way, and returns the outcomes of its first calls. */
 export function takeOutcome(
   state: Client,
   outcome: DeepReadonly<Outcome>,
   ctx: ClientContext,
-): void {
+): CallOutcome[] {
   switch (outcome.kind) {
     case "opened":
       state.session = outcome.session;
       state.openedAt = ctx.now;
-      return finishRequest(state, [], ctx);
+      return [];
     case "outlived":
       // The group knows a later life of this client than its disk does.
       ctx.append({ incarnation: outcome.incarnation + 1 });
-      return finishRequest(state, [], ctx);
+      return [];
     case "expired": {
       state.session = 0;
       const why = "the session was forgotten by the group";
-      return finishRequest(
-        state,
-        Array(state.sent).fill({ kind: "failed", certain: false, why }),
-        ctx,
-      );
+      return Array(state.sent).fill({ kind: "failed", certain: false, why });
     }
     case "refused":
-      return finishRequest(state, [{ kind: "failed", certain: true, why: outcome.why }], ctx);
+      return [{ kind: "failed", certain: true, why: outcome.why }];
     case "applied":
-      return finishRequest(state, [{ kind: "applied", result: outcome.result }], ctx);
+      return [{ kind: "applied", result: outcome.result }];
     case "appliedAll":
-      return finishRequest(
-        state,
-        outcome.results.map((result) => ({ kind: "applied", result })),
-        ctx,
-      );
+      return outcome.results.map((result) => ({ kind: "applied", result }));
     case "epoch":
-      return finishRequest(state, [{ kind: "epoch", epoch: outcome.epoch }], ctx);
+      return [{ kind: "epoch", epoch: outcome.epoch }];
   }
 }
 
 /** Ends the request under way with the outcomes of its first calls. The others were not carried out, and never will be. */
-function finishRequest(state: Client, outcomes: readonly CallOutcome[], ctx: ClientContext): void {
+export function finishRequest(state: Client, outcomes: CallOutcome[], ctx: ClientContext): void {
   const calls = state.calls.splice(0, state.sent);
   const rest: WaitingCall[] = [];
   for (const [index, call] of calls.entries()) {

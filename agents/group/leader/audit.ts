@@ -184,10 +184,8 @@ function auditStore(step: Step, own: NonNullable<Audit["own"]>, cost: number): v
   }
   const { rows } = own;
   if (rows === undefined) own.sum = null;
-  for (
-    const end = (rows?.cost ?? 0) + cost / rowCostFactor;
-    rows !== undefined && own.sum === undefined;
-  ) {
+  const end = (rows?.cost ?? 0) + cost / rowCostFactor;
+  while (rows !== undefined && own.sum === undefined) {
     if (rows.cost >= end) return;
     const { done, value } = rows.work.next();
     if (done) own.sum = value;
@@ -219,11 +217,11 @@ function compareSums(step: Step, { position, sums }: AuditCall): void {
   }
   for (const [sum, alike] of Map.groupBy(others, ({ sum }) => sum)) {
     if (sum === own.sum || alike.length < quorumOf(step)) continue;
-    if (repairs(step, alike.map(({ agent }) => agent))) return;
+    const agents = alike.map(({ agent }) => agent);
+    if (repairs(step, agents)) return;
     ctx.fail(
-      `its state at position ${position} differs from that of ${
-        alike.map(({ agent }) => agent).join(" and ")
-      }, which are a majority. Either the code has changed under the same version, or apply() is not ` +
+      `its state at position ${position} differs from that of ${agents.join(" and ")}` +
+        ", which are a majority. Either the code has changed under the same version, or apply() is not " +
         'deterministic. See "Replicas that differ" in docs/reference/recovery.md',
     );
   }

@@ -158,14 +158,7 @@ export function takeCodeReport(step: Step, report: Report | undefined): void {
   const { version = 1, unfit: isUnfit = false, stores, format, impaired } = report ?? {};
   const isFirst = version === 1 && codeVersion(machine) === 1 && !isUnable(step);
   if (isFirst && step.store === undefined && !codes.has(ctx.from) && !formatOffer(step)) return;
-  codes.set(ctx.from, {
-    version,
-    isUnfit,
-    heardAt: ctx.now,
-    ...stores && { stores },
-    ...format && { format },
-    ...impaired && { impaired },
-  });
+  codes.set(ctx.from, { version, isUnfit, heardAt: ctx.now, stores, format, impaired });
 }
 
 /** Whether this replica's code is the group's, or can act as if it was. */

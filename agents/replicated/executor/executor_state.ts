@@ -22,8 +22,7 @@ import { groupProtocol } from "../../group/protocol.ts";
 import { agentIdAttr } from "../../ids.ts";
 import type { Intake } from "../handover/intake.ts";
 import { handoverProtocol } from "../handover/protocol.ts";
-import type { RowSupplies } from "../handover/rows.ts";
-import type { Supply } from "../handover/supply.ts";
+import type { SourceState } from "../handover/supply.ts";
 import { type Journal, versionOf } from "../log/journal.ts";
 import { formerProtocol, proxyProtocol } from "../protocol.ts";
 import type { ExecutorRules } from "../rules.ts";
@@ -122,11 +121,8 @@ export interface BuiltAgent {
 }
 
 /** The executor has the agent, whose handlers run only while it is `acting`. See handing_over.ts for the rest. */
-interface Running extends BuiltAgent {
+interface Running extends BuiltAgent, SourceState {
   readonly status: "acting" | "closing" | "closed";
-  /** The text for the targets of a handover, from their first pull on; `rows` if they pull rows. */
-  supply?: Supply | undefined;
-  rows?: RowSupplies | undefined;
 }
 
 /** The agent has thrown, and its earlier steps are being committed. If `failing`, it will not restart here. */

@@ -63,8 +63,8 @@ export function beginIntake(
   format: number = newestFormat,
 ): Intake {
   const { sources, targets, from, into } = handover;
-  const shard = placeOf(targets, ctx.self) ?? 0;
-  const inflows = sourcesOf({ from, into, shard }).map((source): Inflow => ({
+  const division = { from, into, shard: placeOf(targets, ctx.self) ?? 0 };
+  const inflows = sourcesOf(division).map((source): Inflow => ({
     suppliers: sources[source] ?? [],
     supplier: undefined,
     supply: "",
@@ -76,11 +76,7 @@ export function beginIntake(
     heardAt: ctx.now,
     then: "more",
   }));
-  const intake = {
-    format,
-    inflows,
-    rows: store && new RowIntake({ from, into, shard }, store.data),
-  };
+  const intake = { format, inflows, rows: store && new RowIntake(division, store.data) };
   pullNow({ intake, ctx, handover });
   return intake;
 }

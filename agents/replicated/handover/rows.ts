@@ -47,7 +47,8 @@ export function supplyRows(
   supplies: RowSupplies,
   source: RowSource,
   pull: Pull,
-  { from, name }: { readonly from: AgentId; readonly name: string },
+  from: AgentId,
+  name: string,
 ): Part | undefined {
   const { id, rows: { bookmark } = {} } = pull;
   const { data, isClosed } = source;

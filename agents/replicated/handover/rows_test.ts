@@ -21,7 +21,7 @@ Deno.test("a copy begins again each time that its source drops lost rows", () =>
   for (const key of "ab") agent.act(key, "note:x");
   let { data } = agent;
   const pull = (bookmark?) =>
-    supplyRows(new Map(), { data, attrs: {}, division }, { supply: "", rows: { bookmark } }, {});
+    supplyRows(new Map(), { data, attrs: {}, division }, { supply: "", rows: { bookmark } });
   for (const key of "ab") {
     const bookmark = pull().text.split("\n").at(-1);
     data = restarted(data);

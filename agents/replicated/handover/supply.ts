@@ -55,6 +55,7 @@ export interface Source {
 
 /** What a source keeps in memory. */
 export interface SourceState {
+  /** The text for the targets, from their first pull on; `rows` if they pull rows. */
   supply?: Supply | undefined;
   rows?: RowSupplies | undefined;
   /** The targets that have not caught up yet. */
@@ -119,10 +120,7 @@ function nextPart(
   ) {
     const division = { from: handover.from, into: handover.into, shard: target };
     const rows = { data: baseOf(instance.data), attrs: instance.entry.attrs, division, isClosed };
-    return supplyRows(state.rows ??= new Map(), rows, pull, {
-      from: ctx.from,
-      name: drawName(ctx),
-    });
+    return supplyRows(state.rows ??= new Map(), rows, pull, ctx.from, drawName(ctx));
   }
   if (state.supply === undefined || state.supply.tap !== instance.tap || instance.tap.room < 0) {
     state.supply = newSupply(source, ctx);
@@ -144,10 +142,7 @@ function nextPart(
 }
 
 /** Writes a little more of the state. The box does other work in between. */
-export function prepareMore(
-  { supply }: { supply?: Supply | undefined },
-  ctx: SupplyContext,
-): void {
+export function prepareMore({ supply }: SourceState, ctx: SupplyContext): void {
   if (supply?.preparing === undefined) return;
   if (supply.preparing.next().done) supply.preparing = undefined;
   else ctx.setTimer("prepare", 0);

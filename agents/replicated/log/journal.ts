@@ -271,13 +271,11 @@ function takeAttrs(state: Journal, attrs: Json): void {
   const { backlog } = state;
   const end = backlog?.records.length ?? 0;
   const hasMore = end > (backlog?.earlier?.at(-1)?.end ?? 0);
-  if (
-    backlog !== undefined && hasMore &&
-    JSON.stringify(attrs) !== JSON.stringify(termOf(state).attrs)
-  ) {
-    (backlog.earlier ??= []).push({ attrs: termOf(state).attrs, end });
+  const term = termOf(state);
+  if (backlog !== undefined && hasMore && JSON.stringify(attrs) !== JSON.stringify(term.attrs)) {
+    (backlog.earlier ??= []).push({ attrs: term.attrs, end });
   }
-  termOf(state).attrs = attrs;
+  term.attrs = attrs;
 }
 
 function applyRecords(state: Journal, records: readonly string[], code: Code): void {
@@ -446,13 +444,11 @@ function bringUpToDate(state: Journal, code: Code): void {
   const { version } = definition;
   if (state.version === version) return;
   const candidates = candidatesOf(state, code);
+  const attrs = candidates[0] ?? {};
   const hasOnlyLedger = definition.durable === undefined && !!state.numbered?.ledger;
-  state.durable =
-    (hasOnlyLedger
-      ? undefined
-      : state.version === 0
-      ? initialState(definition, candidates)
-      : upgraded(definition, state.durable, state.version, candidates[0] ?? {})) as Data;
+  if (hasOnlyLedger) state.durable = undefined;
+  else if (state.version === 0) state.durable = initialState(definition, candidates) as Data;
+  else state.durable = upgraded(definition, state.durable, state.version, attrs) as Data;
   state.version = version;
 }
 

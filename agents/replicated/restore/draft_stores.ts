@@ -35,13 +35,9 @@ export class DraftStores implements Stores, Disposable {
   }
 
   view(name: string): Rows & StoreView {
-    const original = this.#originals !== undefined && !this.#created.has(name)
-      ? this.#originals.view(name)
-      : undefined;
-    assert(
-      original !== undefined || this.#created.has(name),
-      "an image with a checkpoint has its store",
-    );
+    const isCreated = this.#created.has(name);
+    const original = isCreated ? undefined : this.#originals?.view(name);
+    assert(isCreated || original !== undefined, "an image with a checkpoint has its store");
     const rows = new Rows(original ?? new MapStore(name));
     for (const change of this.#changes.get(name)?.flat() ?? []) rows.set(...change);
     return Object.assign(rows, { close: () => original?.close() });

@@ -146,14 +146,10 @@ function donorOf(
   if (data.position === logged) return { ...survivor, journal, stores };
   if (isLedgerAhead) {
     // The ledger knows of changes that the state lacks, so this donor is the last resort.
+    if (until !== undefined) return undefined;
     const numbered = { ...journal.numbered, format: newestFormat, ledger: data.position };
-    const last = {
-      ...survivor,
-      rank: [-1, ...survivor.rank],
-      journal: { ...journal, numbered },
-      stores,
-    };
-    return until === undefined ? last : undefined;
+    const rank = [-1, ...survivor.rank];
+    return { ...survivor, rank, journal: { ...journal, numbered }, stores };
   }
   return { ...survivor, journal: caughtUp(journal, data), stores, aheadAt: data.position };
 }
@@ -189,10 +185,7 @@ export function refounded(donor: Donor, options: FoundingOptions): Map<AgentId, 
   const { stored } = layoutOf(donor.journal);
   // The rest of the last chunk never comes.
   if (stored !== undefined) stored.rest = "";
-  const replicas = options.replicas.map((entry) => ({
-    ...entry,
-    attrs: { ...entry.attrs, bootstrap: false },
-  }));
+  const replicas = withBootstrap(options.replicas, false);
   const images = foundedWith(donor, options);
   // A session must begin later than that of the founding.
   const group = new OfflineGroup({ ...options, replicas, images, wallNow: options.wallNow + 1 });
@@ -201,15 +194,15 @@ export function refounded(donor: Donor, options: FoundingOptions): Map<AgentId, 
   return group.images();
 }
 
+const withBootstrap = (replicas: readonly AgentEntry[], bootstrap: boolean): AgentEntry[] =>
+  replicas.map((entry) => ({ ...entry, attrs: { ...entry.attrs, bootstrap } }));
+
 export function foundedWith(
   { journal, stores }: Pick<Donor, "journal" | "stores">,
   { replicas, nameStore, ...options }: FoundingOptions,
 ): Map<AgentId, DurableImage> {
   const { definitions } = options;
-  const founders = replicas.map((entry) => ({
-    ...entry,
-    attrs: { ...entry.attrs, bootstrap: true },
-  }));
+  const founders = withBootstrap(replicas, true);
   const group = new OfflineGroup({ ...options, replicas: founders, images: new Map() });
   const blank = latestOf(founders, definitions, group.images());
   assert(blank !== undefined, "a group that has answered has data");
