@@ -36,9 +36,8 @@ import {
 } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
 import { enterReserve, leaveReserve } from "./reserve.ts";
-import type { Question } from "./routes.ts";
 import { shardFor, shardingOf } from "./shards.ts";
-import type { Call, Gateway, GatewayContext, LargeCalls } from "./state.ts";
+import type { Call, Gateway, GatewayContext, LargeCalls, Question } from "./state.ts";
 import { queuedIn, type QueuedRange, withDeadline } from "../../core/messages/deadline.ts";
 import { advanceListing, type Listing, nextMessageOf, partialAnswer } from "./listing.ts";
 import { retryAfter } from "../../core/contract/http_rules.ts";
@@ -304,9 +303,7 @@ function noteQueued(
   { from, now }: GatewayContext,
   [first, last]: QueuedRange,
 ): void {
-  const session = sessions.get(from);
-  if (session === undefined) return;
-  for (const call of session.open.values()) {
+  for (const call of sessions.get(from)?.open.values() ?? []) {
     if (call.number < first || call.number > last) continue;
     call.repeatAt = Math.max(call.repeatAt, now + queuedMs);
   }

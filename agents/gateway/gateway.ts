@@ -47,17 +47,14 @@ import {
 } from "./streams.ts";
 import { listQuestionOf, operationQuestionOf } from "./lists.ts";
 
-/** What the agents send is in their protocols, which the gateway does not have. */
-const relaying = {
+const hooks = {
+  /** What the agents send is in their protocols, which the gateway does not have. */
   "~relay": (state: Gateway, message: AnyMessage, ctx: GatewayContext) => {
     if (takeEvent(state, ctx, message)) return;
     noteAnswer(state, ctx);
     takeAnswer(state, ctx, message);
   },
-};
-
-/** It keeps its port and its connections when it exposes other agents. */
-const following = {
+  /** It keeps its port and its connections when it exposes other agents. */
   "~liveAttrs": ["expose", "list"],
   "~regrid"(state: Gateway, ctx: GatewayContext) {
     regridCalls(state, ctx);
@@ -67,8 +64,7 @@ const following = {
 
 export const gateway = defineAgent({
   ...parts,
-  ...relaying,
-  ...following,
+  ...hooks,
   type: gatewayType,
   doc:
     "Serves the requests, queries and events of other agents by HTTP and JSON, with an OpenAPI document.",
@@ -124,8 +120,12 @@ function serve(
   const target = targetOf(request.path, ctx);
   if (target && isForEvents(request, target)) return openStream(state, ctx, request, target.agent);
   if (state.isStopping) return stoppingAnswer;
-  if (request.path === openApiPath) return describe(request, ctx);
-  if (request.path === metricsPath && ctx.attrs.metrics) return serveMetrics(request, ctx);
+  const { path, method } = request;
+  if (path === openApiPath || (path === metricsPath && ctx.attrs.metrics)) {
+    // Health checks of proxies send HEAD; the HTTP device leaves out the body.
+    if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
+    return path === openApiPath ? describe(ctx) : serveMetrics(request, ctx);
+  }
   const question = target === undefined
     ? operationQuestionOf(request, ctx) ?? unknownPath(request.path, ctx)
     : listQuestionOf(request, target, ctx) ?? questionOf(request, target);
@@ -133,11 +133,7 @@ function serve(
   openCall(state, ctx, request, question);
 }
 
-function serveMetrics(
-  { id, method, headers }: HttpRequest,
-  ctx: GatewayContext,
-): GatewayAnswer | undefined {
-  if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
+function serveMetrics({ id, headers }: HttpRequest, ctx: GatewayContext): undefined {
   ctx.output("http", {
     type: "respond",
     id,
@@ -149,9 +145,7 @@ function serveMetrics(
   });
 }
 
-function describe({ method }: HttpRequest, ctx: GatewayContext): GatewayAnswer {
-  // Health checks of proxies send HEAD; the HTTP device leaves out the body.
-  if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
+function describe(ctx: GatewayContext): GatewayAnswer {
   const agents = ctx.attrs.expose.flatMap((agent) => {
     const definition = internalsOf(ctx).declaredBy(agent);
     return definition === undefined ? [] : [[agent, definition] as const];

@@ -18,12 +18,12 @@ import {
   textOperators,
   whereOf,
 } from "../../core/messages/list_text.ts";
-import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../http/answer.ts";
+import { errorAnswer, type GatewayAnswer, notFound, quote, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { refuseEncoding } from "../http/encoding.ts";
 import { beginListing, nextMessageOf } from "./listing.ts";
-import { notFound, pathOf, type Question, type Target, targetOf } from "./routes.ts";
-import type { GatewayContext } from "./state.ts";
+import { invalid, pathOf, type Target, targetOf } from "./routes.ts";
+import type { GatewayContext, Question } from "./state.ts";
 import { type Invalid, invalidAt } from "../../core/messages/failure.ts";
 
 /** The part of the path after the agent. */
@@ -179,14 +179,7 @@ function questionOfOptions(
   if (problem !== undefined) return invalid(source, problem.why, problem.field);
   const listing = beginListing(type, options);
   const exposed = { type, kind: "query", answer: resultType } as const;
-  return {
-    agent,
-    exposed,
-    fields: nextMessageOf(listing),
-    key: undefined,
-    refusal: undefined,
-    listing,
-  };
+  return { agent, exposed, fields: nextMessageOf(listing), listing };
 }
 
 function validateForm(options: Options): Invalid | undefined {
@@ -216,11 +209,4 @@ function validateAsk(
     "ask",
     `it has ${quote(reserved)}, but names that begin with "ovid." are reserved`,
   );
-}
-
-function invalid(source: "query" | "body", problem: string, field?: string): GatewayAnswer {
-  return errorAnswer(400, `The ${source} is invalid: ${problem.slice(0, 1000)}`, true, {
-    code: "invalid",
-    field,
-  });
 }

@@ -1,6 +1,6 @@
 // The OpenAPI 3.1 document of a gateway, made from the schemas of the agents that it exposes.
 
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { missed, takesSubscribers } from "../../core/messages/events.ts";
 import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
@@ -40,18 +40,29 @@ const errorSchema = {
   },
 };
 
-const errors = {
-  400: "The body or the idempotency key is invalid",
-  401: "The token is missing or wrong",
+/** What each status of an error means, by the operations that can have it. */
+const commonErrors = {
+  400: "The query is invalid",
   403: "This Host or Origin is not allowed",
-  409: "Another entity has this value of a unique field",
-  410: "The entity was deleted while the request waited",
+  503: "The agent is overloaded, there was no answer in time, or no room for the request",
+};
+const tokenErrors = { 401: "The token is missing or wrong" };
+const bodyErrors = {
+  400: "The body is invalid",
   413: "The body is too large",
   415: "The body is not application/json",
-  422: "The idempotency key was used for a different request",
+};
+const callErrors = {
+  ...bodyErrors,
+  400: "The body or the idempotency key is invalid",
   500: "The handler threw an error, or its answer is too large",
-  503: "The agent is overloaded, there was no answer in time, or no room for the request",
   507: "The disk is full, and the request would add data",
+};
+const requestErrors = {
+  ...callErrors,
+  409: "Another entity has this value of a unique field",
+  410: "The entity was deleted while the request waited",
+  422: "The idempotency key was used for a different request",
 };
 
 const idempotencyKey = {
@@ -69,6 +80,7 @@ export function openApiOf(
   const schemas = new Map<string, unknown>([["Error", errorSchema]]);
   const paths = new Map<string, unknown>();
   const operationIds = new Set<string>();
+  const failures = failuresOf({ ...commonErrors, ...hasToken && tokenErrors });
   for (const [agent, definition] of agents) {
     const added = new Map<string, string>();
     const nameOf = (type: string) =>
@@ -80,19 +92,20 @@ export function openApiOf(
     const add = (method: string, name: string, operation: Fields, path = pathOf(agent, name)) => {
       const operationId = freeName(`${agent}_${name}`, operationIds);
       operationIds.add(operationId);
+      const responses = { ...failures, ...fieldsOf(operation.responses) };
       paths.set(path, {
         ...fieldsOf(paths.get(path)),
-        [method]: { operationId, tags: [agent], ...operation },
+        [method]: { operationId, tags: [agent], ...operation, responses },
       });
     };
     for (const exposed of exposedBy(definition)) {
-      add("post", exposed.type, operationOf(exposed, bodyOf, hasToken));
+      add("post", exposed.type, operationOf(exposed, bodyOf));
     }
     if (takesSubscribers(definition)) {
-      add("get", eventsName, streamOf(definition, eventSchemaOf(definition, nameOf), hasToken));
+      add("get", eventsName, streamOf(definition, eventSchemaOf(definition, nameOf)));
     }
     if (!listed.includes(agent)) continue;
-    add("get", listName, listOf(listName, describePlainList(), hasToken));
+    add("get", listName, listOf(listName, describePlainList()));
     // An exposed agent of a composite keeps its paths.
     if (agents.has(`${agent}/${listName}`)) continue;
     const asks = askableIn(definition).map(({ type, answer }) => ({
@@ -100,7 +113,7 @@ export function openApiOf(
       answer: { $ref: referenceTo(nameOf(answer)) },
     }));
     for (const [name, described] of Object.entries(describeListOperations(definition, asks))) {
-      const [path, get] = [listPathOf(agent, name), listOf(name, described, hasToken)];
+      const [path, get] = [listPathOf(agent, name), listOf(name, described)];
       add("get", `${listName}_${name}_get`, get, path);
       add("post", `${listName}_${name}`, withBody(get, described.body), path);
     }
@@ -123,17 +136,8 @@ export function openApiOf(
   };
 }
 
-function operationOf(
-  { type, kind, answer }: Exposed,
-  bodyOf: (type: string) => Fields,
-  hasToken: boolean,
-): Fields {
+function operationOf({ type, kind, answer }: Exposed, bodyOf: (type: string) => Fields): Fields {
   const isRequest = kind === "request";
-  const failures = Object.entries(errors)
-    .filter(([status]) =>
-      (status !== "401" || hasToken) && (isRequest || !["409", "410", "422"].includes(status))
-    )
-    .map(failureResponse);
   return {
     summary: type,
     description: isRequest ? "A request: it takes effect once." : "A query: it changes nothing.",
@@ -141,7 +145,7 @@ function operationOf(
     requestBody: { required: true, ...bodyOf(type) },
     responses: {
       200: { description: `The answer, ${answer}`, ...bodyOf(answer) },
-      ...Object.fromEntries(failures),
+      ...failuresOf(isRequest ? requestErrors : callErrors),
     },
   };
 }
@@ -159,51 +163,36 @@ function eventSchemaOf(definition: AgentDefinition, nameOf: (type: string) => st
   return { oneOf: [...own, typed(started.type), typed(missed.type)] };
 }
 
-function failureResponse([status, description]: [string, string]): [string, Fields] {
+function failuresOf(errors: Readonly<Record<string, string>>): Fields {
   const retryAfter = {
     description: "With the code overloaded: how many seconds to wait",
     schema: { type: "integer" },
   };
-  const more = status === "503" && { headers: { "Retry-After": retryAfter } };
-  return [status, { description, ...more, ...jsonContent("Error") }];
+  return mapValues(errors, (description, status) => ({
+    description,
+    ...status === "503" && { headers: { "Retry-After": retryAfter } },
+    ...jsonContent("Error"),
+  }));
 }
 
-function failuresOfGet(hasToken: boolean): Fields {
-  const failures = Object.entries({ ...errors, 400: "The query is invalid" })
-    .filter(([status]) => ["400", "403", "503"].includes(status) || (status === "401" && hasToken))
-    .map(failureResponse);
-  return Object.fromEntries(failures);
-}
-
-function listOf(
-  summary: string,
-  { description, parameters, result }: ListDescription,
-  hasToken: boolean,
-): Fields {
+function listOf(summary: string, { description, parameters, result }: ListDescription): Fields {
   return {
     summary,
     description: `${description} 503 while the index is being built for a field that it needs.`,
     parameters,
     responses: {
       200: { description: "The result", content: { "application/json": { schema: result } } },
-      ...failuresOfGet(hasToken),
-      ...summary === "countBy" &&
-        Object.fromEntries([failureResponse(["500", "The field has too many different values"])]),
+      ...summary === "countBy" && failuresOf({ 500: "The field has too many different values" }),
     },
   };
 }
 
 /** The POST that takes the options of a GET as its body. */
 function withBody({ parameters: _, responses, ...operation }: Fields, schema: Fields): Fields {
-  const failures = Object.entries({
-    400: "The body is invalid",
-    413: errors[413],
-    415: errors[415],
-  });
   return {
     ...operation,
     requestBody: { required: true, content: { "application/json": { schema } } },
-    responses: { ...fieldsOf(responses), ...Object.fromEntries(failures.map(failureResponse)) },
+    responses: { ...fieldsOf(responses), ...failuresOf(bodyErrors) },
   };
 }
 
@@ -230,7 +219,7 @@ function askSchemaOf(schema: Fields, type: string, keyedBy: string): Fields {
   };
 }
 
-function streamOf({ keyedBy }: AgentDefinition, event: Fields, hasToken: boolean): Fields {
+function streamOf({ keyedBy }: AgentDefinition, event: Fields): Fields {
   const parameter = (name: string, place: string, description: string) => (
     { name, in: place, description, schema: { type: "string" } }
   );
@@ -250,7 +239,6 @@ function streamOf({ keyedBy }: AgentDefinition, event: Fields, hasToken: boolean
         } where some may be missing`,
         content: { "text/event-stream": { schema: event } },
       },
-      ...failuresOfGet(hasToken),
     },
   };
 }

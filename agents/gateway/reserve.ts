@@ -6,6 +6,7 @@
 // fewer groups another call shares with them, the more room it finds.
 
 import type { HttpRequest } from "../../core/contract/devices.ts";
+import { addCount } from "../maps.ts";
 
 /** Amounts are fractions of the reserve. */
 export interface Reserve {
@@ -53,9 +54,5 @@ export function leaveReserve(reserve: Reserve, exchange: number): void {
 
 function addHoldings(reserve: Reserve, groups: readonly string[], share: number): void {
   reserve.free -= share;
-  for (const group of groups) {
-    const held = (reserve.held.get(group) ?? 0) + share;
-    if (held === 0) reserve.held.delete(group);
-    else reserve.held.set(group, held);
-  }
+  for (const group of groups) addCount(reserve.held, group, share);
 }

@@ -11,17 +11,22 @@ import type { HttpRequest } from "../../core/contract/devices.ts";
 import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.ts";
 import { messageOf } from "../../core/error.ts";
 import { takesSubscribers } from "../../core/messages/events.ts";
-import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
+import { exposedBy, findExposed } from "../../core/grid/gateway.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { validateWrittenKey } from "../../core/json_input.ts";
 import { describeIssues, issuePath, type SchemaIssue, validate } from "../../core/schema/schema.ts";
 import { validateIdempotencyKey } from "../../core/contract/tags.ts";
-import { errorAnswer, type GatewayAnswer, quote, uncertain, wrongMethod } from "../http/answer.ts";
+import {
+  errorAnswer,
+  type GatewayAnswer,
+  notFound,
+  uncertain,
+  wrongMethod,
+} from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { idempotencyKeyOf, percentDecoded } from "../http/encoding.ts";
-import type { Listing } from "./listing.ts";
-import type { GatewayContext } from "./state.ts";
+import type { GatewayContext, Question } from "./state.ts";
 import { bodyFor } from "../../core/schema/fields/message.ts";
 
 /** What a path of the form `/AGENT/NAME` leads to. */
@@ -29,22 +34,6 @@ export interface Target {
   readonly agent: AgentId;
   readonly definition: AgentDefinition;
   readonly name: string;
-}
-
-/** A request or a query to send to its agent. */
-export interface Question {
-  readonly agent: AgentId;
-  readonly exposed: Exposed;
-  /** The body, with the type from the path. */
-  readonly fields: AnyMessage;
-  /** The idempotency key of a request. */
-  readonly key: string | undefined;
-  /** What the schema here says against it. With a key, the agent may have answered it under an earlier schema. */
-  readonly refusal: GatewayAnswer | undefined;
-  /** The list or count of which this is a step. */
-  readonly listing?: Listing | undefined;
-  /** Ends the error if the agent finds the question invalid. */
-  readonly hint?: string;
 }
 
 export const openApiPath = "/openapi.json";
@@ -109,7 +98,7 @@ export function questionOf(request: HttpRequest, target: Target): Question | Gat
   if (malformed !== undefined) return malformed;
   const { keyedBy } = definition;
   const inexact = keyedBy && validateWrittenKey(request.body, fields, keyedBy);
-  const refusal = inexact ? invalid(inexact, keyedBy) : refuseContent(fields, definition);
+  const refusal = inexact ? invalid("body", inexact, keyedBy) : refuseContent(fields, definition);
   if (refusal !== undefined && key === undefined) return refusal;
   // The agent would see only the rounded number, which an earlier release has accepted.
   if (refusal !== undefined && inexact) return uncertain(refusal);
@@ -118,11 +107,13 @@ export function questionOf(request: HttpRequest, target: Target): Question | Gat
 
 /** Refuses what no client may send, whatever the schema says. */
 function refuseForm(fields: AnyMessage, type: string, body: string): GatewayAnswer | undefined {
-  if (fields.type !== type) return invalid("type: the path names the type; leave it out", "type");
+  if (fields.type !== type) {
+    return invalid("body", "type: the path names the type; leave it out", "type");
+  }
   for (const field in fields) {
     // With such a field, a caller could choose the session of its request, or its shard.
     if (!field.startsWith("ovid.")) continue;
-    return invalid(`${field}: names that begin with "ovid." are reserved`, field);
+    return invalid("body", `${field}: names that begin with "ovid." are reserved`, field);
   }
   // Encoded again, a text grows at most sixfold, as 1e20 nearly does. So only a long body needs its exact length.
   const written = body.length + `{"type":"${type}"}`.length;
@@ -137,7 +128,7 @@ function refuseForm(fields: AnyMessage, type: string, body: string): GatewayAnsw
     checkedJson(fields);
   } catch (error) {
     // JSON.parse reads 1e999 as Infinity, and takes __proto__ for a name.
-    return invalid(messageOf(error), undefined);
+    return invalid("body", messageOf(error));
   }
 }
 
@@ -150,7 +141,7 @@ function refuseContent(fields: AnyMessage, definition: AgentDefinition): Gateway
   try {
     return withinLimit(definition, call, () => refuseMisfit(fields, definition));
   } catch (error) {
-    if (error instanceof Interruption) return invalid(error.message, undefined);
+    if (error instanceof Interruption) return invalid("body", error.message);
     throw error;
   }
 }
@@ -159,10 +150,12 @@ function refuseMisfit(fields: AnyMessage, definition: AgentDefinition): GatewayA
   const { protocol: { [fields.type]: schema }, keyedBy, "~quick": quick } = definition;
   if (schema !== undefined && !quick?.of(schema)(fields)) {
     const verdict = validate(schema, bodyFor(schema, fields));
-    if (!verdict.ok) return invalid(describeIssues(verdict.issues), fieldOf(verdict.issues[0]));
+    if (!verdict.ok) {
+      return invalid("body", describeIssues(verdict.issues), fieldOf(verdict.issues[0]));
+    }
   }
   const problem = keyedBy === undefined ? undefined : validateEntityKey(fields, keyedBy);
-  return problem === undefined ? undefined : invalid(problem, keyedBy);
+  return problem === undefined ? undefined : invalid("body", problem, keyedBy);
 }
 
 /** The place of an issue, such as `lines[0].units`; undefined if it is about the whole body. */
@@ -174,13 +167,9 @@ function fieldOf(issue: SchemaIssue | undefined): string | undefined {
   return issuePath({ message: "", path: [...issue.path ?? [], ...unknown] }) || undefined;
 }
 
-function invalid(problem: string, field: string | undefined): GatewayAnswer {
-  const error = `The body is invalid: ${problem.slice(0, problemLengthMax)}`;
+export function invalid(source: "query" | "body", problem: string, field?: string): GatewayAnswer {
+  const error = `The ${source} is invalid: ${problem.slice(0, problemLengthMax)}`;
   return errorAnswer(400, error, true, { code: "invalid", field });
-}
-
-export function notFound(path: string, known: readonly string[]): GatewayAnswer {
-  return errorAnswer(404, `The path is ${quote(path)}, expected one of ${known.join(", ")}`, true);
 }
 
 /** A part of a path that is not valid percent-encoding names nothing. */

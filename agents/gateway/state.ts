@@ -36,19 +36,28 @@ const attrs = z.strictObject({
   ),
 }).check(loopbackUnlessPublic);
 
-/** A request or a query whose HTTP client waits for the answer. */
-export interface Call extends Exposed {
+/** A request or a query to send to its agent. */
+export interface Question {
   readonly agent: AgentId;
+  readonly exposed: Exposed;
+  /** The body, with the type from the path. */
+  readonly fields: AnyMessage;
+  /** The idempotency key of a request. */
+  readonly key?: string | undefined;
+  /** What the schema here says against it. With a key, the agent may have answered it under an earlier schema. */
+  readonly refusal?: GatewayAnswer | undefined;
+  /** The list or count of which this is a step. */
+  readonly listing?: Listing | undefined;
+  /** Ends the error if the agent finds the question invalid. */
+  readonly hint?: string | undefined;
+}
+
+/** A request or a query whose HTTP client waits for the answer. */
+export interface Call extends Exposed, Pick<Question, "agent" | "refusal" | "hint" | "listing"> {
   /** Its number in the session with that agent. */
   readonly number: number;
   /** With its tag. Copies differ only in the time left. */
   readonly message: AnyMessage;
-  /** The answer if the agent finds it invalid, as the gateway does. */
-  readonly refusal: GatewayAnswer | undefined;
-  /** Ends the error if only the agent finds it invalid. */
-  readonly hint: string | undefined;
-  /** The list or count of which this is a step. */
-  readonly listing: Listing | undefined;
   /** The `traceparent` of its HTTP request; only with telemetry. */
   trace?: string;
   readonly exchange: number;

@@ -47,6 +47,10 @@ export function wrongMethod(method: string, allow: string): GatewayAnswer {
   return { ...errorAnswer(405, error, true), headers: { allow } };
 }
 
+export function notFound(path: string, known: readonly string[]): GatewayAnswer {
+  return errorAnswer(404, `The path is ${quote(path)}, expected one of ${known.join(", ")}`, true);
+}
+
 /** Quotes a client's text for an error, cut to 100 characters. */
 export function quote(text: string): string {
   return JSON.stringify(text.length > 100 ? `${text.slice(0, 100)}...` : text);
