@@ -3,18 +3,14 @@
 
 import { z } from "zod";
 import type { Received } from "../../core/contract/agent.ts";
-import type { Json } from "../../core/data/data.ts";
-import { type AgentId, isToken } from "../../core/id.ts";
 import { leaseProtocol } from "../lease/protocol.ts";
-import { groupProtocol } from "../group/protocol.ts";
+import { agentSchema, groupProtocol, json } from "../group/protocol.ts";
+import { answerVariants } from "../machine/variants.ts";
 import { gobbyEvent } from "./machine/event.ts";
 import { eventTarget, gobbyOperation } from "./machine/operation.ts";
 import { gobbyResult } from "./machine/result.ts";
-import { clientName, moreOperations, moreResults } from "./service_operation.ts";
+import { answerShapes, clientName, moreOperations } from "./service_operation.ts";
 
-// The id is checked here, since message schemas cannot transform values.
-const agent = z.string().refine(isToken, "expected an agent id") as unknown as z.ZodType<AgentId>;
-const json = z.unknown() as unknown as z.ZodType<Json>;
 const count = z.int().nonnegative();
 const client = clientName;
 
@@ -27,20 +23,11 @@ export const clientVersion = 1;
 const version = count.optional();
 
 /** A server's answer to a request. */
-export const replyOutcome = z.discriminatedUnion("kind", [
-  z.object({ kind: z.literal("opened"), seat: count }),
-  z.object({
-    kind: z.literal("done"),
-    result: gobbyResult,
-    repeated: z.boolean(),
-    more: moreResults,
-  }),
-  z.object({ kind: z.literal("tooLong"), length: count }),
-  z.object({ kind: z.literal("stale") }),
-  z.object({ kind: z.literal("expired") }),
+export const replyOutcome = answerVariants("kind", {
+  ...answerShapes,
   /** It was certainly not carried out, and asking again would not help. */
-  z.object({ kind: z.literal("refused"), why: z.string() }),
-]);
+  refused: { why: z.string() },
+});
 
 export type ReplyOutcome = z.infer<typeof replyOutcome>;
 
@@ -56,12 +43,12 @@ export const watchEnd = z.discriminatedUnion("why", [
 
 export type WatchEnd = z.infer<typeof watchEnd>;
 
-export const askOutcome = z.discriminatedUnion("kind", [
+export const askOutcome = answerVariants("kind", {
   /** `ageMs` is the maximum age of a read that may be old: it includes everything acknowledged before that. */
-  z.object({ kind: z.literal("done"), result: gobbyResult, ageMs: count.optional() }),
+  done: { result: gobbyResult, ageMs: count.optional() },
   /** `certain`: it did not happen, and will not. Otherwise it may have happened, or may still. */
-  z.object({ kind: z.literal("failed"), certain: z.boolean(), why: z.string() }),
-]);
+  failed: { certain: z.boolean(), why: z.string(), code: z.literal("diskFull").optional() },
+});
 
 export type AskOutcome = z.infer<typeof askOutcome>;
 
@@ -75,7 +62,7 @@ const clientProtocol = {
   master: z.object({
     mine: z.boolean(),
     term: count,
-    master: agent.nullable(),
+    master: agentSchema.nullable(),
     /** The name of the store that the master serves. */
     store: z.string().optional(),
     /** Whether the sender only forwards messages to the master. */

@@ -7,9 +7,8 @@
 // watch resumes exactly where it was (`resumesFrom`, `isNews`), and goes no further than its client wants
 // (`endsWhenTold`).
 
-import type { Json } from "../../core/data/data.ts";
 import { leaseRules } from "../lease/rules.ts";
-import { type Mark, remember, type Sessions } from "../machine/sessions.ts";
+import { remember } from "../machine/sessions.ts";
 
 const million = 1_000_000;
 /** The first moment of 2026, in UTC. */
@@ -34,9 +33,7 @@ export const gobbyRules = {
   },
 
   /** Records the result of a request, so that it is not carried out again. */
-  remember(clients: Sessions, mark: Mark, result: Json): void {
-    remember(clients, mark, result);
-  },
+  remember,
 
   /** How many operations of a request were carried out if its answer has so many results. The client sends the rest again. */
   carriedOut(results: number): number {
@@ -112,9 +109,7 @@ export const gobbyRules = {
   },
 
   /** How long a client relies on its session: the master's clock may be fast and the client's slow, as with a lease. */
-  countedMs(ttlMs: number, clockDriftPpm: number): number {
-    return leaseRules.countedMs(ttlMs, clockDriftPpm);
-  },
+  countedMs: leaseRules.countedMs,
 
   /**
    * How long a client may still rely on its session at a moment, if it may until another one. The master goes on

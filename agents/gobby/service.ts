@@ -73,8 +73,10 @@ function executorOf(options: ServiceOptions, operate: Made["operate"] = applyGob
         return beginTerm(state, operation, limits);
       case "batch":
         return batch(state, operation, made);
-      case "reads":
-        return reads(state, operation, made);
+      case "reads": {
+        const answers = answerReads(state.gobby, operation.operations, made);
+        return { kind: "reads", answers, term: state.gobby.term, place: state.place };
+      }
       case "deadlines":
         return deadlines(state, operation, made);
       case "events": {
@@ -166,15 +168,6 @@ function batch(
   const { gobby: { revision: after }, place } = state;
   const events = eventsAfter(state.gobby, before, made.lengths.operation - length, isUnwatched);
   return { kind: "batch", answers, before, after, events, place };
-}
-
-function reads(
-  { gobby, place }: ServiceState,
-  { operations }: Service<"reads">,
-  made: Made,
-): ServiceResult {
-  const answers = answerReads(gobby, operations, made);
-  return { kind: "reads", answers, term: gobby.term, place };
 }
 
 /**

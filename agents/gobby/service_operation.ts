@@ -21,7 +21,7 @@ export const requestOperationsMax = 256;
 export const moreOperations = z.array(gobbyOperation).max(requestOperationsMax - 1).optional();
 
 /** The results of the first of those. The others were not carried out, and never will be by this request. */
-export const moreResults = z.array(z.discriminatedUnion("kind", [
+const moreResults = z.array(z.discriminatedUnion("kind", [
   ...gobbyResult.options,
   z.object({ kind: z.literal("tooLong"), length: count }),
 ])).optional();
@@ -77,8 +77,8 @@ export const serviceOperation = variants("kind", {
   events: { target: eventTarget, from: z.int().min(1), limit: z.int().min(1) },
 });
 
-/** The answer to a call. */
-export const serviceAnswer = variants("kind", {
+/** The kinds of answers to a call. A server passes them on to its clients. */
+export const answerShapes = {
   opened: { seat: count },
   /** `repeated`: it was carried out before, and this is the result from then. */
   done: { result: gobbyResult, repeated: z.boolean(), more: moreResults },
@@ -88,7 +88,9 @@ export const serviceAnswer = variants("kind", {
   stale: {},
   /** The client has lost its seat, so it is unknown whether the request was carried out. */
   expired: {},
-});
+};
+
+export const serviceAnswer = variants("kind", answerShapes);
 
 // `place` counts the operations that may write which the group has carried out, including this one.
 const results = variants("kind", {

@@ -19,8 +19,8 @@ export function acceptedLease({ state, ctx, rules }: LeaseStep): AcceptedLease |
 /** Section 3, step 2. */
 export function onPrepareRequest(
   step: LeaseStep,
-  from: AgentId,
   request: Lease<"prepareRequest">,
+  from: AgentId = step.ctx.from,
 ): void {
   const { ballot } = request;
   const { proposer, rollCall } = step.state;
@@ -47,12 +47,8 @@ function answerTo(step: LeaseStep, { ballot }: Lease<"prepareRequest">): Answer 
 }
 
 /** Section 3, step 4. */
-export function onProposeRequest(
-  step: LeaseStep,
-  from: AgentId,
-  request: Lease<"proposeRequest">,
-): void {
-  if (!takesPart(step, from, request)) return;
+export function onProposeRequest(step: LeaseStep, request: Lease<"proposeRequest">): void {
+  if (!takesPart(step, step.ctx.from, request)) return;
   const { state: { acceptor }, ctx, rules } = step;
   const { ballot, leaseMs } = request;
   const before = acceptedLease(step);
@@ -64,13 +60,12 @@ export function onProposeRequest(
     if (before === undefined) ctx.note("lease.accepted", { ballot });
   }
   const number = acceptor.promised?.number ?? 0;
-  ctx.sendTo(from, { type: "proposeResponse", ballot, accepted, number });
+  ctx.sendTo(ctx.from, { type: "proposeResponse", ballot, accepted, number });
 }
 
 /** Section 7. */
 export function onReleased(
-  { state: { acceptor }, rules }: LeaseStep,
-  from: AgentId,
+  { state: { acceptor }, ctx: { from }, rules }: LeaseStep,
   { ballot }: Lease<"released">,
 ): void {
   if (ballot.node !== from || acceptor.accepted === undefined) return;

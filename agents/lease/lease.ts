@@ -1,8 +1,8 @@
 // PaxosLease, for any agent to embed. The agent keeps a LeaseState, passes on the messages of the lease, and calls
-// `advance` after `restMs`. `lease_node` in node.ts is the smallest agent that does.
+// `advance` when its timer `lease` fires. `lease_node` in node.ts is the smallest agent that does.
 
-import type { DirectMessage } from "../../core/contract/agent.ts";
 import type { AgentId } from "../../core/id.ts";
+import type { LeaseState } from "./state.ts";
 import {
   acceptedLease,
   onPrepareRequest,
@@ -11,20 +11,29 @@ import {
   startAcceptor,
 } from "./acceptor.ts";
 import {
-  advance,
-  nextMoment,
   onPrepareResponse,
   onProposeResponse,
   onRivalReleased,
   ownedLease,
   startProposer,
 } from "./proposer.ts";
-import type { LeaseProtocol } from "./protocol.ts";
+import type { Lease } from "./protocol.ts";
 import { beginRollCall, onPresent, onRollCall } from "./roll_call.ts";
-import type { LeaseStep } from "./step.ts";
+import type { LeaseContext, LeaseStep } from "./step.ts";
 
-export { acquire, followNodes, hasLeft, leave, release } from "./proposer.ts";
-export { advance, ownedLease };
+export {
+  acquire,
+  advance,
+  followNodes,
+  hasLeft,
+  leave,
+  release,
+  setLeaseTimer,
+} from "./proposer.ts";
+
+export function ownsLease(state: LeaseState, ctx: Pick<LeaseContext, "now" | "wallNow">): boolean {
+  return ownedLease(state, ctx) !== undefined;
+}
 
 /** Call this once at every start of the agent, before anything else. */
 export function startLease(step: LeaseStep): void {
@@ -33,37 +42,26 @@ export function startLease(step: LeaseStep): void {
   if (step.options.bootstrap) beginRollCall(step);
 }
 
-/** Handles a message of the lease from the agent `from`. */
-export function takeMessage(
-  step: LeaseStep,
-  from: AgentId,
-  message: DirectMessage<LeaseProtocol>,
-): void {
-  switch (message.type) {
-    case "prepareRequest":
-      return onPrepareRequest(step, from, message);
-    case "prepareResponse":
-      return onPrepareResponse(step, from, message);
-    case "proposeRequest":
-      return onProposeRequest(step, from, message);
-    case "proposeResponse":
-      return onProposeResponse(step, from, message);
-    case "released":
-      onReleased(step, from, message);
-      return onRivalReleased(step, from);
-    case "rollCall":
-      return onRollCall(step, from, message);
-    case "present":
-      return onPresent(step, from, message);
+/** The handlers for the messages of the lease. `run` gives each its step. */
+export function leaseHandlers<S, C>(
+  run: (state: S, ctx: C, act: (step: LeaseStep) => void) => void,
+) {
+  function taking<M>(handler: (step: LeaseStep, message: M) => void) {
+    return (state: S, message: M, ctx: C): void =>
+      run(state, ctx, (step) => handler(step, message));
   }
-}
-
-/**
- * Milliseconds until {@linkcode advance} has something to do; undefined if it has nothing to do until the next message.
- */
-export function restMs({ state, ctx }: LeaseStep): number | undefined {
-  const moment = nextMoment(state);
-  return moment === undefined ? undefined : Math.max(0, moment - ctx.now);
+  return {
+    prepareRequest: taking(onPrepareRequest),
+    prepareResponse: taking(onPrepareResponse),
+    proposeRequest: taking(onProposeRequest),
+    proposeResponse: taking(onProposeResponse),
+    released: taking((step, message: Lease<"released">) => {
+      onReleased(step, message);
+      onRivalReleased(step);
+    }),
+    rollCall: taking(onRollCall),
+    present: taking(onPresent),
+  };
 }
 
 /** The owner of the lease, as far as this node knows. */

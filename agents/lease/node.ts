@@ -4,65 +4,28 @@
 import { z } from "zod";
 import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { agentIdAttr } from "../ids.ts";
 import {
   acquire,
   advance,
   hasLeft,
   knownOwner,
+  leaseHandlers,
   leave,
-  ownedLease,
+  ownsLease,
   release,
-  restMs,
+  setLeaseTimer,
   startLease,
-  takeMessage,
 } from "./lease.ts";
-import { leaseMsMax, leaseNodeProtocol, nodesMax } from "./protocol.ts";
+import { leaseNodeProtocol } from "./protocol.ts";
 import { type LeaseRules, leaseRules } from "./rules.ts";
 import { checkLease, newLeaseState } from "./state.ts";
-import type { LeaseStep } from "./step.ts";
-
-const duration = z.int().min(1).max(leaseMsMax);
-
-/** The attrs of a lease in a grid. */
-export const leaseAttrs = {
-  nodes: z.array(agentIdAttr).min(1).max(nodesMax).refine(
-    (nodes) => new Set(nodes).size === nodes.length,
-    "expected each node once",
-  )
-    .describe(
-      "All nodes, this one included, each with the same attrs; a majority of them grants the lease",
-    ),
-  leaseMs: duration.default(3000)
-    .describe("How long a lease lasts unless it is renewed"),
-  maxLeaseMs: duration.default(3000)
-    .describe(
-      "The longest lease of any node; a node that has just started grants none for that long",
-    ),
-  bootstrap: z.boolean().default(false)
-    .describe(
-      "Whether this is its first start; if all nodes say so, they grant a lease at once. Ovid sets it for a new Gobby",
-    ),
-  renewMs: duration.optional()
-    .describe("How often the owner renews; by default, three times per lease"),
-  roundMs: duration.default(200)
-    .describe("How long to wait for a majority before trying again"),
-  retryMs: duration.default(50)
-    .describe(
-      "How long to wait after a rival's attempt or lease before trying again; longer than two round trips",
-    ),
-  clockDriftPpm: z.int().min(0).max(500_000).default(10_000)
-    .describe("The largest error of any node's clock, in millionths"),
-};
+import { leaseAttrs, type LeaseStep, leaseWithinMax } from "./step.ts";
 
 const nodeAttrs = z.strictObject({
   ...leaseAttrs,
   wants: z.boolean().default(true)
     .describe("Try to get the lease from the start, not only when told to acquire it"),
-}).refine(({ leaseMs, maxLeaseMs }) => leaseMs <= maxLeaseMs, {
-  error: "expected no lease longer than the longest",
-  path: ["leaseMs"],
-});
+}).check(leaseWithinMax);
 
 const parts = {
   attrs: nodeAttrs,
@@ -85,24 +48,12 @@ const usage = "expected ACQUIRE, RELEASE or OWNER";
 export function makeLeaseNode(rules: LeaseRules = leaseRules): AgentDefinition {
   /** Runs `act` on a node, and everything that is due before and after it. */
   function step(state: NodeState, ctx: NodeContext, act: (step: LeaseStep) => void): void {
-    const { renewMs, ...attrs } = ctx.attrs;
-    const options = { ...attrs, renewMs: renewMs ?? Math.ceil(attrs.leaseMs / 3) };
-    const taken: LeaseStep = { state: state.lease, ctx, options, rules };
+    const taken: LeaseStep = { state: state.lease, ctx, options: ctx.attrs, rules };
     advance(taken);
     act(taken);
     advance(taken);
     if (hasLeft(taken)) return ctx.stop();
-    const ms = restMs(taken);
-    if (ms === undefined) ctx.clearTimer("lease");
-    else ctx.setTimer("lease", ms);
-  }
-
-  function onMessage(
-    state: NodeState,
-    message: Parameters<typeof takeMessage>[2],
-    ctx: NodeContext,
-  ): void {
-    step(state, ctx, (taken) => takeMessage(taken, ctx.from, message));
+    setLeaseTimer(taken);
   }
 
   return defineAgent({
@@ -118,13 +69,7 @@ export function makeLeaseNode(rules: LeaseRules = leaseRules): AgentDefinition {
       });
     },
     on: {
-      prepareRequest: onMessage,
-      prepareResponse: onMessage,
-      proposeRequest: onMessage,
-      proposeResponse: onMessage,
-      released: onMessage,
-      rollCall: onMessage,
-      present: onMessage,
+      ...leaseHandlers(step),
       acquire: (state, _message, ctx) => step(state, ctx, acquire),
       release: (state, _message, ctx) => step(state, ctx, release),
       locate(state, _message, ctx) {
@@ -148,7 +93,7 @@ export function makeLeaseNode(rules: LeaseRules = leaseRules): AgentDefinition {
       },
     },
     onStop: (state, ctx) => step(state, ctx, leave),
-    status: ({ lease }, ctx) => ({ owns: ownedLease(lease, ctx) !== undefined }),
+    status: ({ lease }, ctx) => ({ owns: ownsLease(lease, ctx) }),
     check: ({ lease }) => checkLease(lease),
   });
 }

@@ -3,7 +3,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { agentId } from "../../core/id.ts";
 import { validate } from "../../core/schema/schema.ts";
 import { type Rig, rig } from "../../sim/rig/rig.ts";
-import { ownedLease } from "./lease.ts";
+import { ownedLease } from "./proposer.ts";
 import { leaseNode } from "./node.ts";
 import { pauseMsMax } from "./proposer.ts";
 import type { Ballot } from "./protocol.ts";

@@ -13,7 +13,7 @@ import {
   type LeaseState,
   type OwnedLease,
 } from "./state.ts";
-import type { LeaseContext, LeaseStep } from "./step.ts";
+import { type LeaseContext, type LeaseStep, renewMsOf } from "./step.ts";
 
 // Whole numbers up to this are exact as JSON.
 const lifeCount = 2 ** 52;
@@ -145,15 +145,16 @@ function heldByAnother(step: LeaseStep): AcceptedLease | undefined {
   return rules.isOpen(accepted.ballot, own) ? undefined : accepted;
 }
 
-/** When {@linkcode advance} has something to do again; undefined if never. */
-export function nextMoment({ proposer, rollCall }: LeaseState): number | undefined {
+/** Sets the timer `lease` for when {@linkcode advance} has something to do again. */
+export function setLeaseTimer({ state: { proposer, rollCall }, ctx }: LeaseStep): void {
   const { owned, attempt, wants, nextAt, leavesAt } = proposer;
   const moments: number[] = leavesAt === undefined ? [] : [leavesAt];
   if (owned !== undefined) moments.push(owned.until);
   if (rollCall !== undefined) moments.push(rollCall.callsAt);
   else if (attempt !== undefined) moments.push(attempt.endsAt);
   else if (wants) moments.push(nextAt);
-  return moments.length === 0 ? undefined : Math.min(...moments);
+  if (moments.length === 0) ctx.clearTimer("lease");
+  else ctx.setTimer("lease", Math.max(0, Math.min(...moments) - ctx.now));
 }
 
 /** Section 3, step 1. */
@@ -188,39 +189,32 @@ function ask(step: LeaseStep, type: "prepareRequest" | "proposeRequest", ballot:
 /** Section 3, step 3. */
 export function onPrepareResponse(
   step: LeaseStep,
-  from: AgentId,
   { ballot, answer }: Lease<"prepareResponse">,
 ): void {
-  const attempt = attemptOf(step, from, ballot, "prepare");
+  const attempt = attemptOf(step, ballot, "prepare");
   if (attempt === undefined) return;
-  const { rules, state: { proposer } } = step;
-  switch (answer.kind) {
-    case "open":
-      attempt.open = rules.countAnswer(attempt.open, from);
-      if (missingBeside(step, attempt.open) > 0) return;
-      attempt.phase = "propose";
-      attempt.refused.clear();
-      return ask(step, "proposeRequest", ballot);
-    case "held":
-      proposer.number = Math.max(proposer.number, answer.number);
-      attempt.held.set(from, answer.leftMs);
-      return giveUpIfHopeless(step, attempt);
-    case "refused":
-      proposer.number = Math.max(proposer.number, answer.number);
-      attempt.refused.add(from);
-      return giveUpIfHopeless(step, attempt);
+  const { rules, state: { proposer }, ctx: { from } } = step;
+  if (answer.kind !== "open") {
+    proposer.number = Math.max(proposer.number, answer.number);
+    if (answer.kind === "held") attempt.held.set(from, answer.leftMs);
+    else attempt.refused.add(from);
+    return giveUpIfHopeless(step, attempt);
   }
+  attempt.open = rules.countAnswer(attempt.open, from);
+  if (missingBeside(step, attempt.open) > 0) return;
+  attempt.phase = "propose";
+  attempt.refused.clear();
+  ask(step, "proposeRequest", ballot);
 }
 
 /** Section 3, step 5. */
 export function onProposeResponse(
   step: LeaseStep,
-  from: AgentId,
   { ballot, accepted, number }: Lease<"proposeResponse">,
 ): void {
-  const attempt = attemptOf(step, from, ballot, "propose");
+  const attempt = attemptOf(step, ballot, "propose");
   if (attempt === undefined) return;
-  const { rules, state: { proposer } } = step;
+  const { rules, state: { proposer }, ctx: { from } } = step;
   if (!accepted) {
     proposer.number = Math.max(proposer.number, number);
     attempt.refused.add(from);
@@ -233,14 +227,14 @@ export function onProposeResponse(
 /** A majority has accepted. */
 function own({ state, ctx, options, rules }: LeaseStep, attempt: Attempt): void {
   const { proposer } = state;
-  const { leaseMs, clockDriftPpm, renewMs } = options;
+  const { leaseMs, clockDriftPpm } = options;
   const countedMs = rules.countedMs(leaseMs, clockDriftPpm);
   const countedFrom = rules.countedFrom(attempt, ctx.now);
   const until = countedFrom + countedMs;
   proposer.attempt = undefined;
   proposer.won = true;
   proposer.thwarted = 0;
-  proposer.nextAt = attempt.askedAt + renewMs;
+  proposer.nextAt = attempt.askedAt + renewMsOf(options);
   // The answers took so long that the lease is over by now.
   if (until <= ctx.now) return;
   const wallUntil = attempt.askedAtWall + (countedFrom - attempt.askedAt) + countedMs;
@@ -254,19 +248,18 @@ function own({ state, ctx, options, rules }: LeaseStep, attempt: Attempt): void 
 }
 
 /** Section 7: a node that waits for a rival's lease to expire asks earlier if the rival releases it. */
-export function onRivalReleased(step: LeaseStep, from: AgentId): void {
+export function onRivalReleased(step: LeaseStep): void {
   const { state: { acceptor, proposer }, ctx } = step;
   // A preempted node is backing off, not waiting for this lease.
-  if (proposer.owned !== undefined || proposer.thwarted > 0 || from === ctx.self) return;
+  if (proposer.owned !== undefined || proposer.thwarted > 0 || ctx.from === ctx.self) return;
   // The latest to ask was most likely the owner itself, to renew.
   acceptor.rivalAt = undefined;
-  proposer.nextAt = Math.min(proposer.nextAt, ctx.now + turnMs(step, from));
+  proposer.nextAt = Math.min(proposer.nextAt, ctx.now + turnMs(step, ctx.from));
 }
 
 /** The current attempt, if an acceptor's answer belongs to it. */
 function attemptOf(
-  { state: { proposer: { attempt } }, options }: LeaseStep,
-  from: AgentId,
+  { state: { proposer: { attempt } }, ctx: { from }, options }: LeaseStep,
   ballot: Ballot,
   phase: Attempt["phase"],
 ): Attempt | undefined {

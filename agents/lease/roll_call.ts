@@ -35,22 +35,22 @@ export function advanceRollCall(step: LeaseStep): boolean {
   state.rollCall = undefined;
   acceptor.votesAt = Math.min(acceptor.votesAt, ctx.now);
   const { request } = rollCall;
-  if (request !== undefined) onPrepareRequest(step, request.ballot.node, request);
+  if (request !== undefined) onPrepareRequest(step, request, request.ballot.node);
   return true;
 }
 
 /** Another node calls the roll. */
-export function onRollCall(step: LeaseStep, from: AgentId, { life }: Lease<"rollCall">): void {
+export function onRollCall(step: LeaseStep, { life }: Lease<"rollCall">): void {
   const { state: { proposer, rollCall }, ctx } = step;
   if (!proposer.isNew) return;
   // First, since the answer may end the other's roll call, and it answers no more once it has asked for the lease.
-  if (rollCall?.missing.has(from)) call(step, from);
-  ctx.sendTo(from, { type: "present", life });
+  if (rollCall?.missing.has(ctx.from)) call(step, ctx.from);
+  ctx.sendTo(ctx.from, { type: "present", life });
 }
 
 /** Another node has never asked for the lease. */
-export function onPresent({ state }: LeaseStep, from: AgentId, { life }: Lease<"present">): void {
-  if (life === state.proposer.life) state.rollCall?.missing.delete(from);
+export function onPresent({ state, ctx }: LeaseStep, { life }: Lease<"present">): void {
+  if (life === state.proposer.life) state.rollCall?.missing.delete(ctx.from);
 }
 
 function call({ state: { proposer: { life } }, ctx }: LeaseStep, node: AgentId): void {

@@ -1,16 +1,60 @@
 // What every step of a lease works with.
 
+import { z } from "zod";
 import type { AgentId } from "../../core/id.ts";
-import type { Json } from "../../core/data/data.ts";
-import type { DirectMessage } from "../../core/contract/agent.ts";
-import type { LeaseProtocol } from "./protocol.ts";
+import type { ContextOf } from "../../core/contract/agent.ts";
+import { agentIdAttr } from "../ids.ts";
+import type { DeepReadonly } from "../../core/data/data.ts";
+import { leaseMsMax, type LeaseProtocol, nodesMax } from "./protocol.ts";
 import type { LeaseRules } from "./rules.ts";
 import type { LeaseState } from "./state.ts";
 
-/** The options of a lease. They should be the same on all nodes. */
-export interface LeaseOptions {
-  /** All nodes. Each is an acceptor, and a proposer if it wants the lease. */
-  readonly nodes: readonly AgentId[];
+const duration = z.int().min(1).max(leaseMsMax);
+
+/** The attrs of a lease in a grid. */
+export const leaseAttrs = {
+  nodes: z.array(agentIdAttr).min(1).max(nodesMax).refine(
+    (nodes) => new Set(nodes).size === nodes.length,
+    "expected each node once",
+  )
+    .describe(
+      "All nodes, this one included, each with the same attrs; a majority of them grants the lease",
+    ),
+  leaseMs: duration.default(3000)
+    .describe("How long a lease lasts unless it is renewed"),
+  maxLeaseMs: duration.default(3000)
+    .describe(
+      "The longest lease of any node; a node that has just started grants none for that long",
+    ),
+  bootstrap: z.boolean().default(false)
+    .describe(
+      "Whether this is its first start; if all nodes say so, they grant a lease at once. Ovid sets it for a new Gobby",
+    ),
+  renewMs: duration.optional()
+    .describe("How often the owner renews; by default, three times per lease"),
+  roundMs: duration.default(200)
+    .describe("How long to wait for a majority before trying again"),
+  retryMs: duration.default(50)
+    .describe(
+      "How long to wait after a rival's attempt or lease before trying again; longer than two round trips",
+    ),
+  clockDriftPpm: z.int().min(0).max(500_000).default(10_000)
+    .describe("The largest error of any node's clock, in millionths"),
+};
+
+type LeaseAttrs = DeepReadonly<z.infer<z.ZodObject<typeof leaseAttrs>>>;
+
+export const leaseWithinMax = z.refine<Pick<LeaseAttrs, "leaseMs" | "maxLeaseMs">>(
+  ({ leaseMs, maxLeaseMs }) => leaseMs <= maxLeaseMs,
+  { error: "expected no lease longer than the longest", path: ["leaseMs"] },
+);
+
+/** How long after its last request the owner renews the lease. */
+export const renewMsOf = ({ renewMs, leaseMs }: LeaseAttrs): number =>
+  renewMs ?? Math.ceil(leaseMs / 3);
+
+/** The options of a lease. They should be the same on all nodes. Each node is an acceptor, and a proposer if it wants the lease. */
+export interface LeaseOptions extends LeaseAttrs {
   /**
    * While the nodes change: a lease needs a majority of each of these, and only nodes of the last one ask for it.
    * Default: all nodes.
@@ -23,37 +67,13 @@ export interface LeaseOptions {
   readonly era?: number | undefined;
   /** Whether the acceptor answers no request, since `nodes` and `era` may be out of date. */
   readonly abstains?: boolean;
-  /** How long a lease lasts at the acceptors. At most `maxLeaseMs`. */
-  readonly leaseMs: number;
-  /** The longest lease that any node asks for. An acceptor is silent for this long after a start. */
-  readonly maxLeaseMs: number;
-  /** Whether this is the first start of the node. If it is that of all nodes, none of them is silent. */
-  readonly bootstrap?: boolean;
-  /** How long after its last request the owner renews the lease. */
-  readonly renewMs: number;
-  /** How long an attempt may take. */
-  readonly roundMs: number;
-  /**
-   * How long each node's turn lasts when a lease has ended, and about how long to wait after a preempted attempt.
-   * Longer than two round trips.
-   */
-  readonly retryMs: number;
-  /** By how much the clock of any node may be too fast or too slow, in millionths. */
-  readonly clockDriftPpm: number;
 }
 
-/** What a lease needs from the agent that embeds it. The context of any handler has all of this. */
-export interface LeaseContext {
-  readonly self: AgentId;
-  /** The monotonic clock in milliseconds. It may drift, but a clock that jumps breaks the lease. */
-  readonly now: number;
-  /** The time of day, which goes on while the machine is suspended. */
-  readonly wallNow: number;
-  /** Draws from a random stream that is different at each start of the node. */
-  random(): number;
-  sendTo(agent: AgentId, message: DirectMessage<LeaseProtocol>): void;
-  note(event: string, detail?: Json): void;
-}
+/** What a lease needs from the agent that embeds it. A monotonic clock that drifts is safe, but not one that jumps. */
+export type LeaseContext = Pick<
+  ContextOf<{ protocol: LeaseProtocol; timers: readonly ["lease"] }>,
+  "self" | "from" | "now" | "wallNow" | "random" | "sendTo" | "setTimer" | "clearTimer" | "note"
+>;
 
 export interface LeaseStep {
   readonly state: LeaseState;

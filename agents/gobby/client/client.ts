@@ -4,21 +4,21 @@
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
-import { queueAsk } from "./asks.ts";
+import { lateWhy, queueAsk } from "./asks.ts";
 import { cancel, failOf, onDeadline, onReply, proceed, retry, transmit } from "./requests.ts";
 import {
   endSession,
-  greet,
   isOver,
   keepAlive,
   onKeptAlive,
+  sendKeepAlive,
   updateSessionState,
 } from "./session.ts";
-import { askNextServer, askStale, onStaleDeadline, onStaleReply } from "./stale.ts";
+import { askNextServer, askStale, failStale, onStaleReply } from "./stale.ts";
 import {
   asksMax,
-  clientAttrs,
   type ClientContext,
+  clientParts,
   type ClientState,
   type ClientStep,
   newClientState,
@@ -30,16 +30,16 @@ import {
 import { askAgain, onOwnWatchEnded, onWaitOver, takeOwnEvents } from "./waits.ts";
 import {
   closeWatch,
-  findWatch,
   onFollowing,
   openWatch,
   refresh,
   resume,
   takeNews,
+  unwatch,
 } from "./watches.ts";
 import { nameOfTarget } from "../machine/history.ts";
 import { gobbyLimits } from "../machine/limits.ts";
-import { type ClientMessage, gobbyClientProtocol } from "../protocol.ts";
+import type { ClientMessage } from "../protocol.ts";
 import { type GobbyRules, gobbyRules } from "../rules.ts";
 
 // Two lives of a client draw the same number with a chance of one in 4 * 10^15.
@@ -55,107 +55,94 @@ export function makeGobbyClient(
   rules: GobbyRules = gobbyRules,
   lengths: Lengths = lengthsDefault,
 ): AgentDefinition {
-  function step(state: ClientState, ctx: ClientContext, act: (step: ClientStep) => void): void {
-    runStep({ state, ctx, rules, lengths }, act);
+  /** Makes the handler of a message, with the work that is due before and after it. */
+  function taking<M>(act: (step: ClientStep, message: M) => void) {
+    return (state: ClientState, message: M, ctx: ClientContext): void => {
+      const step = { state, ctx, rules, lengths };
+      if (isOver(step)) lose(step);
+      act(step, message);
+      if (isOver(step)) lose(step);
+      updateSessionState(step);
+      proceed(step);
+    };
   }
 
-  /** Handles a message from a server. Others are ignored, and so are messages to an earlier life of the client. */
+  /** The same for a timer, or the start. */
+  function alone(act: (step: ClientStep, key?: string) => void) {
+    const handler = taking(act);
+    return (state: ClientState, ctx: ClientContext, key?: string): void => handler(state, key, ctx);
+  }
+
+  /** The same for a message from a server. Others are ignored, and so are messages to an earlier life of the client. */
   function hearing<M extends { readonly type: string; readonly client?: string }>(
     act: (step: ClientStep, message: M) => void,
-  ): (state: ClientState, message: M, ctx: ClientContext) => void {
-    return (state, message, ctx) => {
-      if (!ctx.attrs.servers.includes(ctx.from)) return;
-      step(state, ctx, (taken) => {
-        if ((message.client ?? state.name) === state.name) act(taken, message);
-      });
+  ) {
+    const handler = taking<M>((step, message) => {
+      if (message.client === undefined || message.client === step.state.name) act(step, message);
+    });
+    return (state: ClientState, message: M, ctx: ClientContext): void => {
+      if (ctx.attrs.servers.includes(ctx.from)) handler(state, message, ctx);
     };
   }
 
   return defineAgent({
     type: "gobby_client",
     doc: "Asks gobby_servers on behalf of others: finds the master, keeps a session, and watches.",
-    attrs: clientAttrs,
-    protocol: gobbyClientProtocol,
-    timers: ["retry", "keepAlive", "session", "refresh", "deadline", "wait", "stale"],
+    ...clientParts,
     init: newClientState,
-    start(state, ctx: ClientContext) {
-      state.life = Math.floor(ctx.random() * lifeCount);
-      state.name = `${ctx.self}/${state.life}`;
-      step(state, ctx, (taken) => {
-        seek(taken);
-        if (!ctx.attrs.opensSession) return;
-        const operation = { kind: "getSession" };
-        queueAsk(taken, { user: null, id: 0, operation, session: true });
-      });
-    },
+    start: alone(start),
     on: {
-      ask: (state, message, ctx) => step(state, ctx, (taken) => onAsk(taken, message)),
-      askAll(state, { asks }, ctx) {
-        step(state, ctx, (taken) => {
-          for (const each of asks) onAsk(taken, each);
-        });
-      },
-      cancel: (state, { id }, ctx) => step(state, ctx, (taken) => cancel(taken, ctx.from, id)),
-      watch: (state, message, ctx) => step(state, ctx, (taken) => onWatch(taken, message)),
-      unwatch(state, { id }, ctx) {
-        step(state, ctx, (taken) => {
-          const number = findWatch(taken, ctx.from, id);
-          if (number !== undefined) closeWatch(taken, number);
-        });
-      },
-      attend(state, _message, ctx) {
-        step(state, ctx, () => {
-          if (state.users.size < usersMax) state.users.add(ctx.from);
-          const { number, state: told } = state.session;
-          if (number !== 0) ctx.reply({ type: "session", state: told, session: number });
-        });
-      },
+      ask: taking<ClientMessage<"ask">>(onAsk),
+      askAll: taking((step, { asks }) => {
+        for (const each of asks) onAsk(step, each);
+      }),
+      cancel: taking((step, { id }) => cancel(step, step.ctx.from, id)),
+      watch: taking(onWatch),
+      unwatch: taking((step, { id }) => unwatch(step, id)),
+      attend: taking(({ state, ctx }) => {
+        if (state.users.size < usersMax) state.users.add(ctx.from);
+        const { number, state: told } = state.session;
+        if (number !== 0) ctx.reply({ type: "session", state: told, session: number });
+      }),
       master: hearing(onMaster),
       reply: hearing(onReply),
       staleReply: hearing(onStaleReply),
-      keptAlive: hearing((taken, message) => {
-        if (onKeptAlive(taken, message)) lose(taken);
+      keptAlive: hearing((step, message) => {
+        if (onKeptAlive(step, message)) lose(step);
       }),
-      following: hearing((taken, message) => {
-        const hasBegun = onFollowing(taken, message);
-        if (hasBegun) askAgain(taken, message.watch);
+      following: hearing((step, message) => {
+        const hasBegun = onFollowing(step, message);
+        if (hasBegun) askAgain(step, message.watch);
       }),
       news: hearing(onNews),
       followEnded: hearing(onFollowEnded),
     },
     onTimer: {
-      retry: (state, ctx) => step(state, ctx, retry),
-      keepAlive: (state, ctx) => step(state, ctx, keepAlive),
-      session: (state, ctx) => step(state, ctx, () => {}),
-      refresh: (state, ctx) => step(state, ctx, refresh),
-      wait: (state, ctx, key) => step(state, ctx, (taken) => onWaitOver(taken, Number(key))),
-      stale: (state, ctx, key) => step(state, ctx, (taken) => askNextServer(taken, Number(key))),
+      retry: alone(retry),
+      keepAlive: alone(keepAlive),
+      session: alone(() => {}),
+      refresh: alone(refresh),
+      wait: alone((step, key) => onWaitOver(step, Number(key))),
+      stale: alone((step, key) => askNextServer(step, Number(key))),
       // An old read has a timer of its own.
-      deadline(state, ctx, key) {
-        step(
-          state,
-          ctx,
-          (taken) => key === undefined ? onDeadline(taken) : onStaleDeadline(taken, Number(key)),
-        );
-      },
+      deadline: alone((step, key) =>
+        key === undefined ? onDeadline(step) : failStale(step, Number(key), lateWhy)
+      ),
     },
-    ...{
-      "~liveAttrs": ["servers"],
-      "~regrid": (state: ClientState, ctx: ClientContext) => step(state, ctx, followServers),
-    } as object,
+    ...{ "~liveAttrs": ["servers"], "~regrid": alone(followServers) } as object,
     check: checkClient,
   });
 }
 
 export const gobbyClient: AgentDefinition = makeGobbyClient();
 
-/** Runs `act` on a client, with the work that is due before and after it. */
-function runStep(step: ClientStep, act: (step: ClientStep) => void): void {
-  if (isOver(step)) lose(step);
-  act(step);
-  if (isOver(step)) lose(step);
-  updateSessionState(step);
-  proceed(step);
+function start(step: ClientStep): void {
+  const { state, ctx } = step;
+  state.life = Math.floor(ctx.random() * lifeCount);
+  state.name = `${ctx.self}/${state.life}`;
+  seek(step);
+  if (!ctx.attrs.opensSession) return;
+  queueAsk(step, { user: null, id: 0, operation: { kind: "getSession" }, session: true });
 }
 
 function onAsk(step: ClientStep, message: Omit<ClientMessage<"ask">, "type">): void {
@@ -224,15 +211,15 @@ function onMaster(
   // If the way through another server breaks, the client needs the next such way at once.
   if (!forwards) state.sought = 0;
   transmit(step);
-  greet(step);
+  // The last master may have missed a keep-alive.
+  sendKeepAlive(step);
   resume(step);
 }
 
 function onWatch(step: ClientStep, message: ClientMessage<"watch">): void {
   const { state, ctx } = step;
   const { id, target, from = null, oneShot = false } = message;
-  const known = findWatch(step, ctx.from, id);
-  if (known !== undefined) closeWatch(step, known);
+  unwatch(step, id);
   const watches = [...state.watches.values()].filter(({ user }) => user !== null).length;
   // A link might drop the message for a target that is too long, and no server could say so.
   const limit = nameOfTarget(target).length > gobbyLimits.keyLength

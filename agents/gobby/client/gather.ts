@@ -29,12 +29,9 @@ export function gather(step: ClientStep): Call[] {
   const calls: Call[] = [];
   const locks = new Set<string>();
   let length = 0;
-  for (
-    let asked = nextAsk(step, true);
-    asked !== undefined;
-    asked = nextAsk(step, calls.length === 0)
-  ) {
-    if (state.seat === 0) break;
+  while (true) {
+    const asked = nextAsk(step, calls.length === 0);
+    if (asked === undefined || state.seat === 0) break;
     const operation = fillOperation(step, asked);
     const problem = validateOperation(operation);
     if (problem !== undefined) {

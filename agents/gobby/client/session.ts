@@ -1,7 +1,7 @@
 // A client's session. The client keeps it alive and times it by its own clocks, so that it knows that the session is
 // over before any master expires it.
 
-import { assert } from "../../../core/error.ts";
+import { setNewest } from "../../maps.ts";
 import { type ClientStep, seek, tellUsers } from "./state.ts";
 import type { ClientMessage } from "../protocol.ts";
 import { type Moment, momentOf } from "../rules.ts";
@@ -62,32 +62,20 @@ export function updateSessionState(step: ClientStep): void {
 /** Sends a keep-alive, or looks for the master. */
 export function keepAlive(step: ClientStep): void {
   const { state, ctx } = step;
-  const { session, name: client } = state;
+  const { session } = state;
   if (session.number === 0) return;
   // The previous keep-alive was not answered: there is another master, or a message was lost.
-  if (session.keepAlives.size > 0) {
-    state.master = undefined;
-    seek(step);
-  } else if (state.master === undefined) seek(step);
-  else sendKeepAlive(step, client);
+  if (session.keepAlives.size > 0) state.master = undefined;
+  if (state.master === undefined) seek(step);
+  else sendKeepAlive(step);
   const ms = Math.max(1, Math.floor(session.ttlMs / 3));
   ctx.setTimer("keepAlive", Math.min(ms, ctx.attrs.retryMsMax));
 }
 
-/** Sends a new master a keep-alive at once, since the last master may have missed one. */
-export function greet(step: ClientStep): void {
-  if (step.state.session.number !== 0) sendKeepAlive(step, step.state.name);
-}
-
-function sendKeepAlive({ state: { session, master }, ctx }: ClientStep, client: string): void {
-  if (master === undefined) return;
+export function sendKeepAlive({ state: { session, master, name: client }, ctx }: ClientStep): void {
+  if (master === undefined || session.number === 0) return;
   const number = ++session.latest;
-  session.keepAlives.set(number, momentOf(ctx));
-  for (const old of session.keepAlives.keys()) {
-    if (session.keepAlives.size <= keepAlivesMax) break;
-    session.keepAlives.delete(old);
-  }
-  assert(session.number !== 0, "only an open session is kept alive");
+  setNewest(session.keepAlives, number, momentOf(ctx), keepAlivesMax);
   ctx.sendTo(master, { type: "keepAlive", client, session: session.number, number });
 }
 

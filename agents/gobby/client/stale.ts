@@ -3,7 +3,7 @@
 // read. While no server answers at all, it keeps trying.
 
 import { validate } from "../../../core/schema/schema.ts";
-import { answerAsk, failed, lateWhy, queueAsk } from "./asks.ts";
+import { answerAsk, failed, queueAsk } from "./asks.ts";
 import { validateLength } from "./requests.ts";
 import { asksMax, type ClientStep, type StaleAsk } from "./state.ts";
 import { isRead } from "../machine/machine.ts";
@@ -78,10 +78,7 @@ export function askNextServer(step: ClientStep, number: number): void {
   const stale = step.state.stale.get(number);
   if (stale === undefined) return;
   const problem = validateLength(stale.read);
-  if (problem !== undefined) {
-    endStale(step, number);
-    return answerAsk(step, stale.ask, failed(true, problem));
-  }
+  if (problem !== undefined) return failStale(step, number, problem);
   stale.tries++;
   sendStaleRead(step, number);
 }
@@ -107,12 +104,12 @@ export function onStaleReply(
   answerAsk(step, stale.ask, { kind: "done", result, ageMs: totalMs });
 }
 
-/** Fails the old read with this number, if there is one: it got no answer in time. */
-export function onStaleDeadline(step: ClientStep, number: number): void {
+/** Fails the old read with this number, if there is one. */
+export function failStale(step: ClientStep, number: number, why: string): void {
   const stale = step.state.stale.get(number);
   if (stale === undefined) return;
   endStale(step, number);
-  answerAsk(step, stale.ask, failed(true, lateWhy));
+  answerAsk(step, stale.ask, failed(true, why));
 }
 
 function endStale({ state, ctx }: ClientStep, number: number): void {

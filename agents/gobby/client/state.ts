@@ -1,20 +1,20 @@
 // A client's state, all of it in memory: a client that restarts is a new one, with a new name.
 
 import { z } from "zod";
-import type { Context } from "../../../core/contract/agent.ts";
+import type { ContextOf } from "../../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { Lengths } from "../../../core/data/lengths.ts";
 import { replicasAttr } from "../../group/attrs.ts";
 import { gobbyLimits } from "../machine/limits.ts";
 import type { EventTarget, Gobby, GobbyOperation } from "../machine/operation.ts";
-import type { gobbyClientProtocol, sessionState } from "../protocol.ts";
+import { gobbyClientProtocol, type sessionState } from "../protocol.ts";
 import type { GobbyRules, Moment } from "../rules.ts";
 import { requestOperationsMax } from "../service_operation.ts";
 
 const duration = z.int().min(1).max(3_600_000);
 
-export const clientAttrs = z.strictObject({
+const clientAttrs = z.strictObject({
   servers: replicasAttr
     .describe("All gobby_servers"),
   sessionTtlMs: z.int().min(gobbyLimits.sessionTtlMsMin).max(gobbyLimits.sessionTtlMs)
@@ -204,14 +204,13 @@ export function newClientState(): ClientState {
   };
 }
 
-export type ClientContext = Context<
-  z.infer<typeof clientAttrs>,
-  typeof gobbyClientProtocol,
-  never,
-  "retry" | "keepAlive" | "session" | "refresh" | "deadline" | "wait" | "stale",
-  never,
-  never
->;
+export const clientParts = {
+  attrs: clientAttrs,
+  protocol: gobbyClientProtocol,
+  timers: ["retry", "keepAlive", "session", "refresh", "deadline", "wait", "stale"],
+} as const;
+
+export type ClientContext = ContextOf<typeof clientParts>;
 
 export interface ClientStep {
   readonly state: ClientState;

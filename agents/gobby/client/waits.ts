@@ -60,12 +60,8 @@ export function takeOwnEvents(step: ClientStep, events: readonly GobbyEvent[]): 
       endWait(step, event.ticket, acquired(step, { kind: "acquired", token: event.token }));
     } else if (event.kind === "waitEnded") {
       const { ticket, how, revision } = event;
-      const isOver = how !== "cancelled";
-      endWait(
-        step,
-        ticket,
-        isOver ? failed(true, overWhy) : done({ kind: "waitCancelled", revision }),
-      );
+      if (how === "cancelled") endWait(step, ticket, done({ kind: "waitCancelled", revision }));
+      else endWait(step, ticket, failed(true, overWhy));
     }
   }
 }

@@ -1,6 +1,5 @@
 // A client's watches. The client knows which revisions have arrived for each, and resumes there at a new master.
 
-import type { AgentId } from "../../../core/id.ts";
 import type { GobbyEvent } from "../machine/event.ts";
 import { type ClientStep, type ClientWatch, seek } from "./state.ts";
 import type { ClientMessage } from "../protocol.ts";
@@ -19,11 +18,11 @@ export function closeWatch({ state, ctx }: ClientStep, number: number): void {
   ctx.sendTo(state.master, { type: "unfollow", client: state.name, watch: number });
 }
 
-export function findWatch({ state }: ClientStep, user: AgentId, id: number): number | undefined {
-  for (const [number, watch] of state.watches) {
-    if (watch.user === user && watch.id === id) return number;
+/** Closes the watch that the sender has under this id, if any. */
+export function unwatch(step: ClientStep, id: number): void {
+  for (const [number, watch] of step.state.watches) {
+    if (watch.user === step.ctx.from && watch.id === id) return closeWatch(step, number);
   }
-  return undefined;
 }
 
 /**
@@ -38,7 +37,7 @@ export function refresh(step: ClientStep): void {
   if (state.isRefreshing) refreshLater(step);
   else ctx.setTimer("refresh", Math.min(refreshMs, retryMsMax));
   state.isRefreshing = true;
-  for (const [number, watch] of state.watches) sendFollow(step, number, watch, true);
+  resume(step);
 }
 
 /** The delay is random, so that clients that began to watch together do not all refresh together. */
@@ -47,7 +46,7 @@ function refreshLater({ ctx }: ClientStep): void {
   ctx.setTimer("refresh", [refreshMs / 2, refreshMs]);
 }
 
-/** Sends all watches to a new master. */
+/** Sends all watches to the master. */
 export function resume(step: ClientStep): void {
   for (const [number, watch] of step.state.watches) sendFollow(step, number, watch, true);
 }

@@ -4,7 +4,6 @@ import { retryLine } from "../../../core/contract/http_rules.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { errorAnswer, type GatewayAnswer } from "../../http/answer.ts";
 import type { GobbyEvent } from "../machine/event.ts";
-import { diskFullText } from "../../../core/host/disk/room.ts";
 import { describeRefusal } from "../machine/describe_refusal.ts";
 import type { LimitName } from "../machine/limits.ts";
 import type { Refusal } from "../machine/result.ts";
@@ -41,10 +40,10 @@ export function answerOf(
   outcome: DeepReadonly<AskOutcome>,
   { absent, existing, lock }: Wish = {},
 ): GatewayAnswer {
-  if (outcome.kind === "failed" && outcome.why === diskFullText) {
-    return errorAnswer(507, outcome.why, outcome.certain, { code: "diskFull" });
+  if (outcome.kind === "failed") {
+    const { why, certain, code } = outcome;
+    return errorAnswer(code === "diskFull" ? 507 : 503, why, certain, { code });
   }
-  if (outcome.kind === "failed") return errorAnswer(503, outcome.why, outcome.certain);
   const { result } = outcome;
   if (result.kind === "refused") {
     const isTooLarge = result.why === "limit" && tooLarge.has(result.limit);

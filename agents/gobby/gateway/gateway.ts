@@ -23,8 +23,8 @@ import { guardAnswerOf } from "../../http/guard.ts";
 import { listen, loopbackUnlessPublic, portAttrs } from "../../http/port.ts";
 import { healthy, isProbe, probeMs, refuseProbe } from "../../http/probe.ts";
 import { agentIdAttr } from "../../ids.ts";
-import { answerOf, streamBeat, streamBegin, streamEnd, streamEvents } from "./answer.ts";
-import { httpWaitMsMax, type Wanted, wantedOf } from "./routes.ts";
+import { answerOf, streamBeat, streamBegin, streamEnd, streamEvents, type Wish } from "./answer.ts";
+import { httpWaitMsMax, wantedOf, type WantedOperation } from "./routes.ts";
 import type { Gobby, GobbyOperation } from "../machine/operation.ts";
 import type { GobbyResult } from "../machine/result.ts";
 import { gobbyClientProtocol } from "../protocol.ts";
@@ -45,14 +45,12 @@ const { ask, answer, cancel, watch, unwatch, watching, events, watchEnded } = go
 const gatewayProtocol = { ask, answer, cancel, watch, unwatch, watching, events, watchEnded };
 
 /** A request to the gobby_client. */
-interface Asked {
+interface Asked extends Wish {
   /** The HTTP exchange that waits for the answer; null if it was closed. */
   exchange: number | null;
   readonly origin: string | undefined;
   /** The operation, if it takes something that must be given back when the HTTP client leaves before the answer. */
   readonly taking: Gobby<"acquire" | "openSession"> | undefined;
-  readonly absent: string | undefined;
-  readonly existing: string | undefined;
 }
 
 /** A watch, by the number of its exchange. */
@@ -114,11 +112,8 @@ export const gobbyGateway = defineAgent({
     answer(state, { id, outcome }, ctx) {
       if (ctx.from !== ctx.attrs.client) return;
       if (id === state.probing) {
-        return endProbes(
-          state,
-          ctx,
-          outcome.kind === "done" ? healthy(internalsOf(ctx).disk) : unhealthy,
-        );
+        const isHealthy = outcome.kind === "done";
+        return endProbes(state, ctx, isHealthy ? healthy(internalsOf(ctx).disk) : unhealthy);
       }
       if (id === state.withdrawing) {
         state.withdrawing = undefined;
@@ -273,7 +268,7 @@ function askClient(
   ctx: GatewayContext,
   exchange: number,
   origin: string | undefined,
-  { operation, absent, existing, maxAgeMs }: Extract<Wanted, { kind: "ask" }>,
+  { operation, absent, existing, maxAgeMs }: WantedOperation,
 ): void {
   assert(!state.isStopping, "a gateway that stops begins nothing new");
   if (state.asks.size >= gatewayAsksMax) {

@@ -3,30 +3,36 @@
 import type { HttpRequest } from "../../../core/contract/devices.ts";
 import { jsonLength, lengths } from "../../../core/data/lengths.ts";
 import { describeIssues, validate } from "../../../core/schema/schema.ts";
-import { errorAnswer, type GatewayAnswer, quote, wrongMethod } from "../../http/answer.ts";
+import {
+  errorAnswer,
+  type GatewayAnswer,
+  notFound,
+  quote,
+  wrongMethod,
+} from "../../http/answer.ts";
 import { readBody } from "../../http/body.ts";
-import { refuseEncoding } from "../../http/encoding.ts";
+import { percentDecoded, refuseEncoding } from "../../http/encoding.ts";
 import {
   type EventTarget,
   eventTarget,
   type GobbyOperation,
   gobbyOperation,
+  isForClients,
 } from "../machine/operation.ts";
-import { isForClients } from "../machine/operation.ts";
 import { clientNameMax } from "../service_operation.ts";
+import type { Wish } from "./answer.ts";
+
+/** An operation that a request asks for. */
+export interface WantedOperation extends Wish {
+  readonly kind: "ask";
+  readonly operation: GobbyOperation;
+  /** How old the answer may be, if it may be old. */
+  readonly maxAgeMs?: number;
+}
 
 /** What a request asks for. */
 export type Wanted =
-  /** With `absent`, a missing entry is an error. */
-  | {
-    readonly kind: "ask";
-    readonly operation: GobbyOperation;
-    readonly absent?: string;
-    /** The key that a write needs to exist. */
-    readonly existing?: string;
-    /** How old the answer may be, if it may be old. */
-    readonly maxAgeMs?: number;
-  }
+  | WantedOperation
   | { readonly kind: "watch"; readonly target: EventTarget; readonly from: number | undefined }
   /** It was certainly not carried out. */
   | { readonly kind: "invalid"; readonly answer: GatewayAnswer };
@@ -46,11 +52,8 @@ type Fields = { readonly [name: string]: unknown };
 
 /** Only thrown and caught in this file. */
 class RequestError extends Error {
-  readonly answer: GatewayAnswer;
-
-  constructor(answer: GatewayAnswer) {
+  constructor(readonly answer: GatewayAnswer) {
     super(answer.body);
-    this.answer = answer;
   }
 }
 
@@ -98,12 +101,7 @@ function route(request: HttpRequest): Wanted {
   const { method, path, body } = request;
   const [start = "", rest = ""] = /^(\/v1\/[a-z]+\/)(.+)$/.exec(path)?.slice(1) ?? [path];
   const methods = routes.get(start);
-  if (methods === undefined) {
-    throw refusal(
-      404,
-      `The path is ${quote(path)}, expected one of ${[...routes.keys()].join(", ")}`,
-    );
-  }
+  if (methods === undefined) throw new RequestError(notFound(path, [...routes.keys()]));
   // Health checks of proxies send HEAD; the HTTP device leaves out the body. A watch has nothing but a body.
   const isCheck = method === "HEAD" && start !== "/v1/watch";
   const act = methods.get(isCheck ? "GET" : method);
@@ -116,7 +114,7 @@ function route(request: HttpRequest): Wanted {
   return act(request, rest);
 }
 
-function wantOperation(fields: Fields, absent?: string): Wanted {
+function wantOperation(fields: Fields): WantedOperation {
   // Servers refuse longer operations, and a link might drop one, so that the client would never get an answer.
   const length = jsonLength(fields);
   if (length > requestLengthMax) {
@@ -136,18 +134,19 @@ function wantOperation(fields: Fields, absent?: string): Wanted {
   if (operation.kind === "acquire" && operation.waitMs > httpWaitMsMax) {
     throw refusal(400, `waitMs is ${operation.waitMs}, expected at most ${httpWaitMsMax}`);
   }
-  return absent === undefined ? { kind: "ask", operation } : { kind: "ask", operation, absent };
+  return { kind: "ask", operation };
 }
 
 function get(request: HttpRequest, rest: string): Wanted {
   const { stale } = queryOf(request, ["stale"]);
   const key = keyOf(rest);
-  return mayBeOld(wantOperation({ kind: "get", key }, key), stale);
+  return { ...wantRead({ kind: "get", key }, stale), absent: key };
 }
 
 /** `stale` alone accepts an answer of any age, `stale=MS` one of at most that age. */
-function mayBeOld(wanted: Wanted, stale: string | undefined): Wanted {
-  if (wanted.kind !== "ask" || stale === undefined) return wanted;
+function wantRead(fields: Fields, stale: string | undefined): WantedOperation {
+  const wanted = wantOperation(fields);
+  if (stale === undefined) return wanted;
   return { ...wanted, maxAgeMs: stale === "" ? anyAgeMs : countOf(stale) };
 }
 
@@ -162,7 +161,7 @@ function remove(request: HttpRequest, rest: string): Wanted {
 /** A put or a delete, on the condition in the request's headers. */
 function write(request: HttpRequest, fields: Fields): Wanted {
   const wanted = wantOperation({ ...fields, ...conditionOf(request) });
-  if (wanted.kind !== "ask" || request.headers["if-match"] !== "*") return wanted;
+  if (request.headers["if-match"] !== "*") return wanted;
   const { operation } = wanted;
   if (operation.kind !== "put" && operation.kind !== "delete") return wanted;
   // RFC 9110, section 13.1.1: any revision will do, if the key exists. Only a transaction can say that.
@@ -171,24 +170,15 @@ function write(request: HttpRequest, fields: Fields): Wanted {
     throw refusal(400, "There is If-Match: * and an ifRevision, expected one of them");
   }
   const exists = { target: "version", key: step.key, is: "greater", number: 0 };
-  const guarded = wantOperation({
-    kind: "transaction",
-    if: [exists],
-    then: [step],
-    else: [],
-    fence,
-  });
-  return guarded.kind === "ask" ? { ...guarded, existing: step.key } : guarded;
+  const guarded = { kind: "transaction", if: [exists], then: [step], else: [], fence };
+  return { ...wantOperation(guarded), existing: step.key };
 }
 
 function range(request: HttpRequest): Wanted {
   const known = ["prefix", "limit", "after", "stale"];
   const { prefix = "", limit, stale, ...more } = queryOf(request, known);
   const wanted = limit === undefined ? defaultLimit : countOf(limit);
-  return mayBeOld(
-    wantOperation({ kind: "range", range: { prefix }, limit: wanted, ...more }),
-    stale,
-  );
+  return wantRead({ kind: "range", range: { prefix }, limit: wanted, ...more }, stale);
 }
 
 function keepAlive(request: HttpRequest, rest: string): Wanted {
@@ -231,11 +221,9 @@ function watch(request: HttpRequest): Wanted {
   // A reader that reconnects sends the same query, and the last event that it has seen: in a header,
   // or in the query, as event-source-polyfill does.
   const seen = request.headers["last-event-id"] || lastEventId;
-  const from = seen !== undefined && seen !== ""
-    ? countOf(seen) + 1
-    : asked === undefined
-    ? undefined
-    : countOf(asked);
+  let from: number | undefined;
+  if (seen) from = countOf(seen) + 1;
+  else if (asked !== undefined) from = countOf(asked);
   if (from === 0) throw refusal(400, "from is 0, expected a revision from 1 on");
   return { kind: "watch", target: parsed.data, from };
 }
@@ -285,11 +273,9 @@ function queryOf(
 }
 
 function keyOf(rest: string): string {
-  try {
-    return decodeURIComponent(rest);
-  } catch {
-    throw refusal(400, `The key is ${quote(rest)}; it must be percent-encoded as UTF-8`);
-  }
+  const key = percentDecoded(rest);
+  if (key !== undefined) return key;
+  throw refusal(400, `The key is ${quote(rest)}; it must be percent-encoded as UTF-8`);
 }
 
 function countOf(text: string): number {

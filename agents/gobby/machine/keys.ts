@@ -6,7 +6,7 @@ import type { DeepReadonly } from "../../../core/data/data.ts";
 import { jsonLength } from "../../../core/data/lengths.ts";
 import { startLife } from "./ages.ts";
 import { eventOverhead, record, revisionsOf } from "./history.ts";
-import { type GobbyOutcome, type Refusal, refusalByLimit, type StepResult } from "./result.ts";
+import { type GobbyOutcome, type Refusal, refusalByLimit } from "./result.ts";
 import { entryOverhead, type GobbyLimits } from "./limits.ts";
 import { holds, isHeld } from "./locks.ts";
 import type { Comparison, Fence, Gobby, Relation, TransactionStep } from "./operation.ts";
@@ -160,11 +160,8 @@ function refusalOfEvents(writes: readonly Write[], limits: GobbyLimits): Refusal
       eventOverhead;
   }
   if (bound <= limits.revisionLength) return undefined;
-  return refusalByLimit(
-    limits,
-    "revisionLength",
-    writes.reduce((sum, each) => sum + eventLengthOf(each), 0),
-  );
+  const length = writes.reduce((sum, each) => sum + eventLengthOf(each), 0);
+  return refusalByLimit(limits, "revisionLength", length);
 }
 
 /** How many characters the event of a write has as JSON, at most; the entry that it stores has fewer. */
@@ -283,7 +280,10 @@ export function transaction(
   if (refusedStep !== undefined) return refusedStep;
   const revision = state.revision + 1;
   const budget = { length: limits.answerLength - lengthOf(state, branch), least: 0 };
-  const results = branch.map((step) => carryOutStep(state, step, revision, budget));
+  const results = branch.map((step) => {
+    if (step.kind === "get") return get(state, step);
+    return step.kind === "range" ? range(state, step, budget) : carryOut(state, step, revision);
+  });
   return { kind: "transaction", revision: state.revision, succeeded, results };
 }
 
@@ -303,9 +303,8 @@ export function refusalOfSteps(
   limits: GobbyLimits,
 ): Refusal | undefined {
   for (const step of steps) {
-    const refusal = step.kind === "range"
-      ? refusalByLimit(limits, "answers", step.limit)
-      : undefined;
+    if (step.kind !== "range") continue;
+    const refusal = refusalByLimit(limits, "answers", step.limit);
     if (refusal !== undefined) return refusal;
   }
   return refusalOfWrites(state, steps.filter(isWrite), limits) ??
@@ -328,22 +327,6 @@ function lengthOf(state: GobbyView, steps: readonly TransactionStep[]): number {
     else if (entry !== undefined) length += jsonLength(entry);
   }
   return length;
-}
-
-function carryOutStep(
-  state: GobbyState,
-  step: TransactionStep,
-  revision: number,
-  budget: Budget,
-): StepResult {
-  switch (step.kind) {
-    case "get":
-      return get(state, step);
-    case "range":
-      return range(state, step, budget);
-    default:
-      return carryOut(state, step, revision);
-  }
 }
 
 export function isTrue(state: GobbyView, comparison: Comparison): boolean {

@@ -269,9 +269,9 @@ export function getLock(
   return {
     kind: "lock",
     revision: state.revision,
-    holders: firstOf(holders, claimsMax)
+    holders: [...holders.entries().take(claimsMax)]
       .map(([token, { session, mode }]) => ({ session, token, mode })),
-    waiters: firstOf(queue, claimsMax)
+    waiters: [...queue.entries().take(claimsMax)]
       .map(([ticket, { session, mode }]) => ({ session, ticket, mode })),
     holderCount: holders.size,
     waiterCount: queue.size,
@@ -283,12 +283,3 @@ export function getLock(
 export const claimLength = 80;
 
 const freeLock: LockView = { holders: new Map(), queue: new Map(), delay: null };
-
-function firstOf<K, V>(map: ReadonlyMap<K, V>, entriesMax: number): [K, V][] {
-  const first: [K, V][] = [];
-  for (const entry of map) {
-    if (first.length >= entriesMax) break;
-    first.push(entry);
-  }
-  return first;
-}

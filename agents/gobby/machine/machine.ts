@@ -11,7 +11,7 @@ import { acquire, cancelWait, endLockDelay, getLock, release, withdraw } from ".
 import type { Gobby, GobbyOperation } from "./operation.ts";
 import {
   beginTerm,
-  closeSession,
+  endSession,
   expireSession,
   getSession,
   openSession,
@@ -39,7 +39,7 @@ const operations: { readonly [K in Kind]: Operate<K> } = {
   transaction,
   openSession,
   renewSession,
-  closeSession,
+  closeSession: (state, { session }, limits) => endSession(state, session, "closed", limits),
   getSession,
   acquire,
   release,

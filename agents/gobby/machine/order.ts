@@ -91,16 +91,9 @@ export function keysIn(
   const start = distance(order, first, later) > 0 ? later : first;
   const total = Math.max(0, distance(order, start, endOf(order, range)));
   const keys: string[] = [];
-  let { block, index } = start;
-  while (keys.length < Math.min(total, keysMax)) {
-    const key = order[block]?.[index];
-    if (key === undefined) {
-      block++;
-      index = 0;
-    } else {
-      keys.push(key);
-      index++;
-    }
+  const count = Math.min(total, keysMax);
+  for (let { block, index } = start; keys.length < count; block++, index = 0) {
+    keys.push(...order[block]?.slice(index, index + count - keys.length) ?? []);
   }
   return { keys, total };
 }

@@ -61,14 +61,6 @@ export function getSession(
   };
 }
 
-export function closeSession(
-  state: GobbyState,
-  { session }: Gobby<"closeSession">,
-  limits: GobbyLimits,
-): GobbyOutcome<"sessionEnded" | "refused"> {
-  return endSession(state, session, "closed", limits);
-}
-
 /**
  * Ends a session that the master has not heard from for its time. It is refused if the session was renewed meanwhile.
  * It is also refused if there is a new master, which has given every session its full time again, and may have told the
@@ -121,7 +113,7 @@ function unknownSession(session: number): Refusal {
  * Ends a session with its keys and its claims to locks: at one revision, unless that would have too many events. Locks
  * that others get as a result have later revisions.
  */
-function endSession(
+export function endSession(
   state: GobbyState,
   session: number,
   how: SessionEnd,

@@ -71,10 +71,7 @@ export function beginDeadline(
   const timed = { operation, ms, at, queuedAt: before?.queuedAt ?? Infinity, askedFor: false };
   clock.timed.set(name, timed);
   if (before === undefined && operation.kind === "expireKey") clock.keys++;
-  if (at < timed.queuedAt) {
-    timed.queuedAt = at;
-    push(clock, { at, name });
-  }
+  if (at < timed.queuedAt) enqueue(clock, name, timed);
 }
 
 /** Gives a deadline its full time again. */
@@ -92,8 +89,7 @@ export function takeDue(clock: DeadlineClock, now: number, most: number): string
     const timed = clock.timed.get(first.name);
     if (timed === undefined || timed.queuedAt !== first.at) continue;
     if (timed.at > now) {
-      timed.queuedAt = timed.at;
-      push(clock, { at: timed.at, name: first.name });
+      enqueue(clock, first.name, timed);
       continue;
     }
     timed.queuedAt = Infinity;
@@ -105,9 +101,7 @@ export function takeDue(clock: DeadlineClock, now: number, most: number): string
 /** Puts a deadline that was taken off the heap back into it. */
 export function putBack(clock: DeadlineClock, name: string): void {
   const timed = clock.timed.get(name);
-  if (timed === undefined || timed.queuedAt !== Infinity) return;
-  timed.queuedAt = timed.at;
-  push(clock, { at: timed.at, name });
+  if (timed?.queuedAt === Infinity) enqueue(clock, name, timed);
 }
 
 export function nextDue({ heap: [first] }: DeadlineClock): number | undefined {
@@ -145,10 +139,11 @@ export function endDeadline(clock: DeadlineClock, name: string): void {
   assert(clock.keys >= 0 && clock.keys <= clock.timed.size, "each deadline of a key counts once");
 }
 
-function push(clock: DeadlineClock, moment: Moment): void {
+function enqueue(clock: DeadlineClock, name: string, timed: Timed): void {
+  timed.queuedAt = timed.at;
   // Deadlines that ended early are still in the heap, so it is made anew when it gets large.
   if (clock.heap.length > 2 * clock.timed.size + 64) clock.heap = heapOf(clock);
-  else pushHeap(clock.heap, moment, isBefore);
+  else pushHeap(clock.heap, { at: timed.at, name }, isBefore);
 }
 
 /** The heap without void moments: a sorted list is one. */

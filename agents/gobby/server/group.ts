@@ -7,6 +7,8 @@ import type { DeepReadonly } from "../../../core/data/data.ts";
 import { outcomesFor } from "../legacy/older_clients.ts";
 import { jsonLength } from "../../../core/data/lengths.ts";
 import type { GobbyOperation } from "../machine/operation.ts";
+import { ownsLease } from "../../lease/lease.ts";
+import type { GobbyEvent } from "../machine/event.ts";
 import { beginDeadline, endDeadline, followEvent, newClock, prolong, putBack } from "./clock.ts";
 import type { ReplyOutcome, ServerMessage } from "../protocol.ts";
 import { markedName } from "../legacy/readings.ts";
@@ -15,6 +17,7 @@ import {
   type Asked,
   batchCallsMax,
   type Part,
+  rest,
   type ServerState,
   type ServerStep,
   speak,
@@ -33,8 +36,8 @@ const eventsMax = 256;
 
 /** Sends the next operation to the group, unless one is under way. */
 export function pump(step: ServerStep): void {
-  const { state } = step;
-  if (state.underWay !== undefined || !step.rules.mayAnswer(step.ownsLease())) return;
+  const { state, ctx, rules } = step;
+  if (state.underWay !== undefined || !rules.mayAnswer(ownsLease(state.lease, ctx))) return;
   switch (state.phase) {
     case "none":
       // Everything that an earlier master has begun is over before this one serves clients.
@@ -174,10 +177,7 @@ function askBatch(step: ServerStep): void {
   }
   const tellAt = tellsTimeAt(state);
   if (calls.length === 0 && now < tellAt) return;
-  for (const part of parts) {
-    const timed = part.kind === "timed" ? state.clock.timed.get(part.name) : undefined;
-    if (timed !== undefined) timed.askedFor = true;
-  }
+  markDeadlines(state, parts, true);
   const batch = { kind: "batch", term: state.term, calls } as const;
   // Copying the events takes longer than the writes do. For a single one it is not worth the longer entry.
   if (count > 1 && state.takesMore && state.watches.size + state.clock.keys === 0) {
@@ -249,13 +249,13 @@ export function onResult(
     if (underWay.kind === "batch" && outcome.kind === "failed" && outcome.certain) {
       return onRefused(step, underWay.parts, why);
     }
-    if (++state.failures >= ctx.attrs.failures) step.rest("the group does not answer");
+    if (++state.failures >= ctx.attrs.failures) rest(step, "the group does not answer");
     return;
   }
   state.failures = 0;
   state.takesMore = version >= 2;
   const result = readServiceResult(outcome.result);
-  if (result === undefined) return step.rest("the group is not one of gobby_service");
+  if (result === undefined) return rest(step, "the group is not one of gobby_service");
   takeGroupResult(step, underWay, result);
 }
 
@@ -270,7 +270,7 @@ function onRefused(step: ServerStep, parts: readonly Part[], why: string): void 
   const { state, ctx } = step;
   state.behind = true;
   state.callsMax = Math.max(1, Math.floor(parts.length / 2));
-  takeBack(state, parts);
+  markDeadlines(state, parts, false);
   const [part] = parts;
   if (parts.length > 1 || part === undefined) return;
   ctx.note("gobby.call_refused", { kind: part.kind, why });
@@ -280,11 +280,11 @@ function onRefused(step: ServerStep, parts: readonly Part[], why: string): void 
   takeAnswer(step, part, { kind: "refused", why });
 }
 
-/** Marks deadlines as not asked for, because the group has not carried them out. */
-function takeBack({ clock }: ServerState, parts: readonly Part[]): void {
+/** Notes whether the group may still carry out the deadlines among the parts of a batch. */
+function markDeadlines({ clock }: ServerState, parts: readonly Part[], askedFor: boolean): void {
   for (const part of parts) {
     const timed = part.kind === "timed" ? clock.timed.get(part.name) : undefined;
-    if (timed !== undefined) timed.askedFor = false;
+    if (timed !== undefined) timed.askedFor = askedFor;
   }
 }
 
@@ -293,7 +293,7 @@ function takeGroupResult(step: ServerStep, asked: Asked, result: ServiceResult):
   if ("place" in result) state.place = Math.max(state.place, result.place);
   if (result.kind === "deposed") {
     ctx.note("gobby.deposed", { term: state.term, by: result.term });
-    return step.rest("there is another master");
+    return rest(step, "there is another master");
   }
   if (asked.kind === "beginTerm" && result.kind === "termBegun") {
     assert(
@@ -320,7 +320,7 @@ function takeGroupResult(step: ServerStep, asked: Asked, result: ServiceResult):
   if (asked.kind === "batch" && result.kind === "batch") {
     return takeBatch(step, asked, result);
   }
-  step.rest("the group is not one of gobby_service");
+  rest(step, "the group is not one of gobby_service");
 }
 
 function readAnew({ state }: ServerStep): void {
@@ -356,21 +356,16 @@ function takeDeadlines(
 }
 
 function takeEvents(step: ServerStep, { events, next }: ServiceOutcome<"events">): void {
-  const { state } = step;
-  const before = state.revision;
-  state.revision = next - 1;
-  learnEvents(step, before, events);
+  learnEvents(step, next - 1, events);
   // It asks again until no events come, since an answer does not say whether more are left.
-  state.behind = events.length > 0;
+  step.state.behind = events.length > 0;
 }
 
-function learnEvents(
-  step: ServerStep,
-  before: number,
-  events: ServiceOutcome<"events">["events"],
-): void {
+/** Takes all events up to the revision `after`. */
+function learnEvents(step: ServerStep, after: number, events: readonly GobbyEvent[]): void {
   const { state, ctx: { now } } = step;
-  const { term } = state;
+  const { term, revision: before } = state;
+  state.revision = after;
   for (const event of events) followEvent(state.clock, event, { term, now });
   tellWatches(step, before, events);
 }
@@ -386,15 +381,12 @@ function takeBatch(
   // A watch may have begun meanwhile. Or an earlier batch that got no answer was carried out after all.
   const isMissed = isUnwatched === true && state.watches.size > 0;
   if (isMissed || before !== state.revision || events === null) state.behind = true;
-  else {
-    state.revision = after;
-    learnEvents(step, before, events);
-  }
+  else learnEvents(step, after, events);
   for (const [index, part] of parts.entries()) {
     const answer = answers[index];
     if (answer !== undefined) takeAnswer(step, part, answer);
   }
-  takeBack(state, parts);
+  markDeadlines(state, parts, false);
 }
 
 function takeAnswer(step: ServerStep, part: Part, answer: ReplyOutcome): void {

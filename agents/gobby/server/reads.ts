@@ -20,6 +20,7 @@ import type { AgentId } from "../../../core/id.ts";
 import { isRead } from "../machine/machine.ts";
 import type { ServerMessage } from "../protocol.ts";
 import { outcomesFor, resultsFor } from "../legacy/older_clients.ts";
+import { setNewest } from "../../maps.ts";
 import {
   type Asker,
   batchCallsMax,
@@ -152,10 +153,7 @@ export function readByLog(state: ServerState, client: string): void {
   leaveToLog(state, asked.parts);
 }
 
-function leaveToLog(
-  { waiting }: ServerState,
-  parts: readonly { readonly client: string; readonly request: number }[],
-): void {
+function leaveToLog({ waiting }: ServerState, parts: Look["parts"]): void {
   for (const { client, request } of parts) {
     const left = waiting.get(client);
     if (left?.request === request) left.byLog = true;
@@ -173,12 +171,7 @@ function leaveToLog(
 export function askHowFar({ state, ctx }: ServerStep, master: AgentId | null): void {
   if (master === null || master === ctx.self) return;
   const number = ++state.asked;
-  for (const old of state.questions.keys()) {
-    if (state.questions.size < questionsMax) break;
-    state.questions.delete(old);
-  }
-  state.questions.set(number, momentOf(ctx));
-  assert(state.questions.size <= questionsMax, "open questions to the master are bounded");
+  setNewest(state.questions, number, momentOf(ctx), questionsMax);
   ctx.sendTo(master, { type: "howFar", number });
 }
 
@@ -211,18 +204,12 @@ export function onStaleRead(
   { client, number, operation, version }: ServerMessage<"staleRead">,
 ): void {
   const { state, ctx } = step;
-  const { staleReads } = state;
   const { replica } = ctx.attrs;
   const read = { from: ctx.from, client, number, version };
   if (replica === undefined || !isRead(operation)) return answerStale(step, read);
-  for (const [oldest, left] of staleReads) {
-    if (staleReads.size < staleReadsMax) break;
-    staleReads.delete(oldest);
-    answerStale(step, left);
-  }
   const id = ++state.asked;
-  staleReads.set(id, read);
-  assert(staleReads.size <= staleReadsMax, "old reads under way are bounded");
+  const evicted = setNewest(state.staleReads, id, read, staleReadsMax);
+  if (evicted !== undefined) answerStale(step, evicted);
   ctx.sendTo(replica, { type: "look", id, operation: { kind: "reads", operations: [operation] } });
 }
 

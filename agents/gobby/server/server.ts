@@ -21,20 +21,20 @@ import {
   followNodes,
   hasLeft,
   knownOwner,
+  leaseHandlers,
   leave,
-  ownedLease,
-  release,
-  restMs,
+  ownsLease,
+  setLeaseTimer,
   startLease,
-  takeMessage,
 } from "../../lease/lease.ts";
 import { leaseRules } from "../../lease/rules.ts";
-import type { LeaseStep } from "../../lease/step.ts";
+import { type LeaseStep, renewMsOf } from "../../lease/step.ts";
 import { gobbyLimits } from "../machine/limits.ts";
 import { isRead } from "../machine/machine.ts";
 import { isForClients } from "../machine/operation.ts";
-import { type ServerMessage, serverProtocol } from "../protocol.ts";
+import type { ServerMessage } from "../protocol.ts";
 import { type GobbyRules, gobbyRules } from "../rules.ts";
+import { onPrepareRequest } from "../../lease/acceptor.ts";
 import { nextDue, prolong, sessionName, takeDue } from "./clock.ts";
 import {
   askHowFar,
@@ -64,11 +64,10 @@ import {
   isMaster,
   newMasterState,
   newServerState,
-  serverAttrs,
   type ServerContext,
+  serverParts,
   type ServerState,
   type ServerStep,
-  type ServerTimer,
   speak,
   waitingMax,
   type WaitingRequest,
@@ -89,7 +88,8 @@ export function makeGobbyServer(
   lengths: Lengths = lengthsDefault,
 ): AgentDefinition {
   function step(state: ServerState, ctx: ServerContext, act: (step: ServerStep) => void): void {
-    runStep(newStep(state, ctx, rules, lengths), act);
+    const lease = leaseOf(state, ctx, rules);
+    runStep({ state, ctx, rules, lengths, lease }, act);
   }
 
   function taking<M>(act: (step: ServerStep, message: M) => void) {
@@ -108,16 +108,10 @@ export function makeGobbyServer(
     });
   }
 
-  const onLease = taking((taken, message: Parameters<typeof takeMessage>[2]) =>
-    takeMessage(taken.lease, taken.ctx.from, message)
-  );
-
   return defineAgent({
     type: "gobby_server",
     doc: "Serves Gobby's clients while it is the master, which at most one server is at any time.",
-    attrs: serverAttrs,
-    protocol: serverProtocol,
-    timers: ["lease", "clock", "rest", "sweep", "fresh", "group", "review"],
+    ...serverParts,
     fromClients: ["checkMaster", "open", "request", "keepAlive", "follow", "unfollow", "staleRead"],
     init: newServerState,
     start(state, ctx: ServerContext) {
@@ -132,19 +126,16 @@ export function makeGobbyServer(
       });
     },
     on: {
+      ...leaseHandlers((state: ServerState, ctx: ServerContext, act) =>
+        step(state, ctx, ({ lease }) => act(lease))
+      ),
       prepareRequest: taking((taken, message) => {
         const { ctx, lease } = taken;
-        takeMessage(lease, ctx.from, message);
+        onPrepareRequest(lease, message);
         // A renewal wakes the master and this server anyway, so the timer need not.
         const isRenewal = ctx.from === knownOwner(lease).owner;
-        if (isRenewal && lease.options.renewMs < ctx.attrs.freshMs) freshen(taken);
+        if (isRenewal && renewMsOf(lease.options) < ctx.attrs.freshMs) freshen(taken);
       }),
-      prepareResponse: onLease,
-      proposeRequest: onLease,
-      proposeResponse: onLease,
-      released: onLease,
-      rollCall: onLease,
-      present: onLease,
       result(state, message, ctx) {
         if (ctx.from !== ctx.attrs.group) return;
         step(state, ctx, (taken) => {
@@ -234,28 +225,6 @@ export function makeGobbyServer(
 
 export const gobbyServer: AgentDefinition = makeGobbyServer();
 
-function newStep(
-  state: ServerState,
-  ctx: ServerContext,
-  rules: GobbyRules,
-  lengths: Lengths,
-): ServerStep {
-  const lease = leaseOf(state, ctx, rules);
-  return {
-    state,
-    ctx,
-    rules,
-    lengths,
-    lease,
-    ownsLease: () => ownedLease(state.lease, ctx) !== undefined,
-    rest(why) {
-      ctx.note("gobby.rests", { why });
-      release(lease);
-      ctx.setTimer("rest", ctx.attrs.restMs);
-    },
-  };
-}
-
 /** Runs `act` on a server, with the work that is due before and after it. */
 function runStep(step: ServerStep, act: (step: ServerStep) => void): void {
   const { state, ctx, lease } = step;
@@ -268,15 +237,11 @@ function runStep(step: ServerStep, act: (step: ServerStep) => void): void {
   serveTime(step);
   sendReadsToReplica(step);
   pump(step);
-  setTimer(ctx, "lease", restMs(lease));
+  setLeaseTimer(lease);
   const hasRoom = state.due.size < batchCallsMax;
   const due = Math.min(hasRoom ? nextDue(state.clock) ?? Infinity : Infinity, tellsTimeAt(state));
-  setTimer(ctx, "clock", due === Infinity ? undefined : Math.max(0, due - ctx.now));
-}
-
-function setTimer(ctx: ServerContext, timer: ServerTimer, ms: number | undefined): void {
-  if (ms === undefined) ctx.clearTimer(timer);
-  else ctx.setTimer(timer, ms);
+  if (due === Infinity) ctx.clearTimer("clock");
+  else ctx.setTimer("clock", Math.max(0, due - ctx.now));
 }
 
 /** Keeps the copy of this server's replica fresh: the master has it lead, and the others ask how far the master is. */
@@ -290,8 +255,8 @@ function freshen(step: ServerStep): void {
 }
 
 /** Ends the server's time as master once its lease is over, and clears what it knew as master. */
-function retire({ state, ctx, rules, ownsLease }: ServerStep): void {
-  if (state.phase === "none" || rules.mayAnswer(ownsLease())) return;
+function retire({ state, ctx, rules }: ServerStep): void {
+  if (state.phase === "none" || rules.mayAnswer(ownsLease(state.lease, ctx))) return;
   ctx.note("gobby.retired", { term: state.term });
   // The next master will know whether their requests were carried out.
   for (const { from } of state.waiting.values()) {
@@ -303,9 +268,8 @@ function retire({ state, ctx, rules, ownsLease }: ServerStep): void {
 
 function leaseOf(state: ServerState, ctx: ServerContext, rules: GobbyRules): LeaseStep {
   const { attrs } = ctx;
-  const renewMs = attrs.renewMs ?? Math.ceil(attrs.leaseMs / 3);
   const abstains = rules.abstains(state.isReplicaLost || attrs.hasNewDisk === true);
-  const options = { ...attrs, nodes: attrs.servers, renewMs, abstains };
+  const options = { ...attrs, nodes: attrs.servers, abstains };
   return { state: state.lease, ctx, options, rules: leaseRules };
 }
 

@@ -4,7 +4,7 @@
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { ServerMessage } from "../protocol.ts";
 import { askForReplicaStatus } from "./lost_disk.ts";
-import { isMaster, type ServerStep } from "./state.ts";
+import { isMaster, rest, type ServerStep } from "./state.ts";
 
 const isSlowMaster = (step: ServerStep) => internalsOf(step.ctx).disk.isSlow && isMaster(step);
 
@@ -16,6 +16,6 @@ export function restIfDiskIsSlow(step: ServerStep, { leads }: ServerMessage<"sta
   const { from, attrs } = step.ctx;
   const hasOthers = attrs.servers.length > 1;
   if (from === attrs.replica && !leads && hasOthers && isSlowMaster(step)) {
-    step.rest("its disk is slow");
+    rest(step, "its disk is slow");
   }
 }

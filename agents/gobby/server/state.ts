@@ -2,23 +2,23 @@
 
 import { z } from "zod";
 import { passTo } from "../../../core/host/handlers/context.ts";
-import type { Context } from "../../../core/contract/agent.ts";
+import type { ContextOf } from "../../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { Lengths } from "../../../core/data/lengths.ts";
-import { leaseAttrs } from "../../lease/node.ts";
 import { type LeaseState, newLeaseState } from "../../lease/state.ts";
-import type { LeaseStep } from "../../lease/step.ts";
+import { leaseAttrs, type LeaseStep, leaseWithinMax } from "../../lease/step.ts";
 import { agentIdAttr } from "../../ids.ts";
 import type { EventTarget, GobbyOperation } from "../machine/operation.ts";
-import type { ServerMessage, serverProtocol } from "../protocol.ts";
+import { type ServerMessage, serverProtocol } from "../protocol.ts";
 import type { GobbyRules, Moment } from "../rules.ts";
+import { ownsLease, release } from "../../lease/lease.ts";
 import { type DeadlineClock, newClock } from "./clock.ts";
 import { newWatchIndex, type WatchIndex } from "./watch_index.ts";
 
 const { nodes, ...lease } = leaseAttrs;
 
-export const serverAttrs = z.strictObject({
+const serverAttrs = z.strictObject({
   servers: nodes
     .describe("All gobby_servers, this one included; the lease needs a majority of them"),
   electorates: z.array(nodes).min(1).optional()
@@ -44,12 +44,7 @@ export const serverAttrs = z.strictObject({
     .describe("After how many failures in a row a master steps down"),
   restMs: z.int().min(1).max(600_000).default(3000)
     .describe("How long a master that stepped down leaves the lease to others"),
-}).refine(({ leaseMs, maxLeaseMs }) => leaseMs <= maxLeaseMs, {
-  error: "expected no lease longer than the longest",
-  path: ["leaseMs"],
-});
-
-export type ServerAttrs = z.infer<typeof serverAttrs>;
+}).check(leaseWithinMax);
 
 /** How many clients may have a request waiting. */
 export const waitingMax = 10_000;
@@ -285,16 +280,13 @@ export function newServerState(): ServerState {
   };
 }
 
-export type ServerTimer = "lease" | "clock" | "rest" | "sweep" | "fresh" | "group" | "review";
+export const serverParts = {
+  attrs: serverAttrs,
+  protocol: serverProtocol,
+  timers: ["lease", "clock", "rest", "sweep", "fresh", "group", "review"],
+} as const;
 
-export type ServerContext = Context<
-  ServerAttrs,
-  typeof serverProtocol,
-  never,
-  ServerTimer,
-  never,
-  never
->;
+export type ServerContext = ContextOf<typeof serverParts>;
 
 export interface ServerStep {
   readonly state: ServerState;
@@ -302,18 +294,11 @@ export interface ServerStep {
   readonly rules: GobbyRules;
   readonly lengths: Lengths;
   readonly lease: LeaseStep;
-  ownsLease(): boolean;
-  /** Gives up the lease, and does not ask for it again for a while. */
-  rest(why: string): void;
 }
 
 /** Messages that only the master sends, without the term. */
-export type MasterMessage = {
-  [K in "reply" | "keptAlive" | "following" | "news" | "followEnded"]: Omit<
-    ServerMessage<K>,
-    "term"
-  >;
-}["reply" | "keptAlive" | "following" | "news" | "followEnded"];
+export type MasterMessage = { [K in MasterType]: Omit<ServerMessage<K>, "term"> }[MasterType];
+type MasterType = "reply" | "keptAlive" | "following" | "news" | "followEnded";
 
 /**
  * Sends a message as the master, or nothing if the server is not the master at this moment. The message may leave
@@ -330,6 +315,13 @@ export function speak(step: ServerStep, to: AgentId, message: MasterMessage): vo
 }
 
 /** Whether a server may answer as the master now. */
-export function isMaster({ state, rules, ownsLease }: ServerStep): boolean {
-  return state.phase === "serving" && rules.mayAnswer(ownsLease());
+export function isMaster({ state, ctx, rules }: ServerStep): boolean {
+  return state.phase === "serving" && rules.mayAnswer(ownsLease(state.lease, ctx));
+}
+
+/** Gives up the lease, and does not ask for it again for a while. */
+export function rest({ ctx, lease }: ServerStep, why: string): void {
+  ctx.note("gobby.rests", { why });
+  release(lease);
+  ctx.setTimer("rest", ctx.attrs.restMs);
 }

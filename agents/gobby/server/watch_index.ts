@@ -3,6 +3,7 @@
 
 import { type GobbyEvent, keyOfEvent } from "../machine/event.ts";
 import type { EventTarget } from "../machine/operation.ts";
+import { addCount } from "../../maps.ts";
 
 /** The names of watches. */
 export interface WatchIndex {
@@ -21,7 +22,7 @@ export function indexWatch(index: WatchIndex, name: string, target: EventTarget)
   const names = index.byTarget.get(place);
   if (names !== undefined) return void names.add(name);
   index.byTarget.set(place, new Set([name]));
-  if (target.kind === "prefix") count(index, target.prefix.length, 1);
+  if (target.kind === "prefix") addCount(index.prefixLengths, target.prefix.length, 1);
 }
 
 export function unindexWatch(index: WatchIndex, name: string, target: EventTarget): void {
@@ -29,7 +30,7 @@ export function unindexWatch(index: WatchIndex, name: string, target: EventTarge
   const names = index.byTarget.get(place);
   if (names?.delete(name) !== true || names.size > 0) return;
   index.byTarget.delete(place);
-  if (target.kind === "prefix") count(index, target.prefix.length, -1);
+  if (target.kind === "prefix") addCount(index.prefixLengths, target.prefix.length, -1);
 }
 
 function placeOf(target: EventTarget): string {
@@ -59,10 +60,4 @@ export function* watchersOf(
   for (const length of prefixLengths.keys()) {
     if (length <= key.length) yield* byTarget.get(`prefix ${key.slice(0, length)}`) ?? [];
   }
-}
-
-function count({ prefixLengths }: WatchIndex, length: number, by: 1 | -1): void {
-  const left = (prefixLengths.get(length) ?? 0) + by;
-  if (left === 0) prefixLengths.delete(length);
-  else prefixLengths.set(length, left);
 }

@@ -8,6 +8,7 @@ import { isOf, nameOfTarget } from "../machine/history.ts";
 import { gobbyLimits, type LimitName } from "../machine/limits.ts";
 import type { EventTarget, GobbyOperation } from "../machine/operation.ts";
 import type { ReplyOutcome, ServerMessage, WatchEnd } from "../protocol.ts";
+import { addCount } from "../../maps.ts";
 import {
   fetchesMax,
   fetchEventsMax,
@@ -183,26 +184,23 @@ export function takeFetched(
     return;
   }
   const result = answer.kind === "done" ? answer.result : undefined;
-  const { client, watch: number } = watch;
   const next = state.revision + 1;
-  if (result?.kind === "events" && result.next > next && !state.behind) {
-    const end: WatchEnd = { why: "future", next };
-    speak(step, watch.from, { type: "followEnded", client, watch: number, end });
-    return close(state, name);
-  }
   if (result?.kind === "events") {
+    if (result.next > next && !state.behind) return endWatch(step, watch, { why: "future", next });
     sendNews(step, watch, result.events, result.next);
     if (wantsPast(state, watch)) state.late.add(name);
-    return;
+  } else if (result?.kind === "refused" && result.why === "compacted") {
+    ctx.note("gobby.watch_compacted", { name, oldest: result.oldest });
+    endWatch(step, watch, { why: "compacted", oldest: result.oldest });
+  } else {
+    // Asking again would give the same answer, at the expense of everyone else.
+    endWatch(step, watch, { why: "limit", limit: "answerLength" });
   }
-  const isCompacted = result?.kind === "refused" && result.why === "compacted";
-  if (isCompacted) ctx.note("gobby.watch_compacted", { name, oldest: result.oldest });
-  // Asking again would give the same answer, at the expense of everyone else.
-  const end: WatchEnd = isCompacted
-    ? { why: "compacted", oldest: result.oldest }
-    : { why: "limit", limit: "answerLength" };
-  speak(step, watch.from, { type: "followEnded", client, watch: number, end });
-  close(state, name);
+}
+
+function endWatch(step: ServerStep, { from, client, watch }: Watch, end: WatchEnd): void {
+  speak(step, from, { type: "followEnded", client, watch, end });
+  close(step.state, watchName({ client, watch }));
 }
 
 function sendNews(
@@ -236,9 +234,7 @@ function close(state: ServerState, name: string): void {
   state.watches.delete(name);
   state.late.delete(name);
   unindexWatch(state.watchIndex, name, watch.target);
-  const count = (state.watchesOf.get(watch.client) ?? 1) - 1;
-  if (count === 0) state.watchesOf.delete(watch.client);
-  else state.watchesOf.set(watch.client, count);
+  addCount(state.watchesOf, watch.client, -1);
 }
 
 function watchName({ client, watch }: DeepReadonly<{ client: string; watch: number }>): string {
