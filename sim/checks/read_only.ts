@@ -72,7 +72,15 @@ export class ReadOnly {
     }
     const isPairs = target instanceof Map ? key !== "keys" && key !== "values" : key === "entries";
     const parts = key === "keys" ? target.keys() : key === "values" ? target.values() : target;
-    if (!isPairs) return () => Iterator.from<unknown>(parts).map(show);
-    return () => Iterator.from<unknown[]>(target.entries()).map((pair) => pair.map(show));
+    return () => isPairs ? this.#pairs(target.entries()) : this.#parts(parts);
+  }
+
+  // Generators are methods: V8 makes a prototype and a hidden class for each generator function.
+  *#parts(parts: Iterable<unknown>): Generator<unknown> {
+    for (const part of parts) yield this.show(part);
+  }
+
+  *#pairs(pairs: Iterable<[unknown, unknown]>): Generator<unknown> {
+    for (const [key, value] of pairs) yield [this.show(key), this.show(value)];
   }
 }
