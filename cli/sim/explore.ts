@@ -15,6 +15,7 @@ import {
   type Command,
   exitCodes,
   givenByUser,
+  givenFlags,
   unknownWord,
   UsageError,
   verdictCodes,
@@ -75,9 +76,7 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
   async run(call) {
     const [name = ""] = call.operands;
     const subject = await findSubject(name, call);
-    const isSet = ["losses", "timers", "crashes", "draws", "reorder"].some((flag) =>
-      call.has(flag)
-    );
+    const isSet = givenFlags(call, ["losses", "timers", "crashes", "draws", "reorder"]).length > 0;
     const rounds = [...isSet ? [] : subject.rounds ?? [], {}];
     const interruption = new Interruption();
     let hasDrawn = false;

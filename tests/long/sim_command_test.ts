@@ -186,6 +186,12 @@ Deno.test("ovid explore completes a small search, and says how far it went", asy
   assertStringIncludes(out, "Complete: within these bounds nothing goes wrong");
 });
 
+Deno.test("ovid explore tries a grid only within the bounds that flags give", async () => {
+  const grid = "examples/guide/03_counter/repaired.json";
+  const { stdout } = await ovid(["explore", grid, "--crashes", "0", "--states", "20", "--json"]);
+  assertEquals(stdout.trim().split("\n").map((line) => JSON.parse(line).bounds.crashes), [0]);
+});
+
 Deno.test("ovid sim --guided: finds a deep bug, and prints a command that repeats and shrinks it", async () => {
   const search = ["--guided", "--runs", "1000", "--until-failure", "--jobs", "1"];
   const { code, out } = await sim("tests/sim/deep_bug.ts", "1", ...search);
