@@ -9,6 +9,7 @@ import { abbreviatorOf } from "./narrative/abbreviations.ts";
 import { type Entity, type Entry, nameOf } from "./narrative/entry.ts";
 import { focusOf, type InvariantReads, type Lapse } from "./narrative/focus.ts";
 import { entryAt, Log } from "./narrative/log.ts";
+import { recordOutages } from "./narrative/outages.ts";
 import { Recorder, type Recording } from "./narrative/recorder.ts";
 import { partsOf, tell } from "./narrative/tell.ts";
 import { isService, type Tracer, tracing } from "./narrative/traced.ts";
@@ -110,8 +111,10 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
   const again = runScenario(traced(noting(scenario, reads), definitions, tracer), seed, {
     changes,
-    world: (world) =>
-      recorder = new Recorder(new Log(world, whole), agents, scenario.standIns ?? {}),
+    world(world) {
+      recorder = new Recorder(new Log(world, whole), agents, scenario.standIns ?? {});
+      if (!standsAlone) recordOutages(recorder.log);
+    },
     // Further runs may follow, which are not told.
     history: (_all, calls) =>
       [clash, recording, recorder] = [calls, recorder?.conclude() ?? recording, undefined],

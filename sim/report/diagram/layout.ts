@@ -106,7 +106,7 @@ export function copiesIn(events: readonly WorldEvent[]): ReadonlySet<Mail> {
 }
 
 /** Whether an event belongs to the line of the previous one: the same thing happened to other links at once. */
-function isSameStroke(a: WorldEvent | undefined, b: WorldEvent): boolean {
+export function isSameStroke(a: WorldEvent | undefined, b: WorldEvent): boolean {
   if (a === undefined || a.atUs !== b.atUs || !isLink(a) || !isLink(b)) return false;
   if (a.kind === "clog" && b.kind === "clog") return a.intervalUs === b.intervalUs;
   return a.kind === b.kind;

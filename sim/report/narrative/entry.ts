@@ -27,8 +27,11 @@ export interface Loss {
 
 /** See the top of this file. */
 export interface Entry {
-  /** `step`: a handler has run. `attempt`: of an activity. `delay`: what held up a message. `wait`: of an open run. */
-  readonly kind: "step" | "attempt" | "delay" | "fault" | "remark" | "wait";
+  /**
+   * `step`: a handler has run. `attempt`: of an activity. `delay`: what held up a message. `outage`: a link or a box stops,
+   * slows down or recovers, and keeps its state. `wait`: of an open run.
+   */
+  readonly kind: "step" | "attempt" | "delay" | "fault" | "outage" | "remark" | "wait";
   readonly atUs: number;
   /** How much time the run had skipped by then. */
   readonly skippedMs: number;

@@ -6,6 +6,7 @@ import { digestOf } from "../../../core/data/digest.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { RecordingContext } from "../../../core/host/handlers/context.ts";
 import { Host } from "../../../core/host/host.ts";
+import { describeGroup, groupOf } from "../../../core/grid/parts.ts";
 import { placesOf } from "../../world/workflow_runs.ts";
 import type { Entry, Loss } from "./entry.ts";
 import { entryAt, type Log } from "./log.ts";
@@ -13,6 +14,8 @@ import { entryAt, type Log } from "./log.ts";
 /** An agent or a shard from one start to the next. */
 export interface Life {
   readonly agent: string;
+  /** With its shard, if the agent has several. */
+  readonly title: string;
   readonly box: string;
   /** Undefined on a single box. */
   readonly term: number | undefined;
@@ -77,7 +80,7 @@ export class Lives {
       this.#latest.set(shard, life);
       if (before === undefined) return life;
       const how = before.box === life.box ? "starts again on" : `moves from ${before.box} to`;
-      this.#end(before.end ? [] : [before], `${ctx.self} ${how} ${life.box}`);
+      this.#end(before.end ? [] : [before], `${life.title} ${how} ${life.box}`);
       const hasStore = ctx.instance.hasEntities && ctx.instance.placement !== "memory";
       if (before.stage === stage || !hasStore) {
         undoLostSteps(before, versionOf(ctx, life), hasStore);
@@ -92,15 +95,15 @@ export class Lives {
     for (const life of lives) life.end = end;
   }
 
-  #placeOf({ self, instance }: RecordingContext): Pick<Life, "box" | "term"> {
+  #placeOf({ self, instance }: RecordingContext): Pick<Life, "title" | "box" | "term"> {
     const { world } = this.#log;
     for (const { id, box } of placesOf(world.grid, self)) {
       const { phase, term } = fieldsOf(world.stateOf(id));
       const { host } = fieldsOf(phase);
       const runsIt = host instanceof Host && host.instanceOf(self) === instance;
-      if (runsIt) return { box, term: Number(term) };
+      if (runsIt) return { title: describeGroup(groupOf(id)), box, term: Number(term) };
     }
-    return { box: instance.entry.box, term: undefined };
+    return { title: self, box: instance.entry.box, term: undefined };
   }
 }
 

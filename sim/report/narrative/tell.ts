@@ -182,7 +182,7 @@ function rankAlone(entry: Entry, isOwn: IsOwn): number {
     if (losses.length === 0) return ranks.none;
     return losses.every(({ isRepeated }) => isRepeated) ? ranks.context : ranks.unusual;
   }
-  if (entry.thrown) return ranks.context;
+  if (entry.thrown || kind === "outage") return ranks.context;
   if (changes) return ranks.change;
   // Lost copies are sent again, so they matter only if a question times out.
   if (kind === "delay" && effects.length > 0) return ranks.none;
@@ -221,7 +221,8 @@ function fold(all: readonly Entry[], ranked: ReadonlyMap<Entry, number>, isOwn: 
     if (changes) open.delete(undefined);
     const line: Line = { entries: [entry], rank };
     lines.push(line);
-    own.set(id, line);
+    // The order of outages says which of them lasts.
+    if (kind !== "outage") own.set(id, line);
   }
   return lines;
 }
