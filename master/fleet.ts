@@ -125,9 +125,8 @@ export class Fleet {
     const started = new Set(this.#uncrashed().map(({ canonical }) => canonical));
     const isRight = (alive: ReadonlySet<string>) =>
       wanted.every((name) => alive.has(name)) && alive.isSubsetOf(started);
-    const lapse = `did not call all of ${wanted.join(", ")} alive within ${
-      startMsMax / 1000
-    } s of a start`;
+    const names = wanted.join(", ");
+    const lapse = `did not call all of ${names} alive within ${startMsMax / 1000} s of a start`;
     await this.#untilListed(isRight, this.#run.clock.now() + startMsMax, lapse);
   }
 
@@ -140,6 +139,7 @@ export class Fleet {
   /** Ends all servers. Returns the errors. */
   async end(): Promise<string[]> {
     const problems: string[] = [];
+    // The port of a crashed server must be closed by now, unless another server has got it.
     const usedPorts = new Set(this.#uncrashed().map(({ port }) => port));
     for (const { title, port, survived } of this.all) {
       if (survived || usedPorts.has(port) || !await accepts(port, this.#run.platform.dial)) {

@@ -80,7 +80,9 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
       await interruption.look();
       return interruption.signal.aborted ? undefined : runOne(batch, trial);
     };
-    return void await searchSeeds({ ...batch, runners: [runHere], isWanted, onAnswer });
+    await searchSeeds({ ...batch, runners: [runHere], isWanted, onAnswer });
+    // A signal may have come during the last run.
+    return await interruption.look();
   }
   using _listening = interruption.listen();
   await using workers = new AsyncDisposableStack();

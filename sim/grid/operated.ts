@@ -72,8 +72,8 @@ export interface OperatedOptions {
 
 /** `done` is called after every event, so the checks are made there. */
 export function operated(play: SkippingPlay, stage: Stage<string>, options: OperatedOptions): Play {
-  const { agents, grid, groups, standIns = {}, hasOwnClients = false, model = play.model } =
-    options;
+  const { agents, grid, groups, standIns = {}, hasOwnClients = false } = options;
+  const model = options.model ?? play.model;
   const { livenessMs = livenessMsDefault } = options.simulation;
   const watch = watchInvariants(stage, options, () => pending.allRunners());
   const pending: PendingWatch = new PendingWatch(stage.world, grid, livenessMs);

@@ -303,7 +303,8 @@ class MailClient implements Client, Rival {
   #plans = 0;
 
   constructor(readonly box: string, shared: Shared) {
-    const { stage } = this.#run = shared;
+    const { stage } = shared;
+    this.#run = shared;
     const { length: oldBoxes } = stage.world.oldBoxes;
     this.#eagerBelow = oldBoxes > 0 && stage.random() < 0.75 ? oldBoxes : 0;
     const think = paceOf(stage.random, stage.sizes.requests, stage.safetyMs);

@@ -117,7 +117,11 @@ export class SimulatedChatroom {
    */
   advance(ms: number): void {
     const endUs = this.#timeline.nowUs + toUs(ms);
-    for (let act; (act = this.#timeline.next(endUs));) act();
+    while (true) {
+      const act = this.#timeline.next(endUs);
+      if (act === undefined) break;
+      act();
+    }
     this.#timeline.pass(endUs);
   }
 

@@ -65,7 +65,6 @@ export function linesOfRun(
 
 /** Those of an agent of the grid file, on any box that runs it now. */
 export function openRunsIn(world: World, agent: string): [key: string, run: Run][] {
-  return placesOf(world.grid, agent).flatMap((entry) => runningAt(world, entry) ?? []).flatMap(
-    openRunsOf,
-  );
+  const running = placesOf(world.grid, agent).flatMap((entry) => runningAt(world, entry) ?? []);
+  return running.flatMap(openRunsOf);
 }
