@@ -4,7 +4,6 @@
 import { finish } from "../core/data/capture.ts";
 import { AgentInstance } from "../core/host/handlers/instance.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
-import { QuickChecks } from "../core/schema/quick_check.ts";
 import { type Ledger, ledgerOf, ownOf } from "../core/host/records/ledger.ts";
 import { replay } from "../core/host/records/replay.ts";
 import { findNaN, misread } from "../core/host/records/stored_state.ts";
@@ -103,7 +102,7 @@ export function requireRunnable(agent: AgentDefinition, application: GroupApplic
   const checked = validate(agent.attrs, termOf(journalIn(application)).attrs);
   if (snapshot === undefined || agent.durable === undefined || !checked.ok) return;
   const durable = finish(
-    replay(agent, new QuickChecks(), { snapshot, records: [] }, checked.value),
+    replay(agent, { snapshot, records: [] }, checked.value),
   );
   const field = finish(findNaN(ownOf(durable)));
   if (field !== undefined) throw misread(field, "its log");

@@ -10,7 +10,7 @@ import { messageOf } from "../core/error.ts";
 import { Host } from "../core/host/host.ts";
 import { type AgentId, agentId, type BoxId } from "../core/id.ts";
 import type { Moves } from "../core/messages/moves.ts";
-import { QuickChecks } from "../core/schema/quick_check.ts";
+import { quickCheck } from "../core/schema/quick_check.ts";
 import { describeMismatch } from "../core/schema/schema.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
@@ -59,7 +59,6 @@ export class ClientHost {
   readonly #options: ClientHostOptions;
   readonly #clock: Clock;
   readonly #host: Host;
-  readonly #checks = new QuickChecks();
   readonly #links: BoxLinks;
   /** Its peers, and the addresses of their boxes. They change with the grid. */
   #peers: ClientHostOptions["peers"];
@@ -119,7 +118,7 @@ export class ClientHost {
   /** @throws {TypeError} if the agent's protocol refuses a message: there would never be an answer. */
   check(message: AnyMessage): void {
     const schema = this.#options.definition.protocol[message.type];
-    if (schema === undefined || this.#checks.of(schema)(message)) return;
+    if (schema === undefined || quickCheck(schema)(message)) return;
     const problem = describeMismatch(schema, message);
     if (problem !== undefined) throw new TypeError(`Cannot ${message.type}: ${problem}`);
   }

@@ -1,6 +1,6 @@
 // Turns an HTTP request into a question for an agent, or says what is wrong with it. Nothing here has an effect.
 
-import { isBounded } from "../../core/schema/quick_check.ts";
+import { isBounded, quickCheck } from "../../core/schema/quick_check.ts";
 import { Interruption, withinLimit } from "../../core/contract/time_limit.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { checkedJson } from "../../core/data/data.ts";
@@ -134,8 +134,8 @@ function refuseForm(fields: AnyMessage, type: string, body: string): GatewayAnsw
 
 /** The agent checks the same again. Checked here, a mistake costs no commit, and is found while the agent is down. */
 function refuseContent(fields: AnyMessage, definition: AgentDefinition): GatewayAnswer | undefined {
-  const { protocol: { [fields.type]: schema }, keyedBy, "~quick": quick } = definition;
-  if (schema && quick && isBounded(quick.of(schema))) return refuseMisfit(fields, definition);
+  const { protocol: { [fields.type]: schema }, keyedBy } = definition;
+  if (schema && isBounded(quickCheck(schema))) return refuseMisfit(fields, definition);
   const key = keyedBy === undefined ? undefined : entityKeyOf(fields[keyedBy]);
   const call = { kind: "schema", name: fields.type, key, message: fields, isPure: true };
   try {
@@ -147,8 +147,8 @@ function refuseContent(fields: AnyMessage, definition: AgentDefinition): Gateway
 }
 
 function refuseMisfit(fields: AnyMessage, definition: AgentDefinition): GatewayAnswer | undefined {
-  const { protocol: { [fields.type]: schema }, keyedBy, "~quick": quick } = definition;
-  if (schema !== undefined && !quick?.of(schema)(fields)) {
+  const { protocol: { [fields.type]: schema }, keyedBy } = definition;
+  if (schema !== undefined && !quickCheck(schema)(fields)) {
     const verdict = validate(schema, bodyFor(schema, fields));
     if (!verdict.ok) {
       return invalid("body", describeIssues(verdict.issues), fieldOf(verdict.issues[0]));

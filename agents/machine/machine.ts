@@ -3,7 +3,7 @@
 
 import type { Data, Json } from "../../core/data/data.ts";
 import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
-import { QuickChecks } from "../../core/schema/quick_check.ts";
+import { quickCheck } from "../../core/schema/quick_check.ts";
 import { type Schema, validate } from "../../core/schema/schema.ts";
 
 /**
@@ -113,11 +113,9 @@ export function defineMachine<S, Op, Result>(machine: Machine<S, Op, Result>): A
   return Object.freeze(machine) as unknown as AnyMachine;
 }
 
-const quick = new QuickChecks();
-
 /** Whether something is an operation of a machine. */
 export function isOperation({ operation: schema }: AnyMachine, value: Json): boolean {
-  return quick.of(schema)(value) || validate(schema, value).ok;
+  return quickCheck(schema)(value) || validate(schema, value).ok;
 }
 
 /** Machines by the names that grids give them. */

@@ -14,7 +14,7 @@ import {
   type Schema,
   validate,
 } from "../schema/schema.ts";
-import { sharedChecks } from "../schema/quick_check.ts";
+import { quickCheck } from "../schema/quick_check.ts";
 import { trimResult } from "../schema/trim_result.ts";
 import { isWorkflow } from "../contract/is_workflow.ts";
 import { nullAsAbsent } from "../schema/absent.ts";
@@ -76,7 +76,7 @@ export function refusalOf(
 ): string | undefined {
   const schema = agent && declarationOf(agent, name)?.output;
   if (schema === undefined || outcome.type !== "done" || outcome.unstorable) return undefined;
-  if (sharedChecks.of(declaredSchemaOf(schema))(outcome.value)) return undefined;
+  if (quickCheck(declaredSchemaOf(schema))(outcome.value)) return undefined;
   // A schema may change what it is given.
   const { value } = copyJson(outcome);
   const mismatch = describeMismatch(schema, nullAsAbsent(schema, value), "output");

@@ -6,7 +6,6 @@ import type { Agent, AgentStatus, AnyMessage, Done, Protocol, StartReason } from
 import type { Json } from "../data/data.ts";
 import type { DeviceName } from "./devices.ts";
 import type { AgentId } from "../id.ts";
-import type { QuickChecks } from "../schema/quick_check.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { Difference } from "../schema/state/differences.ts";
 import type { IndexedFields } from "./index_fields.ts";
@@ -118,8 +117,6 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
   extends PlainParts {
   /** Never set; it only carries the type. */
   readonly "~state"?: S;
-  /** Quick checks of its schemas. A modified copy may share them, since they are looked up by schema. */
-  readonly "~quick"?: QuickChecks;
   /** See {@linkcode Agent.version}; 1 if it was left out. */
   readonly version: number;
   /** See {@linkcode Agent.doc}; empty if it was left out. */

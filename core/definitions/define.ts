@@ -18,7 +18,6 @@ import type { AgentDefinition } from "../contract/definition.ts";
 import { type DeviceName, deviceNames } from "../contract/devices.ts";
 import { entityParts } from "./entities.ts";
 import { isToken } from "../id.ts";
-import { QuickChecks } from "../schema/quick_check.ts";
 import { readsAttrs } from "./reads_attrs.ts";
 import { noFields, type Schema } from "../schema/schema.ts";
 import { portMax } from "../contract/text.ts";
@@ -104,19 +103,18 @@ export function defineAgent<
   // agent's own schemas before any handler sees them.
   const erased = definition as unknown as AgentDefinition;
   const hasInit = erased.init !== undefined;
-  const quick = new QuickChecks();
   // A frozen definition was defined before and already has these.
   if (Object.isExtensible(erased)) {
-    Object.assign(erased, { ...defaults, ...erased, "~quick": quick });
+    Object.assign(erased, { ...defaults, ...erased });
   }
   const problem = validateDefinition(erased);
   if (problem !== undefined) {
     throw new TypeError(`Cannot define agent ${JSON.stringify(erased.type)}: ${problem}`);
   }
   if (Object.isExtensible(erased)) {
-    if (isSchema(erased.durable)) Object.assign(erased, updateParts(erased, erased.durable, quick));
+    if (isSchema(erased.durable)) Object.assign(erased, updateParts(erased, erased.durable));
     Object.assign(erased, monitoredParts(erased));
-    Object.assign(erased, entityParts(erased, quick, hasInit));
+    Object.assign(erased, entityParts(erased, hasInit));
     Object.assign(erased, askingParts(erased));
     Object.assign(erased, { "~readsAttrs": readsAttrs(erased) });
   }

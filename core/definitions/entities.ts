@@ -5,7 +5,7 @@
 import type { AnyMessage, Done } from "../contract/agent.ts";
 import { fieldsOf, mapValues } from "../data/record.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
-import { type QuickChecks, withQuickCheck } from "../schema/quick_check.ts";
+import { quickCheck, withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schema/schema.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
@@ -38,7 +38,6 @@ type Handler = (state: object, second: never, ctx: unknown, ...rest: never[]) =>
 /** The parts that replace those of a definition with `keyedBy`. */
 export function entityParts(
   definition: AgentDefinition,
-  quick: QuickChecks,
   hasInit: boolean,
 ): Partial<AgentDefinition> {
   const { keyedBy, durable, apply, record, upgrade, init, "~updates": updates } = definition;
@@ -48,7 +47,7 @@ export function entityParts(
     "~entity": { durable, init: hasInit ? init : undefined, upgrade },
     init: () => ({}),
     durable: (): Entities => new Map(),
-    record: entityRecordSchema(record, quick),
+    record: entityRecordSchema(record),
     apply(state: unknown, value: unknown, attrs?: unknown) {
       const [entities, change] = [state as Entities, value as EntityRecord];
       const [key] = change;
@@ -111,17 +110,17 @@ function wrapped<H extends Handler>(
   return mapValues(handlers, (each) => wrap(each) as H);
 }
 
-function entityRecordSchema(own: Schema<unknown>, quick: QuickChecks): Schema<unknown> {
+function entityRecordSchema(own: Schema<unknown>): Schema<unknown> {
   const schema = plainSchema<unknown>((value) => {
     if (!Array.isArray(value) || typeof value[0] !== "string") {
       return { issues: [{ message: "it names no key, as if it was written without keyedBy" }] };
     }
-    if (value.length === 1 || quick.of(own)(value[1])) return { value };
+    if (value.length === 1 || quickCheck(own)(value[1])) return { value };
     const verdict = validate(own, value[1]);
     return verdict.ok ? { value: [value[0], verdict.value] } : { issues: verdict.issues };
   }, { type: "array" });
   return withQuickCheck(schema, () => {
-    const fits = quick.of(own);
+    const fits = quickCheck(own);
     return (value) => Array.isArray(value) && typeof value[0] === "string" && fits(value[1]);
   });
 }

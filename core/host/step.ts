@@ -7,7 +7,7 @@ import type { RequestTag } from "../contract/tags.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { AgentId } from "../id.ts";
-import type { QuickCheck, QuickChecks } from "../schema/quick_check.ts";
+import type { QuickCheck } from "../schema/quick_check.ts";
 import type {
   Activity,
   Caller,
@@ -120,7 +120,6 @@ export interface Step {
     readonly intakes: { of(type: string): Intake | undefined };
     /** Throws if a message is not in the agent's protocol. */
     requireOwn(message: AnyMessage): void;
-    readonly quick: QuickChecks;
     seeksUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;

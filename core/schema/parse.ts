@@ -3,18 +3,14 @@
 
 import { isPlainObject } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import type { QuickChecks } from "./quick_check.ts";
+import { quickCheck } from "./quick_check.ts";
 import { type Schema, validate, type Validation } from "./schema.ts";
 import { accepts, type SchemaNode } from "./node.ts";
 import { zod4NodeOf } from "./node_of.ts";
 
 /** Like `validate`, and keeps unnamed fields at every depth. The result may share parts with `value`. */
-export function parseKeeping(
-  schema: Schema<unknown>,
-  value: unknown,
-  quick?: QuickChecks,
-): Validation<unknown> {
-  if (quick?.of(schema)(value)) return { ok: true, value };
+export function parseKeeping(schema: Schema<unknown>, value: unknown): Validation<unknown> {
+  if (quickCheck(schema)(value)) return { ok: true, value };
   const verdict = validate(schema, value);
   return verdict.ok ? { ok: true, value: restored(schema, value, verdict.value, false) } : verdict;
 }

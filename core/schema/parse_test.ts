@@ -1,7 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { parseKeeping } from "./parse.ts";
-import { QuickChecks } from "./quick_check.ts";
 
 const line = z.object({ units: z.coerce.number().default(1) });
 const [sent, read] = [{ units: "5", note: "x" }, { units: 5, note: "x" }];
@@ -53,6 +52,6 @@ const cases = {
 
 for (const [claim, [schema, input, value]] of Object.entries(cases)) {
   Deno.test(`parseKeeping() ${claim}`, () => {
-    assertEquals(parseKeeping(schema, input, new QuickChecks()), { ok: true, value });
+    assertEquals(parseKeeping(schema, input), { ok: true, value });
   });
 }

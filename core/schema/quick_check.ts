@@ -31,23 +31,8 @@ class Unknown extends Error {}
 
 const never: QuickCheck = () => false;
 
-/**
- * The quick checks of a definition's schemas, each compiled on first use.
- *
- * @internal
- */
-export class QuickChecks {
-  readonly #made = new WeakMap<Schema<unknown>, QuickCheck>();
-
-  of(schema: Schema<unknown>): QuickCheck {
-    let made = this.#made.get(schema);
-    if (made === undefined) this.#made.set(schema, made = quickCheck(schema));
-    return made;
-  }
-}
-
-/** For code that has no definition at hand. Schemas never change, so this cache cannot influence a result. */
-export const sharedChecks: QuickChecks = new QuickChecks();
+// deno-lint-ignore ovid/pure -- Schemas never change, so this cache cannot influence a result.
+const compiled = new WeakMap<Schema<unknown>, QuickCheck>();
 
 /** Like `describeMismatch`, for a value that is known to be JSON, and so can pass the quick check. */
 export function describeJsonMismatch(
@@ -55,7 +40,7 @@ export function describeJsonMismatch(
   value: unknown,
   root: string,
 ): string | undefined {
-  return sharedChecks.of(schema)(value) ? undefined : describeMismatch(schema, value, root);
+  return quickCheck(schema)(value) ? undefined : describeMismatch(schema, value, root);
 }
 
 /** Gives a schema of Ovid's own a quick check, which is made on first use. */
@@ -68,6 +53,13 @@ export const isBounded = (check: QuickCheck): boolean => Reflect.get(check, "isB
 
 /** The quick check of a schema. It accepts nothing if the schema is neither Ovid's nor zod's, or has unsupported parts. */
 export function quickCheck(schema: Schema<unknown>): QuickCheck {
+  // Clients run this on Node 20, which lacks `getOrInsert`.
+  let check = compiled.get(schema);
+  if (check === undefined) compiled.set(schema, check = compile(schema));
+  return check;
+}
+
+function compile(schema: Schema<unknown>): QuickCheck {
   const make = fieldsOf(schema)["~quickCheck"];
   if (typeof make === "function") return make();
   try {

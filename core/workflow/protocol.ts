@@ -14,7 +14,7 @@ import {
   validate,
   wrapping,
 } from "../schema/schema.ts";
-import { isBounded, sharedChecks, withQuickCheck } from "../schema/quick_check.ts";
+import { isBounded, quickCheck, withQuickCheck } from "../schema/quick_check.ts";
 import {
   dropByAll,
   dropFromObject,
@@ -122,7 +122,7 @@ function keeping(schemas: Protocol): Drop {
 }
 
 function issuesBy(schema: Schema<unknown>, value: unknown): Issues {
-  if (sharedChecks.of(schema)(value)) return undefined;
+  if (quickCheck(schema)(value)) return undefined;
   const verdict = validate(schema, value);
   return verdict.ok ? undefined : verdict.issues;
 }
@@ -214,7 +214,7 @@ function startSchema(input: Schema<unknown>): Schema<unknown> {
     keeping({ input, wait: anything }),
   );
   return withQuickCheck(schema, () => {
-    const fits = sharedChecks.of(input);
+    const fits = quickCheck(input);
     const check = (message: unknown) =>
       flagIssues(message, "wait") === undefined && fits(fieldsOf(message).input);
     return Object.assign(check, { isBounded: isBounded(fits) });

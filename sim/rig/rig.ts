@@ -30,7 +30,6 @@ import type {
   QueryOf,
   ValueOf,
 } from "../../core/messages/list_types.ts";
-import { QuickChecks } from "../../core/schema/quick_check.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { replay } from "../../core/host/records/replay.ts";
 import type { ActivityStart } from "../../core/contract/activity.ts";
@@ -562,7 +561,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     const { state, definition, attrs } = this.#host.instanceOf(this.#id) ?? {};
     if (state === undefined || (definition?.durable ?? ledgerOf(state)) === undefined) return;
     const image = { records: this.#records };
-    const stored = finish(replay(this.#definition, new QuickChecks(), image, attrs));
+    const stored = finish(replay(this.#definition, image, attrs));
     // Entities have no order.
     const textOf = (own: unknown) =>
       encodeData(

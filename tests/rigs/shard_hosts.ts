@@ -18,7 +18,6 @@ import { Host } from "../../core/host/host.ts";
 import { ledgerOf, storedIn } from "../../core/host/records/ledger.ts";
 import { applyStored } from "../../core/host/records/replay.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
-import { QuickChecks } from "../../core/schema/quick_check.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { askingShardOf } from "../../core/contract/tags.ts";
 import { boxId, plainGrid } from "../../sim/world/plain_grid.ts";
@@ -100,7 +99,7 @@ export class ShardHosts {
           (old[source]?.records ?? []).slice(copiedAt[source])
             .filter((record) => concerns(definition, record, keysOf(division)))
             .reduce(
-              (share, record) => applyStored(definition, new QuickChecks(), share, record, {}),
+              (share, record) => applyStored(definition, share, record, {}),
               decodeData(text) as unknown,
             )
         );

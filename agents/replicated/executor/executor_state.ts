@@ -17,7 +17,6 @@ import type { Attempts } from "../../../core/host/step.ts";
 import type { Overlay } from "../../../core/host/store/overlay.ts";
 import type { ReplicaStore } from "../../../core/host/store/replica_store.ts";
 import type { AgentId } from "../../../core/id.ts";
-import type { QuickChecks } from "../../../core/schema/quick_check.ts";
 import { groupProtocol } from "../../group/protocol.ts";
 import { agentIdAttr } from "../../ids.ts";
 import type { Intake } from "../handover/intake.ts";
@@ -102,7 +101,6 @@ interface Arriving {
   /** The pieces of the one commit in flight. They precede all of `waiting`. */
   readonly committing: Arrived[];
   readonly waiting: Arrived[];
-  readonly quick: QuickChecks;
 }
 
 export interface Upgrading {

@@ -15,7 +15,6 @@ import { type Arrival, takePiece } from "../../../core/host/transfer/arrival.ts"
 import { readJson } from "../../../core/data/json.ts";
 import { isLedgerRecord } from "../../../core/host/records/ledger.ts";
 import { readRecord } from "../../../core/host/records/stored_state.ts";
-import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import { excuseAttempts } from "./drain.ts";
 import { behindMs, commitHeld, hasData, resign, returnWaiting } from "./execution.ts";
 import {
@@ -115,7 +114,6 @@ export function beginArrival(step: ExecutorStep, adoption?: Handover): void {
     arrival: [],
     waiting: [],
     committing: [],
-    quick: new QuickChecks(),
   };
 }
 
@@ -148,12 +146,12 @@ export function onPart(step: ExecutorStep, part: Part): boolean {
   const hadCaughtUp = hasCaughtUp(intakeStep);
   const piece = takePart(intakeStep, part, inner.version, rules);
   if (piece !== undefined) {
-    const { intake, arrival, quick, waiting } = phase;
+    const { intake, arrival, waiting } = phase;
     const records = intake.rows?.take(part, piece);
     // Validate before the commit, so that what the agent's code refuses never reaches the replicas.
-    if (records === undefined) takePiece(arrival, piece, inner, quick);
+    if (records === undefined) takePiece(arrival, piece, inner);
     for (const record of records ?? []) {
-      if (!isLedgerRecord(record)) readRecord(inner, quick, readJson(record));
+      if (!isLedgerRecord(record)) readRecord(inner, readJson(record));
     }
     const contents = records === undefined ? [piece] : bundle(records);
     for (const [index, content] of contents.entries()) {

@@ -20,7 +20,6 @@ import {
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { discardRecord } from "../../../core/host/records/discard.ts";
 import { formerOf, partType } from "../../../core/grid/parts.ts";
-import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import {
   beginIntake,
   hasCaughtUp,
@@ -90,7 +89,6 @@ export function importerFor(
   grid: Grid,
   rules: ExecutorRules = executorRules,
 ): AgentDefinition {
-  const quick = new QuickChecks();
   const dataOf = (ctx: ImporterContext) => internalsOf(ctx).neighbour(ctx.self)?.ownData;
   const stepOf = ({ intake }: Importer, ctx: ImporterContext): IntakeStep => (
     { intake, ctx, handover: handoverIn(grid, ctx) }
@@ -124,8 +122,7 @@ export function importerFor(
     doc: `Takes the data of a ${inner.type} that comes to this box.`,
     fromClients: [],
     durable: () => ({ [arrivalField]: [] as Arrival }),
-    apply: (durable, record) =>
-      takePiece(durable[arrivalField], record[arrivalField], inner, quick),
+    apply: (durable, record) => takePiece(durable[arrivalField], record[arrivalField], inner),
     // Each share knows its own version.
     upgrade: (durable) => durable as { [arrivalField]: Arrival },
     init: (): Omit<Importer, "durable"> => ({

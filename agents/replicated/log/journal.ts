@@ -18,7 +18,6 @@ import { copiesOf, type DataReader, newDataReader, readOn } from "../../../core/
 import { keepShared } from "../../../core/data/sharing.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
-import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import {
   type Arrival,
   hasArrived,
@@ -116,7 +115,6 @@ interface Code {
   readonly version: number;
   /** The attrs of all agents of this type in the grid. */
   readonly present: readonly unknown[];
-  readonly quick: QuickChecks;
   /** The store for the ledger. Without one, its records are only counted. */
   readonly store?: ReplicaStore;
   /** The states whose version the log has raised. */
@@ -139,7 +137,6 @@ export function journalOf(
     definition,
     version: versionOf(definition),
     present,
-    quick: new QuickChecks(),
     attrs: new WeakMap(),
     raised: new WeakSet(),
   });
@@ -279,7 +276,7 @@ function takeAttrs(state: Journal, attrs: Json): void {
 }
 
 function applyRecords(state: Journal, records: readonly string[], code: Code): void {
-  const { definition, version, quick } = code;
+  const { definition, version } = code;
   assert(heldVersion(state) <= version, "old code never applies a newer record");
   assert(state.backlog === undefined, "no record overtakes the backlog");
   bringUpToDate(state, code);
@@ -287,7 +284,7 @@ function applyRecords(state: Journal, records: readonly string[], code: Code): v
   const attrs = attrsOf(state, code);
   // As text, since `apply` may keep parts of a record and change them later.
   for (const record of records) {
-    state.durable = applyStored(definition, quick, state.durable, record, attrs) as Data;
+    state.durable = applyStored(definition, state.durable, record, attrs) as Data;
   }
 }
 
@@ -403,7 +400,7 @@ function adoptOldPart(
 
 /** Takes what a handover brings. Each executor begins anew, so that it has the same arrival as the journal. */
 function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code): void {
-  const { definition, version, quick } = code;
+  const { definition, version } = code;
   const { arrival } = state;
   if (arrival === undefined) return;
   if (heldVersion(state) > version) {
@@ -414,7 +411,7 @@ function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code)
         "Install the new one",
     );
   }
-  for (const piece of pieces) takePiece(arrival, piece, definition, quick);
+  for (const piece of pieces) takePiece(arrival, piece, definition);
   if (!hasArrived(arrival)) return;
   const durable = storedAfter(arrival, definition);
   Object.assign(state, { version: definition.version, durable, adopted: true });

@@ -13,7 +13,6 @@ import { MapStores } from "../../../core/host/rows/map_store.ts";
 import { ReplicaStore } from "../../../core/host/store/replica_store.ts";
 import { storeLimits, storeRules } from "../../../core/host/store/rules.ts";
 import { wholeOf } from "../../../core/host/store/view.ts";
-import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import { storeError } from "../../../core/store.ts";
 import { tillOf } from "../../../tests/rigs/replicated_tills.ts";
 import { bundle } from "./bundle.ts";
@@ -27,7 +26,7 @@ const row = (key: string, sales: number) =>
 /** A replica with the code of a version, in the first term of a group with version 1. */
 function replicaOf(version = 1) {
   const definition = tillOf(version);
-  const code = { definition, quick: new QuickChecks(), attrs: { first: 0 } };
+  const code = { definition, attrs: { first: 0 } };
   const options = {
     agent: "r",
     stores: new MapStores(),

@@ -13,7 +13,6 @@ import {
   readArrival,
 } from "../../../core/host/transfer/arrival.ts";
 import type { DurableImage } from "../../../core/messages/envelope.ts";
-import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import { followedBy } from "../../group/offline.ts";
 import { type Journal, layoutOf } from "../log/journal.ts";
 
@@ -23,7 +22,7 @@ export function cutShort(
   definition: AgentDefinition,
 ): DurableImage | undefined {
   if (hasRows(image)) return followedBy(image, [arrivedRecord]);
-  const pieces = lastPiecesOf(finish(readArrival(image, definition, new QuickChecks())).arrival);
+  const pieces = lastPiecesOf(finish(readArrival(image, definition)).arrival);
   return pieces && followedBy(image, pieces.map((piece) => encodeData({ [arrivalField]: piece })));
 }
 

@@ -376,9 +376,7 @@ export class Effects {
     }
     let read: unknown;
     try {
-      read = isUpdate && !this.options.checks
-        ? copy
-        : readRecord(instance.definition, instance.quick, copy);
+      read = isUpdate && !this.options.checks ? copy : readRecord(instance.definition, copy);
     } catch (error) {
       throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
     }

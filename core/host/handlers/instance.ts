@@ -9,7 +9,7 @@ import { fieldsOf } from "../../data/record.ts";
 import { assert, messageOf } from "../../error.ts";
 import { type AgentEntry, diskNameOf } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
-import { QuickChecks } from "../../schema/quick_check.ts";
+import { quickCheck } from "../../schema/quick_check.ts";
 import type { Random } from "../../random.ts";
 import { afterArrival } from "../transfer/arrival.ts";
 import { type Ledger, ownOf, storedOf } from "../records/ledger.ts";
@@ -143,7 +143,6 @@ export class AgentInstance {
   readonly #ownIds = new Map<string, boolean>();
   #note: (event: string, detail: Json) => void = () => {};
   #storable: StorableCheck | undefined;
-  readonly quick: QuickChecks;
   intakes: Intakes = new Intakes(this);
   /** How its attempts have ended while it was being rebuilt. */
   readonly endedAttempts: ActivityEvent[] = [];
@@ -159,7 +158,6 @@ export class AgentInstance {
     this.placement = placementOf(this);
     this.random = random;
     this.seeksUnknownField = warnsOfUnknownFields(definition);
-    this.quick = definition["~quick"] ?? new QuickChecks();
   }
 
   /** The ledger without its idempotency keys and its work, which only `data` has. */
@@ -213,7 +211,7 @@ export class AgentInstance {
     // The arrival is an importer's own state.
     const arrived = placement === "importing"
       ? found
-      : yield* this.#named(afterArrival(found, definition, this.quick));
+      : yield* this.#named(afterArrival(found, definition));
     const { image, stored, data } = yield* this.#named(openPlacement(this, arrived));
     const empty = isEmpty(image);
     this.recordedAttrs = empty
@@ -368,7 +366,7 @@ export class AgentInstance {
       throw new TypeError(`Cannot ${act} ${sent}: the protocol of ${type} has ${known}`);
     }
     // Text gets its port from its route.
-    if (message.type === "text" || this.quick.of(schema)(message)) return;
+    if (message.type === "text" || quickCheck(schema)(message)) return;
     const problem = describeMismatch(schema, answerBodyFor(schema, copyJson(withoutTags(message))));
     if (problem === undefined) return;
     throw new TypeError(

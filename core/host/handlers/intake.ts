@@ -9,7 +9,7 @@ import { eventProtocol, subscribeType } from "../../messages/events.ts";
 import { failureSchema, failureType, type Invalid } from "../../messages/failure.ts";
 import type { Intake, Step } from "../step.ts";
 import { roleOf, wholeType } from "../../grid/parts.ts";
-import { isBounded, type QuickCheck, type QuickChecks } from "../../schema/quick_check.ts";
+import { isBounded, type QuickCheck, quickCheck } from "../../schema/quick_check.ts";
 import { anything, describeIssues, issuePath, type Schema } from "../../schema/schema.ts";
 import {
   optionsOf,
@@ -31,7 +31,6 @@ import { noteUnknownField, warnsOfUnknownFields } from "../unknown_fields.ts";
 interface Owner {
   readonly entry: { readonly id: string };
   readonly definition: AgentDefinition;
-  readonly quick: QuickChecks;
 }
 
 /** The intakes of one agent, each made when it is first needed. */
@@ -81,7 +80,7 @@ export class Intakes {
     const isAnswer = Object.values(definition.asks ?? {}).includes(type);
     // Failures, receipts and subscriptions are Ovid's own.
     const unknownFields = Object.hasOwn(definition.on, type) ? definition.unknownFields : "keep";
-    const rules = { unknownFields, "~quick": this.#owner.quick };
+    const rules = { unknownFields };
     const spared = keyedBy === undefined ? ownFields : [...ownFields, keyedBy];
     const warns = unknownFields === undefined && warnsOfUnknownFields(definition);
     const guard = (handler: Handler): Handler => {
@@ -116,7 +115,7 @@ export class Intakes {
         own(state, withAddress(output, sent as AnyMessage, body, keyedBy), ctx)
       );
     };
-    const isValid = this.#owner.quick.of(schema);
+    const isValid = quickCheck(schema);
     const fits: QuickCheck = unknownFields === "drop"
       ? (message) => isValid(message) && !hasUnknown(schema, message as AnyMessage, spared)
       : isValid;

@@ -91,7 +91,7 @@ function wouldAddData(step: Step, handler: Handler, message: unknown): boolean {
     const append = (record: unknown) =>
       definition.apply?.(
         copy.durable,
-        readRecord(definition, instance.quick, copyJson(record)),
+        readRecord(definition, copyJson(record)),
         attrs,
       );
     const ask = (_to: string, _question: AnyMessage, options?: { durable?: boolean }) => {

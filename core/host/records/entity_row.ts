@@ -12,14 +12,12 @@ import { Sharing } from "../../data/sharing.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import type { Entities, EntityRecord } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
-import type { QuickChecks } from "../../schema/quick_check.ts";
 import { findNaN, misread, readRecord, requireUpgradable } from "./stored_state.ts";
 import { attrsInRecord, isAttrsRecord } from "./recorded_attrs.ts";
 
 /** What reads and changes the entities of an agent. */
 export interface EntityCode {
   readonly definition: AgentDefinition;
-  readonly quick: QuickChecks;
   readonly attrs: unknown;
 }
 
@@ -163,7 +161,7 @@ function decodeEntity(
   text: string | undefined,
   later: readonly string[],
 ): unknown {
-  const { definition, quick } = code;
+  const { definition } = code;
   let { attrs } = code;
   const deleted = later.length === 0 ? -1 : later.lastIndexOf(deletionOf(key));
   const row = text === undefined || deleted >= 0 ? undefined : parseRow(text);
@@ -175,7 +173,7 @@ function decodeEntity(
   if (row !== undefined && "state" in row) one.set(key, upgradeEntity(code, key, row, text ?? ""));
   for (const record of [...row?.records ?? [], ...later.slice(deleted + 1)]) {
     if (isAttrsRecord(record)) attrs = attrsInRecord(definition, record, undefined, code.attrs);
-    else definition.apply?.(one, readRecord(definition, quick, readJson(record)), attrs);
+    else definition.apply?.(one, readRecord(definition, readJson(record)), attrs);
   }
   return updates?.finish(one.get(key), key) ?? one.get(key);
 }

@@ -8,7 +8,6 @@ import { keepShared } from "../../data/sharing.ts";
 import type { AgentDefinition } from "../../definitions/define.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
-import type { QuickChecks } from "../../schema/quick_check.ts";
 import { isStoreError } from "../../store.ts";
 import { loadEntity } from "./entity_row.ts";
 import { countRecords, piecesOf, piecesWith, recordsOf } from "./image.ts";
@@ -38,18 +37,17 @@ const recordsAtOnce = 16;
  */
 export function applyStored(
   definition: AgentDefinition,
-  quick: QuickChecks,
   stored: unknown,
   record: string,
   attrs: unknown,
 ): unknown {
   if (!isLedgerRecord(record)) {
-    definition.apply?.(ownOf(stored), readRecord(definition, quick, readJson(record)), attrs);
+    definition.apply?.(ownOf(stored), readRecord(definition, readJson(record)), attrs);
     return stored;
   }
   if (isEntityRow(record)) {
     const [key, row] = parseEntityRow(record);
-    (ownOf(stored) as Entities).set(key, loadEntity({ definition, quick, attrs }, key, row));
+    (ownOf(stored) as Entities).set(key, loadEntity({ definition, attrs }, key, row));
     return stored;
   }
   const found = ledgerOf(stored);
@@ -83,7 +81,6 @@ export interface LedgerSink {
  */
 export function* replay(
   definition: AgentDefinition,
-  quick: QuickChecks,
   image: DurableImage | undefined,
   present: unknown,
   given: unknown = present,
@@ -127,7 +124,7 @@ export function* replay(
         durable = withinLimit(
           definition,
           call,
-          () => applyStored(definition, quick, durable, record, attrs),
+          () => applyStored(definition, durable, record, attrs),
         );
       }
     } catch (error) {

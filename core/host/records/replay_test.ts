@@ -6,7 +6,6 @@ import { finish } from "../../data/capture.ts";
 import { encodeData } from "../../data/data.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
-import { QuickChecks } from "../../schema/quick_check.ts";
 import { replay } from "./replay.ts";
 import { findNaN } from "./stored_state.ts";
 
@@ -28,7 +27,7 @@ const till = {
 
 function read(changes: object, image: DurableImage): unknown {
   const definition = defineAgent({ ...till, ...changes });
-  return finish(replay(definition, new QuickChecks(), image, {}));
+  return finish(replay(definition, image, {}));
 }
 
 const records = ['{"amount":5}'];

@@ -6,7 +6,7 @@ import type { Data } from "../../data/data.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf, OvidError } from "../../error.ts";
-import type { QuickChecks } from "../../schema/quick_check.ts";
+import { quickCheck } from "../../schema/quick_check.ts";
 import { describeIssues, validate } from "../../schema/schema.ts";
 import { isFields } from "../../schema/state/value_type.ts";
 import { wayBack } from "../../schema/updates/upgrade_errors.ts";
@@ -29,12 +29,8 @@ class RecordError extends TypeError {}
  *
  * @throws {TypeError} if the schema refuses it.
  */
-export function readRecord(
-  { record: schema }: AgentDefinition,
-  quick: QuickChecks,
-  record: unknown,
-): unknown {
-  if (schema === undefined || quick.of(schema)(record)) return record;
+export function readRecord({ record: schema }: AgentDefinition, record: unknown): unknown {
+  if (schema === undefined || quickCheck(schema)(record)) return record;
   const verdict = validate(schema, record);
   if (verdict.ok) return verdict.value;
   throw new RecordError(describeIssues(verdict.issues, "record"));

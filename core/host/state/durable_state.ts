@@ -83,11 +83,11 @@ export class DurableState {
   *restore(): Generator<void, unknown> {
     assert(this.#savepoint !== undefined, "a state is restored from its savepoint");
     const { text, attrs, records } = this.#savepoint;
-    const { definition, quick } = this.#owner;
+    const { definition } = this.#owner;
     const { own } = fieldsOf(yield* readPieces([text]));
     for (const [index, record] of records.entries()) {
       if (index % 16 === 0) yield;
-      applyStored(definition, quick, own, record, attrs);
+      applyStored(definition, own, record, attrs);
     }
     completeWhole(definition, own);
     return keepShared(own);

@@ -163,8 +163,8 @@ function* openReplica(owner: DataOwner, image: DurableImage | undefined): Openin
 }
 
 function* replayFor(owner: DataOwner, image: DurableImage | undefined, sink?: LedgerSink) {
-  const { definition, quick, attrs, entry, rules } = owner;
-  const stored = yield* replay(definition, quick, image, attrs, entry.attrs, sink);
+  const { definition, attrs, entry, rules } = owner;
+  const stored = yield* replay(definition, image, attrs, entry.attrs, sink);
   if (rules.requiresType) requireType(definition, ownOf(stored));
   return stored;
 }

@@ -356,7 +356,7 @@ export class KeyedData {
    */
   replay(text: string, present: { readonly given: unknown; readonly read: unknown }): void {
     const { entities } = this;
-    const { definition, quick } = entities.code;
+    const { definition } = entities.code;
     if (!isLedgerRecord(text)) {
       try {
         this.#replayToEntity(text);
@@ -372,7 +372,7 @@ export class KeyedData {
       }
     } else if (isAttrsRecord(text)) {
       const attrs = attrsInRecord(definition, text, present.given, present.read);
-      if (text !== this.#attrs) entities.recode({ definition, quick, attrs });
+      if (text !== this.#attrs) entities.recode({ definition, attrs });
       this.#attrs = text;
     } else if (isEntityRow(text)) this.put(...parseEntityRow(text));
     else {
@@ -385,10 +385,10 @@ export class KeyedData {
 
   #replayToEntity(text: string): void {
     const { entities, group } = this;
-    const { definition, quick } = entities.code;
+    const { definition } = entities.code;
     if (entities.isOutdated) this.#keepForLater(firstStringOf(text), text);
     else {
-      const record = readRecord(definition, quick, readJson(text)) as EntityRecord;
+      const record = readRecord(definition, readJson(text)) as EntityRecord;
       const [key] = record;
       // Older updates are applied when the state is needed. If `upgrade` then fails, the entity keeps them.
       const isDeferred = definition["~updates"] !== undefined &&

@@ -6,7 +6,6 @@ import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { finish } from "../../data/capture.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import { agentId } from "../../id.ts";
-import { QuickChecks } from "../../schema/quick_check.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
 import { type Change, keysIn, storeError } from "../../store.ts";
 import { ledgerOf, ownOf, storedOf } from "../records/ledger.ts";
@@ -49,9 +48,8 @@ Deno.test("a store has what its records give, whatever is thrown, evicted, flush
     const random = seededRandom(BigInt(seed));
     const draw = (below: number) => randomInteger(random, 0, below - 1);
     const agent = new Accounts(accountOf(), { entities: 1 + draw(3), rows: 1000 });
-    const quick = new QuickChecks();
     const apply = (stored: unknown, record: string) =>
-      applyStored(agent.definition, quick, stored, record, {});
+      applyStored(agent.definition, stored, record, {});
     let [model, applied]: [unknown, number] = [new Map(), 0];
     let endFlush: (() => void) | undefined;
     let copy: { bookmark: Bookmark; stored: unknown } | undefined;
@@ -106,7 +104,7 @@ Deno.test("a store has what its records give, whatever is thrown, evicted, flush
         agent.checkpoint();
         applied = 0;
       } else if (event === 5) {
-        const whole = finish(replay(agent.definition, quick, withoutStore(agent.image), {}));
+        const whole = finish(replay(agent.definition, withoutStore(agent.image), {}));
         check(ownOf(whole), ledgerOf(whole));
         endFlush = copy = undefined;
         agent.restart();

@@ -2,7 +2,6 @@
 // version of the agent concerns it.
 
 import { defineAgent } from "../../definitions/define.ts";
-import { QuickChecks } from "../../schema/quick_check.ts";
 import type { EntityCode } from "../records/entity_row.ts";
 import { isLedgerRecord } from "../records/ledger.ts";
 import { isAttrsRecord } from "../records/recorded_attrs.ts";
@@ -11,7 +10,6 @@ import { isEntityRow } from "../records/row_records.ts";
 /** The code of a store without entities. */
 export const ledgerCode: EntityCode = {
   definition: defineAgent({ type: "ledger", protocol: {}, on: {} }),
-  quick: new QuickChecks(),
   attrs: {},
 };
 

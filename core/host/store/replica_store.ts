@@ -126,7 +126,7 @@ export class ReplicaStore {
    * @throws {Error} if the code can read none of the first entities.
    */
   requireFit(starting?: OpenOptions["code"]): void {
-    const { definition, quick } = starting ?? this.#options.code;
+    const { definition } = starting ?? this.#options.code;
     const { data } = this;
     if (definition === ledgerCode.definition) {
       if (data.attrs === undefined) return;
@@ -138,7 +138,7 @@ export class ReplicaStore {
       throw new TypeError("its data were written without keyedBy");
     }
     if (data.isStopped || data.isArriving || data.versions.newest > definition.version) return;
-    const code = { ...data.entities.code, definition, quick };
+    const code = { ...data.entities.code, definition };
     // The incoming copy may need no `upgrade`.
     if (this.#incoming !== undefined && data.missingUpgrade(code) !== undefined) return;
     this.reading(() => {

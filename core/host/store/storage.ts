@@ -5,7 +5,6 @@ import type { DurableImage } from "../../messages/envelope.ts";
 import type { AgentEntry, Grid } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
 import { agentOfGroup, groupOf, roleOf, shardIn } from "../../grid/parts.ts";
-import { QuickChecks } from "../../schema/quick_check.ts";
 import { validate } from "../../schema/schema.ts";
 import type { Stores } from "../../store.ts";
 import type { EntityCode } from "../records/entity_row.ts";
@@ -42,13 +41,12 @@ export interface StoreOwner {
   readonly diskName: AgentId;
   readonly definition: AgentDefinition;
   readonly attrs: unknown;
-  readonly quick: QuickChecks;
   readonly storage: Storage | undefined;
 }
 
 /** An importer reads the entities that it takes with the code of their agent. */
-export function codeOf({ definition, attrs, quick }: StoreOwner): EntityCode {
-  return { definition: definition["~importerOf"] ?? definition, quick, attrs };
+export function codeOf({ definition, attrs }: StoreOwner): EntityCode {
+  return { definition: definition["~importerOf"] ?? definition, attrs };
 }
 
 /** The shards of an agent share its memory. */
@@ -113,7 +111,6 @@ export function replicaOptionsOf(owner: StoreOwner): OpenOptions | undefined {
     return { ...openOptionsOf(owner, storage), code: ledgerCode };
   }
   const read = validate(definition.attrs, given);
-  const quick = definition["~quick"] ?? new QuickChecks();
   const attrs = read.ok ? read.value : given;
-  return { ...openOptionsOf({ ...owner, definition, attrs, quick }, storage), given };
+  return { ...openOptionsOf({ ...owner, definition, attrs }, storage), given };
 }

@@ -16,7 +16,6 @@ import { keepShared } from "../../data/sharing.ts";
 import type { AgentDefinition } from "../../definitions/define.ts";
 import { assert } from "../../error.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
-import type { QuickChecks } from "../../schema/quick_check.ts";
 import { validate } from "../../schema/schema.ts";
 import { type Division, joinShares } from "./division.ts";
 import { firstOf, piecesOf, recordsOf } from "../records/image.ts";
@@ -82,7 +81,6 @@ export function takePiece(
   arrival: Arrival,
   { source, sources, version, text, isLast = false }: Piece,
   definition: AgentDefinition,
-  quick: QuickChecks,
 ): void {
   while (arrival.length < sources) arrival.push(null);
   if (version !== undefined) arrival[source] = { version, rest: "", isWhole: false };
@@ -106,13 +104,7 @@ export function takePiece(
         continue;
       }
       attrs ??= attrsOf(share, definition);
-      share.stored = applyStored(
-        definition,
-        quick,
-        storedOf(share, definition),
-        whole,
-        attrs,
-      ) as Data;
+      share.stored = applyStored(definition, storedOf(share, definition), whole, attrs) as Data;
     }
   }
   share.isWhole = isLast;
@@ -131,14 +123,13 @@ export function storedAfter(arrival: Arrival, definition: AgentDefinition): Data
 export function* afterArrival(
   image: DurableImage | undefined,
   definition: AgentDefinition,
-  quick: QuickChecks,
 ): Generator<void, DurableImage | undefined> {
   const { snapshot, copy } = image ?? {};
   const isArrival = copy !== undefined
     ? arrivalField in fieldsOf(copy.durable)
     : isOfArrival(firstOf(snapshot === undefined ? recordsOf(image) : piecesOf(image)));
   if (!isArrival) return image;
-  const { arrival, count } = yield* readArrival(image, definition, quick);
+  const { arrival, count } = yield* readArrival(image, definition);
   if (!hasArrived(arrival)) throw partlyArrived();
   const durable = storedAfter(arrival, definition);
   const records = [...recordsOf(image).drop(count)];
@@ -149,7 +140,6 @@ export function* afterArrival(
 export function* readArrival(
   image: DurableImage | undefined,
   definition: AgentDefinition,
-  quick: QuickChecks,
 ): Generator<void, { arrival: Arrival; count: number }> {
   const { snapshot, copy } = image ?? {};
   const base = snapshot === undefined ? copy?.durable : yield* readPieces(piecesOf(image));
@@ -157,7 +147,7 @@ export function* readArrival(
   let count = 0;
   for (const record of recordsOf(image)) {
     if (!isOfArrival(record)) break;
-    takePiece(arrival, fieldsOf(readJson(record))[arrivalField] as Piece, definition, quick);
+    takePiece(arrival, fieldsOf(readJson(record))[arrivalField] as Piece, definition);
     count++;
     yield;
   }

@@ -4,7 +4,7 @@
 
 import { fieldsOf } from "../../data/record.ts";
 import { parseKeeping } from "../parse.ts";
-import type { QuickChecks } from "../quick_check.ts";
+import { quickCheck } from "../quick_check.ts";
 import { anything, type Schema, validate, type Validation } from "../schema.ts";
 import { dropping, isEqual } from "../trim_result.ts";
 import {
@@ -21,18 +21,17 @@ type Fields = Readonly<Record<string, unknown>>;
 /** The parts of a definition that say how its schemas read values. */
 export interface FieldRules {
   readonly unknownFields?: "drop" | "keep" | undefined;
-  readonly "~quick"?: QuickChecks | undefined;
 }
 
 /** The output of a schema, with or without unknown fields, as the definition says. It may share parts with `value`. */
 export function parseBy(
-  { unknownFields, "~quick": quick }: FieldRules,
+  rules: FieldRules,
   schema: Schema<unknown>,
   value: unknown,
 ): Validation<unknown> {
-  if (unknownFields !== "drop") return parseKeeping(schema, value, quick);
-  if (quick?.of(schema)(value)) return { ok: true, value: dropUnknown(schema, value) };
-  return validateBy({ unknownFields }, schema, value);
+  if (rules.unknownFields !== "drop") return parseKeeping(schema, value);
+  if (quickCheck(schema)(value)) return { ok: true, value: dropUnknown(schema, value) };
+  return validateBy(rules, schema, value);
 }
 
 /** Like `validate`. With "drop", the output has no unknown fields even if the schema's library keeps them. */

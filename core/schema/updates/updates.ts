@@ -18,7 +18,7 @@ import type { AgentDefinition, Updater, Updates } from "../../contract/definitio
 import { isObject } from "../../data/record.ts";
 import { weakField } from "../../data/weak_field.ts";
 import { messageOf } from "../../error.ts";
-import { type QuickChecks, withQuickCheck } from "../quick_check.ts";
+import { quickCheck, withQuickCheck } from "../quick_check.ts";
 import { isLarge, plainSchema, type Schema, validate } from "../schema.ts";
 import { describeMisfit, type Difference } from "../state/differences.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
@@ -42,12 +42,11 @@ export function isUpdateRecord(record: unknown): record is UpdateRecord {
 export function updateParts(
   { version, record, apply, upgrade }: AgentDefinition,
   durable: Schema<unknown>,
-  quick: QuickChecks,
 ): Partial<AgentDefinition> {
   const schema = new StateSchema(durable);
   const updates = new StateUpdates(schema, { version, apply, upgrade });
   const anyRecord = plainSchema<unknown>((value) => {
-    if (isUpdateRecord(value) || (record && quick.of(record)(value))) return { value };
+    if (isUpdateRecord(value) || (record && quickCheck(record)(value))) return { value };
     if (record !== undefined) {
       const verdict = validate(record, value);
       return verdict.ok ? { value: verdict.value } : { issues: verdict.issues };

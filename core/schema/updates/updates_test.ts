@@ -8,7 +8,6 @@ import { z } from "zod";
 import { finish } from "../../data/capture.ts";
 import { dateAt, encodeData } from "../../data/data.ts";
 import { replay } from "../../host/records/replay.ts";
-import { QuickChecks } from "../quick_check.ts";
 
 const define = (parts: object) =>
   defineAgent({ type: "a", protocol: { go: z.object({}) }, on: {}, ...parts });
@@ -25,7 +24,7 @@ function updated(durable: unknown, ...updates: unknown[]) {
 function read(parts: object, records: readonly unknown[], state?: object): unknown {
   const snapshot = state && { version: 1, durable: [encodeData(state)] };
   const image = { snapshot, records: records.map((each) => JSON.stringify(each)) };
-  return finish(replay(define(parts), new QuickChecks(), image, {}));
+  return finish(replay(define(parts), image, {}));
 }
 
 const recordOf = (parts: object, state: object, update: object) =>
@@ -149,7 +148,7 @@ Deno.test("upgrade() converts the updates of each older version", () => {
 
   const code = define(second);
   const image = { records: records.map((each) => JSON.stringify(each)) };
-  const later = code["~updates"]?.recordOf(finish(replay(code, new QuickChecks(), image, {})), {
+  const later = code["~updates"]?.recordOf(finish(replay(code, image, {})), {
     n: 1,
   });
   const upgrade = (old, from) => ({ ...old, cents: from === 1 ? -100 * old.euros : -old.cents });

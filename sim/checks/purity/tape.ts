@@ -5,7 +5,6 @@ import { readJson } from "../../../core/data/json.ts";
 import type { AgentDefinition } from "../../../core/contract/definition.ts";
 import { applyToEntity } from "../../../core/host/records/entity_row.ts";
 import { readRecord } from "../../../core/host/records/stored_state.ts";
-import { QuickChecks } from "../../../core/schema/quick_check.ts";
 import type { Rules } from "../../../core/contract/compatibility.ts";
 
 /** One call of the context. */
@@ -98,17 +97,17 @@ export function initialOf({ definition, attrs }: Code): unknown {
 export function durableAfter(code: Code, durable: unknown, { method, text }: Use): unknown {
   if (method === "delete") return initialOf(code);
   if (method !== "append" && method !== "update") return durable;
-  const { definition, attrs, definition: { "~quick": quick = new QuickChecks() } } = code;
+  const { definition, attrs } = code;
   const record = method === "update"
     ? definition["~updates"]?.recordOf(durable, (decodeData(text) as unknown[])[0], code)
     : (readJson(text) as unknown[])[0];
   if (definition["~entity"] !== undefined) {
     return applyToEntity(
-      { ...code, quick },
+      code,
       durable,
-      readRecord(definition, quick, ["", record]) as [string, unknown],
+      readRecord(definition, ["", record]) as [string, unknown],
     );
   }
-  definition.apply?.(durable, readRecord(definition, quick, record), attrs);
+  definition.apply?.(durable, readRecord(definition, record), attrs);
   return durable;
 }
