@@ -2,7 +2,7 @@
 // The API calls them services, as in `defineService`. Everywhere else, a service is what users build.
 
 import { fieldsOf } from "../data/record.ts";
-import { isPlainObject, type Json } from "../data/data.ts";
+import { isFields, type Json } from "../data/data.ts";
 import { type AgentDefinition, defineAgent } from "../definitions/define.ts";
 import type { AgentId, BoxId } from "../id.ts";
 import { noFields, plainSchema, type Schema, validate } from "../schema/schema.ts";
@@ -97,10 +97,7 @@ export function defineService<A = Readonly<Record<never, never>>>(
       const checked = validate(attrs, entry.attrs);
       if (!checked.ok) return {};
       const agents: unknown = expand({ ...entry, attrs: checked.value });
-      const fields = fieldsOf(agents);
-      if (Object.keys(fields).length > 0 && isPlainObject(fields)) {
-        return agents as ServiceAgents;
-      }
+      if (isFields(agents) && Object.keys(agents).length > 0) return agents as ServiceAgents;
       const kind = Object.prototype.toString.call(agents).slice("[object ".length, -1);
       throw new TypeError(
         `expand() has returned a value of type ${kind}, expected an object with at least one agent`,

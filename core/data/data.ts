@@ -83,6 +83,12 @@ export function isPlainObject(value: object): value is Record<string, unknown> {
   return Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === "Object";
 }
 
+export type Fields = Record<string, unknown>;
+
+export function isFields(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && isPlainObject(value);
+}
+
 /** Sums the rough length of JSON. Its text has at most six bytes for each unit, as an escaped character has. */
 export interface Tally {
   length: number;

@@ -4,7 +4,7 @@
 // The digest is a sum over all values, each mixed with the path that leads to it. So it ignores the order of the keys
 // of an object, a Map or a Set: `upgrade` and `durable` may well list the same fields in another order.
 
-import { dataDepthMax, isPlainObject } from "./data.ts";
+import { dataDepthMax, type Fields, isPlainObject } from "./data.ts";
 
 /** The progress of a digest. The data must not change until it is complete. */
 export interface Digest {
@@ -26,8 +26,6 @@ type Open =
     | { readonly kind: "entries"; readonly entries: Iterator<readonly [unknown, unknown]> }
     | { readonly kind: "text"; readonly text: string | Uint8Array }
   );
-
-type Fields = Readonly<Record<string, unknown>>;
 
 const valueCost = 16;
 

@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { indexLimits, type IndexValue, validateIndexValue } from "../contract/index_fields.ts";
-import { isPlainObject } from "../data/data.ts";
+import { isFields } from "../data/data.ts";
 import { type Invalid, invalidAt } from "./failure.ts";
 
 /** The most values of `in`, the largest offset, and the most distinct values that `countBy` compares. */
@@ -30,9 +30,6 @@ export type Filter = {
 /** One sortable field, with its direction. */
 export type Ordering = { readonly [field: string]: "asc" | "desc" };
 
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === "object" && value !== null && isPlainObject(value);
-
 const quote = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 /** What is wrong with the options of a list or a count, beginning with the option; undefined if nothing is. */
@@ -55,17 +52,17 @@ export function validateQuery(question: AnyMessage): Invalid | undefined {
   if (!Array.isArray(unknownOptions) || unknownOptions.some((name) => typeof name !== "string")) {
     return invalidAt("unknownOptions", "expected an array of names");
   }
-  if (ask === undefined || (isObject(ask) && typeof ask.type === "string")) return undefined;
+  if (ask === undefined || (isFields(ask) && typeof ask.type === "string")) return undefined;
   return invalidAt("ask", 'expected a query without its key, such as { type: "get" }');
 }
 
 function isOrdering(orderBy: unknown): boolean {
-  const directions = isObject(orderBy) ? Object.values(orderBy) : [];
+  const directions = isFields(orderBy) ? Object.values(orderBy) : [];
   return directions.length === 1 && (directions[0] === "asc" || directions[0] === "desc");
 }
 
 function validateWhere(where: unknown): string | undefined {
-  if (!isObject(where)) return "found no object, expected one such as { status }";
+  if (!isFields(where)) return "found no object, expected one such as { status }";
   const conditions = Object.entries(where);
   if (conditions.length > indexLimits.fields) {
     return `it has more than ${indexLimits.fields} fields`;
@@ -74,7 +71,7 @@ function validateWhere(where: unknown): string | undefined {
     if (Array.isArray(wanted)) {
       return `${field.slice(0, 100)} is an array, expected one value or { in: [...] }`;
     }
-    const problem = isObject(wanted)
+    const problem = isFields(wanted)
       ? validateOperators(field, wanted)
       : validateIndexValue(field, wanted ?? null);
     if (problem !== undefined) return problem;

@@ -1,7 +1,7 @@
 // What a handler gets: the output of a schema, with the fields that the schema does not name. Most libraries drop those,
 // but agents rely on them, as when one passes on a message of a newer sender.
 
-import { isPlainObject } from "../data/data.ts";
+import { type Fields, isFields } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import { quickCheck } from "./quick_check.ts";
 import { type Schema, validate, type Validation } from "./schema.ts";
@@ -15,11 +15,6 @@ export function parseKeeping(schema: Schema<unknown>, value: unknown): Validatio
   return verdict.ok ? { ok: true, value: restored(schema, value, verdict.value, false) } : verdict;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-const isObject = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && isPlainObject(value);
-
 /**
  * Below an opaque schema, each field that the output lacks counts as unnamed.
  *
@@ -32,7 +27,7 @@ function restored(schema: unknown, input: unknown, output: unknown, mayDiffer: b
   if (node.catches && !accepts(inner, input)) return output;
   mayDiffer ||= node.rewrites === true;
   if (inner !== undefined) return restored(inner, input, output, mayDiffer);
-  if (isObject(input) && isObject(output)) return restoredFields(node, input, output, mayDiffer);
+  if (isFields(input) && isFields(output)) return restoredFields(node, input, output, mayDiffer);
   if (!Array.isArray(input) || !Array.isArray(output) || input.length !== output.length) {
     return output;
   }
@@ -55,7 +50,7 @@ function innerOf(node: SchemaNode, input: unknown): unknown {
 }
 
 function areInOrder(input: readonly unknown[], output: readonly unknown[]): boolean {
-  const named = new Set(output.flatMap((each) => isObject(each) ? Object.keys(each) : []));
+  const named = new Set(output.flatMap((each) => isFields(each) ? Object.keys(each) : []));
   return input.every((sent, at) =>
     isAlike(sent, output[at]) &&
     Object.keys(fieldsOf(sent)).every((name) => !named.has(name) || name in fieldsOf(output[at]))

@@ -5,6 +5,7 @@
 import { dataDepthMax, isPlainObject } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 import { declaredSchemaOf, type Schema, validate } from "./schema.ts";
+import { isEqual } from "../data/equal.ts";
 
 /**
  * The result without the fields that the schema drops; undefined if the schema refuses it, or needs what cannot be stored.
@@ -117,23 +118,4 @@ function track(value: unknown, depth: number): Tracked {
   });
   const copy = () => Object.fromEntries(Array.from(read, ([key, part]) => [key, part.copy()]));
   return { view, copy };
-}
-
-/** Whether two outputs of a schema are equal. They need not be JSON. */
-export function isEqual(a: unknown, b: unknown, ignoresClasses: boolean): boolean {
-  if (a === b || Object.is(a, b)) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  const [classA, classB] = [a, b].map((each) => {
-    if (ignoresClasses || Array.isArray(each)) return Object.prototype.toString.call(each);
-    return isPlainObject(each) ? null : Object.getPrototypeOf(each);
-  });
-  if (classA !== classB) return false;
-  const [partsA, partsB] = [partsOf(a), partsOf(b)];
-  return Object.keys({ ...partsA, ...partsB })
-    .every((key) => isEqual(partsA[key], partsB[key], ignoresClasses));
-}
-
-function partsOf(value: object): Readonly<Record<string, unknown>> {
-  if (value instanceof Date) return { time: value.getTime() };
-  return fieldsOf(value instanceof Map || value instanceof Set ? [...value] : value);
 }

@@ -2,7 +2,7 @@
 // values on as they were sent: a run stores them so, and reads them at each replay.
 
 import type { Answering, AnyMessage, Nothing, Protocol } from "../contract/agent.ts";
-import type { DeepReadonly } from "../data/data.ts";
+import type { DeepReadonly, Fields } from "../data/data.ts";
 import { readJson } from "../data/json.ts";
 import { fieldsOf, mapValues } from "../data/record.ts";
 import {
@@ -95,7 +95,6 @@ export function signalFieldsOf(message: unknown): Fields {
   return fields;
 }
 
-type Fields = Record<string, unknown>;
 type Drop = (value: unknown) => unknown;
 type Issues = readonly SchemaIssue[] | undefined;
 

@@ -2,13 +2,20 @@
 // schema has made of it. Otherwise a deploy that changes a default or a transform would change the past of open runs.
 
 import { isAbsentSignal, nullAsAbsent } from "../schema/absent.ts";
-import { copyJson, fromJsonValue, type Json, setProperty, toJsonValue } from "../data/data.ts";
+import {
+  copyJson,
+  fromJsonValue,
+  isFields,
+  type Json,
+  setProperty,
+  toJsonValue,
+} from "../data/data.ts";
 import { answerBodyFor } from "../schema/fields/message.ts";
 import { validateBy } from "../schema/fields/unknown.ts";
 import type { Schema, Validation } from "../schema/schema.ts";
 import { differencesOf, fillDefaults, isMisfit } from "../schema/state/differences.ts";
 import { typeOf } from "../schema/state/type_of.ts";
-import { isFields, ownField, type ValueType } from "../schema/state/value_type.ts";
+import { ownField, type ValueType } from "../schema/state/value_type.ts";
 import type { Workflow } from "./flow.ts";
 import type { Parsed, RunStep } from "./run.ts";
 

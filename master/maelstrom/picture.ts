@@ -4,10 +4,10 @@
 import type { Json } from "../../core/data/data.ts";
 import { callsSvg } from "../../sim/checker/clash_svg.ts";
 import { diagramSvg } from "../../sim/report/diagram/svg.ts";
-import { equalJson } from "../../sim/checker/model.ts";
 import type { WorldEvent } from "../../sim/world/event.ts";
 import type { Body } from "./message.ts";
 import { type Finding, nodeOf } from "./workload.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 /** How many messages are drawn, the first ones. */
 const messagesMax = 40;
@@ -56,7 +56,7 @@ function contentOf({ msg_id: _id, in_reply_to: _request, ...content }: Body): Js
 }
 
 function holds(value: Json | undefined, element: Json): boolean {
-  if (equalJson(value, element)) return true;
+  if (isEqual(value, element)) return true;
   return typeof value === "object" && value !== null &&
     Object.values(value).some((part: Json | undefined) => holds(part, element));
 }

@@ -3,8 +3,8 @@
 
 import type { Json } from "../../core/data/data.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
-import { equalJson } from "../../sim/checker/model.ts";
 import { type Body, errorCodes, identityOf } from "./message.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 /** Answers the request of a node. */
 export type Service = (client: string, request: Body) => Body;
@@ -36,7 +36,7 @@ function attempt(found: Json | undefined, request: Body): Outcome {
     return refusal(errorCodes.keyDoesNotExist, "key does not exist");
   }
   if (type === "read") return { reply: { type: "read_ok", value: found } };
-  if (found !== undefined && !equalJson(found, from)) {
+  if (found !== undefined && !isEqual(found, from)) {
     const text = `current value ${JSON.stringify(found)} is not ${JSON.stringify(from)}`;
     return refusal(errorCodes.preconditionFailed, text);
   }
@@ -81,7 +81,7 @@ function sequentialKv(random: Random): Service {
     const oldest = Math.max(seen.get(client) ?? 0, latest - statesMax + 1);
     const state = randomInteger(random, oldest, latest);
     const past = attempt(valueAt(state), request);
-    if (past.value === undefined || equalJson(past.value, valueAt(state))) {
+    if (past.value === undefined || isEqual(past.value, valueAt(state))) {
       seen.set(client, state);
       return past.reply;
     }

@@ -5,7 +5,8 @@
 import type { Json } from "../../core/data/data.ts";
 import { type Cut, shortenerOf } from "../report/narrative/abbreviations.ts";
 import { anyResult, byAnswer, type Call, isObject } from "./history.ts";
-import { equalJson, type Model } from "./model.ts";
+import type { Model } from "./model.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 /** What should have happened, and what did, in words. */
 export interface Mismatch {
@@ -85,7 +86,7 @@ class Orders<S> {
       if (reached === undefined) return undefined;
       open.delete(index);
       orders = reached
-        .filter(({ owed }) => call.result === anyResult || equalJson(owed.get(index), call.result))
+        .filter(({ owed }) => call.result === anyResult || isEqual(owed.get(index), call.result))
         .map((order) => ({ ...order, owed: without(order.owed, index) }));
       if (orders.length > 0) continue;
       const results = reached.map(({ owed }) => owed.get(index) ?? null);
@@ -150,7 +151,7 @@ export function compareAnswers(
   }
   if (isObject(seen) && possible.every(isObject)) {
     const [field, ...others] = [...new Set([seen, ...possible].flatMap(Object.keys))]
-      .filter((field) => possible.some((each) => !equalJson(each[field], seen[field])));
+      .filter((field) => possible.some((each) => !isEqual(each[field], seen[field])));
     const values = possible.map((each) => each[field ?? ""]).filter((each) => each !== undefined);
     const value = seen[field ?? ""];
     const isEverywhere = value !== undefined && values.length === possible.length;

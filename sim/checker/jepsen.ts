@@ -4,7 +4,7 @@
 import type { Json } from "../../core/data/data.ts";
 import type { Call, JsonObject } from "./history.ts";
 import { type Entry, excerpt, readValue, type Refuse } from "./maps.ts";
-import { equalJson } from "./model.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 /** The calls of a file, in the order of invocation, each with the line in which it begins. */
 export interface FileHistory {
@@ -72,7 +72,7 @@ export function pairEvents(entries: Iterable<Entry>, refuse: Refuse): FileHistor
     }
     if (type !== "ok") continue;
     const isOtherKey = key !== undefined && key !== null && invoked.key !== undefined &&
-      !equalJson(key, invoked.key);
+      !isEqual(key, invoked.key);
     if (isOtherKey || f.toLowerCase() !== invoked.f.toLowerCase()) {
       const what = (each: JepsenEvent) => JSON.stringify({ f: each.f, key: each.key });
       const before = `process ${name} has invoked ${what(invoked)} in line ${lines.get(call)}`;

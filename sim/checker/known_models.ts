@@ -10,8 +10,9 @@ import { kvOperation, kvResult } from "../../agents/machine/kv.ts";
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import { type Call, isObject, type JsonObject } from "./history.ts";
 import type { Verdict } from "./linearizable.ts";
-import { counterModel, equalJson, kvModel, type Model } from "./model.ts";
+import { counterModel, kvModel, type Model } from "./model.ts";
 import { textModel, type TextOperation } from "./text_model.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 /** The part of a call that a model looks at. */
 type ModelCall = Pick<Call, "operation" | "result"> & {
@@ -190,7 +191,7 @@ function withoutKey(
   const isKeyAlone = f === "read" && value !== null && !Array.isArray(value);
   if (!isPair(value) && !isKeyAlone) return undefined;
   const [key, inner] = isPair(value) ? value : [value, null];
-  const isKeyed = isPair(result) && equalJson(result[0], key);
+  const isKeyed = isPair(result) && isEqual(result[0], key);
   // An answer about another key, or a bare list, has no clear meaning.
   if (f === "read" && Array.isArray(result) && !isKeyed) return undefined;
   return {

@@ -2,7 +2,8 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import type { Json } from "../../core/data/data.ts";
 import type { Call } from "./history.ts";
 import { checkLinearizable, type Verdict, verdictLines } from "./linearizable.ts";
-import { counterModel, equalJson, kvModel, type Model } from "./model.ts";
+import { counterModel, kvModel, type Model } from "./model.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 const stored = { kind: "stored" };
 
@@ -308,14 +309,14 @@ Deno.test("verdictLines() lists the calls of a clash, and the last of the others
   );
 });
 
-Deno.test("equalJson() tells a key from an inherited property, and ignores undefined ones", () => {
+Deno.test("isEqual() tells a key from an inherited property, and ignores undefined ones", () => {
   const pairs: [Json, Json, boolean][] = [
     [{}, { constructor: 1 }, false],
     [{}, { toString: undefined }, true],
     [{ a: 1, constructor: 1 }, { constructor: 1, a: 1 }, true],
   ];
   for (const [a, b, wanted] of pairs) {
-    assertEquals([equalJson(a, b), equalJson(b, a)], [wanted, wanted], JSON.stringify([a, b]));
+    assertEquals([isEqual(a, b), isEqual(b, a)], [wanted, wanted], JSON.stringify([a, b]));
   }
 });
 

@@ -5,8 +5,9 @@ import { counter, type CounterOperation } from "../../agents/machine/counter.ts"
 import { kv, type KvOperation } from "../../agents/machine/kv.ts";
 import type { AnyMachine } from "../../agents/machine/machine.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import { anyResult, type Call, type JsonObject } from "./history.ts";
+import { anyResult, type Call } from "./history.ts";
 import { decodeData, encodeData, type Json } from "../../core/data/data.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 /**
  * A sequential machine: what operations do and answer, one after the other. It must be deterministic and must not
@@ -107,25 +108,6 @@ export function machineModel(machine: AnyMachine): Model<string> {
   };
 }
 
-/** Whether two results are the same JSON; undefined properties count as absent. */
-export function equalJson(a: Json | undefined, b: Json | undefined): boolean {
-  if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (Array.isArray(a) || Array.isArray(b)) {
-    return Array.isArray(a) && Array.isArray(b) && a.length === b.length &&
-      a.every((part, index) => equalJson(part, b[index]));
-  }
-  const left = a as JsonObject;
-  const right = b as JsonObject;
-  return Object.keys(left).every((key) => equalJson(left[key], ownOf(right, key))) &&
-    Object.keys(right).every((key) => right[key] === undefined || ownOf(left, key) !== undefined);
-}
-
-// Every object inherits a `constructor`.
-function ownOf(object: JsonObject, key: string): Json | undefined {
-  return Object.hasOwn(object, key) ? object[key] : undefined;
-}
-
 // Histories come from machines that have checked their operations against these schemas.
 const kvCall = (operation: Json): KvOperation => operation as KvOperation;
 const counterCall = (operation: Json): CounterOperation => operation as CounterOperation;
@@ -157,7 +139,7 @@ const encodeValue = (value: Value): string => JSON.stringify(value);
 
 function kvPassage(call: KvOperation, result: Json | undefined): Passage {
   // A broken machine may answer any JSON, so its result is compared with the model's.
-  const isAnswerAt = (value: Value) => equalJson(applyToValue(value, call).result, result);
+  const isAnswerAt = (value: Value) => isEqual(applyToValue(value, call).result, result);
   const absent = encodeValue(null);
   switch (call.kind) {
     case "get":
@@ -222,7 +204,7 @@ export const counterModel: Model<string> = {
     if (typeof total !== "number") return none;
     for (const from of [total - amount, total]) {
       const after = addTo(from, amount);
-      if (!Number.isSafeInteger(from) || !equalJson(after.result, result)) continue;
+      if (!Number.isSafeInteger(from) || !isEqual(after.result, result)) continue;
       return { from: { only: String(from) }, to: String(after.state) };
     }
     return none;

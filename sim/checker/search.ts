@@ -17,10 +17,11 @@ import type { Json } from "../../core/data/data.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { EventRing } from "./event_ring.ts";
 import { anyResult } from "./history.ts";
-import { equalJson, type Model } from "./model.ts";
+import type { Model } from "./model.ts";
 import { never, nowhere, type Part, type Step } from "./part.ts";
 import { type Outcome, Reach, type Summand } from "./sums.ts";
 import { describeThrown } from "../world/thrown.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 /** The remaining budget, which the search counts down. */
 export interface Budget {
@@ -264,7 +265,7 @@ export class Search<S> {
     assert(present !== undefined, "a state that was reached is known");
     const applied = applyModel(model, present.state, step.operation);
     const fits = !step.answered || step.result === anyResult ||
-      equalJson(applied.result, step.result);
+      isEqual(applied.result, step.result);
     const { size, remembered: rememberedBefore, encoded } = states;
     const next = fits || keepsMisfit ? states.add(applied.state) : nowhere;
     if (fits && next !== state && applied.state === present.state) {

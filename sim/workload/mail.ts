@@ -7,7 +7,6 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { pick } from "../../core/random.ts";
 import { anyResult } from "../checker/history.ts";
-import { equalJson } from "../checker/model.ts";
 import type { Program } from "../world/definitions.ts";
 import { ownAgentsOfAll } from "../world/devices/activities.ts";
 import { askerType, type PlainAgent } from "../world/plain_grid.ts";
@@ -33,6 +32,7 @@ import { isPresent, OpenRequests, retryMsDefault, withheld } from "./open_reques
 import type { Aim } from "./generated/knowledge.ts";
 import { type Rival, Rivals } from "./rivals.ts";
 import { groupsIn, hasShards } from "./replicated.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 type MailSizes = "clients" | "requests" | "keys";
 
@@ -359,7 +359,7 @@ class MailClient implements Client, Rival {
     const { sent } = this.#sender;
     if (event.kind !== "note" || event.note.event !== withheld || sent === undefined) return;
     const { from, message, isFinal } = fieldsOf(event.note.detail);
-    const isOwn = from === sent.asker && equalJson(message as Json, sent.message as Json);
+    const isOwn = from === sent.asker && isEqual(message as Json, sent.message as Json);
     if (isOwn && isFinal) this.#withdraw(sent);
   }
 

@@ -12,7 +12,6 @@ import type { Call } from "../../sim/checker/history.ts";
 import { checkLinearizable, type Verdict } from "../../sim/checker/linearizable.ts";
 import {
   counterModel,
-  equalJson,
   isInert,
   kvModel,
   machineModel,
@@ -23,6 +22,7 @@ import {
 import { preparePart } from "../../sim/checker/part.ts";
 import { Search, type SearchOptions } from "../../sim/checker/search.ts";
 import { findSummands, hasGap } from "../../sim/checker/sums.ts";
+import { isEqual } from "../../core/data/equal.ts";
 
 /** Whether one call must come before another: it had ended, or its client had moved on. */
 function precedes(calls: readonly Call[], a: number, b: number): boolean {
@@ -49,7 +49,7 @@ function isLinearizable<S>(calls: readonly Call[], model: Model<S>): boolean {
       if (left.some((other) => precedes(calls, other, index))) return false;
       const { operation, result } = calls[index] as Call;
       const applied = model.apply(state, operation);
-      if (result !== undefined && !equalJson(applied.result, result)) return false;
+      if (result !== undefined && !isEqual(applied.result, result)) return false;
       return search(applied.state, left.filter((other) => other !== index));
     });
   };
@@ -443,7 +443,7 @@ Deno.test("kvModel, counterModel: what they tell of an operation and its result 
       const { from = "some", to } = model.passage?.(operation, result) ?? {};
       for (const state of states) {
         const after = model.apply(state, operation);
-        const fits = result === undefined ? after.state !== state : equalJson(after.result, result);
+        const fits = result === undefined ? after.state !== state : isEqual(after.result, result);
         const allowed = from === "any" || from === "some" ||
           (typeof from === "object" && ("only" in from ? from.only === state : from.but !== state));
         if (fits) assert(allowed);

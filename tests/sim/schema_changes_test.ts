@@ -9,7 +9,6 @@ import { type AgentDefinition, defineAgent } from "../../core/definitions/define
 import { messageOf } from "../../core/error.ts";
 import { isRefused } from "../../core/schema/field_check/tally.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
-import type { Fields } from "../../core/schema/state/value_type.ts";
 import { checkFields } from "../../sim/rehearsal/upgrade/play.ts";
 import { boxes, ChangingCode } from "../rigs/changing_code.ts";
 import { type Conversion, drawEdit, type Edit } from "../rigs/schemas/edits.ts";
@@ -23,6 +22,7 @@ import {
 } from "../rigs/schemas/shapes.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { testSeed } from "../rigs/seed.ts";
+import type { Fields } from "../../core/data/data.ts";
 
 interface Setting {
   readonly library: string;

@@ -2,7 +2,7 @@
 // so it takes effect once, whatever an attempt reports meanwhile.
 
 import { cancelledResult } from "../../contract/activity.ts";
-import { isPlainObject, type Json } from "../../data/data.ts";
+import { isFields, type Json } from "../../data/data.ts";
 import type { Inspections, Results } from "../../messages/inspection.ts";
 import { type Alarm, clearAlarm } from "../work/alarms.ts";
 import { askAnew } from "../work/durable_questions.ts";
@@ -85,10 +85,7 @@ function resultOf(
   value: Json | undefined,
 ): KeptResult {
   const result = { ok: true, ...value !== undefined && { value } } as const;
-  if (
-    work.kind === "question" &&
-    (typeof value !== "object" || value === null || !isPlainObject(value))
-  ) {
+  if (work.kind === "question" && !isFields(value)) {
     throw new Refusal(invalidAt("value", "expected an object with the fields of the answer"));
   }
   const misfit = "its schema refuses this value";

@@ -2,13 +2,12 @@
 // cannot have meant is refused: a state with holes would be worse than no start.
 
 import { withinLimit } from "../../contract/time_limit.ts";
-import type { Data } from "../../data/data.ts";
+import { type Data, isFields } from "../../data/data.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf, OvidError } from "../../error.ts";
 import { quickCheck } from "../../schema/quick_check.ts";
 import { describeIssues, validate } from "../../schema/schema.ts";
-import { isFields } from "../../schema/state/value_type.ts";
 import { wayBack } from "../../schema/updates/upgrade_errors.ts";
 import { ledgerOf, ownOf, storedOf } from "./ledger.ts";
 

@@ -1,10 +1,9 @@
 // What new code will do to each field of one stored state. It needs no old code: the state shows the old shape.
 
-import { copyData, type Data } from "../../data/data.ts";
+import { copyData, type Data, type Fields, isFields } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
 import type { AgentDefinition, Updates } from "../../contract/definition.ts";
 import { assert } from "../../error.ts";
-import { type Fields, isFields } from "../state/value_type.ts";
 import {
   each,
   formatPath,

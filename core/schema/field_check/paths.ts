@@ -1,6 +1,7 @@
 // Paths such as `lines[].units`. A path stands for a field in every element of the collections on its way.
 
-import { isFields, ownField } from "../state/value_type.ts";
+import { ownField } from "../state/value_type.ts";
+import { isFields } from "../../data/data.ts";
 
 /** The step to each element of an array or a Set, and to each value of a Map or a record. */
 export const each: unique symbol = Symbol("each");

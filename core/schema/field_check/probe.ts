@@ -1,9 +1,15 @@
 // Finds out whether `upgrade` uses a field of an old state. Its result does not tell: `{ ...old, cents }` still has
 // `euros`, whether or not `cents` was computed from that. So `upgrade` runs again, on copies in which the field differs.
 
-import { copyData, dateAt, encodeData, setProperty } from "../../data/data.ts";
+import {
+  copyData,
+  dateAt,
+  encodeData,
+  type Fields,
+  isFields,
+  setProperty,
+} from "../../data/data.ts";
 import { mapValues } from "../../data/record.ts";
-import { type Fields, isFields } from "../state/value_type.ts";
 import { type Path, valuesAt } from "./paths.ts";
 
 /**

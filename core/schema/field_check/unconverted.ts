@@ -1,10 +1,9 @@
 // A stand-in for an agent that loads its states as they were recorded: without defaults, and before `upgrade`. The usual
 // readers then give the old states, whether those are in a store, a snapshot, a journal or a replicated log.
 
-import { copyData, type Data } from "../../data/data.ts";
+import { copyData, type Data, type Fields, isFields } from "../../data/data.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import type { Entities, EntityRecord } from "../../definitions/entities.ts";
-import { type Fields, isFields } from "../state/value_type.ts";
 import { filterFields } from "../updates/state_schema.ts";
 import { isUpdateRecord } from "../updates/updates.ts";
 import type { StoredState } from "./compare.ts";

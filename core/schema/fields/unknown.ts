@@ -6,7 +6,7 @@ import { fieldsOf } from "../../data/record.ts";
 import { parseKeeping } from "../parse.ts";
 import { quickCheck } from "../quick_check.ts";
 import { anything, type Schema, validate, type Validation } from "../schema.ts";
-import { dropping, isEqual } from "../trim_result.ts";
+import { dropping } from "../trim_result.ts";
 import {
   accepts,
   type ArrayNode,
@@ -15,8 +15,8 @@ import {
   type UnionNode,
 } from "../node.ts";
 import { nodeOf, resolved } from "../node_of.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
+import { isEqual } from "../../data/equal.ts";
+import type { Fields } from "../../data/data.ts";
 
 /** The parts of a definition that say how its schemas read values. */
 export interface FieldRules {
@@ -207,7 +207,7 @@ export function dropByAll(schemas: readonly unknown[], value: unknown): unknown 
 function dropByOutput(schema: Schema<unknown>, value: Fields): unknown {
   const before = validate(schema, value);
   const known = before.ok ? restricted(value, [before.value]) : value;
-  return known === value || isEqual(before, validate(schema, known), false) ? known : value;
+  return known === value || isEqual(before, validate(schema, known)) ? known : value;
 }
 
 /** A value with only the fields that one of `models` has in the same place. */

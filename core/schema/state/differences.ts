@@ -4,18 +4,16 @@
 // A type only approximates its schema: an object of arktype may be an array, and a default of zod may be anything. So the
 // library, which has judged the write, has the last word. A value that it gives is never a misfit.
 
-import { copyData, dataDepthMax, dateAt } from "../../data/data.ts";
+import { copyData, dataDepthMax, dateAt, type Fields, isFields } from "../../data/data.ts";
 import { unlessThrown } from "../../error.ts";
-import { isSame } from "./stored_parts.ts";
 import {
   type ArrayShape,
   type Field,
-  type Fields,
-  isFields,
   type ObjectShape,
   ownField,
   type ValueType,
 } from "./value_type.ts";
+import { isEqual } from "../../data/equal.ts";
 
 /**
  * How one place of a stored state differs from the schema.
@@ -54,7 +52,7 @@ function isOutputOf(type: ValueType, value: unknown): boolean {
     if (!verdict.ok) return false;
     const output = copyData(verdict.value);
     if (input === undefined) fillDefaults(new Comparison().of(type, output));
-    return isSame(value, output);
+    return isEqual(value, output);
   };
   // What cannot be copied cannot have been stored either.
   return [value, undefined].some((input) => unlessThrown(() => isResultFor(input)));

@@ -5,10 +5,10 @@
 //   - `apply` changes the recorded value itself, when it replays a record from before the default. It finds the default in
 //     a property that is not enumerable, and so is not stored unless `apply` changes it.
 
-import { copyData, encodeData } from "../../data/data.ts";
+import { copyData, encodeData, type Fields, isFields } from "../../data/data.ts";
 import { type Difference, differencesOf, fillDefaults, isMisfit } from "./differences.ts";
 import { type Fit, quickFitOf } from "./quick_fit.ts";
-import { type Fields, isFields, type ValueType } from "./value_type.ts";
+import type { ValueType } from "./value_type.ts";
 
 type Gap = NonNullable<Difference["gap"]>;
 

@@ -2,21 +2,20 @@
 // that is added to a list would escape the others again, or fail for an old one that a stricter rule refuses. The rules
 // of a changed collection itself, such as its greatest length, still run.
 
-import { copyData } from "../../data/data.ts";
+import { copyData, type Fields, isFields } from "../../data/data.ts";
 import type { Parser } from "../node.ts";
 import type { SchemaIssue, Validation } from "../schema.ts";
 import { differencesOf, fillDefaults, hasKind, isMisfit, optionFor } from "./differences.ts";
-import { isSame, StoredParts } from "./stored_parts.ts";
+import { StoredParts } from "./stored_parts.ts";
 import {
   anyType,
   type ArrayShape,
   type Field,
-  type Fields,
-  isFields,
   type ObjectShape,
   ownField,
   type ValueType,
 } from "./value_type.ts";
+import { isEqual } from "../../data/equal.ts";
 
 type Verdict = Validation<unknown>;
 
@@ -30,10 +29,10 @@ export function parseChange(
   onSkip?: () => void,
 ): Verdict {
   const whole = type.parse(value);
-  if (whole.ok && isSame(value, whole.value)) return whole;
+  if (whole.ok && isEqual(value, whole.value)) return whole;
   if (typeof stored !== "object") return completed(type, whole);
   const verdict = parsePart(type, value, new StoredParts([stored]));
-  if (verdict.ok && whole.ok && !isSame(verdict.value, whole.value)) onSkip?.();
+  if (verdict.ok && whole.ok && !isEqual(verdict.value, whole.value)) onSkip?.();
   // The schema may accept what one of its parts refuses, as with `catch`.
   return completed(type, !verdict.ok && whole.ok ? whole : verdict);
 }

@@ -2,7 +2,8 @@
 // the schema's order. If it passes, differences.ts would find no missing default and no misfit. If not, nothing is known.
 
 import { differencesOf } from "./differences.ts";
-import { isFields, type ObjectShape, type ValueType } from "./value_type.ts";
+import type { ObjectShape, ValueType } from "./value_type.ts";
+import { isFields } from "../../data/data.ts";
 
 export type Fit = (value: unknown) => boolean;
 

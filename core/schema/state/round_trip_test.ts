@@ -12,7 +12,7 @@ import { MapStores } from "../../host/rows/map_store.ts";
 import { storeLimits } from "../../host/store/rules.ts";
 import { validate } from "../schema.ts";
 import { inputSource, parseOnce, readStored } from "../../workflow/values.ts";
-import { isSame } from "./stored_parts.ts";
+import { isEqual } from "../../data/equal.ts";
 
 const json = [
   ...[null, true, 0, 1.5, "", "a", "1", "[1]"],
@@ -115,7 +115,7 @@ for (const [library, { stateOf, kinds }] of Object.entries(libraries)) {
         } catch (error) {
           assertMatch(error.message, /^Cannot update/);
           const verdict = validate(kind, copyData(x));
-          assert(!verdict.ok || !isSame(verdict.value, x), `${what}: ${error}`);
+          assert(!verdict.ok || !isEqual(verdict.value, x), `${what}: ${error}`);
           continue;
         }
         const loaded = copyData(updates.stored(state));

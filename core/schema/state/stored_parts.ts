@@ -1,9 +1,9 @@
 // The values that a state has at one path, such as `lines[].title`. An update may reorder, copy or drop them, so they are
 // recognised by their content. Each counts once: a second, equal value is a new one.
 
-import { encodeData } from "../../data/data.ts";
+import { encodeData, isFields } from "../../data/data.ts";
 import { unlessThrown } from "../../error.ts";
-import { isFields } from "./value_type.ts";
+import { isEqual } from "../../data/equal.ts";
 
 export class StoredParts {
   readonly #values: readonly unknown[];
@@ -27,7 +27,7 @@ export class StoredParts {
   take(value: unknown): boolean {
     if (this.#untaken.length === 0) return false;
     if (this.#untaken.length === 1) {
-      const isFound = isSame(value, this.#untaken[0]);
+      const isFound = isEqual(value, this.#untaken[0]);
       if (isFound) this.#untaken = [];
       return isFound;
     }
@@ -38,7 +38,7 @@ export class StoredParts {
   /** Takes out the values of a list. If it ends with all stored ones, the new ones are those before them. */
   takeEach(list: readonly unknown[]): boolean[] {
     const isAt = (start: number) =>
-      this.#values.every((value, at) => isSame(value, list[start + at]));
+      this.#values.every((value, at) => isEqual(value, list[start + at]));
     const added = list.length - this.#values.length;
     const first = added > 0 && isAt(added) && !isAt(0) ? added : 0;
     const areIdentical = this.#takeIdentical(list.slice(first));
@@ -86,28 +86,6 @@ function takeOne(group: unknown[] | undefined): boolean {
   if (!group?.length) return false;
   group.pop();
   return true;
-}
-
-/** Whether two values have the same content. Parts that they share cost nothing. */
-export function isSame(one: unknown, other: unknown): boolean {
-  if (one === other) return true;
-  if (typeof one !== "object" || typeof other !== "object") return Object.is(one, other);
-  if (Array.isArray(one) && Array.isArray(other)) {
-    return one.length === other.length && one.every((each, at) => isSame(each, other[at]));
-  }
-  if (isFields(one) && isFields(other)) {
-    const names = Object.keys(one);
-    return names.length === Object.keys(other).length &&
-      names.every((name) => Object.hasOwn(other, name) && isSame(one[name], other[name]));
-  }
-  if (
-    (one instanceof Map && other instanceof Map) || (one instanceof Set && other instanceof Set)
-  ) {
-    return one.size === other.size && isSame([...one], [...other]);
-  }
-  if (one instanceof Date && other instanceof Date) return one.getTime() === other.getTime();
-  const text = ArrayBuffer.isView(one) ? textOf(one) : undefined;
-  return text !== undefined && text === textOf(other);
 }
 
 /** The key of a Map may be an object, which counts by its content. */

@@ -1,14 +1,8 @@
 // The type of the values that a schema gives, apart from its rules: `z.int().max(9)` is a number.
 
-import { encodeData, isPlainObject } from "../../data/data.ts";
+import { encodeData, type Fields } from "../../data/data.ts";
 import type { Validation } from "../schema.ts";
 import type { Parser } from "../node.ts";
-
-export type Fields = Record<string, unknown>;
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && isPlainObject(value);
-}
 
 /** The value of a field, but never one that the object inherits, such as `constructor`. */
 export const ownField = (fields: Fields, name: string): unknown =>

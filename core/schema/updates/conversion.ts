@@ -6,9 +6,9 @@
 //   - A field that `upgrade` passes on as it is gets the changes of `apply` in the old state too.
 //   - Any other field keeps those changes until an older update replaces what it is made of.
 
-import { copyData, setProperty } from "../../data/data.ts";
+import { copyData, type Fields, isFields, setProperty } from "../../data/data.ts";
 import { unlessThrown } from "../../error.ts";
-import { type Fields, hasSameEncoding, isFields, ownField } from "../state/value_type.ts";
+import { hasSameEncoding, ownField } from "../state/value_type.ts";
 
 /** An old state, and what `upgrade` and the later records of `apply` have made of it. */
 export interface Conversion {

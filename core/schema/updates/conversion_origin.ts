@@ -12,10 +12,9 @@ import {
   withFields,
 } from "./conversion.ts";
 import { beginSampling, endSampling, sampledChanges, type Sampling } from "./conversion_sample.ts";
-import { copyData, type Data } from "../../data/data.ts";
+import { copyData, type Data, type Fields, isFields } from "../../data/data.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf } from "../../error.ts";
-import { type Fields, isFields } from "../state/value_type.ts";
 
 export interface Origin {
   /** Empty if the code has no `upgrade`. */

@@ -4,8 +4,8 @@
 // change nothing that depends on the other elements. After the last of them, the whole state is converted to confirm it.
 
 import { afterUpdate, changedFields, type Conversion, type Convert, merge } from "./conversion.ts";
-import { copyData } from "../../data/data.ts";
-import { type Fields, isFields, ownField } from "../state/value_type.ts";
+import { copyData, type Fields, isFields } from "../../data/data.ts";
+import { ownField } from "../state/value_type.ts";
 import { filterFields } from "./state_schema.ts";
 import { unlessThrown } from "../../error.ts";
 import { mapValues } from "../../data/record.ts";

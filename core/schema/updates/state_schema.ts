@@ -1,7 +1,7 @@
 // What a schema in `durable` says: the defaults, and which values an update may set. Stored values never pass through it
 // again, so neither a transform nor a tighter rule changes them.
 
-import { copyData, encodeData, setProperty } from "../../data/data.ts";
+import { copyData, encodeData, type Fields, isFields, setProperty } from "../../data/data.ts";
 import { fieldsOf, isObject } from "../../data/record.ts";
 import { messageOf } from "../../error.ts";
 import type { Parser } from "../node.ts";
@@ -9,13 +9,7 @@ import { describeIssues, type Schema, stepsOf, validate, type Validation } from 
 import { describeMisfit, differencesOf, fillDefaults, isMisfit } from "../state/differences.ts";
 import { applyRules, completed, joined, parseChange } from "../state/parse_change.ts";
 import { typeOf } from "../state/type_of.ts";
-import {
-  type Fields,
-  isFields,
-  type ObjectShape,
-  ownField,
-  type ValueType,
-} from "../state/value_type.ts";
+import { type ObjectShape, ownField, type ValueType } from "../state/value_type.ts";
 import type { Updater } from "../../contract/definition.ts";
 
 export function filterFields(

@@ -10,7 +10,9 @@ import {
   copyData,
   type Data,
   encodeData,
+  type Fields,
   fromJsonValue,
+  isFields,
   setProperty,
   toJsonValue,
 } from "../../data/data.ts";
@@ -22,7 +24,7 @@ import { quickCheck, withQuickCheck } from "../quick_check.ts";
 import { isLarge, plainSchema, type Schema, validate } from "../schema.ts";
 import { describeMisfit, type Difference } from "../state/differences.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
-import { type Fields, hasSameEncoding, isFields, ownField } from "../state/value_type.ts";
+import { hasSameEncoding, ownField } from "../state/value_type.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
 
 const updateField = "ovid.update";

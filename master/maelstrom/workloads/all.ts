@@ -7,9 +7,9 @@ import { broadcast, gSet } from "./gathering.ts";
 import { kafka } from "./kafka.ts";
 import { linKv } from "./lin_kv.ts";
 import { txnListAppend, txnRwRegister } from "./txn.ts";
-import { equalJson } from "../../../sim/checker/model.ts";
 import { randomInteger } from "../../../core/random.ts";
 import type { Call } from "../../../sim/checker/history.ts";
+import { isEqual } from "../../../core/data/equal.ts";
 
 export const echo: Workload = {
   doc: "Answer with the text that was sent",
@@ -20,7 +20,7 @@ export const echo: Workload = {
     },
     check(calls) {
       const wrong = calls.find((call) =>
-        fateOf(call) === "done" && !equalJson(asked(call, "echo"), answered(call, "echo"))
+        fateOf(call) === "done" && !isEqual(asked(call, "echo"), answered(call, "echo"))
       );
       if (wrong === undefined) return undefined;
       return finding("safety", `${nodeOf(wrong)} has not echoed what it was sent`, [wrong]);

@@ -16,13 +16,13 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { typeOf } from "../../../core/grid/grid.ts";
 import { agentId } from "../../../core/id.ts";
 import { type Schema, validate } from "../../../core/schema/schema.ts";
-import { equalJson } from "../../checker/model.ts";
 import { sample } from "../../workload/operations.ts";
 import { answersOf, fill } from "../../workload/template.ts";
 import type { MailTransition } from "../../workload/mail.ts";
 import { withheld } from "../../workload/open_requests.ts";
 import type { Program } from "../../world/definitions.ts";
 import { bodyFor } from "../../../core/schema/fields/message.ts";
+import { isEqual } from "../../../core/data/equal.ts";
 
 type Request = MailSettings["messages"][number];
 type Noting = Pick<Context<unknown, Protocol, never, never, never, never>, "from" | "note">;
@@ -180,7 +180,7 @@ function lateNotice(request: string): string {
 /** The requests that the old workload has as well; all of them if it has none of them, and so tells nothing. */
 function shared<R>(all: readonly R[], former: readonly R[], formOf: (request: R) => unknown): R[] {
   const json = (request: R) => fill(formOf(request), sample);
-  const found = all.filter((each) => former.some((other) => equalJson(json(each), json(other))));
+  const found = all.filter((each) => former.some((other) => isEqual(json(each), json(other))));
   return found.length === 0 ? [...all] : found;
 }
 

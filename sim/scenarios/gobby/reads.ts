@@ -7,11 +7,11 @@ import type { Evidence, ServerState } from "../../../agents/gobby/server/state.t
 import type { Json } from "../../../core/data/data.ts";
 import type { Gobby } from "../../../agents/gobby/machine/operation.ts";
 import type { GobbyOutcome } from "../../../agents/gobby/machine/result.ts";
-import { equalJson } from "../../checker/model.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { GobbyLog } from "./log.ts";
 import { Unsynced } from "../group/unsynced.ts";
 import { type GobbyStage, type UserRequest, watchUsers } from "./stage.ts";
+import { isEqual } from "../../../core/data/equal.ts";
 
 type GobbyReadsOptions = GobbyStage & { readonly log: GobbyLog };
 
@@ -108,7 +108,7 @@ export class GobbyReads {
     const { log, violated } = this.#options;
     const last = log.of({ kind: "key", key, only: "keys" }, 1, revision + 1).at(-1);
     const wanted = last?.kind === "keyStored" ? last.entry : null;
-    if (equalJson(wanted, entry)) return;
+    if (isEqual(wanted, entry)) return;
     violated(
       `${user} reads ${JSON.stringify(entry)} at revision ${revision}, where there was ` +
         `${JSON.stringify(wanted)}`,
@@ -137,7 +137,7 @@ export class GobbyReads {
     const isWhole = length <= limit && length >= Math.min(1, left.length) &&
       more === length < left.length && count === present.size;
     const wanted = left.slice(0, length).map(([key, entry]) => keysOnly ? key : entry);
-    if (isWhole && equalJson(wanted, entries)) return;
+    if (isWhole && isEqual(wanted, entries)) return;
     violated(
       `${user} reads the page ${JSON.stringify(page)} after "${after}", where there was ` +
         JSON.stringify(left.map(([key]) => key)),

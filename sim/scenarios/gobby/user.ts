@@ -7,15 +7,7 @@ import type { EventTarget } from "../../../agents/gobby/machine/operation.ts";
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
-import { equalJson } from "../../checker/model.ts";
-import {
-  type Asking,
-  type News,
-  resultOf,
-  type Script,
-  ScriptRunner,
-  type Steps,
-} from "./script_runner.ts";
+import { type Asking, type News, resultOf, ScriptRunner, type Steps } from "./script_runner.ts";
 import { burst } from "./burst.ts";
 import type { GobbyJudge } from "./judge.ts";
 import type { GobbyLocks, LockOperation } from "./locks.ts";
@@ -23,6 +15,7 @@ import type { GobbyLog } from "./log.ts";
 import { lockDelayMsOf } from "./order.ts";
 import { changePair, changeSingle } from "./pair.ts";
 import type { GobbyStage } from "./stage.ts";
+import { isEqual } from "../../../core/data/equal.ts";
 
 export interface GobbyUserOptions extends GobbyStage {
   readonly name: string;
@@ -335,7 +328,7 @@ export class GobbyUser {
   ): void {
     const { name, log, violated } = this.#options;
     const expected = log.of(target, from, next);
-    if (equalJson(expected, events)) return;
+    if (isEqual(expected, events)) return;
     violated(
       `${name} is told of revisions ${from} to ${next} ${JSON.stringify(events)}, ` +
         `but what happened is ${JSON.stringify(expected)}`,

@@ -1,8 +1,8 @@
 // Random edits of a schema, as a careful or a careless author makes them, each with what it is meant to do to the data.
 
 import { mapValues } from "../../../core/data/record.ts";
-import { type Fields, isFields } from "../../../core/schema/state/value_type.ts";
 import type { Dice, ObjectShape, Shape } from "./shapes.ts";
+import { type Fields, isFields } from "../../../core/data/data.ts";
 
 export type Conversion = (state: Fields) => Fields;
 

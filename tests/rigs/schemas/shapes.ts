@@ -5,7 +5,7 @@ import * as v from "valibot";
 import { z } from "zod";
 import { mapValues } from "../../../core/data/record.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
-import type { Fields } from "../../../core/schema/state/value_type.ts";
+import type { Fields } from "../../../core/data/data.ts";
 
 export type Shape =
   | { kind: "number" | "string" }

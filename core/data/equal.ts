@@ -1,0 +1,39 @@
+// The one deep comparison, for JSON, for stored states, and for whatever a schema makes of them.
+
+import { type Fields, isPlainObject } from "./data.ts";
+
+/**
+ * Whether two values have the same content. A field that is undefined counts as missing. Order counts in Maps and Sets,
+ * but not among fields. Parts that the values share cost nothing.
+ *
+ * @param ignoresClasses Whether `other` may have instances where `one` has plain objects. Their getters count as fields.
+ */
+export function isEqual(one: unknown, other: unknown, ignoresClasses = false): boolean {
+  if (one === other) return true;
+  if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) {
+    return Object.is(one, other);
+  }
+  if (Array.isArray(one) && Array.isArray(other)) {
+    return one.length === other.length &&
+      one.every((each, at) => isEqual(each, other[at], ignoresClasses));
+  }
+  const hasSameClass = Object.getPrototypeOf(one) === Object.getPrototypeOf(other);
+  if (!hasSameClass && kindOf(one, ignoresClasses) !== kindOf(other, ignoresClasses)) return false;
+  if (one instanceof Date) return Object.is(Number(one), Number(other));
+  if (one instanceof Map || one instanceof Set || one instanceof Uint8Array) {
+    return isEqual([...one], [...other as Iterable<unknown>], ignoresClasses);
+  }
+  for (const name of Object.keys(one)) {
+    const part = ignoresClasses || Object.hasOwn(other, name) ? (other as Fields)[name] : undefined;
+    if (!isEqual((one as Fields)[name], part, ignoresClasses)) return false;
+  }
+  return Object.keys(other).every((name) =>
+    Object.hasOwn(one, name) || (other as Fields)[name] === undefined
+  );
+}
+
+/** A Buffer is stored as any other bytes, and a plain object may come from another realm. */
+function kindOf(value: object, ignoresClasses: boolean): unknown {
+  const isBuiltIn = ignoresClasses || isPlainObject(value) || value instanceof Uint8Array;
+  return isBuiltIn ? Object.prototype.toString.call(value) : Object.getPrototypeOf(value);
+}
