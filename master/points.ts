@@ -1,10 +1,11 @@
 // Reads points.json, which says what each test is worth and how it is run. Pure.
 
 import { z } from "zod";
-import { type JsonMember, readJson, toJson } from "../core/config/json.ts";
+import { readJson } from "../core/config/json.ts";
 import { decodeSavedJson } from "../core/config/saved_json.ts";
 import { oneOf, quote, show, showPath } from "../core/config/wording.ts";
 import { visibilities } from "./report.ts";
+import type { Field } from "../core/config/field.ts";
 
 // Some gradebooks take only whole numbers.
 const whole = (min: number, max: number) => {
@@ -54,17 +55,17 @@ export function parsePoints(
   const mistakes: string[] = [];
   const fail: Fail = (offset, why) =>
     mistakes.push(`line ${text.slice(0, offset).split("\n").length}: ${why}`);
-  const root = readJson(text, depthMax, ({ offset, found, wanted }) => {
+  const root = readJson(text, depthMax, (_path, offset, { found, wanted }) => {
     fail(offset, `it ${found}, expected ${wanted}`);
   });
   const worth = new Map<string, Worth>();
   if (root !== undefined && root.kind !== "object") {
-    fail(root.offset, `it is ${show(toJson(root))}, expected an object with the names of tests`);
+    fail(root.offset, `it is ${show(root.value)}, expected an object with the names of tests`);
   }
-  for (const member of root?.kind === "object" ? distinct(root.members, fail) : []) {
+  for (const member of root === undefined ? [] : distinct(root, fail)) {
     const mine = readWorth(member, fail);
     if (mine === undefined) continue;
-    const { key: name, offset } = member;
+    const { key: name, keyOffset: offset } = member;
     worth.set(name, mine);
     if (mine.seed === undefined && !tests.includes(name)) {
       fail(offset, `there is no test ${quote(name)}, expected ${oneOf(tests)}`);
@@ -77,32 +78,28 @@ export function parsePoints(
 }
 
 /** The members; a key that is there twice with different values is a mistake. */
-function distinct(members: readonly JsonMember[], fail: Fail): JsonMember[] {
-  const first = new Map<string, JsonMember>();
-  const textOf = ({ value }: JsonMember) => JSON.stringify(toJson(value));
-  for (const member of members) {
-    const before = first.get(member.key);
-    if (before === undefined) first.set(member.key, member);
-    else if (textOf(before) !== textOf(member)) {
-      fail(member.offset, `duplicate key ${quote(member.key)}, with another value`);
-    }
+function distinct(object: Field, fail: Fail): Field[] {
+  for (const { key, keyOffset, value } of object.members) {
+    if (JSON.stringify(value) === JSON.stringify(object.get(key)?.value)) continue;
+    fail(keyOffset, `duplicate key ${quote(key)}, with another value`);
   }
-  return [...first.values()];
+  return object.members.filter((member) => member === object.get(member.key));
 }
 
-function readWorth({ key: name, offset, value }: JsonMember, fail: Fail): Worth | undefined {
-  const isShort = value.kind !== "object";
-  const members = isShort ? [{ key: "points", offset, value }] : distinct(value.members, fail);
-  const entries = members.map(({ key, value }) => [key, toJson(value)] as const);
+function readWorth(test: Field, fail: Fail): Worth | undefined {
+  const { key: name, keyOffset, value } = test;
+  const isShort = test.kind !== "object";
+  const members = isShort ? [{ key: "points", keyOffset, value }] : distinct(test, fail);
+  const entries = members.map(({ key, value }) => [key, value] as const);
   const parsed = worthSchema.safeParse(Object.fromEntries(entries));
-  for (const { key, offset, value } of members) {
+  for (const { key, keyOffset: offset, value } of members) {
     const issue = parsed.error?.issues.find(({ path }) => path[0] === key);
     if (!keys.includes(key)) {
       fail(offset, `${showPath([name])} has the key ${quote(key)}, expected ${oneOf(keys)}`);
     } else if (issue !== undefined) {
       const wanted = issue.message + (isShort ? `, or an object with ${keys.join(", ")}` : "");
       const path = showPath(isShort ? [name] : [name, key]);
-      fail(offset, `${path} is ${show(toJson(value))}, expected ${wanted}`);
+      fail(offset, `${path} is ${show(value)}, expected ${wanted}`);
     }
   }
   return parsed.data;

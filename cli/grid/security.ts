@@ -3,7 +3,7 @@
 import { fileNameOf } from "../../admin/folders.ts";
 import { namesWithCertificates, readPem, securityFiles } from "../../admin/keys/security.ts";
 import { exists } from "../../box/if_there.ts";
-import { collectProblems, type Problem, type Source } from "../../core/config/problem.ts";
+import { type Problem, Problems, type Source } from "../../core/config/problem.ts";
 import { shellWord } from "../../core/config/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 
@@ -29,7 +29,7 @@ export async function warnOfExpiry(
     if (end - now > warnedDays * dayMs) return undefined;
     return `${end < now ? "has expired" : "expires"} on ${new Date(end).toISOString()}`;
   };
-  const problems = collectProblems(source.file);
+  const problems = new Problems(source.file);
   const names = [...new Set([...boxes.map(fileNameOf), ...namesWithCertificates(file, security)])];
   const files = names.map((name) => securityFiles(file, security, name));
   const certificates = [

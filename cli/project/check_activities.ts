@@ -8,7 +8,7 @@ import type { GridFile } from "../../admin/grid_file.ts";
 import { findBelow, repeatsPluginError } from "../../box/start/loader.ts";
 import { bundlePlugin } from "../../box/plugins/bundle.ts";
 import { declaredActivities, withOwners } from "../../core/config/check.ts";
-import { collectProblems, type Problem } from "../../core/config/problem.ts";
+import { type Problem, Problems } from "../../core/config/problem.ts";
 import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { resolve } from "@std/path";
@@ -23,7 +23,7 @@ export async function checkActivities(
   { runModules, allSandboxed }: { readonly runModules: boolean; readonly allSandboxed: boolean },
 ): Promise<{ problems: Problem[]; notRun: string[] }> {
   const source = withOwners(file, draft);
-  const problems = collectProblems(source.file);
+  const problems = new Problems(source.file);
   const notRun = new Set<string>();
   if (runModules && !allSandboxed) loadEnvFile(path);
   const entries = [...draft.agents.values()];

@@ -3,18 +3,19 @@
 import type { GridFile } from "../../admin/grid_file.ts";
 import { agentOptions, unknownOptionsOf } from "../../core/config/agent_options.ts";
 import { withOwners } from "../../core/config/check.ts";
-import { collectProblems, type Finding, type Problem } from "../../core/config/problem.ts";
+import { type Problem, Problems } from "../../core/config/problem.ts";
 import type { AgentShape } from "../../core/config/shape.ts";
 import { perhaps, quote } from "../../core/config/wording.ts";
 import { rewindType } from "../../core/workflow/protocol.ts";
 import { exposedBy, isGateway } from "../../core/grid/gateway.ts";
 import { unsendableIn } from "../../core/config/unsendable.ts";
 import { printable } from "../../core/text/escape.ts";
+import type { Finding } from "../../core/config/field.ts";
 
 /** Warns of misspelt options, of schemas whose values cannot be sent, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {
   const source = withOwners(written, draft);
-  const problems = collectProblems(source.file);
+  const problems = new Problems(source.file);
   const agents = [...draft.agents.values()].flatMap(({ id, type = "", attrs }) => {
     const shape = lookUp(type);
     return shape === undefined || "error" in shape ? [] : [{ id, type, attrs, shape }];

@@ -8,7 +8,7 @@ import type { Draft, DraftEntry } from "./draft.ts";
 import { expandAgents } from "./expand.ts";
 import { severalKeys } from "./form.ts";
 import { readBy } from "./issues.ts";
-import { collectProblems, type Problem, type Report, type Source } from "./problem.ts";
+import { type Problem, Problems, type Report, type Source } from "./problem.ts";
 import { builtInComposites } from "./composite.ts";
 import { type AgentShape, type LookUp, mayHoldMembers, mayLack } from "./shape.ts";
 import { oneOf, type Path, perhaps, quote, showPath } from "./wording.ts";
@@ -48,7 +48,7 @@ export interface CheckOptions {
  */
 export function checkGrid(draft: Draft, file: Source, options: CheckOptions): Problem[] {
   const source = withOwners(file, draft);
-  const problems = collectProblems(source.file);
+  const problems = new Problems(source.file);
   const ids = [...expandAgents(draft).keys()];
   const checking: Checking = {
     draft,

@@ -20,9 +20,9 @@ import type { Draft, DraftEntry } from "./draft.ts";
 import { gridLimits } from "./form.ts";
 import { readJson } from "./json.ts";
 import { readAgent } from "./read_agent.ts";
-import { builtInComposites, type Services } from "./composite.ts";
+import { builtInComposites, type ServiceAgents, type Services } from "./composite.ts";
 import { oneOf, showPath } from "./wording.ts";
-import { Field, type ReportAt } from "./field.ts";
+import type { ReportAt } from "./field.ts";
 
 type Agents = ReadonlyMap<AgentId, DraftEntry>;
 
@@ -64,21 +64,14 @@ export function addComposites(
 function readMade(
   { id, routes, compatibility }: DraftEntry,
   boxes: readonly BoxId[],
-  made: unknown,
+  made: ServiceAgents,
 ): DraftEntry[] {
   const refuse: ReportAt = (path, _offset, { found, wanted }) => {
     throw new TypeError(`${showPath(path)} ${found}, expected ${wanted}`);
   };
-  const root = readJson(
-    JSON.stringify(made),
-    gridLimits.depthMax,
-    ({ path, offset, ...problem }) => {
-      refuse(path, offset, problem);
-    },
-  );
-  const members = root?.kind === "object" ? root.members : [];
-  return members.flatMap(({ key, value }) => {
-    const named = new Field(value, refuse, [`${id}/${key}`]);
+  const agents = Object.entries(made).map(([key, agent]) => [`${id}/${key}`, agent]);
+  const root = readJson(JSON.stringify(Object.fromEntries(agents)), gridLimits.depthMax, refuse);
+  return (root?.members ?? []).flatMap((named) => {
     const entry = readAgent(named);
     if (entry === undefined) return [];
     const strange = (entry.boxes ?? [entry.box]).find((box) => box && !boxes.includes(box));

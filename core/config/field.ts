@@ -4,52 +4,72 @@
 import type { Json } from "../data/data.ts";
 import { idLengthMax, isToken } from "../id.ts";
 import { gridLimits } from "./form.ts";
-import { type JsonMember, type JsonNode, toJson } from "./json.ts";
-import type { Finding } from "./problem.ts";
 import { oneOf, type Path, perhaps, show } from "./wording.ts";
+
+/** What a problem says, without its place. The fields are those of `Problem`. */
+export interface Finding {
+  readonly found: string;
+  readonly wanted: string;
+  readonly hint?: string | undefined;
+  readonly failsCheck?: true;
+}
 
 export type ReportAt = (path: Path, offset: number, finding: Finding) => void;
 
-/** A value that knows its place, and reports its errors there. */
+/** Where a value stands in an object or an array. */
+interface Slot {
+  readonly parent: Field;
+  readonly step: string | number;
+  readonly keyOffset: number;
+}
+
+/** A value that knows its place, and reports its errors there. json.ts builds them. */
 export class Field {
+  /** Those of an object, in the order of the text, with duplicates. */
+  readonly members: Field[] = [];
+  /** Those of an array. */
+  readonly items: Field[] = [];
+  scalar: string | number | boolean | null = null;
+  #byKey: Map<string, Field> | undefined;
+
+  /** Adds itself to its parent. Only the root has no `slot`. */
   constructor(
-    readonly node: JsonNode,
+    readonly kind: "object" | "array" | "scalar",
+    readonly offset: number,
     readonly reportAt: ReportAt,
-    readonly path: Path = [],
-    readonly keyOffset: number = node.offset,
-  ) {}
+    readonly slot?: Slot,
+  ) {
+    slot?.parent[typeof slot.step === "number" ? "items" : "members"].push(this);
+  }
 
   get key(): string {
-    return String(this.path.at(-1));
+    return String(this.slot?.step);
   }
 
+  get keyOffset(): number {
+    return this.slot?.keyOffset ?? this.offset;
+  }
+
+  get path(): Path {
+    return this.slot === undefined ? [] : [...this.slot.parent.path, this.slot.step];
+  }
+
+  /** As plain data. Of duplicate keys the last one counts, as in `JSON.parse`. */
   get value(): Json {
-    return toJson(this.node);
-  }
-
-  /** Empty unless it is an object. */
-  get members(): Field[] {
-    return this.node.kind === "object" ? this.node.members.map((each) => this.#child(each)) : [];
-  }
-
-  /** Empty unless it is an array. */
-  get items(): Field[] {
-    const items = this.node.kind === "array" ? this.node.items : [];
-    return items.map((item, index) => new Field(item, this.reportAt, [...this.path, index]));
+    if (this.kind === "scalar") return this.scalar;
+    if (this.kind === "array") return this.items.map(({ value }) => value);
+    // Unlike assignment, this also makes a property of the name __proto__.
+    return Object.fromEntries(this.members.map(({ key, value }) => [key, value]));
   }
 
   /** Its first member with this key. */
   get(key: string): Field | undefined {
-    const member = this.node.kind === "object" ? this.node.byKey.get(key) : undefined;
-    return member && this.#child(member);
-  }
-
-  #child({ key, offset, value }: JsonMember): Field {
-    return new Field(value, this.reportAt, [...this.path, key], offset);
+    this.#byKey ??= new Map(this.members.toReversed().map((member) => [member.key, member]));
+    return this.#byKey.get(key);
   }
 
   report(finding: Finding): undefined {
-    this.reportAt(this.path, this.node.offset, finding);
+    this.reportAt(this.path, this.offset, finding);
   }
 
   reportKey(finding: Finding): undefined {
@@ -63,8 +83,8 @@ export class Field {
 
   /** Whether it is an object. Reports an error if not. */
   requireObject(wanted: string): boolean {
-    if (this.node.kind !== "object") this.refuse(wanted);
-    return this.node.kind === "object";
+    if (this.kind !== "object") this.refuse(wanted);
+    return this.kind === "object";
   }
 
   /** Whether its key is a valid name of an agent or a destination. Reports an error if not. */

@@ -8,8 +8,9 @@ import {
   toJsonSchema,
   validate,
 } from "../schema/schema.ts";
-import type { Finding, Report } from "./problem.ts";
+import type { Report } from "./problem.ts";
 import { count, oneOf, type Path, perhaps, show } from "./wording.ts";
+import type { Finding } from "./field.ts";
 
 /** A value or key that a schema refuses. */
 interface Refusal extends Finding {

@@ -1,11 +1,18 @@
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
-import { type JsonNode, type JsonProblem, readJson, toJson } from "./json.ts";
-import { showPath } from "./wording.ts";
+import { readJson } from "./json.ts";
+import { type Path, showPath } from "./wording.ts";
+import type { Field, Finding } from "./field.ts";
 
-function read(text: string, depthMax = 128): { root: JsonNode | undefined; faults: JsonProblem[] } {
-  const faults: JsonProblem[] = [];
-  const root = readJson(text, depthMax, (fault) => faults.push(fault));
+type Fault = Finding & { path: Path; offset: number };
+
+function read(text: string, depthMax = 128): { root: Field | undefined; faults: Fault[] } {
+  const faults: Fault[] = [];
+  const root = readJson(
+    text,
+    depthMax,
+    (path, offset, finding) => faults.push({ path, offset, ...finding }),
+  );
   return { root, faults };
 }
 
@@ -19,11 +26,11 @@ function faultsOf(text: string): string[] {
 Deno.test("readJson: keeps the order of the text and where everything stands", () => {
   const { root } = read('{ "10": [1, "x"], "2": null }');
   assert(root?.kind === "object");
-  assertEquals(root.members.map(({ key, offset, value }) => [key, offset, value.offset]), [
+  assertEquals(root.members.map(({ key, keyOffset, offset }) => [key, keyOffset, offset]), [
     ["10", 2, 8],
     ["2", 18, 23],
   ]);
-  const list = root.byKey.get("10")?.value;
+  const list = root.get("10");
   assert(list?.kind === "array");
   assertEquals(list.items.map(({ offset }) => offset), [9, 12]);
 });
@@ -32,9 +39,9 @@ Deno.test("readJson: keeps duplicate keys, the first of them by key", () => {
   const { root, faults } = read('{ "a": 1, "a": 2 }');
   assert(root?.kind === "object");
   assertEquals(faults, []);
-  assertEquals(root.members.map(({ value }) => toJson(value)), [1, 2]);
-  assertEquals(root.byKey.get("a"), root.members[0]);
-  assertEquals(toJson(root), { a: 2 });
+  assertEquals(root.members.map(({ value }) => value), [1, 2]);
+  assertEquals(root.get("a"), root.members[0]);
+  assertEquals(root.value, { a: 2 });
 });
 
 Deno.test("readJson: goes on after faults that leave no doubt", () => {
@@ -48,7 +55,7 @@ Deno.test("readJson: goes on after faults that leave no doubt", () => {
   for (const e of ["\\q", "\\u12", "\t"]) {
     const { root } = read(`{ "a": [1, 2,], "b": { "c": 3, } "d": 4, "e": "${e}" }`);
     assert(root !== undefined);
-    const { e: _, ...rest } = Object(toJson(root));
+    const { e: _, ...rest } = Object(root.value);
     assertEquals(rest, { a: [1, 2], b: { c: 3 }, d: 4 });
   }
 });
@@ -104,10 +111,10 @@ Deno.test("readJson: reads -0 as 0, as every other box would", () => {
   assertStrictEquals(root.value, 0);
 });
 
-Deno.test("toJson: makes a property of the name __proto__, not a prototype", () => {
+Deno.test("Field.value: makes a property of the name __proto__, not a prototype", () => {
   const { root } = read('{ "__proto__": { "a": 1 } }');
   assert(root !== undefined);
-  const value = Object(toJson(root));
+  const value = Object(root.value);
   assertEquals(Object.keys(value), ["__proto__"]);
   assertEquals(value.a, undefined);
 });
@@ -147,7 +154,7 @@ Deno.test("readJson: accepts what JSON.parse accepts, and nothing else", () => {
       const wanted = twin(text);
       assertEquals(faults.length === 0, wanted !== undefined, text);
       if (root !== undefined && faults.length === 0) {
-        assertEquals<unknown>(toJson(root), wanted, text);
+        assertEquals<unknown>(root.value, wanted, text);
       }
     }),
     { numRuns: 2000 },

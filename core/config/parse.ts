@@ -7,19 +7,19 @@ import { natsServers } from "../grid/nats_servers.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { addComposites, gridOf, ownerOf } from "./expand.ts";
 import { gridKeys, gridLimits, natsPattern, securityKeys } from "./form.ts";
-import { type JsonNode, type JsonObject, readJson, toJson } from "./json.ts";
+import { readJson } from "./json.ts";
 import {
-  collectProblems,
   type PlaceOf,
   placesOf,
   type Problem,
+  Problems,
   type Source,
   sourceOf,
 } from "./problem.ts";
 import { readAgent } from "./read_agent.ts";
 import { builtInComposites, type Services } from "./composite.ts";
 import { count, type Path, perhaps, quote, show } from "./wording.ts";
-import { Field, type ReportAt } from "./field.ts";
+import type { Field, ReportAt } from "./field.ts";
 
 /** How many targets an error shows. */
 const shownTargetsMax = 10;
@@ -60,7 +60,7 @@ export interface ParseOptions {
  */
 export function parseGrid(text: string, file: string, options: ParseOptions = {}): ParsedGrid {
   const shownAs = options.shownAs ?? file;
-  const problems = collectProblems(shownAs);
+  const problems = new Problems(shownAs);
   // Skips a byte order mark.
   const body = text.startsWith("\uFEFF") ? text.slice(1) : text;
   const placeOf = placesOf(body, shownAs);
@@ -69,7 +69,7 @@ export function parseGrid(text: string, file: string, options: ParseOptions = {}
     (path, offset, finding) => problems.add(placeOf(path, offset), finding),
   );
   const form = root === undefined ? emptyForm : formOf(root);
-  const source = sourceOf(shownAs, form.agentsPath, root?.node, placeOf);
+  const source = sourceOf(shownAs, form.agentsPath, root, placeOf);
   if (root !== undefined) {
     reportKeys(root, form.agentsPath, placeOf);
     reportNumber(root, form);
@@ -103,23 +103,19 @@ function readRoot(text: string, report: ReportAt): Field | undefined {
     });
   }
   if (text.trim() === "") return void report([], 0, { found: "is empty", wanted });
-  const node = readJson(text, gridLimits.depthMax, ({ path, offset, ...finding }) => {
-    report(path, offset, finding);
-  });
-  const root = node && new Field(node, report);
+  const root = readJson(text, gridLimits.depthMax, report);
   return root?.requireObject(wanted) ? root : undefined;
 }
 
 /** Where the agents are, and which other keys there are. */
 interface Form {
-  /** Whether the agents stand under "agents". */
-  readonly extended: boolean;
+  /** Empty unless the agents stand under "agents". */
   readonly agentsPath: Path;
   readonly agents: readonly Field[];
   readonly others: readonly Field[];
 }
 
-const emptyForm: Form = { extended: false, agentsPath: [], agents: [], others: [] };
+const emptyForm: Form = { agentsPath: [], agents: [], others: [] };
 
 /**
  * Tells the two forms apart. "agents" holds the agents, unless it looks like an agent itself: a grid in GoOvid's form
@@ -129,12 +125,11 @@ function formOf(root: Field): Form {
   const holder = root.get("agents");
   if (holder !== undefined && !looksLikeAgent(holder)) {
     const agents = root.members.flatMap((field) => field.key === "agents" ? field.members : []);
-    return { extended: true, agentsPath: ["agents"], agents, others: root.members };
+    return { agentsPath: ["agents"], agents, others: root.members };
   }
   const keys: readonly string[] = gridKeys;
   const isOther = (field: Field) => keys.includes(field.key) && !looksLikeAgent(field);
   return {
-    extended: false,
     agentsPath: [],
     agents: root.members.filter((member) => !isOther(member)),
     others: root.members.filter(isOther),
@@ -143,15 +138,13 @@ function formOf(root: Field): Form {
 
 /** Whether an object has a `type` or a `box` or `boxes` that is not itself an object, as agents of those names would be. */
 function looksLikeAgent(field: Field): boolean {
-  return ["type", "box", "boxes"].some((key) =>
-    (field.get(key)?.node.kind ?? "object") !== "object"
-  );
+  return ["type", "box", "boxes"].some((key) => (field.get(key)?.kind ?? "object") !== "object");
 }
 
 function reportNumber(root: Field, form: Form): void {
-  const holder = form.extended ? root.get("agents") : root;
+  const holder = form.agentsPath.length > 0 ? root.get("agents") : root;
   // An "agents" that is not an object has its own error.
-  if (holder?.node.kind !== "object") return;
+  if (holder?.kind !== "object") return;
   const number = form.agents.length;
   const { agentsMax } = gridLimits;
   if (number > 0 && number <= agentsMax) return;
@@ -183,7 +176,7 @@ function readOthers(form: Form): Omit<Draft, "agents" | "services"> {
   const others = { plugins };
   for (const field of form.others) {
     // The address of a schema cannot be mistaken for an agent, and editors need it in both forms.
-    if (!form.extended && field.key !== "$schema") {
+    if (form.agentsPath.length === 0 && field.key !== "$schema") {
       const hints = form.agents.map(({ key }) => perhaps(key, ["agents"]));
       field.reportKey({
         found: "stands beside the agents",
@@ -264,11 +257,11 @@ function reportKeys(field: Field, agentsPath: Path, placeOf: PlaceOf): void {
     const first = field.get(member.key) ?? member;
     if (member.key === "__proto__") {
       member.reportKey({ found: "is not allowed as a key", wanted: "" });
-    } else if (first.node !== member.node) {
+    } else if (first !== member) {
       const { line, column } = placeOf(first.path, first.keyOffset);
       member.reportKey({
         found: `is a duplicate key, first defined at ${line}:${column}`,
-        wanted: wantedOnce(field.node, member, agentsPath),
+        wanted: wantedOnce(field, member, agentsPath),
       });
     }
     reportKeys(member, agentsPath, placeOf);
@@ -276,12 +269,12 @@ function reportKeys(field: Field, agentsPath: Path, placeOf: PlaceOf): void {
 }
 
 /** What is expected in place of a duplicate key, if that is not obvious. */
-function wantedOnce(parent: JsonNode, { key, path }: Field, agentsPath: Path): string {
+function wantedOnce(parent: Field, { key, path }: Field, agentsPath: Path): string {
   const depth = agentsPath.every((step, index) => path[index] === step)
     ? path.length - agentsPath.length
     : 0;
   if (depth === 1) return "one agent with this id";
-  if (depth === 3 && path.at(-2) === "routes" && parent.kind === "object") {
+  if (depth === 3 && path.at(-2) === "routes") {
     const targets = mergedTargets(parent, key);
     return targets === undefined
       ? "one entry with all its agents"
@@ -291,12 +284,12 @@ function wantedOnce(parent: JsonNode, { key, path }: Field, agentsPath: Path): s
 }
 
 /** All targets of a duplicate destination, merged into one; GoOvid's README defined one twice. */
-function mergedTargets(routes: JsonObject, key: string): string | undefined {
+function mergedTargets(routes: Field, key: string): string | undefined {
   const targets = new Map<string, string>();
   for (const member of routes.members) {
     if (member.key !== key) continue;
-    if (member.value.kind !== "object") return undefined;
-    for (const target of member.value.members) targets.set(target.key, show(toJson(target.value)));
+    if (member.kind !== "object") return undefined;
+    for (const target of member.members) targets.set(target.key, show(target.value));
   }
   if (targets.size === 0) return undefined;
   const shown = [...targets].slice(0, shownTargetsMax).map(([agent, port]) =>

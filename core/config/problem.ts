@@ -3,8 +3,8 @@
 
 import { countBefore } from "../data/binary_search.ts";
 import { gridLimits } from "./form.ts";
-import type { JsonNode } from "./json.ts";
 import { count, type Path, showPath } from "./wording.ts";
+import type { Field, Finding } from "./field.ts";
 
 /** A position in a grid file. */
 export interface Place {
@@ -77,77 +77,49 @@ export function compareProblems(a: Problem, b: Problem): number {
   return a.line - b.line || a.column - b.column;
 }
 
-/** What a problem says, without its place. */
-export interface Finding extends Pick<Problem, "found" | "wanted" | "failsCheck"> {
-  readonly hint?: string | undefined;
-}
-
 /** Reports a problem of the value at `path` of a grid, or of its key. */
 export type Report = (path: Path, finding: Finding, part?: "key" | "value") => void;
 
-/** Collects problems. Beyond a limit, it only counts them. */
-export interface Collector {
-  add(place: Place, finding: Finding): void;
-  warn(place: Place, finding: Finding): void;
+/** Collects the problems of a file. Beyond a limit, it only counts them. */
+export class Problems {
   /** Whether the grid must not run. */
-  readonly failed: boolean;
-  /** All problems by position. If there were too many, one more that counts the rest. */
-  list(): Problem[];
-}
+  failed = false;
+  readonly #told: Problem[] = [];
+  #untold = 0;
 
-/** An empty collector. */
-export function collectProblems(file: string): Collector {
-  const problems: Problem[] = [];
-  let untold = 0;
-  let failed = false;
-  const put =
-    (severity: "error" | "warning"): Collector["add"] => (place, { hint, ...problem }) => {
-      failed ||= severity === "error";
-      if (problems.length >= gridLimits.problemsMax) {
-        untold++;
-      } else {
-        problems.push({ ...place, severity, ...problem, ...(hint === undefined ? {} : { hint }) });
-      }
-    };
-  return {
-    add: put("error"),
-    warn: put("warning"),
-    get failed() {
-      return failed;
-    },
-    list() {
-      const listed = problems.toSorted(compareProblems);
-      if (untold > 0) {
-        listed.push({
-          file,
-          path: "",
-          line: 0,
-          column: 0,
-          severity: failed ? "error" : "warning",
-          found: `has ${count(untold, "more problem")}`,
-          wanted: "those above corrected first",
-        });
-      }
-      return listed;
-    },
-  };
+  constructor(readonly file: string) {}
+
+  add(place: Place, { hint, ...finding }: Finding, severity: Problem["severity"] = "error"): void {
+    this.failed ||= severity === "error";
+    if (this.#told.length >= gridLimits.problemsMax) this.#untold++;
+    else this.#told.push({ ...place, severity, ...finding, ...hint !== undefined && { hint } });
+  }
+
+  warn(place: Place, finding: Finding): void {
+    this.add(place, finding, "warning");
+  }
+
+  /** All problems by position. If there were too many, one more that counts the rest. */
+  list(): Problem[] {
+    const listed = this.#told.toSorted(compareProblems);
+    if (this.#untold === 0) return listed;
+    return [...listed, {
+      ...noSource.locate([]),
+      file: this.file,
+      severity: this.failed ? "error" : "warning",
+      found: `has ${count(this.#untold, "more problem")}`,
+      wanted: "those above corrected first",
+    }];
+  }
 }
 
 /** The position of `offset`; `path` is its name in problems. */
 export type PlaceOf = (path: Path, offset: number) => Place;
 
-const lineFeed = 10;
-const carriageReturn = 13;
-
 /** The places of a text. Lines end with a line feed, a carriage return, or both. */
 export function placesOf(text: string, file: string): PlaceOf {
-  const starts = [0];
-  for (let offset = 0; offset < text.length; offset++) {
-    const sign = text.charCodeAt(offset);
-    if (sign === lineFeed || sign === carriageReturn && text.charCodeAt(offset + 1) !== lineFeed) {
-      starts.push(offset + 1);
-    }
-  }
+  const ends = text.matchAll(/\r\n?|\n/g);
+  const starts = [0, ...Array.from(ends, (end) => end.index + end[0].length)];
   return (path, offset) => {
     const line = countBefore(starts.length, (at) => (starts[at] ?? 0) <= offset);
     return { file, path: showPath(path), line, column: offset - (starts[line - 1] ?? 0) + 1 };
@@ -158,30 +130,28 @@ export function placesOf(text: string, file: string): PlaceOf {
 export function sourceOf(
   file: string,
   agentsPath: Path,
-  root: JsonNode | undefined,
+  root: Field | undefined,
   placeOf: PlaceOf,
 ): Source {
   return {
     file,
     agentsPath,
     locate(path, part = "value") {
-      let node = root;
-      let offset = root?.offset ?? 0;
-      for (const [index, step] of path.entries()) {
-        const member = node?.kind === "object" ? node.byKey.get(String(step)) : undefined;
-        const item = node?.kind === "array" ? itemOf(node.items, step) : undefined;
-        node = member?.value ?? item;
-        if (node === undefined) break;
-        const atKey = part === "key" && index === path.length - 1;
-        offset = atKey && member !== undefined ? member.offset : node.offset;
+      let field = root;
+      for (const step of path) {
+        const inner = field && partOf(field, step);
+        if (inner === undefined) return placeOf(path, field?.offset ?? 0);
+        field = inner;
       }
-      return placeOf(path, offset);
+      return placeOf(path, field?.[part === "key" ? "keyOffset" : "offset"] ?? 0);
     },
   };
 }
 
-/** An item by its index or, as the targets of a route, by its value. */
-function itemOf(items: readonly JsonNode[], step: string | number): JsonNode | undefined {
-  const named = items.find((item) => item.kind === "scalar" && item.value === step);
-  return typeof step === "number" ? items[step] : named ?? items[Number(step)];
+/** A member by its key. An item by its index or, as the targets of a route, by its value. */
+function partOf(field: Field, step: string | number): Field | undefined {
+  const named = typeof step === "string"
+    ? field.items.find(({ scalar }) => scalar === step)
+    : undefined;
+  return field.get(String(step)) ?? named ?? field.items[Number(step)];
 }

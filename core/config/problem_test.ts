@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { gridLimits } from "./form.ts";
-import { collectProblems, describeProblem, noSource, type Problem } from "./problem.ts";
+import { collectProblems, describeProblem, noSource, type Problem, Problems } from "./problem.ts";
 
 const problem: Problem = {
   file: "grid.json",
@@ -50,7 +50,7 @@ Deno.test("noSource: names the path and has no lines", () => {
 });
 
 Deno.test("collectProblems: lists problems by place, and fails by errors alone", () => {
-  const problems = collectProblems("a");
+  const problems = new Problems("a");
   const at = (line: number, column: number) => ({ file: "a", path: "", line, column });
   const words = { found: "f", wanted: "w" };
   problems.warn(at(2, 2), words);
@@ -68,7 +68,7 @@ Deno.test("collectProblems: lists problems by place, and fails by errors alone",
 });
 
 Deno.test("collectProblems: counts those beyond its limit", () => {
-  const problems = collectProblems("a");
+  const problems = new Problems("a");
   const words = { found: "f", wanted: "w" };
   for (let i = 0; i < gridLimits.problemsMax; i++) problems.warn(noSource.locate([]), words);
   assertEquals(problems.list().length, gridLimits.problemsMax);

@@ -186,7 +186,7 @@ function readBoxes(field: Field): BoxId[] {
 }
 
 function readFounders(field: Field, agent: Field): number | undefined {
-  const boxes = agent.get("boxes")?.node;
+  const boxes = agent.get("boxes");
   const max = boxes?.kind === "array" ? boxes.items.length : gridLimits.boxesMax;
   return field.integer(1, max, `the number of boxes that it began with, 1 to ${max}`);
 }
@@ -222,7 +222,7 @@ function readRoutes(field: Field): DraftEntry["routes"] {
 /** Reads a list of agents, or an object of agents and the ports at which text reaches them. */
 function readTargets(route: Field): Target[] {
   const ports = new Map<string, number>();
-  if (route.node.kind === "scalar") {
+  if (route.kind === "scalar") {
     route.refuse('a list of agents such as ["ann"], or an object of agents and their ports');
   }
   for (const target of route.members) {

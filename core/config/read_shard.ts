@@ -5,9 +5,16 @@ import { placeShards, type ShardPlacement } from "../grid/placement.ts";
 import { type BoxId, isToken } from "../id.ts";
 import { readBox } from "./address.ts";
 import { gridLimits } from "./form.ts";
-import type { Finding } from "./problem.ts";
 import { plural, quote, show } from "./wording.ts";
-import { type Field, integerSchema, isBetween, type JsonSchema, objectOf, ref } from "./field.ts";
+import {
+  type Field,
+  type Finding,
+  integerSchema,
+  isBetween,
+  type JsonSchema,
+  objectOf,
+  ref,
+} from "./field.ts";
 import type { Sharding } from "../grid/shard.ts";
 
 export const shardSchema: JsonSchema = {

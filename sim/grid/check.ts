@@ -6,12 +6,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import type { Draft } from "../../core/config/draft.ts";
 import { readBy } from "../../core/config/issues.ts";
-import {
-  collectProblems,
-  type Problem,
-  type Report,
-  type Source,
-} from "../../core/config/problem.ts";
+import { type Problem, Problems, type Report, type Source } from "../../core/config/problem.ts";
 import { type AgentShape, fieldNamesOf, type LookUp } from "../../core/config/shape.ts";
 import {
   drawnHoles,
@@ -42,7 +37,7 @@ export interface CheckedSimulation {
 
 /** Checks the "simulation" of a draft that has one. */
 export function checkSimulation(draft: Draft, source: Source, lookUp: LookUp): CheckedSimulation {
-  const problems = collectProblems(source.file);
+  const problems = new Problems(source.file);
   if (draft.simulation === undefined) return { simulation: undefined, problems: [] };
   const report: Report = (path, finding, part) =>
     problems.add(source.locate([root, ...path], part), finding);

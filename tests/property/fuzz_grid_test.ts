@@ -6,7 +6,7 @@ import { builtIns } from "../../agents/registry.ts";
 import { parseBox } from "../../core/config/address.ts";
 import { checkGrid } from "../../core/config/check.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
-import { readJson, toJson } from "../../core/config/json.ts";
+import { readJson } from "../../core/config/json.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem, type Problem } from "../../core/config/problem.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -96,7 +96,7 @@ function readGrid(text: string): Reading {
 /** Reads as JSON.parse does, except for duplicate keys, numbers that are too large, depth, and -0. */
 function readPlainJson(text: string): Reading {
   const faults: string[] = [];
-  const node = readJson(text, 64, ({ offset, found, wanted }) => {
+  const node = readJson(text, 64, (_path, offset, { found, wanted }) => {
     assert(offset >= 0 && offset <= text.length);
     faults.push(`found ${found}, expected ${wanted}`);
   });
@@ -113,7 +113,7 @@ function readPlainJson(text: string): Reading {
     return { refused: faults.join("\n") || "empty" };
   }
   assert(isJson, "JSON.parse refuses it");
-  const taken = toJson(node);
+  const taken = node.value;
   const printed = JSON.stringify(taken);
   assertEquals(printed, JSON.stringify(native));
   return { taken, printed };
