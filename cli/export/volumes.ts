@@ -4,7 +4,7 @@
 import { parse } from "@std/yaml";
 import { readBox } from "../../core/config/address.ts";
 import { quote } from "../../core/config/wording.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, valueAt } from "../../core/data/record.ts";
 import { unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { UsageError } from "../shell/command.ts";
@@ -138,10 +138,6 @@ export function hasBackup(text: string): boolean {
 
 function documentsIn(text: string): unknown[] {
   return unlessThrown(() => text.split(/^---\r?$/m).map((document) => parse(document))) ?? [];
-}
-
-function valueAt(document: unknown, path: readonly (string | number)[]): unknown {
-  return path.reduce((value, key) => fieldsOf(value)[key], document);
 }
 
 function compositesIn(document: unknown): [name: string, address: unknown][] {

@@ -422,11 +422,8 @@ function checkQuestions(shape: AgentShape, { path, draft, options, warn }: Entry
 function checkTerminal(shape: AgentShape, { entry, path, terminals, warn }: EntryChecking): void {
   const { id, box } = entry;
   if (box === undefined || !shape.devices?.includes("terminal")) return;
-  const first = terminals.get(box);
-  if (first === undefined) {
-    terminals.set(box, id);
-    return;
-  }
+  const first = terminals.getOrInsert(box, id);
+  if (first === id) return;
   const found = `uses the terminal of box ${box} beside ${quote(first)}`;
   warn(path, { found, wanted: "one such agent in a box" }, "key");
 }

@@ -8,6 +8,7 @@ import type { AgentId, BoxId } from "../id.ts";
 import { noFields, plainSchema, type Schema, validate } from "../schema/schema.ts";
 import type { Sharding } from "../grid/shard.ts";
 import type { Consensus } from "../grid/parts.ts";
+import type { Timing } from "../grid/timing.ts";
 
 /** The entry of a composite in a grid file. */
 export interface ServiceEntry<A> {
@@ -20,7 +21,7 @@ export interface ServiceEntry<A> {
 }
 
 /** An agent of a composite, as a grid file would have it. */
-export interface ServiceAgent {
+export interface ServiceAgent extends Timing {
   /** A built-in type, or the path of a plugin, relative to the file of the composite. */
   readonly type: string;
   /** Its box. Either this or `boxes` is required. */
@@ -31,10 +32,6 @@ export interface ServiceAgent {
   readonly consensus?: Consensus;
   /** The field that divides it, and the number of its shards. */
   readonly shard?: Sharding;
-  /** How long `boxes` wait for a silent leader; default 120. */
-  readonly electionTimeoutMs?: number;
-  /** How long the leader of `boxes` may answer queries alone; 0 turns that off. */
-  readonly leaseMs?: number;
   /** What its type wants to know. */
   readonly attrs?: { readonly [name: string]: Json };
   /** The module with the code of its activities, relative to the file of the composite. */
@@ -114,10 +111,8 @@ export function isComposite(definition: object | undefined): definition is Servi
 const gobbyAttrs = plainSchema<{ readonly replicas?: number; readonly leaseMs?: number }>(
   (value) => {
     const { replicas = 1, leaseMs = 1000, ...others } = fieldsOf(value);
-    const keys = Object.keys(others);
-    if (keys.length > 0) {
-      return { issues: [{ message: `unknown keys: ${keys.join(", ")}`, keys }] };
-    }
+    const unknown = validate(noFields, others);
+    if (!unknown.ok) return { issues: unknown.issues };
     const issues = Object.entries({ replicas, leaseMs }).filter(([, number]) =>
       !Number.isSafeInteger(number) || Number(number) < 1
     ).map(([key]) => ({ message: "expected a whole number from 1", path: [key] }));

@@ -1,15 +1,15 @@
 // A grid that may still have errors. It keeps what could be read, so that later checks can add their errors.
 
 import type { Json } from "../data/data.ts";
-import type { GridLinks, GridSecurity, Target } from "../grid/grid.ts";
+import type { AgentSettings, GridLinks, GridSecurity, Target } from "../grid/grid.ts";
 import type { Sharding } from "../grid/shard.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
 import type { Consensus } from "../grid/parts.ts";
 import type { Services } from "./composite.ts";
-import type { Compatibility } from "../contract/compatibility.ts";
+import type { Timing } from "../grid/timing.ts";
 
 /** An agent as far as it could be read; fields with errors are undefined. */
-export interface DraftEntry {
+export interface DraftEntry extends AgentSettings, Timing {
   /** The key of its entry. */
   readonly id: AgentId;
   /** The name of its type. */
@@ -30,22 +30,6 @@ export interface DraftEntry {
   readonly consensus?: Consensus;
   /** How an entry that lives on several boxes is divided. */
   readonly shard?: Sharding;
-  /** How long its boxes wait for a silent leader. */
-  readonly electionTimeoutMs?: number;
-  /** How long its leader may answer queries alone. */
-  readonly leaseMs?: number;
-  /** The path of the module with the code of its activities. */
-  readonly activities?: string;
-  /** Whether `ovid box` runs its activities in the box, and not in a process of their own. */
-  readonly activitiesInBox?: boolean;
-  /** Whether its code is run in a sandbox. */
-  readonly sandbox?: boolean;
-  /** How many megabytes of its entities are kept in memory. */
-  readonly cacheMb?: number;
-  /** How long one of its handlers may run before it is interrupted; default 10,000. */
-  readonly handlerMs?: number;
-  /** The release whose rules it follows. */
-  readonly compatibility?: Compatibility;
   /** The entry of the composite that it belongs to; undefined if it is in the file itself. */
   readonly owner?: AgentId;
 }

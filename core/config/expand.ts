@@ -91,11 +91,7 @@ export function expandAgents(
   { agents, services = builtInComposites }: Pick<Draft, "agents" | "services">,
 ): Agents {
   const entries = [...agents.values()].filter(({ type = "" }) => !services.has(type));
-  const expanded = new Map(
-    entries.flatMap((entry): [AgentId, DraftEntry][] =>
-      entry.boxes === undefined ? [[entry.id, entry]] : divide(entry, entry.boxes)
-    ),
-  );
+  const expanded = new Map(entries.flatMap(partsOf).map((part) => [part.id, part]));
   const boxes = new Set(Array.from(expanded.values(), ({ box }) => box));
   const proxies = proxiesOf(expanded, [...boxes].flatMap((box) => box ?? []));
   return new Map<AgentId, DraftEntry>([...expanded, ...proxies]);
@@ -107,7 +103,7 @@ function replicate(
   boxes: readonly BoxId[],
   group: string = entry.id,
   { first, leader }: { first?: number; leader?: number | undefined } = {},
-): [AgentId, DraftEntry][] {
+): DraftEntry[] {
   const { id: name, type = "", attrs = {}, routes, former, consensus = "vr" } = entry;
   const { founders: count = boxes.length, activities, cacheMb, handlerMs, compatibility } = entry;
   const rules = { ...handlerMs && { handlerMs }, ...compatibility && { compatibility } };
@@ -156,12 +152,13 @@ function replicate(
       },
     ];
   });
-  return [...parts, ...old].map((part) => [part.id, part]);
+  return [...parts, ...old];
 }
 
-/** The shards of an agent on several boxes. */
-function divide(entry: DraftEntry, boxes: readonly BoxId[]): [AgentId, DraftEntry][] {
-  const { id, shard } = entry;
+/** The agents that an entry stands for: itself, or the parts of each of its shards. */
+function partsOf(entry: DraftEntry): DraftEntry[] {
+  const { id, boxes, shard } = entry;
+  if (boxes === undefined) return [entry];
   if (shard === undefined) return replicate(entry, boxes);
   const placement = placementOf(entry);
   const leaders = leadersIn(entry, placement);

@@ -1,6 +1,6 @@
 // Turns the issues of a schema into our errors: where, what was found, what is expected, and what was probably meant.
 
-import { fieldsOf } from "../data/record.ts";
+import { fieldsOf, valueAt } from "../data/record.ts";
 import {
   type Schema,
   type SchemaIssue,
@@ -11,14 +11,7 @@ import {
 import type { Report } from "./problem.ts";
 import { count, oneOf, type Path, perhaps, show } from "./wording.ts";
 import type { Finding } from "./field.ts";
-
-/** A value or key that a schema refuses. */
-interface Refusal extends Finding {
-  /** The path below the checked value. */
-  readonly steps: Path;
-  /** Whether a key or a value is wrong. */
-  readonly part: "key" | "value";
-}
+import { alternativesOf } from "./shape.ts";
 
 /**
  * The value at `path` of a grid, as `schema` reads it; undefined if the schema refuses it, which is reported.
@@ -35,52 +28,29 @@ export function readBy<T>(
   const verdict = validate(schema, value);
   if (verdict.ok) return verdict.value;
   for (const issue of verdict.issues.flatMap(inUnion)) {
-    for (const { steps, part, ...problem } of describe(issue, value, schema, owner)) {
-      report([...path, ...steps], problem, part);
+    const steps = stepsOf(issue);
+    const unknown = listIn(issue, "keys");
+    if (unknown.length === 0) {
+      report([...path, ...steps], findingOf(issue, valueAt(value, steps)));
+      continue;
+    }
+    const known = [...new Set(keysAt(toJsonSchema(schema), value, steps))];
+    const finding = { found: `is not known to ${owner}`, wanted: oneOf(known) };
+    for (const key of unknown) {
+      report([...path, ...steps, key], { ...finding, hint: perhaps(key, known) }, "key");
     }
   }
   return undefined;
 }
 
-function describe(
-  issue: SchemaIssue,
-  whole: unknown,
-  schema: Schema<unknown>,
-  owner: string,
-): Refusal[] {
-  const steps = stepsOf(issue);
-  const value = valueAt(whole, steps);
-  const unknown = listIn(issue, "keys");
-  if (unknown.length === 0) {
-    const options = listIn(issue, "options").concat(listIn(issue, "values"));
-    const isSecret = steps.at(-1) === "token" && typeof value === "string";
-    const shown = isSecret ? `a text of ${count(value.length, "character")}` : show(value);
-    const found = value === undefined ? "is missing" : `is ${shown}`;
-    if (options.length === 0) return [{ steps, part: "value", found, ...wantedBy(issue.message) }];
-    const hint = typeof value === "string" ? perhaps(value, options) : undefined;
-    return [{ steps, part: "value", found, wanted: oneOf(options), hint }];
-  }
-  const known = keysAt(toJsonSchema(schema) ?? {}, whole, steps);
-  const found = `is not known to ${owner}`;
-  const wanted = oneOf(known);
-  return unknown.map((key) => ({
-    steps: [...steps, key],
-    part: "key",
-    found,
-    wanted,
-    hint: perhaps(key, known),
-  }));
-}
-
-function valueAt(value: unknown, path: Path): unknown {
-  let found = value;
-  for (const step of path) {
-    if (typeof found !== "object" || found === null || !Object.hasOwn(found, step)) {
-      return undefined;
-    }
-    found = Reflect.get(found, step);
-  }
-  return found;
+function findingOf(issue: SchemaIssue, value: unknown): Finding {
+  const options = listIn(issue, "options").concat(listIn(issue, "values"));
+  const isSecret = stepsOf(issue).at(-1) === "token" && typeof value === "string";
+  const shown = isSecret ? `a text of ${count(value.length, "character")}` : show(value);
+  const found = value === undefined ? "is missing" : `is ${shown}`;
+  if (options.length === 0) return { found, ...wantedBy(issue.message) };
+  const hint = typeof value === "string" ? perhaps(value, options) : undefined;
+  return { found, wanted: oneOf(options), hint };
 }
 
 /** Fields that zod adds to the standard's: the unknown keys, or the allowed values. */
@@ -136,34 +106,15 @@ function wantedBy(message: string): { wanted: string; hint?: string } {
   return { wanted: kinds[expected] ?? expected };
 }
 
-type Rule = Readonly<Record<string, unknown>>;
-
-/** The keys that a JSON Schema allows for the object at `path`. */
-function keysAt(schema: Rule, value: unknown, path: Path): string[] {
-  let rules = alternativesOf(schema, value);
-  let found = value;
-  for (const step of path) {
-    found = valueAt(found, [step]);
-    rules = rules.flatMap((rule) => {
-      const below = typeof step === "number"
-        ? rule.items
-        : fieldsOf(rule.properties)[step] ?? rule.additionalProperties;
-      return isRule(below) ? alternativesOf(below, found) : [];
-    });
-  }
-  return [...new Set(rules.flatMap((rule) => Object.keys(fieldsOf(rule.properties))))];
-}
-
-/** The alternatives of a rule, without those for another `type` than that of `value`. */
-function alternativesOf(rule: Rule, value: unknown): Rule[] {
-  const alternatives = [rule.anyOf, rule.oneOf].find(Array.isArray);
-  if (alternatives !== undefined) {
-    return alternatives.filter(isRule).flatMap((each) => alternativesOf(each, value));
-  }
-  const type = fieldsOf(fieldsOf(rule.properties).type).const;
-  return type === undefined || type === valueAt(value, ["type"]) ? [rule] : [];
-}
-
-function isRule(value: unknown): value is Rule {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+/** The keys that a JSON Schema allows for the object at a path. Alternatives for another `type` do not count. */
+function keysAt(schema: unknown, value: unknown, [step, ...rest]: Path): string[] {
+  return alternativesOf(schema).flatMap(({ properties, additionalProperties, items }) => {
+    const type = valueAt(properties, ["type", "const"]);
+    if (type !== undefined && type !== valueAt(value, ["type"])) return [];
+    if (step === undefined) return Object.keys(fieldsOf(properties));
+    const below = typeof step === "number"
+      ? items
+      : valueAt(properties, [step]) ?? additionalProperties;
+    return keysAt(below, valueAt(value, [step]), rest);
+  });
 }

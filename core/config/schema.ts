@@ -47,7 +47,10 @@ export function gridSchema(definitions: readonly AgentShape[]): Json {
           propertyNames: ref("name"),
           additionalProperties: textSchema,
         },
-        simulation: simulationJsonSchema(),
+        simulation: {
+          description: "What `ovid sim` does with this grid; boxes ignore it.",
+          ...asJson(simulationSchema),
+        },
         limits: { description: "No limit can be set yet.", type: "object", maxProperties: 0 },
         security: {
           description:
@@ -140,7 +143,7 @@ function agentSchema(definitions: readonly AgentShape[]): JsonSchema {
 }
 
 function attrsSchema(definition: AgentShape): JsonSchema {
-  const { $schema: _, ...attrs } = asJson(definition.attrs);
+  const attrs = asJson(definition.attrs);
   // References inside it begin with "#", which means the enclosing schema, so it needs an id of its own.
   const refers = JSON.stringify(attrs).includes('"$ref"');
   const embedded = refers
@@ -150,12 +153,7 @@ function attrsSchema(definition: AgentShape): JsonSchema {
   return { properties: { attrs: embedded }, ...(mayBeMissing ? {} : { required: ["attrs"] }) };
 }
 
-function simulationJsonSchema(): JsonSchema {
-  const { $schema: _, ...simulation } = asJson(simulationSchema);
-  return { description: "What `ovid sim` does with this grid; boxes ignore it.", ...simulation };
-}
-
-/** The JSON Schema of a schema, as plain JSON; empty, which allows everything, if its library gives nothing. */
+/** The JSON Schema of a schema, to embed in another; empty, which allows everything, if its library gives nothing. */
 function asJson(schema: Schema<unknown>): { [key: string]: Json } {
-  return JSON.parse(JSON.stringify(toJsonSchema(schema) ?? {}));
+  return JSON.parse(JSON.stringify({ ...toJsonSchema(schema), $schema: undefined }));
 }

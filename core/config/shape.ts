@@ -2,33 +2,26 @@
 
 import { fieldsOf } from "../data/record.ts";
 import { type Schema, toJsonSchema } from "../schema/schema.ts";
+import type { AgentParts } from "../contract/agent.ts";
+import type { Fields } from "../data/data.ts";
 
 /** The part of an agent's definition that the grid's description depends on. */
-export interface AgentShape {
+export interface AgentShape
+  extends Pick<AgentParts, "routes" | "asks" | "requests" | "queries" | "keyedBy"> {
   /** The name that grid files use. */
   readonly type: string;
   /** What agents of this type are for. */
   readonly doc: string;
   /** The schema of the attributes that a grid file can set. */
   readonly attrs: Schema<unknown>;
-  /** The destinations that they send to, if these have fixed names. */
-  readonly routes?: readonly string[];
   /** The devices that they use. */
   readonly devices?: readonly string[];
   /** The handler for each type of message that it takes. */
   readonly on?: Readonly<Record<string, unknown>>;
   /** The messages that it takes and sends. */
   readonly protocol?: Readonly<Record<string, Schema<unknown>>>;
-  /** The questions that it asks, each with the type of its answer. */
-  readonly asks?: Readonly<Record<string, string>>;
-  /** The requests that it serves, each with the type of its answer. */
-  readonly requests?: Readonly<Record<string, string>>;
-  /** The same for its queries. */
-  readonly queries?: Readonly<Record<string, string>>;
   /** The types of messages that clients may send it; default: all. */
   readonly fromClients?: readonly string[];
-  /** The field with the keys of its entities. */
-  readonly keyedBy?: string;
   /**
    * The result of `keyChangeOf`, if its schemas are in a sandbox.
    *
@@ -74,22 +67,22 @@ export interface Unsendable {
 /** Finds the definition of a type: undefined for an unknown one, an error for a plugin that does not load. */
 export type LookUp = (type: string) => AgentShape | { readonly error: string } | undefined;
 
-/** The forms that a schema allows, one after the other. */
-function alternatives(rule: Record<string, unknown> = {}): Record<string, unknown>[] {
-  const parts = [rule.anyOf, rule.oneOf].find(Array.isArray);
-  return parts === undefined ? [rule] : parts.flatMap(alternatives);
+/** The forms that a JSON Schema allows, one after the other. */
+export function alternativesOf(rule: unknown): Fields[] {
+  const { anyOf, oneOf } = fieldsOf(rule);
+  return [anyOf, oneOf].find(Array.isArray)?.flatMap(alternativesOf) ?? [fieldsOf(rule)];
 }
 
 /** Whether the schema shows that a message need not have a field. */
 export function mayLack(schema: Schema<unknown>, field: string): boolean {
-  return alternatives(toJsonSchema(schema)).some(({ properties, required = [] }) =>
+  return alternativesOf(toJsonSchema(schema)).some(({ properties, required = [] }) =>
     properties !== undefined && !(Array.isArray(required) && required.includes(field))
   );
 }
 
 /** The fields of a message; undefined if it may have others, or its schema does not tell. */
 export function fieldNamesOf(schema: Schema<unknown>): string[] | undefined {
-  const rules = alternatives(toJsonSchema(schema));
+  const rules = alternativesOf(toJsonSchema(schema));
   const areClosed = rules.every(({ properties, additionalProperties = false }) =>
     properties !== undefined && additionalProperties === false
   );
@@ -99,15 +92,12 @@ export function fieldNamesOf(schema: Schema<unknown>): string[] | undefined {
 
 /** Whether the schema shows that a field may hold an object with several members, at any depth. */
 export function mayHoldMembers(schema: Schema<unknown>, field: string): boolean {
-  return alternatives(toJsonSchema(schema))
-    .some(({ properties }) =>
-      hasMembers((properties as Record<string, unknown> | undefined)?.[field])
-    );
+  return alternativesOf(toJsonSchema(schema))
+    .some(({ properties }) => hasMembers(fieldsOf(properties)[field]));
 }
 
 function hasMembers(rule: unknown): boolean {
-  if (typeof rule !== "object" || rule === null) return false;
-  return alternatives(rule as Record<string, unknown>).some((form) => {
+  return alternativesOf(rule).some((form) => {
     const { type, properties = {}, additionalProperties = false, items, prefixItems = [] } = form;
     if (type === "array") return [items, prefixItems].flat().some(hasMembers);
     const members = Object.values(properties as object);

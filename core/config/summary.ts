@@ -2,7 +2,7 @@
 
 import { type AgentEntry, agentsOf, type Grid, type Target } from "../grid/grid.ts";
 import type { LookUp } from "./shape.ts";
-import { count, inColumns } from "./wording.ts";
+import { count, inColumns, plural } from "./wording.ts";
 
 /**
  * The boxes of a grid with their agents, types and routes, as lines of text without a line feed at the end. The
@@ -20,13 +20,12 @@ import { count, inColumns } from "./wording.ts";
  * ```
  */
 export function summariseGrid(grid: Grid, lookUp: LookUp): string {
-  const boxes = grid.boxes.length;
   const rows = grid.boxes.map((box) =>
     agentsOf(grid, box).flatMap((entry) => rowsOf(entry, lookUp))
   );
   const lines = inColumns(rows.flat());
   return [
-    `${count(grid.agents.size, "agent")} in ${boxes} ${boxes === 1 ? "box" : "boxes"}`,
+    `${count(grid.agents.size, "agent")} in ${plural(grid.boxes.length, "box", "boxes")}`,
     ...grid.boxes.flatMap((box, index) => [
       box,
       ...lines.splice(0, rows[index]?.length).map((line) => `  ${line}`),

@@ -14,18 +14,8 @@ export interface Target {
   readonly port: number;
 }
 
-/** An agent of the grid. */
-export interface AgentEntry {
-  /** The key of its entry in the grid file. */
-  readonly id: AgentId;
-  /** A built-in name, an entry of `plugins`, a file of a plugin folder, or a relative path. */
-  readonly type: string;
-  /** The box that runs it. */
-  readonly box: BoxId;
-  /** As written in the file; the agent's schema converts them for its handlers. */
-  readonly attrs: { readonly [name: string]: Json };
-  /** The agents behind each destination that it sends to, in the order of the file. */
-  readonly routes: ReadonlyMap<VirtualId, readonly Target[]>;
+/** How the code of an agent is run. @internal */
+export interface AgentSettings {
   /** The module with the code of its activities, as written: a path below the folder of the grid file. */
   readonly activities?: string;
   /** Whether `ovid box` runs its activities in the box, and not in a process of their own. */
@@ -38,6 +28,20 @@ export interface AgentEntry {
   readonly compatibility?: Compatibility;
   /** Whether the plugin with its type runs in a sandbox; default false. */
   readonly sandbox?: boolean;
+}
+
+/** An agent of the grid. */
+export interface AgentEntry extends AgentSettings {
+  /** The key of its entry in the grid file. */
+  readonly id: AgentId;
+  /** A built-in name, an entry of `plugins`, a file of a plugin folder, or a relative path. */
+  readonly type: string;
+  /** The box that runs it. */
+  readonly box: BoxId;
+  /** As written in the file; the agent's schema converts them for its handlers. */
+  readonly attrs: { readonly [name: string]: Json };
+  /** The agents behind each destination that it sends to, in the order of the file. */
+  readonly routes: ReadonlyMap<VirtualId, readonly Target[]>;
   /**
    * Set for an agent that stands for a client in a simulation: if a handler throws for its message, only that fails.
    *

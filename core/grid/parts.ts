@@ -114,11 +114,6 @@ export function shardName(agent: string, { by, into }: Sharding, shard: number):
   return `${agent}/${by}/${shard + 1}of${into}`;
 }
 
-/** The field by which an agent is divided that has a shard of this name; undefined if it is not one. */
-export function fieldIn(name: string, agent: string): string | undefined {
-  return shardIn(name, agent)?.by;
-}
-
 /** Which shard of an agent a group is, from 0; undefined if the agent is not divided. */
 export function shardIn(group: string, agent: string): Sharding & { shard: number } | undefined {
   const [, by, number, into] = /^\/(.+)\/(\d+)of(\d+)$/.exec(group.slice(agent.length)) ?? [];

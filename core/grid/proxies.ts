@@ -3,7 +3,7 @@
 
 import type { AgentEntry, Grid } from "./grid.ts";
 import { type AgentId, agentId, type BoxId } from "../id.ts";
-import { fieldIn, groupOf, partType, proxyOn, roleOf, wholeType } from "./parts.ts";
+import { groupOf, partType, proxyOn, roleOf, shardIn, wholeType } from "./parts.ts";
 
 /** What is known of an agent, as far as a proxy needs it. */
 interface Part {
@@ -25,7 +25,7 @@ export function proxiesOf(
     const type = partType(wholeType(all[0]?.type ?? ""), "proxy");
     const shards = Map.groupBy(all, ({ id }) => groupOf(id));
     const [shard = ""] = shards.keys();
-    const by = fieldIn(shard, name);
+    const by = shardIn(shard, name)?.by;
     const executors = Array.from(shards.values(), (shard) => shard.map(({ id }) => id));
     const electionTimeoutMs = agents.get(agentId(String(all[0]?.attrs?.replica)))?.attrs
       ?.viewChangeMs;

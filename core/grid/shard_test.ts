@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { crc32c } from "../data/crc.ts";
 import { shardOf } from "./shard.ts";
-import { fieldIn, shardName } from "./parts.ts";
+import { shardIn, shardName } from "./parts.ts";
 
 Deno.test("shardOf() gives what it has always given: data are kept by it", () => {
   const values = ["", "tea", "coffee", "Zürich", "10", 10, -1.5, true, null, undefined, ["a", 1]];
@@ -26,9 +26,9 @@ Deno.test("shardOf() fills all shards about equally", () => {
   }
 });
 
-Deno.test("shardName() says by what the agent is divided, and fieldIn() reads it", () => {
+Deno.test("shardName() says by what the agent is divided, and shardIn() reads it", () => {
   const name = shardName("a/b", { by: "topic", into: 4 }, 1);
   assertEquals(name, "a/b/topic/2of4");
-  assertEquals(fieldIn(name, "a/b"), "topic");
-  assertEquals(fieldIn("a/b", "a/b"), undefined);
+  assertEquals(shardIn(name, "a/b")?.by, "topic");
+  assertEquals(shardIn("a/b", "a/b")?.by, undefined);
 });

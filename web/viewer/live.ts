@@ -13,7 +13,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
-import { fieldIn, groupOf } from "../../core/grid/parts.ts";
+import { groupOf, shardIn } from "../../core/grid/parts.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { askingShardOf } from "../../core/contract/tags.ts";
 
@@ -217,7 +217,7 @@ export class LiveTrace {
   #runnerOf(agent: string, message: AnyMessage): string | undefined {
     const executors = Object.keys(this.#head.actors?.[agent] ?? {});
     const shards = [...Map.groupBy(executors, groupOf)];
-    const by = fieldIn(shards[0]?.[0] ?? "", agent);
+    const by = shardIn(shards[0]?.[0] ?? "", agent)?.by;
     const shard = by === undefined
       ? 0
       : askingShardOf(message) ?? shardOf(message[by], shards.length);

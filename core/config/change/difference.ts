@@ -7,7 +7,7 @@ import type { AgentId } from "../../id.ts";
 import { isPartOf, proxyOn, roleOf } from "../../grid/parts.ts";
 import type { Draft, DraftEntry } from "../draft.ts";
 import { builtInComposites } from "../composite.ts";
-import { planMove, planShards, withoutFormer } from "./handover.ts";
+import { moveOffline, planMove, planShards, withoutFormer } from "./handover.ts";
 import { planGobby } from "./gobby.ts";
 import { planMembers } from "./members.ts";
 import type { Migration, Placed, Planner, Refusal } from "./migration.ts";
@@ -69,10 +69,7 @@ export function differenceOf(
     const taken = [...ids].find((id) => id !== name && (before.has(id) || after.has(id)));
     if (taken === undefined) continue;
     const found = `${name} would need the name ${taken} on its way, which another agent has`;
-    refusals.push({
-      found,
-      advice: 'Stop the grid, and follow "Move an agent" in docs/operations/backup.md',
-    });
+    refusals.push({ found, advice: moveOffline });
   }
   const removed = [...before].filter(([name]) => !after.has(name));
   const losses = removed.filter(([, { entry }]) => keepsData(entry, definitions))
@@ -135,7 +132,7 @@ function relocate(relocation: Parameters<Planner>[0]): Migration | Refusal {
   }
   return {
     found: `${relocation.after.entry.id} would get other boxes, shards or another protocol`,
-    advice: 'Stop the grid, and follow "Move an agent" in docs/operations/backup.md',
+    advice: moveOffline,
   };
 }
 

@@ -15,8 +15,8 @@ import type { Phase, Placed, Planner } from "./migration.ts";
 import {
   describeNodes,
   keepersOf,
-  named,
   type Node,
+  nodeOf,
   reconfigurersOf,
   type Shift,
   shiftsOf,
@@ -30,10 +30,7 @@ export const planGobby: Planner = ({ before, after }) => {
   const { id: group, type } = after.entry;
   if (type !== "gobby") return undefined;
   const [from, to] = [nodesOf(before), nodesOf(after)];
-  const shifts = shiftsOf(
-    { group, from, to },
-    (node, index) => renumbered(node, index, from),
-  );
+  const shifts = shiftsOf({ group, from, to }, renumbered);
   if (shifts.some((shift) => serversOf(shift).length > serversMax)) {
     return {
       found: `${group} would have more than ${serversMax} servers for a while`,
@@ -49,10 +46,11 @@ export const planGobby: Planner = ({ before, after }) => {
 
 function nodesOf({ agents }: Placed): Node[] {
   return agents.filter(isServer).map((front) => {
-    const client = named(agents, front.attrs["group"]);
-    const replica = named(agents, front.attrs["replica"]);
-    const isMember = (replica.attrs["replicas"] as AgentId[]).includes(replica.id);
-    return { box: front.box, front, client, replica, isMember };
+    const node = nodeOf(agents, front, "group");
+    return {
+      ...node,
+      isMember: (node.replica.attrs["replicas"] as AgentId[]).includes(node.replica.id),
+    };
   });
 }
 

@@ -23,7 +23,7 @@ import type {
   Relocation,
 } from "./migration.ts";
 
-const offline = 'Stop the grid, and follow "Move an agent" in docs/operations/backup.md';
+export const moveOffline = 'Stop the grid, and follow "Move an agent" in docs/operations/backup.md';
 
 const copyByProgram =
   'Add it under a new name, and copy its data with a program: see "Share the load" ' +
@@ -125,12 +125,12 @@ function refusalOf({ before, after, definition }: Relocation): Refusal | undefin
   if (definition?.devices?.includes("file")) {
     return {
       found: `${name} would leave ${was.box}, and its files would stay there`,
-      advice: `${offline}. Copy its files yourself`,
+      advice: `${moveOffline}. Copy its files yourself`,
     };
   }
   // Only the stand-in for a sandbox has that field.
   if (was.sandbox || (definition !== undefined && "~served" in definition)) {
-    return { found: `${name} would move, but its data are in a sandbox`, advice: offline };
+    return { found: `${name} would move, but its data are in a sandbox`, advice: moveOffline };
   }
   if (definition?.replica !== undefined) {
     const advice = "Add a spare on the new box, and reconfigure the group";
@@ -148,7 +148,10 @@ function refusalOf({ before, after, definition }: Relocation): Refusal | undefin
   }
   const ids = new Set(before.agents.map(({ id }) => id));
   if (was.boxes === undefined || !after.agents.some(({ id }) => ids.has(id))) return undefined;
-  return { found: `${name} would get new groups with the names of its old ones`, advice: offline };
+  return {
+    found: `${name} would get new groups with the names of its old ones`,
+    advice: moveOffline,
+  };
 }
 
 function phaseOf({ before, after }: Relocation, isClosing: boolean): Phase {

@@ -26,8 +26,8 @@ import type { Phase, Placed, Placement, Planner } from "./migration.ts";
 import {
   describeNodes,
   keepersOf,
-  named,
   type Node,
+  nodeOf,
   reconfigurersOf,
   type Shift,
   shiftsOf,
@@ -83,9 +83,7 @@ function arrivalsIn({ from, to }: Pick<Move, "from" | "to">): number {
 
 /** The first shifts of all these groups, and then the second shifts of those that have one. */
 function roundsOf(moves: readonly Move[]): Shift[][] {
-  const shifts = moves.map((move) =>
-    shiftsOf(move, (node, index) => renumbered(node, index, move.from))
-  );
+  const shifts = moves.map((move) => shiftsOf(move, renumbered));
   const length = Math.max(...shifts.map((each) => each.length));
   return Array.from({ length }, (_, index) => shifts.flatMap((each) => each[index] ?? []));
 }
@@ -102,20 +100,15 @@ function describeShards(name: AgentId, moves: readonly Move[]): string {
 function describeMoves({ id, boxes = [], shard }: DraftEntry, moves: readonly Move[]): string {
   const { into = 1, copies = boxes.length } = shard ?? {};
   const copied = moves.reduce((sum, move) => sum + arrivalsIn(move), 0);
-  const all = `${boxes.length} ${boxes.length === 1 ? "box" : "boxes"}`;
+  const all = plural(boxes.length, "box", "boxes");
   const replicas = plural(into * copies, "replica");
   return `run each shard of ${id} on ${copies} of ${all}: copy ${copied} of its ${replicas}`;
 }
 
 /** By group. */
 function nodesOf({ agents }: Placed): Map<string, Node[]> {
-  const nodes = agents.filter(({ type }) => roleOf(type) === "executor").map(
-    (front): Node => {
-      const client = named(agents, front.attrs["client"]);
-      const replica = named(agents, front.attrs["replica"]);
-      return { box: front.box, front, client, replica, isMember: true };
-    },
-  );
+  const nodes = agents.filter(({ type }) => roleOf(type) === "executor")
+    .map((front) => nodeOf(agents, front, "client"));
   return Map.groupBy(nodes, ({ front }) => groupOf(front.id));
 }
 

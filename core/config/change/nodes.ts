@@ -17,6 +17,7 @@ import { assert } from "../../error.ts";
 import type { AgentEntry } from "../../grid/grid.ts";
 import type { AgentId, BoxId } from "../../id.ts";
 import { reconfigurerName, reconfigurerType } from "../../grid/parts.ts";
+import { plural } from "../wording.ts";
 
 /** What a group has on one box. */
 export interface Node {
@@ -58,11 +59,12 @@ type ReconfigurerAttrs = {
   readonly waitMs: number;
 };
 
-/** The part of a node that an attr names. */
-export function named(agents: readonly AgentEntry[], id: unknown): AgentEntry {
-  const entry = agents.find((each) => each.id === id);
-  assert(entry !== undefined, "a node has a client and a replica");
-  return entry;
+/** The node of a front. `clientAttr` is the attr that names its client. */
+export function nodeOf(agents: readonly AgentEntry[], front: AgentEntry, clientAttr: string): Node {
+  const client = agents.find(({ id }) => id === front.attrs[clientAttr]);
+  const replica = agents.find(({ id }) => id === front.attrs["replica"]);
+  assert(client !== undefined && replica !== undefined, "a node has a client and a replica");
+  return { box: front.box, front, client, replica, isMember: true };
 }
 
 /** An entry with some other attrs. */
@@ -77,14 +79,14 @@ export function withAttrs(entry: AgentEntry, attrs: AgentEntry["attrs"]): AgentE
  */
 export function shiftsOf(
   { group, from, to }: Omit<Shift, "boxes">,
-  renumbered: (node: Node, index: number) => Node,
+  renumbered: (node: Node, index: number, from: readonly Node[]) => Node,
 ): Shift[] {
   const boxes = [...new Set([...from, ...to].map(({ box }) => box))];
   const isTaken = ({ box }: Node, index: number) => (from[index]?.box ?? box) !== box;
   if (!to.some(isTaken)) return [{ group, from, to, boxes }];
   const unused = Math.max(from.length, to.length);
   const nodes = to.map((node, index) =>
-    isTaken(node, index) ? renumbered(node, unused + index) : node
+    isTaken(node, index) ? renumbered(node, unused + index, from) : node
   );
   const replicas = nodes.map(({ replica }) => replica.id);
   const between = nodes.map((node) => {
@@ -146,5 +148,5 @@ export function describeNodes(
   );
   const steps = [gained && `copy its data to ${gained}`, lost && `take it off ${lost}`];
   const how = steps.filter(Boolean).join(", and ") || "the same ones, with other replicas";
-  return `run ${name} on ${to.length} ${to.length === 1 ? "box" : "boxes"}: ${how}`;
+  return `run ${name} on ${plural(to.length, "box", "boxes")}: ${how}`;
 }

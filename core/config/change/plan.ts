@@ -67,10 +67,8 @@ function stagesOf(from: Grid, to: Grid, { before, after, migrations }: Differenc
 
   addStage(added.length > 0 ? "start the new agents" : "tell the boxes");
   const pauses = ([, { phases }]: [AgentId, Migration]) => phases.some((phase) => phase.pauses);
-  const [together, alone] = [
-    [...migrations].filter((each) => !pauses(each)),
-    [...migrations].filter(pauses),
-  ];
+  const together = [...migrations].filter((each) => !pauses(each));
+  const alone = [...migrations].filter(pauses);
   for (const travellers of [together, ...alone.map((each) => [each])]) {
     for (let index = 0; travellers.some(([, { phases }]) => index < phases.length); index++) {
       const phases = travellers.flatMap(([name, { phases: { [index]: phase } }]) => {
@@ -125,10 +123,8 @@ function assertNoneReturns(grids: readonly Grid[]): void {
 
 /** The groups of replicas that a change begins, and those that it ends. */
 export function groupsIn({ from, stages }: Pick<Plan, "from" | "stages">) {
-  const [before, after] = [from, stages.at(-1)?.grid ?? from].map(groupsOf) as [
-    Set<string>,
-    Set<string>,
-  ];
+  const before = groupsOf(from);
+  const after = groupsOf(stages.at(-1)?.grid ?? from);
   return { begun: after.difference(before), ended: before.difference(after) };
 }
 

@@ -6,10 +6,10 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { agentId } from "../../../core/id.ts";
 import {
   consensusOfType,
-  fieldIn,
   groupOf,
   isPartOf,
   roleOf,
+  shardIn,
   wholeType,
 } from "../../../core/grid/parts.ts";
 import type { Program } from "../../world/definitions.ts";
@@ -60,7 +60,7 @@ function placesIn({ grid, definitions }: Program): Map<string, Placed> {
     const shards = [...new Set(own.map(({ id }) => groupOf(id)))];
     const boxes = [...new Set(own.map(({ box }) => box))];
     const copies = own.length / shards.length;
-    const by = fieldIn(shards[0] ?? "", agentId(name));
+    const by = shardIn(shards[0] ?? "", agentId(name))?.by;
     const replica = parts.find(({ type }) => roleOf(type) === "replica");
     const listed = replica?.attrs.replicas;
     const founders = Array.isArray(listed) ? listed.length : undefined;
