@@ -41,7 +41,7 @@ export const pieceEnd = "\t";
  * @internal
  */
 export class Capture {
-  readonly #parts: (string | SlicedMap | SlicedItems | SharingState)[] = [];
+  readonly #parts: (string | Sliced | SharingState)[] = [];
   /** Why the data cannot be written. */
   readonly #failure: { readonly error: unknown } | undefined;
   #isReleased = false;
@@ -97,7 +97,7 @@ export class Capture {
     }
     // A Map that the data holds twice is guarded already, and copied the second time.
     if (isFreeMap(value) && value.size >= entriesMin) {
-      this.#parts.push('{"$map":[', new SlicedMap(value, depth + 2, length), "]}");
+      this.#parts.push('{"$map":[', sliceMap(value, depth + 2, length), "]}");
       return;
     }
     const items = depth < dataDepthMax ? itemsOf(value, entriesMin) : undefined;
@@ -108,7 +108,7 @@ export class Capture {
     const { start, values, names, end } = items;
     this.#parts.push(start);
     if (isSliced(value, items, entriesMin)) {
-      this.#parts.push(new SlicedItems(values, names, depth + 1, slicing));
+      this.#parts.push(sliceItems(items, depth + 1, slicing));
     } else {
       for (const [index, each] of values.entries()) {
         this.#parts.push(`${index === 0 ? "" : ","}${nameIn(names, index)}`);
@@ -172,39 +172,32 @@ function* joined<T>(
   if (text !== "") yield text;
 }
 
+/** Many items, which are written in pieces of their own. */
+interface Sliced {
+  pieces(): Iterable<string>;
+  release(): void;
+}
+
 /** The elements of an array or a Set, or the properties of an object, as they were. */
-class SlicedItems {
-  readonly #values: readonly unknown[];
-  readonly #names: Items["names"];
-  readonly #depth: number;
-  readonly #slicing: Slicing;
-
-  constructor(values: readonly unknown[], names: Items["names"], depth: number, slicing: Slicing) {
-    this.#names = names;
-    this.#depth = depth;
-    this.#slicing = slicing;
-    this.#values = values.map((value) => isObject(value) ? this.#keep(value) : value);
-  }
-
-  *pieces(): Generator<string, void> {
-    const textOf = (value: unknown, index: number) =>
-      nameIn(this.#names, index) +
-      (value instanceof Capture ? [...value].join("") : encodeData(value, this.#depth));
-    yield* joined(this.#values, textOf, this.#slicing.length);
-  }
-
-  release(): void {
-    for (const value of this.#values) if (value instanceof Capture) value.release();
-  }
-
+function sliceItems({ values, names }: Items, depth: number, slicing: Slicing): Sliced {
   /** A copy of a value, or a capture of the few that are not JSON. */
-  #keep(value: object): unknown {
+  const keep = (value: object): unknown => {
     try {
       return copyPlain(value);
     } catch {
-      return new Capture(value, this.#slicing, this.#depth);
+      return new Capture(value, slicing, depth);
     }
-  }
+  };
+  const kept = values.map((value) => isObject(value) ? keep(value) : value);
+  const textOf = (value: unknown, index: number) =>
+    nameIn(names, index) +
+    (value instanceof Capture ? [...value].join("") : encodeData(value, depth));
+  return {
+    pieces: () => joined(kept, textOf, slicing.length),
+    release() {
+      for (const value of kept) if (value instanceof Capture) value.release();
+    },
+  };
 }
 
 /** Like copyJson(), but keeps undefined properties, so that a state that is read back has the same fields. */
@@ -219,44 +212,29 @@ function copyPlain(value: unknown): unknown {
 }
 
 /** The entries of a Map as they were, in their order. */
-class SlicedMap {
-  readonly #map: Map<unknown, unknown>;
-  readonly #depth: number;
-  readonly #length: number;
-  readonly #keys: unknown[];
-  /** Entries that had to be written before their turn. */
-  readonly #early = new Map<unknown, string>();
-
-  constructor(map: Map<unknown, unknown>, depth: number, length: number) {
-    this.#map = map;
-    this.#depth = depth;
-    this.#length = length;
-    this.#keys = guardMap(map, (key) => this.#write(key));
-  }
-
-  *pieces(): Generator<string, void> {
-    yield* joined(this.#keys, (key) => this.#early.get(key) ?? this.#entry(key), this.#length);
-    this.release();
-  }
-
-  release(): void {
-    releaseMap(this.#map);
-    this.#early.clear();
-  }
-
-  #entry(key: unknown): string {
-    const value = Map.prototype.get.call(this.#map, key);
-    return `[${encodeData(key, this.#depth)},${encodeData(value, this.#depth)}]`;
-  }
-
-  /** Writes an entry that is about to change. */
-  #write(key: unknown): void {
-    if (this.#map.has(key) && !this.#early.has(key)) this.#early.set(key, this.#entry(key));
-  }
+function sliceMap(map: Map<unknown, unknown>, depth: number, length: number): Sliced {
+  /** Entries that were about to change, and so had to be written before their turn. */
+  const early = new Map<unknown, string>();
+  const entryOf = (key: unknown): string =>
+    early.get(key) ??
+      `[${encodeData(key, depth)},${encodeData(Map.prototype.get.call(map, key), depth)}]`;
+  const keys = guardMap(map, (key) => {
+    if (map.has(key) && !early.has(key)) early.set(key, entryOf(key));
+  });
+  return {
+    *pieces() {
+      yield* joined(keys, entryOf, length);
+      this.release();
+    },
+    release() {
+      releaseMap(map);
+      early.clear();
+    },
+  };
 }
 
 /** Text that goes into the current piece, or many items in pieces of their own. */
-type Part = string | { pieces(): Iterable<string> };
+type Part = string | Pick<Sliced, "pieces">;
 
 /** A state that may hold an object in several places, as it was. */
 class SharingState {

@@ -67,12 +67,17 @@ export function dateAt(ms: number): Date {
 /** Sets a property. An assignment to `__proto__` might set the prototype. */
 export function setProperty(object: object, key: string, value: unknown): void {
   if (key !== "__proto__") (object as Record<string, unknown>)[key] = value;
-  else {Object.defineProperty(object, key, {
-      value,
-      writable: true,
-      enumerable: true,
-      configurable: true,
-    });}
+  else defineField(object, key, value);
+}
+
+/** Makes an ordinary property, even where the object has a setter. */
+export function defineField(object: object, key: string, value: unknown): void {
+  Object.defineProperty(object, key, {
+    value,
+    writable: true,
+    enumerable: true,
+    configurable: true,
+  });
 }
 
 /** Whether an object has no class of its own. */

@@ -54,14 +54,8 @@ export function sharingFor(value: unknown, outer: Sharing | undefined): Sharing 
 
 /** Stands for a shared object in data that was read, until {@linkcode link} replaces it. */
 export class Reference {
-  readonly back: number;
-  /** How many texts lie around the one that it belongs to: a snapshot can hold a state that is partly read. */
-  readonly nesting: number;
-
-  constructor(back: number, nesting: number) {
-    this.back = back;
-    this.nesting = nesting;
-  }
+  /** @param nesting How many texts lie around the one that it belongs to: a snapshot can hold a state that is partly read. */
+  constructor(readonly back: number, readonly nesting: number) {}
 }
 
 /** What a reader remembers of its text. */

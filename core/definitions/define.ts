@@ -161,26 +161,19 @@ export function validateDefinition(definition: AgentDefinition): string | undefi
     }
   }
   return validateTimers(definition) ?? validateDevices(definition) ??
-    validateDurable(definition) ?? validateAsks(definition) ?? validateRequests(definition) ??
+    validateDurable(definition) ?? validateQuestions(definition) ??
     validateActivities(definition) ?? validateEntities(definition) ??
     validateIndexOption(definition, "sortable") ?? validateIndexOption(definition, "unique") ??
     findStray(definition);
 }
 
-function validateAsks({ asks = {}, protocol }: AgentDefinition): string | undefined {
-  for (const [question, answer] of Object.entries(asks)) {
-    for (const type of [question, answer]) {
-      if (!Object.hasOwn(protocol, type)) return `asks names ${type}, which protocol does not have`;
-    }
-  }
-}
-
-function validateRequests(definition: AgentDefinition): string | undefined {
+function validateQuestions(definition: AgentDefinition): string | undefined {
   const { requests = {}, queries = {}, asks = {}, protocol, on } = definition;
-  for (const [part, declared] of Object.entries({ requests, queries })) {
+  for (const [part, declared] of Object.entries({ asks, requests, queries })) {
     for (const [type, answer] of Object.entries(declared)) {
       const unknown = [type, answer].find((each) => !Object.hasOwn(protocol, each));
       if (unknown !== undefined) return `${part} names ${unknown}, which protocol does not have`;
+      if (part === "asks") continue;
       if (!Object.hasOwn(on, type)) return `${part} names ${type}, which has no handler in on`;
       if (Object.values(asks).includes(type)) {
         return `${part} names ${type}, which is an answer in asks`;

@@ -76,38 +76,29 @@ function entityHandlers(definition: AgentDefinition, keyedBy: string): Partial<A
   };
   const byKey =
     (keyOf: (second: never, ctx: EntityContext) => string | undefined) =>
-    (handler: Handler): Handler =>
-    (_state, second, context, ...rest) => {
-      const ctx = context as EntityContext;
-      const key = keyOf(second, ctx);
-      // Only an answer that came too late may lack its key.
-      if (key === undefined) return;
-      const entity = ctx.enterEntity(key);
-      return checked(handler(entity, second, ctx, ...rest), entity, ctx);
-    };
+    <H extends Handler>(handler: H) =>
+      ((_state, second, context, ...rest) => {
+        const ctx = context as EntityContext;
+        const key = keyOf(second, ctx);
+        // Only an answer that came too late may lack its key.
+        if (key === undefined) return;
+        const entity = ctx.enterEntity(key);
+        return checked(handler(entity, second, ctx, ...rest), entity, ctx);
+      }) as H;
   const continuing = byKey((_second, ctx) => ctx.key);
   return {
-    on: wrapped(on, byKey((message: AnyMessage) => entityKeyOf(message[keyedBy]))),
-    ...onAnswer && { onAnswer: wrapped(onAnswer, continuing) },
-    ...onTimeout && { onTimeout: wrapped(onTimeout, continuing) },
-    ...onFailure && { onFailure: wrapped(onFailure, continuing) },
-    ...onResult && { onResult: wrapped(onResult, continuing) },
-    onTimer: Object.fromEntries(
-      Object.entries(onTimer).map(([timer, handler]) => [timer, (_state, context, key = "") => {
-        const ctx = context as EntityContext;
-        const [entity, own] = ctx.enterTimer(timer, key);
-        return checked(handler(entity, ctx, own), entity, ctx);
-      }]),
-    ),
+    on: mapValues(on, byKey((message: AnyMessage) => entityKeyOf(message[keyedBy]))),
+    ...onAnswer && { onAnswer: mapValues(onAnswer, continuing) },
+    ...onTimeout && { onTimeout: mapValues(onTimeout, continuing) },
+    ...onFailure && { onFailure: mapValues(onFailure, continuing) },
+    ...onResult && { onResult: mapValues(onResult, continuing) },
+    onTimer: mapValues(onTimer, (handler, timer) => (_state, context, key = "") => {
+      const ctx = context as EntityContext;
+      const [entity, own] = ctx.enterTimer(timer, key);
+      return checked(handler(entity, ctx, own), entity, ctx);
+    }),
     ...check && { check() {} },
   };
-}
-
-function wrapped<H extends Handler>(
-  handlers: Readonly<Record<string, H>>,
-  wrap: (handler: Handler) => Handler,
-): Record<string, H> {
-  return mapValues(handlers, (each) => wrap(each) as H);
 }
 
 function entityRecordSchema(own: Schema<unknown>): Schema<unknown> {

@@ -12,7 +12,7 @@
 import type { AnyMessage } from "../contract/agent.ts";
 import { isCount } from "../contract/tags.ts";
 import { fieldsOf } from "../data/record.ts";
-import { plainSchema, type Schema } from "../schema/schema.ts";
+import { type Schema, testedSchema } from "../schema/schema.ts";
 import { shardsMax } from "../grid/shard.ts";
 
 export const subscribeType = "ovid.subscribe";
@@ -98,34 +98,23 @@ function isAddress({ session, number, shard, shards }: Readonly<Record<string, u
     Number(shards) <= shardsMax;
 }
 
-function schemaOf<T>(
-  what: string,
-  fits: (fields: Readonly<Record<string, unknown>>) => boolean,
-): Schema<T> {
-  const issues = [{ message: `expected ${what}` }];
-  return plainSchema<T>(
-    (value) => fits(fieldsOf(value)) ? { value: value as T } : { issues },
-    { type: "object" },
-  );
-}
-
 /** The schemas of the three messages. */
 export const eventProtocol: {
   readonly [subscribeType]: Schema<Subscribe>;
   readonly [subscribedType]: Schema<Subscribed>;
   readonly [eventType]: Schema<EventMail>;
 } = {
-  [subscribeType]: schemaOf("a subscription", (fields) => {
+  [subscribeType]: testedSchema("expected a subscription", (fields) => {
     const { keys } = fields;
     return isAddress(fields) &&
       (keys === null || (Array.isArray(keys) && keys.every(isText) && areFewKeys(keys)));
   }),
-  [subscribedType]: schemaOf(
-    "the answer to a subscription",
+  [subscribedType]: testedSchema(
+    "expected the answer to a subscription",
     (fields) => isAddress(fields) && isCount(fields.count) && isText(fields.feed ?? ""),
   ),
-  [eventType]: schemaOf(
-    "an event of a feed",
+  [eventType]: testedSchema(
+    "expected an event of a feed",
     ({ shard, feed, count, key = "", event }) =>
       [shard, count].every(isCount) && [feed, key, fieldsOf(event).type].every(isText),
   ),

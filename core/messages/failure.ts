@@ -1,11 +1,10 @@
 // What a sender is told when a handler throws for its message. The message had no effect, and would most likely fail
 // again. No protocol has this type: an agent's questions take it (see ../definitions/ask.ts), and every other agent's host drops it.
 
-import { fieldsOf } from "../data/record.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import { messageOf } from "../error.ts";
 import type { AgentId } from "../id.ts";
-import { plainSchema, type Schema } from "../schema/schema.ts";
+import { type Schema, testedSchema } from "../schema/schema.ts";
 
 /** The type of such a message. */
 export const failureType = "ovid.failed";
@@ -126,12 +125,9 @@ function verbOf(code: unknown): string {
 }
 
 /** Accepts the failures of messages with and without an id. */
-export const failureSchema: Schema<unknown> = plainSchema(
-  (value) =>
-    typeof fieldsOf(value).why === "string"
-      ? { value }
-      : { issues: [{ message: "want a text in why" }] },
-  { type: "object" },
+export const failureSchema: Schema<unknown> = testedSchema(
+  "want a text in why",
+  ({ why }) => typeof why === "string",
 );
 
 /** The sender of an agent's failures. Released programs take whatever comes from the agent itself for its answer. */

@@ -3,6 +3,7 @@
 
 import { messageOf } from "../error.ts";
 import { fieldsOf } from "../data/record.ts";
+import type { Fields } from "../data/data.ts";
 
 /** A problem that a schema found, with the path to it. */
 export interface SchemaIssue {
@@ -197,6 +198,14 @@ export function plainSchema<T>(
 ): Schema<T> {
   const input = () => jsonSchema;
   return { "~standard": { version: 1, vendor: "ovid", validate, jsonSchema: { input } } };
+}
+
+/** A schema of objects, by a test of their fields. It refuses all others with this message. */
+export function testedSchema<T>(message: string, fits: (fields: Fields) => boolean): Schema<T> {
+  const issues = [{ message }];
+  return plainSchema<T>((value) => fits(fieldsOf(value)) ? { value: value as T } : { issues }, {
+    type: "object",
+  });
 }
 
 /** Accepts every value, and has no JSON Schema. */

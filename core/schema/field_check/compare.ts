@@ -5,7 +5,7 @@ import { digestOf } from "../../data/digest.ts";
 import type { AgentDefinition, Updates } from "../../contract/definition.ts";
 import { assert } from "../../error.ts";
 import {
-  each,
+  anyElement,
   formatPath,
   isCollection,
   isWithin,
@@ -14,7 +14,7 @@ import {
   type Step,
   valuesAt,
   valuesBelow,
-} from "./paths.ts";
+} from "../state/paths.ts";
 import { type Conversion, type Use, useOf } from "./probe.ts";
 
 /** The state of an entity, or of an agent without `keyedBy`, as the code of `version` has recorded it. */
@@ -118,7 +118,7 @@ function isReset(finding: Finding, old: Fields, next: Fields, updates: Updates):
 }
 
 /** A digest, since `upgrade` may list the same fields in another order. */
-const digest = (value: unknown): number => digestOf(value as Data);
+const digest = (value: unknown): number => digestOf(value);
 
 /** Probes each field of the old state that differs in `known`, the upgraded state without its unknown fields. */
 function probeFields(conversion: Conversion, known: Fields, found: readonly Finding[]): Finding[] {
@@ -136,7 +136,7 @@ function probeFields(conversion: Conversion, known: Fields, found: readonly Find
       const path: Path = [...parent.path, step];
       const [before, after] = [valuesBelow(parent.before, step), valuesBelow(parent.after, step)];
       if (before.length === 0 || digest(before) === digest(after)) continue;
-      if (step !== each) {
+      if (step !== anyElement) {
         const [text, isGone] = [formatPath(path), after.length === 0];
         if (isGone && found.some(({ kind, path }) => path === text && kind !== "lost")) continue;
         if (path.length > 1 && nestedProbes++ >= nestedProbesMax) break;
@@ -163,8 +163,8 @@ const namesIn = (values: readonly unknown[]): Set<string> =>
 
 function stepsBelow(path: Path, values: readonly unknown[], found: readonly Finding[]): Step[] {
   const names = namesIn(values);
-  const elements = formatPath([...path, each]);
+  const elements = formatPath([...path, anyElement]);
   const hasElements = values.some(isCollection) || names.size > fieldsMax ||
     found.some((finding) => isWithin(finding.path, elements));
-  return hasElements && path.length > 0 ? [each] : [...names];
+  return hasElements && path.length > 0 ? [anyElement] : [...names];
 }

@@ -10,7 +10,7 @@ import {
   setProperty,
 } from "../../data/data.ts";
 import { mapValues } from "../../data/record.ts";
-import { type Path, valuesAt } from "./paths.ts";
+import { type Path, valuesAt } from "../state/paths.ts";
 
 /**
  * - `converted`: the result depends on the value.

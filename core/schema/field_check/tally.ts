@@ -1,7 +1,7 @@
 // Counts the findings of an agent's entities by field, in bounded memory, and decides which of them stop a deploy.
 
 import type { Finding } from "./compare.ts";
-import { formatPath, isWithin, parsePath } from "./paths.ts";
+import { formatPath, isWithin, parsePath } from "../state/paths.ts";
 
 /** What a deploy does to one field. */
 export interface FieldChange {

@@ -2,7 +2,7 @@
 // lead to such a field are copied. A schema's output will not do: arktype keeps unknown fields, and an answer must leave
 // without being transformed.
 
-import { fieldsOf } from "../../data/record.ts";
+import { valueAt } from "../../data/record.ts";
 import { parseKeeping } from "../parse.ts";
 import { quickCheck } from "../quick_check.ts";
 import { anything, type Schema, validate, type Validation } from "../schema.ts";
@@ -228,8 +228,7 @@ function restricted(value: unknown, models: readonly unknown[]): unknown {
 /** The path of the first field of `value` that is missing in `known`, which {@linkcode dropUnknown} has made of it. */
 export function firstDropped(value: unknown, known: unknown): (string | number)[] {
   if (!hasParts(value) || known === undefined) return [];
-  const kept = (name: string): unknown =>
-    Object.hasOwn(fieldsOf(known), name) ? fieldsOf(known)[name] : undefined;
+  const kept = (name: string): unknown => valueAt(known, [name]);
   const name = Object.keys(value).find((name) => value[name] !== kept(name));
   if (name === undefined) return [];
   return [Array.isArray(value) ? Number(name) : name, ...firstDropped(value[name], kept(name))];

@@ -14,6 +14,7 @@ import {
   type ValueType,
 } from "./value_type.ts";
 import { isEqual } from "../../data/equal.ts";
+import { anyElement, formatPath, type Step } from "./paths.ts";
 
 /**
  * How one place of a stored state differs from the schema.
@@ -76,13 +77,11 @@ export function optionFor(options: readonly ValueType[], value: unknown): ValueT
   return accepting ?? candidates[closest(results)];
 }
 
-const anyElement = "[]";
-
 class Comparison {
   #found: Difference[] = [];
   #isThorough = false;
   readonly #overrules: typeof isOutputOf | undefined;
-  readonly #path: string[] = [];
+  readonly #path: Step[] = [];
   /** The values that each recursive type has met, since a state may have cycles. */
   #met: Map<ValueType, Set<unknown>> | undefined;
 
@@ -137,7 +136,7 @@ class Comparison {
     }
   }
 
-  #part(step: string, type: ValueType, value: unknown): void {
+  #part(step: Step, type: ValueType, value: unknown): void {
     if (isPrimitiveOf(type, value)) return;
     this.#path.push(step);
     this.#compare(type, value);
@@ -150,7 +149,7 @@ class Comparison {
     for (const name of Object.keys(object)) {
       if (fields.has(name) || object[name] === undefined) continue;
       if (typeof rest !== "string") this.#part(anyElement, rest.value, object[name]);
-      else this.#found.push({ kind: "unknown", path: pathOf([...this.#path, name]) });
+      else this.#found.push({ kind: "unknown", path: formatPath([...this.#path, name]) });
     }
   }
 
@@ -248,7 +247,7 @@ class Comparison {
       const isUnsure = hasBranches ||
         outputs.some((each) => Array.isArray(each) && each.length === 0);
       // The conditions of a function that sorts or filters a list leave the fields of its elements alone.
-      const inElement = `${pathOf([...this.#path, anyElement])}.`;
+      const inElement = `${formatPath([...this.#path, anyElement])}.`;
       if (isUnsure && found.some((each) => isMisfit(each) && !each.path.startsWith(inElement))) {
         return;
       }
@@ -275,7 +274,7 @@ class Comparison {
   }
 
   #add(difference: Omit<Difference, "path">): void {
-    this.#found.push({ ...difference, path: pathOf(this.#path) });
+    this.#found.push({ ...difference, path: formatPath(this.#path) });
   }
 
   #addAll(differences: readonly Difference[]): void {
@@ -291,10 +290,6 @@ export function fillDefaults(differences: readonly Difference[]): void {
 }
 
 const isUnknown = ({ kind }: Difference): boolean => kind === "unknown";
-
-function pathOf(steps: readonly string[]): string {
-  return steps.map((step, at) => at === 0 || step === anyElement ? step : `.${step}`).join("");
-}
 
 /** The index of the result with the fewest misfits, then unknown fields, then missing defaults. */
 function closest(results: readonly (readonly Difference[])[]): number {

@@ -5,7 +5,7 @@
 //   - `apply` changes the recorded value itself, when it replays a record from before the default. It finds the default in
 //     a property that is not enumerable, and so is not stored unless `apply` changes it.
 
-import { copyData, encodeData, type Fields, isFields } from "../../data/data.ts";
+import { copyData, defineField, encodeData, type Fields, isFields } from "../../data/data.ts";
 import { type Difference, differencesOf, fillDefaults, isMisfit } from "./differences.ts";
 import { type Fit, quickFitOf } from "./quick_fit.ts";
 import type { ValueType } from "./value_type.ts";
@@ -92,7 +92,9 @@ export class NestedDefaults {
     this.#read.clear();
     apply();
     for (const [gap, text] of this.#read) {
-      if (isHidden(gap) && encodeData(gap.value) !== text) store(gap, gap.value);
+      if (isHidden(gap) && encodeData(gap.value) !== text) {
+        defineField(gap.object, gap.name, gap.value);
+      }
     }
   }
 
@@ -108,7 +110,7 @@ export class NestedDefaults {
           }
           return gap.value;
         },
-        set: (value) => store(gap, value),
+        set: (value) => defineField(gap.object, gap.name, value),
       });
     }
     return hidden;
@@ -124,15 +126,6 @@ export class NestedDefaults {
 
 const isHidden = ({ object, name }: Gap): boolean =>
   Object.getOwnPropertyDescriptor(object, name)?.get !== undefined;
-
-function store({ object, name }: Gap, value: unknown): void {
-  Object.defineProperty(object, name, {
-    value,
-    writable: true,
-    enumerable: true,
-    configurable: true,
-  });
-}
 
 /** The field of a state that each object is in, and the fields with an object that the state has in two places. */
 function ownersIn(state: Fields): { owners: Map<unknown, string>; sharing: Set<unknown> } {

@@ -51,11 +51,7 @@ function quickParserOf(schema: unknown): Parser {
 function typeOfNode(node: SchemaNode, parse: Parser, read: ReadType): ValueType {
   try {
     const rules = node.makeRules?.() ?? [];
-    const shape: Shape & { readonly rules?: readonly Parser[] } = shapeOf(
-      node,
-      { parse, rules },
-      read,
-    );
+    const shape = shapeOf(node, { parse, rules }, read);
     return { ...shape, parse, rules: [...shape.rules ?? [], ...rules] };
   } catch {
     // This version of the library cannot run the rules of a schema apart from it.
@@ -67,7 +63,7 @@ function shapeOf(
   node: SchemaNode,
   { parse, rules }: Pick<ValueType, "parse" | "rules">,
   read: ReadType,
-): Shape {
+): Shape & Partial<Pick<ValueType, "rules">> {
   switch (node.kind) {
     case "special":
     case "dynamic":
@@ -148,17 +144,12 @@ function objectOf(
 ): Shape {
   const fields = new Map(Array.from(members, ([name, member]) => [name, readField(member, read)]));
   const [first] = signatures;
-  if (first === undefined) return { kind: "object", fields, rest };
+  const shape = { kind: "object", fields, rest } as const;
+  if (first === undefined) return shape;
   if (signatures.length === 1 && !first.isPattern) {
-    return { kind: "object", fields, rest: { key: read(first.key), value: read(first.value) } };
+    return { ...shape, rest: { key: read(first.key), value: read(first.value) } };
   }
   // With patterns, only the whole schema can parse a field.
-  const output: ValueType = {
-    parse,
-    rules: [],
-    kind: "object",
-    fields,
-    rest: { key: anyType, value: anyType },
-  };
+  const output = { ...shape, rest: { key: anyType, value: anyType }, parse, rules: [] };
   return { kind: "pipe", input: anyType, output };
 }

@@ -2,7 +2,7 @@
 
 import { encodeData, type Fields } from "../../data/data.ts";
 import type { Validation } from "../schema.ts";
-import type { Parser } from "../node.ts";
+import type { ObjectNode, Parser } from "../node.ts";
 
 /** The value of a field, but never one that the object inherits, such as `constructor`. */
 export const ownField = (fields: Fields, name: string): unknown =>
@@ -24,11 +24,7 @@ export interface ObjectShape {
   readonly kind: "object";
   readonly fields: ReadonlyMap<string, Field>;
   /** The types of all other fields, as in a record; or what the schema does with such a field. */
-  readonly rest:
-    | { readonly key: ValueType; readonly value: ValueType }
-    | "drop"
-    | "keep"
-    | "refuse";
+  readonly rest: { readonly key: ValueType; readonly value: ValueType } | ObjectNode["rest"];
 }
 
 /** An array, or a tuple. */

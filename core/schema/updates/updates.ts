@@ -49,10 +49,7 @@ export function updateParts(
   const updates = new StateUpdates(schema, { version, apply, upgrade });
   const anyRecord = plainSchema<unknown>((value) => {
     if (isUpdateRecord(value) || (record && quickCheck(record)(value))) return { value };
-    if (record !== undefined) {
-      const verdict = validate(record, value);
-      return verdict.ok ? { value: verdict.value } : { issues: verdict.issues };
-    }
+    if (record !== undefined) return validate(record, value);
     // Earlier code has written it, whose `apply` was Object.assign.
     const unknown = isFields(value) ? schema.findUnknown(value) : undefined;
     if (isFields(value) && unknown === undefined) return { value };
@@ -71,11 +68,7 @@ export function updateParts(
 }
 
 /** What the author has written beside the schema. */
-interface OwnParts {
-  readonly version: number;
-  readonly apply: AgentDefinition["apply"];
-  readonly upgrade: AgentDefinition["upgrade"];
-}
+type OwnParts = Pick<AgentDefinition, "version" | "apply" | "upgrade">;
 
 class StateUpdates implements Updates {
   readonly hasRecord: boolean;
