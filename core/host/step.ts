@@ -144,7 +144,7 @@ export interface Step {
   open(from: AgentId): void;
   /** Lets it act for an entity, and returns the state of that one. */
   enterEntity(key: string): object;
-  /** See `HostingContext.declaredBy`. */
+  /** The present definition of an agent of the grid file, wherever that runs. */
   declaredBy(agent: AgentId): AgentDefinition | undefined;
   isClient(agent: AgentId): boolean;
   random(): number;

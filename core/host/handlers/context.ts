@@ -40,7 +40,6 @@ import {
   passRefusal,
   refuseLargeAnswer,
 } from "../requests/requests.ts";
-import type { HostingContext } from "./hosting_context.ts";
 import type { Queue } from "../queue.ts";
 import { type Attempts, refusePromise, type Scope, type Step } from "../step.ts";
 import { deleteEntity, failOrphans } from "../work/deletion.ts";
@@ -55,8 +54,8 @@ import type { Room } from "../disk/room.ts";
 import { typeOf } from "../../grid/grid.ts";
 import { newestFormat } from "../../contract/stored_format.ts";
 
-/** The part of a handler's context that the types of handlers leave out. */
-export const internalsOf = (ctx: { readonly self: AgentId }): HostingContext =>
+/** The whole context, for an agent of Ovid's own that runs another one, or speaks for its clients. */
+export const internalsOf = (ctx: { readonly self: AgentId }): RecordingContext =>
   ctx as RecordingContext;
 
 /**
@@ -68,7 +67,7 @@ export function passTo(ctx: { readonly self: AgentId }, agent: AgentId, message:
 }
 
 /** Each agent has one, which is open only while a handler runs. */
-export class RecordingContext implements HostingContext, Step {
+export class RecordingContext implements Step {
   readonly self: AgentId;
   attrs: unknown;
   #from: AgentId;
@@ -353,7 +352,7 @@ export class RecordingContext implements HostingContext, Step {
     this.#effects.note(this.self, event, detail === undefined ? undefined : copyJson(detail));
   }
 
-  /** See {@linkcode HostingContext}. */
+  /** The time that the box has for agents; undefined if it has no limit. */
   get budget(): Effects["budget"] {
     return this.#effects.budget;
   }
@@ -362,6 +361,7 @@ export class RecordingContext implements HostingContext, Step {
     return this.#effects.options.room?.() ?? "enough";
   }
 
+  /** Whether the next thing that the box delivers in this step is mail for the same agent. */
   get hasMoreMail(): boolean {
     return this.#effects.host.nextReceiver() === this.self;
   }
@@ -377,12 +377,14 @@ export class RecordingContext implements HostingContext, Step {
     return definitions.get(typeOf(agent, grid) ?? "");
   }
 
+  /** Another agent of this box, to read its data. What the handler sends then waits until they are on the disk. */
   neighbour(agent: AgentId): AgentInstance | undefined {
     const other = this.#effects.host.instanceOf(agent);
     this.instance.writes = Math.max(this.instance.writes, other?.writes ?? 0);
     return other;
   }
 
+  /** Whether this host keeps the data of agents with `keyedBy` in stores. */
   get hasStores(): boolean {
     return this.instance.storage !== undefined;
   }
@@ -402,6 +404,7 @@ export class RecordingContext implements HostingContext, Step {
     this.#effects.relay(from, to, message);
   }
 
+  /** Passes on a note of an inner host, under the name that it has there. */
   passOn({ agent, event, detail }: Note): void {
     this.#requireOpen();
     // The fault follows, with what really becomes of the agent.
@@ -410,6 +413,7 @@ export class RecordingContext implements HostingContext, Step {
     }
   }
 
+  /** Reports a fault of an inner agent as the box reports those of its own. */
   passOnFault(fault: Fault): void {
     this.#requireOpen();
     this.#effects.noteFault(fault, { fault });

@@ -261,7 +261,7 @@ export class Effects {
     this.#batch.endings.push(agent);
   }
 
-  /** See `HostingContext.relay`. */
+  /** Sends mail on in its sender's name. To another box that works only for an agent of this one. */
   relay(from: AgentId, to: AgentId, message: AnyMessage): void {
     if (this.router.boxOf(to) === this.options.box || this.host.instanceOf(from) !== undefined) {
       this.mail(from, to, message, undefined, undefined, true);
@@ -321,7 +321,7 @@ export class Effects {
     }
   }
 
-  /** See `HostingContext.sendAfterSync`. */
+  /** Sends mail that waits for the sender's records also within the box. So it never arrives in this step. */
   mailAfterSync(from: AgentId, to: AgentId, message: AnyMessage): void {
     const { router, host, options: { box } } = this;
     if (router.boxOf(to) !== box) return this.mail(from, to, message, undefined);
@@ -405,7 +405,7 @@ export class Effects {
     }
   }
 
-  /** See `HostingContext.appendArrived`. */
+  /** For an importer: stores a record of ../records/row_records.ts. The first one of an arrival replaces all that it had. */
   appendArrived(instance: AgentInstance, record: string): void {
     const agent = instance.diskName;
     if (isArriving(record)) this.#batch.appends.push({ agent, record: discardRecord });

@@ -314,7 +314,7 @@ export class AgentInstance {
     if (data !== undefined && !definition["~isIdle"]) this.agenda = new Agenda(data);
   }
 
-  /** See `HostingContext.appendArrived`. */
+  /** See `Effects.appendArrived`. */
   takeArrived(record: string): void {
     assert(this.storage !== undefined, "rows go only to a host with stores");
     const options = openOptionsOf(this, this.storage);

@@ -22,6 +22,7 @@ import { dataOf, type Handler, type Step } from "../step.ts";
 import { beginClaims } from "./unique.ts";
 import { workOfEntity } from "../work/work.ts";
 import { readRecord } from "../records/stored_state.ts";
+import { unlessThrown } from "../../error.ts";
 
 /** Ends a step for which the disk has no room. It is not a fault of the agent. */
 export class RoomRefusal extends Error {}
@@ -56,11 +57,7 @@ const addsData = (growth: number, beginsWork: boolean): boolean =>
 
 /** The length of a state. One that cannot be encoded counts as larger than any other, so that it can be deleted. */
 function lengthOf(durable: unknown): number {
-  try {
-    return encodeData(durable ?? null).length;
-  } catch {
-    return Number.MAX_SAFE_INTEGER;
-  }
+  return unlessThrown(() => encodeData(durable ?? null).length) ?? Number.MAX_SAFE_INTEGER;
 }
 
 function runEntity(step: Step, key: string, run: () => unknown): unknown {
@@ -89,11 +86,7 @@ function wouldAddData(step: Step, handler: Handler, message: unknown): boolean {
     const lengthBefore = lengthOf(copy.durable);
     let beginsWork = false;
     const append = (record: unknown) =>
-      definition.apply?.(
-        copy.durable,
-        readRecord(definition, copyJson(record)),
-        attrs,
-      );
+      definition.apply?.(copy.durable, readRecord(definition, copyJson(record)), attrs);
     const ask = (_to: string, _question: AnyMessage, options?: { durable?: boolean }) => {
       beginsWork ||= options?.durable === true;
       return 0;

@@ -29,13 +29,8 @@ import { seekIn, unionOf } from "../inspect/seeks.ts";
 
 /** Ends a step whose value is taken, or cannot be looked up yet. It is not a fault of the agent. */
 export class ClaimRefusal extends Error {
-  readonly code: "taken" | "indexing";
-  readonly field: string;
-
-  constructor(code: ClaimRefusal["code"], field: string, why: string) {
+  constructor(readonly code: "taken" | "indexing", readonly field: string, why: string) {
     super(why);
-    this.code = code;
-    this.field = field;
   }
 }
 

@@ -3,15 +3,9 @@
 // An index declares no types, so this goes by the values that a field has. One shard may have values that the others lack,
 // so each passes its verdicts on. Programs rely on empty lists, so a doubtful value is allowed.
 
-import {
-  type IndexedFields,
-  indexFieldsOf,
-  type IndexValue,
-  valuesOf,
-} from "../../contract/index_fields.ts";
+import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
 import { fieldsOf } from "../../data/record.ts";
 import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
-import { unlessThrown } from "../../error.ts";
 import type { FilterVerdict } from "../../messages/inspection.ts";
 import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
@@ -84,11 +78,11 @@ class FilterCheck {
   constructor(step: Step) {
     this.#instance = step.instance;
     this.#index = new IndexReader(step);
-    this.#initial = this.#fieldsWith({});
+    this.#initial = this.#index.initialFields({});
   }
 
   hasField(field: string): boolean {
-    return Object.hasOwn(this.#initial, field) || this.#hasRow(fieldPrefix(field));
+    return Object.hasOwn(this.#initial, field) || this.#index.hasRow(fieldPrefix(field));
   }
 
   judge(operand: Operand): FilterVerdict {
@@ -102,7 +96,7 @@ class FilterCheck {
       if (type in typeNames) found ??= type;
     }
     if (found === undefined) return null;
-    if (asText && this.#hasRow(valuePrefix(field, value))) return true;
+    if (asText && this.#index.hasRow(valuePrefix(field, value))) return true;
     // The field may have a type that no entity has at present, as in `isOpen ? dueAt : "never"`.
     const literals = String(this.#instance.definition.index).split(/["'`]/);
     if (operator === "in" && value !== "" && literals.some((each) => each === value)) return true;
@@ -119,7 +113,7 @@ class FilterCheck {
     const isBelowAll = text === "" && (operator === "lt" || operator === "lte");
     const isPrefix = operator === "startsWith";
     const occurs = (each: string, asPrefix: boolean): boolean =>
-      this.#hasRow(
+      this.#index.hasRow(
         asPrefix ? orderPrefix(field) + sortKeyOf(each).slice(0, -1) : valuePrefix(field, each),
       );
     if (isBelowAll) return occurs(text, false) || problemWith(operand, "expected a bound");
@@ -138,7 +132,7 @@ class FilterCheck {
   *#typesOf(field: string): Generator<string, void> {
     yield* valuesOf(this.#initial, field).map(typeNameOf);
     for (const [type, tag] of Object.entries(sortTags)) {
-      if (this.#hasRow(orderPrefix(field) + tag)) yield type;
+      if (this.#index.hasRow(orderPrefix(field) + tag)) yield type;
     }
     const rowsFrom = this.#index.rowsWith(fieldPrefix(field));
     // Rows are ordered by text: these are the places of numbers, and those after numbers, false, null and true.
@@ -156,7 +150,7 @@ class FilterCheck {
     const updates = this.#instance.definition["~updates"];
     if (updates === undefined) return undefined;
     for (const value of values) {
-      if (this.#fieldsWith({ [field]: value })[field] !== value) return undefined;
+      if (this.#index.initialFields({ [field]: value })[field] !== value) return undefined;
       for (const stored of [value, [value]]) {
         const difference = updates.differencesOf({ [field]: stored })
           .find(({ path }) => path === field || path === `${field}[]`);
@@ -165,19 +159,6 @@ class FilterCheck {
       }
     }
     return false;
-  }
-
-  /** What `index` gives for a changed initial state. It may refuse that, since no entity need ever have such a state. */
-  #fieldsWith(changes: object): IndexedFields {
-    const { definition, attrs } = this.#instance;
-    return unlessThrown(() => {
-      const initial = fieldsOf(definition["~entity"]?.durable(attrs));
-      return indexFieldsOf(definition, { ...initial, ...changes });
-    }) ?? {};
-  }
-
-  #hasRow(prefix: string): boolean {
-    return this.#index.rowsWith(prefix)("", 1).length > 0;
   }
 }
 

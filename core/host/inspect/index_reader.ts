@@ -54,6 +54,21 @@ export class IndexReader {
     return within(prefix, (from, limit, range) => mergeKeys(sources, { from, limit, range }));
   }
 
+  hasRow(prefix: string): boolean {
+    return this.rowsWith(prefix)("", 1).length > 0;
+  }
+
+  /** What `index` gives for the initial state with these changes. It may refuse that, since no entity need ever have it. */
+  initialFields(changes?: object): IndexedFields {
+    const { definition, attrs } = this.#step.instance;
+    try {
+      const initial = definition["~entity"]?.durable(attrs);
+      return indexFieldsOf(definition, changes ? { ...initial as object, ...changes } : initial);
+    } catch {
+      return {};
+    }
+  }
+
   /** Whether an entity may have rows that no longer count. */
   isRecent(rowKey: string): boolean {
     return this.#recent.textOf(rowKey) !== undefined;
@@ -116,16 +131,10 @@ export class IndexReader {
 
   /** Says if the index seems to lack a field. A typing error would otherwise look like an empty list. */
   validateField(option: string, field: string): string | undefined {
-    const { definition, attrs } = this.#step.instance;
-    let known: string[];
-    try {
-      known = Object.keys(indexFieldsOf(definition, definition["~entity"]?.durable(attrs)));
-    } catch {
-      // No entity need ever have the initial state.
-      return;
-    }
+    const { definition } = this.#step.instance;
+    const known = Object.keys(this.initialFields());
     const isKnown = known.length === 0 || known.includes(field) ||
-      this.rowsWith(fieldPrefix(field))("", 1).length > 0 ||
+      this.hasRow(fieldPrefix(field)) ||
       // The field may be one that only some states have.
       String(definition.index).split(/[^\w$]+/).includes(field);
     if (isKnown) return;

@@ -5,7 +5,7 @@
 
 import { timerMsMax } from "../../contract/agent.ts";
 import { keyAfter, keysIn, sortable } from "../../store.ts";
-import { attemptsWanted, startQueued } from "./activities.ts";
+import { startAttempts } from "./activities.ts";
 import type { Activity, Work } from "../records/ledger.ts";
 import type { Step, WorkAgenda } from "../step.ts";
 import { type AgentData, baseOf, Overlay } from "../store/overlay.ts";
@@ -166,7 +166,7 @@ export class Agenda implements WorkAgenda {
   /** Admits and starts by turns, since each start may let its value admit another activity. */
   #admit(step: Step, name: string, queues: ValueQueues): void {
     for (let left = valuesAtOnce; left > 0 && this.#queuesWaitMs(step) === 0;) {
-      if (!step.holdsWork) this.#startAttempts(step, name);
+      if (!step.holdsWork) this.#takeActivities(step, name);
       const count = queues.admit(step, left);
       if (count === 0) return;
       left -= count;
@@ -181,12 +181,14 @@ export class Agenda implements WorkAgenda {
 
   #takeUp(step: Step): void {
     if (!this.#isSweepSet && this.#sweep?.hasMore === true) this.sweepOn(step);
-    if (step.holdsWork) return this.#activities.forEach((name) => attemptsWanted(step, name));
+    if (step.holdsWork) return this.#activities.forEach((name) => startAttempts(step, name));
     if (this.#needsRound && !this.#isRoundSet) this.#setRound(step, this.#rounds && round.restMs);
     if (this.#data.isBehind) return step.armTimer(dueTimer, behindMs);
     for (const queue of [alarmQueues[1], postponedQueue]) this.#limitWaits(step, queue);
     let nextAt = Math.min(...timedQueues.map((queue) => this.#nextAt(queue)));
-    for (const name of this.#activities) nextAt = Math.min(nextAt, this.#startAttempts(step, name));
+    for (const name of this.#activities) {
+      nextAt = Math.min(nextAt, this.#takeActivities(step, name));
+    }
     if (this.#touched.size > 0) return step.armTimer(dueTimer, 0);
     if (nextAt === Infinity) return step.disarmTimer(dueTimer);
     step.armTimer(dueTimer, waitMsUntil(step, nextAt));
@@ -308,11 +310,11 @@ export class Agenda implements WorkAgenda {
   }
 
   /** Returns the time of day at which it has to look again, if no attempt ends before that. */
-  #startAttempts(step: Step, name: string): number {
+  #takeActivities(step: Step, name: string): number {
     if (this.#queues?.get(name)?.isPaused) return Infinity;
     const [fresh, failed] = activityQueues(name);
     this.#limitWaits(step, failed, name);
-    for (let room = attemptsWanted(step, name); room > 0; room = attemptsWanted(step, name)) {
+    for (let room = startAttempts(step, name); room > 0; room = startAttempts(step, name)) {
       if (this.#touched.size >= changesAtOnce) break;
       // Neither queue starves the other.
       const count = Math.min(Math.ceil(room / 2), dueAtOnce);
@@ -320,7 +322,7 @@ export class Agenda implements WorkAgenda {
         ...this.#take(failed, step.wallNow, count),
         ...this.#take(fresh, Infinity, count),
       ];
-      startQueued(step, name, ids);
+      startAttempts(step, name, ids);
       if (ids.length > 0) continue;
       if (this.#nextAt(failed) === Infinity) this.#activities.delete(name);
       return this.#nextAt(failed);

@@ -124,11 +124,7 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
   }
   step.note("ask.timeout", { type, id: question.number });
   closeQuestion(step, question);
-  return definition.onTimeout?.[type]?.(
-    state,
-    readQuestion(step.instance.definition, bodyOf(question)),
-    step,
-  );
+  return definition.onTimeout?.[type]?.(state, askedIn(step, question), step);
 }
 
 /** An operator has acted on a question, so it is looked at as after a start. */
@@ -141,7 +137,7 @@ export function askAnew(step: Step, question: DurableQuestion): void {
 /** Ends a question that an operator has resolved or cancelled. */
 function endByResult(step: Step, question: DurableQuestion, result: KeptResult): unknown {
   const { definition, definition: { onAnswer, onFailure, onTimeout }, state } = step.instance;
-  const body = readQuestion(definition, bodyOf(question));
+  const body = askedIn(step, question);
   closeQuestion(step, question);
   if (!result.ok) {
     const handler = onFailure?.[body.type] ?? onTimeout?.[body.type];
@@ -244,6 +240,10 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
   );
 }
 
+/** A question as the handlers of its outcome get it. */
+const askedIn = ({ instance }: Step, question: DurableQuestion): AnyMessage =>
+  readQuestion(instance.definition, bodyOf(question));
+
 function closeQuestion(step: Step, question: DurableQuestion): void {
   forgetTaken(step, question.number);
   forgetRepeat(step, question.to, question.number);
@@ -267,14 +267,7 @@ export function takeDurableAnswer(
   if (question === undefined || asks?.[question.message.type] !== answer.type) return undefined;
   closeQuestion(step, question);
   const handler = onAnswer?.[question.message.type];
-  return {
-    result: handler?.(
-      state,
-      [withoutTags(answer)],
-      step,
-      readQuestion(step.instance.definition, bodyOf(question)),
-    ),
-  };
+  return { result: handler?.(state, [withoutTags(answer)], step, askedIn(step, question)) };
 }
 
 /** Handles a failure. Without a handler for it the question stays open, since a later try may get an answer. */
@@ -298,11 +291,5 @@ export function takeDurableFailure(step: Step, failure: Failure): unknown {
     return forgetTaken(step, asked);
   }
   closeQuestion(step, question);
-  return handler(
-    state,
-    readQuestion(definition, bodyOf(question)),
-    step,
-    why,
-    causeOfFailure(failure),
-  );
+  return handler(state, askedIn(step, question), step, why, causeOfFailure(failure));
 }

@@ -6,7 +6,7 @@ import {
   onAttemptTimeout,
   onPauseEnd,
   pauseTimer,
-  queueAttempt,
+  startAttempts,
 } from "./activities.ts";
 import { queuesTimer, roundTimer, sweepTimer } from "./agenda.ts";
 import { fireAlarm } from "./alarms.ts";
@@ -40,7 +40,7 @@ function continueWork(step: Step, id: string): unknown {
     case "activity":
       return work.result
         ? deliverResult(step, id, work, work.result)
-        : queueAttempt(step, id, work);
+        : void startAttempts(step, work.name, [id]);
     case "question":
       return repeatQuestion(step, work);
   }

@@ -5,7 +5,6 @@ import type { Json } from "../../data/data.ts";
 import { firstIn } from "./agenda.ts";
 import { isQueued, type Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
-import type { AgentData } from "../store/overlay.ts";
 import {
   alarmQueues,
   failingCounter,
@@ -36,22 +35,24 @@ export type PendingStatus = {
   readonly oldest: readonly Json[];
 };
 
-/** The sizes of the queues and counters, and the first work of each queue. */
-type Sample = { readonly sizes: ReadonlyMap<string, number>; readonly work: readonly Work[] };
-
 /** Undefined if nothing is pending. */
 export function pendingStatusOf(
   step: Pick<Step, "instance" | "wallNow">,
 ): PendingStatus | undefined {
   const { definition, data } = step.instance;
   if (data === undefined || definition["~isIdle"]) return undefined;
-  const { sizes, work } = sampleOfStore(data);
+  const { queues: sizes } = data.ledger;
   if (sizes.size === 0) return undefined;
+  /** The first work of each queue. */
+  const work: Work[] = [];
   const counts = { alarm: 0, activity: 0, question: 0 };
   for (const [queue, size] of sizes) {
     const { kind } = parseQueue(queue);
-    if (kind !== undefined) counts[kind] += size;
+    if (kind === undefined) continue;
+    counts[kind] += size;
+    work.push(...firstIn(data, queue, queue === alarmQueues[0] ? 1 : listedMax));
   }
+  work.sort((a, b) => a.since - b.since);
   const [failing, held, givenUp] = [failingCounter, heldCounter, givenUpQueue].map((name) =>
     sizes.get(name)
   );
@@ -73,13 +74,6 @@ export function pendingStatusOf(
     ...nextAlarmAt < Infinity && { nextAlarmAt },
     oldest: Array.from(oldest, (each) => statusOfWork(each, step.wallNow)),
   };
-}
-
-function sampleOfStore(data: AgentData): Sample {
-  const { queues: sizes } = data.ledger;
-  const work = [...sizes.keys()].filter((queue) => parseQueue(queue).kind !== undefined)
-    .flatMap((queue) => firstIn(data, queue, queue === alarmQueues[0] ? 1 : listedMax));
-  return { sizes, work: work.sort((a, b) => a.since - b.since) };
 }
 
 function statusOfWork(work: Work, now: number): Json {

@@ -16,21 +16,18 @@ type Read<T> = { readonly ok: true; readonly value: T } | {
   readonly why: string;
 };
 
+const unfit = (why: string): Read<never> => ({ ok: false, why });
+
 /** A copy of the input of an activity, as its schema reads it. */
 export function readInput(
   definition: AgentDefinition,
   { name, input }: Pick<Activity, "name" | "input">,
 ): Read<unknown> {
   const schema = declarationOf(definition, name)?.input;
-  if (schema === undefined) {
-    return { ok: false, why: `activities and onResult do not have ${name}` };
-  }
+  if (schema === undefined) return unfit(`activities and onResult do not have ${name}`);
   const verdict = parseBy(definition, schema, activityInputFor(schema, copyJson(input)));
   if (verdict.ok) return verdict;
-  return {
-    ok: false,
-    why: `its schema refuses the stored ${describeIssues(verdict.issues, "input")}`,
-  };
+  return unfit(`its schema refuses the stored ${describeIssues(verdict.issues, "input")}`);
 }
 
 /** The same for its result. */
@@ -46,7 +43,7 @@ export function readResult(
   const verdict = schema && validateBy(definition, schema, nullAsAbsent(schema, result.value));
   if (verdict?.ok !== false) return { ok: true, value: { ok: true, value: verdict?.value } };
   const issues = withoutCredentials(describeIssues(verdict.issues, "output"));
-  return { ok: false, why: `${misfit}: ${issues}` };
+  return unfit(`${misfit}: ${issues}`);
 }
 
 /** The same for an answer that an operator has given to a question. */
@@ -59,17 +56,11 @@ export function readAnswer(
   const { type: asked, id } = bodyOf(question);
   const type = asks[asked] ?? "";
   const schema = protocol[type];
-  if (schema === undefined) return { ok: false, why: `asks and onAnswer do not have ${asked}` };
-  const verdict = parseBy(
-    definition,
-    schema,
-    answerBodyFor(
-      schema,
-      copyJson({ ...id === question.number && { id }, ...fields as object, type }),
-    ),
-  );
+  if (schema === undefined) return unfit(`asks and onAnswer do not have ${asked}`);
+  const answer = copyJson({ ...id === question.number && { id }, ...fields as object, type });
+  const verdict = parseBy(definition, schema, answerBodyFor(schema, answer));
   if (verdict.ok) return { ok: true, value: { ...verdict.value as object, type } };
-  return { ok: false, why: `its schema refuses the ${describeIssues(verdict.issues, "answer")}` };
+  return unfit(`its schema refuses the ${describeIssues(verdict.issues, "answer")}`);
 }
 
 /** A question as its agent has written it. */
