@@ -101,9 +101,7 @@ export function requireRunnable(agent: AgentDefinition, application: GroupApplic
   const { snapshot } = journalResult.parse(journalOf(agent).apply(state, { kind: "read" }));
   const checked = validate(agent.attrs, termOf(journalIn(application)).attrs);
   if (snapshot === undefined || agent.durable === undefined || !checked.ok) return;
-  const durable = finish(
-    replay(agent, { snapshot, records: [] }, checked.value),
-  );
+  const durable = finish(replay(agent, { snapshot, records: [] }, checked.value));
   const field = finish(findNaN(ownOf(durable)));
   if (field !== undefined) throw misread(field, "its log");
   return ownOf(durable);

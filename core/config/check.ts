@@ -148,17 +148,14 @@ function checkBoxes({ entry, path, draft, options, report }: EntryChecking): voi
   const { box, boxes, former, owner } = entry;
   // The agents of a composite live on its boxes.
   if (owner !== undefined) return;
-  const single = boxes === undefined ? box : former;
-  const homes = [
-    ...single === undefined ? [] : [{ each: single, steps: ["box"] }],
-    ...boxes?.map((each, index) => ({ each, steps: ["boxes", index] })) ?? [],
-  ];
-  for (const { each, steps } of homes) {
-    // Without certificates, only programs of the same machine may reach a box by default.
-    if (options.insecure === true || draft.security !== undefined || isLoopback(each)) continue;
-    const wanted = safeAddress(options);
-    report([...path, ...steps], { found: `is ${quote(each)}`, wanted });
-  }
+  // Without certificates, only programs of the same machine may reach a box by default.
+  if (options.insecure === true || draft.security !== undefined) return;
+  const check = (each: BoxId | undefined, ...steps: Path) => {
+    if (each === undefined || isLoopback(each)) return;
+    report([...path, ...steps], { found: `is ${quote(each)}`, wanted: safeAddress(options) });
+  };
+  check(boxes === undefined ? box : former, "box");
+  boxes?.forEach((each, index) => check(each, "boxes", index));
 }
 
 /** What is expected in place of an address that other machines can reach. */

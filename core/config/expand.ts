@@ -114,10 +114,6 @@ function replicate(
   const names = boxes.map((_, index) => replicaName({ group, consensus, index, founders: count }));
   const founders = inLeaderOrder(names.slice(0, count), first);
   const replicas = [...founders, ...names.slice(count)];
-  const id = formerOf(name);
-  const old: DraftEntry[] = former === undefined
-    ? []
-    : [{ id, type: partType(type, "former"), box: former, attrs, routes: new Map() }];
   const parts = boxes.flatMap((box, index): DraftEntry[] => {
     const id = executorName(group, index);
     const client = clientName(group, index);
@@ -152,7 +148,9 @@ function replicate(
       },
     ];
   });
-  return [...parts, ...old];
+  if (former === undefined) return parts;
+  const old = { id: formerOf(name), type: partType(type, "former"), box: former, attrs };
+  return [...parts, { ...old, routes: new Map() }];
 }
 
 /** The agents that an entry stands for: itself, or the parts of each of its shards. */

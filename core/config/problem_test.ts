@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { gridLimits } from "./form.ts";
-import { collectProblems, describeProblem, noSource, type Problem, Problems } from "./problem.ts";
+import { describeProblem, noSource, type Problem, Problems } from "./problem.ts";
 
 const problem: Problem = {
   file: "grid.json",
@@ -49,7 +49,7 @@ Deno.test("noSource: names the path and has no lines", () => {
   });
 });
 
-Deno.test("collectProblems: lists problems by place, and fails by errors alone", () => {
+Deno.test("Problems: lists problems by place, and fails by errors alone", () => {
   const problems = new Problems("a");
   const at = (line: number, column: number) => ({ file: "a", path: "", line, column });
   const words = { found: "f", wanted: "w" };
@@ -67,7 +67,7 @@ Deno.test("collectProblems: lists problems by place, and fails by errors alone",
   ]);
 });
 
-Deno.test("collectProblems: counts those beyond its limit", () => {
+Deno.test("Problems: counts those beyond its limit", () => {
   const problems = new Problems("a");
   const words = { found: "f", wanted: "w" };
   for (let i = 0; i < gridLimits.problemsMax; i++) problems.warn(noSource.locate([]), words);

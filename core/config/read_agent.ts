@@ -1,6 +1,5 @@
 // Reads one agent of a grid file: its type, box, attrs and routes.
 
-import type { Json } from "../data/data.ts";
 import type { Target } from "../grid/grid.ts";
 import { agentId, type BoxId, isToken, type VirtualId, virtualId } from "../id.ts";
 import { timingRanges } from "../grid/timing.ts";
@@ -200,10 +199,9 @@ function readAddress(field: Field): BoxId | undefined {
 
 function readAttrs(field: Field): DraftEntry["attrs"] {
   if (!field.requireObject("an object")) return undefined;
-  const attrs: { [name: string]: Json } = {};
-  // __proto__ has been reported already, and assigning it would not make a property.
-  for (const { key, value } of field.members) if (key !== "__proto__") attrs[key] = value;
-  return attrs;
+  // __proto__ has been reported already.
+  const members = field.members.filter(({ key }) => key !== "__proto__");
+  return Object.fromEntries(members.map(({ key, value }) => [key, value]));
 }
 
 function readRoutes(field: Field): DraftEntry["routes"] {

@@ -1,6 +1,7 @@
 // What checks, loaders and exports need to know of the built-in type `gateway` (agents/gateway/), without its code.
 
 import type { AgentEntry } from "./grid.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
 
 export const gatewayType = "gateway";
 
@@ -27,11 +28,7 @@ export function isGatewayEntry({ type, attrs }: AgentEntry): boolean {
 }
 
 /** The parts of a definition that say what a gateway serves of it. */
-interface Exposable {
-  readonly requests?: Readonly<Record<string, string>>;
-  readonly queries?: Readonly<Record<string, string>>;
-  readonly fromClients?: readonly string[];
-}
+type Exposable = Pick<AgentDefinition, "requests" | "queries" | "fromClients">;
 
 /** A request or a query that a gateway serves. */
 export interface Exposed {

@@ -27,8 +27,7 @@ export const hostOf = (box: string): string => box.slice(0, box.lastIndexOf(":")
 /** @param previous Its boxes need not be among those of `placing`, and its shards may have more or fewer copies. */
 export function placeShards(placing: Placing, previous?: ShardPlacement): ShardPlacement {
   const { boxes, into, copies } = placing;
-  assert(copies >= 1 && copies <= boxes.length, "each copy of a shard has a box of its own");
-  const loads = new Loads(placing, copies, shareOfHost(boxes, copies), previous);
+  const loads = new Loads(placing, previous);
   const inTurn = Array.from({ length: copies }, () => [...Array(into).keys()]).flat();
   // First, so that no new replica takes the room of one that could stay.
   for (const shard of inTurn) loads.add(shard, previous?.[shard] ?? []);
@@ -53,7 +52,7 @@ export function leadersOf(
   placement: ShardPlacement,
 ): number[] {
   const first = placement.map((own, shard) => own.slice(shard % own.length).slice(0, 1));
-  const loads = new Loads({ name, boxes, into: placement.length }, 1, 1, first);
+  const loads = new Loads({ name, boxes, into: placement.length, copies: 1 }, first);
   first.forEach((own, shard) => loads.add(shard, own));
   loads.balance((shard) => placement[shard] ?? []);
   return placement.map((own, shard) => own.findIndex((box) => loads.members[shard]?.includes(box)));
@@ -92,16 +91,12 @@ class Loads {
   /** Breaks ties. It goes by a box's place in the list, so that a box can get another address. */
   readonly #rank: (shard: number, box: BoxId) => number;
 
-  constructor(
-    { name, boxes, into }: Omit<Placing, "copies">,
-    copies: number,
-    shareOfHost: number,
-    previous: ShardPlacement | undefined,
-  ) {
+  constructor({ name, boxes, into, copies }: Placing, previous: ShardPlacement | undefined) {
+    assert(copies >= 1 && copies <= boxes.length, "each copy of a shard has a box of its own");
     this.members = Array.from({ length: into }, () => []);
     this.#shards = new Map(boxes.map((box) => [box, new Set()]));
     this.#copies = copies;
-    this.#shareOfHost = shareOfHost;
+    this.#shareOfHost = shareOfHost(boxes, copies);
     this.#previous = previous;
     const seed = crc32c(new TextEncoder().encode(name));
     const places = new Map(boxes.map((box, place) => [box, place]));
@@ -111,7 +106,8 @@ class Loads {
   /** Gives a shard that lacks a copy the emptiest of these boxes that it may have, if there is one. */
   add(shard: number, among: readonly BoxId[]): void {
     if (this.members[shard]?.length === this.#copies) return;
-    const [box] = this.#emptiestFirst(shard, among.filter((each) => this.#allows(shard, each)));
+    const [box] = among.filter((each) => this.#allows(shard, each))
+      .sort((a, b) => this.#load(a) - this.#load(b) || this.#rank(shard, a) - this.#rank(shard, b));
     if (box === undefined) return;
     this.members[shard]?.push(box);
     this.#shards.get(box)?.add(shard);
@@ -182,12 +178,6 @@ class Loads {
     const host = hostOf(box);
     return this.#shards.get(box)?.has(shard) === false &&
       own.filter((each) => each !== from && hostOf(each) === host).length < this.#shareOfHost;
-  }
-
-  #emptiestFirst(shard: number, boxes: BoxId[]): BoxId[] {
-    return boxes.sort((a, b) =>
-      this.#load(a) - this.#load(b) || this.#rank(shard, a) - this.#rank(shard, b)
-    );
   }
 
   #load(box: BoxId): number {

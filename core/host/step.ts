@@ -119,7 +119,7 @@ export interface Step {
     readonly agenda?: WorkAgenda | undefined;
     readonly intakes: { of(type: string): Intake | undefined };
     /** Throws if a message is not in the agent's protocol. */
-    requireOwn(message: AnyMessage): void;
+    requireOwn(message: AnyMessage, act?: string): void;
     seeksUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;

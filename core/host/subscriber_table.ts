@@ -38,7 +38,6 @@ export interface SubscriberTable {
 
 /** What events need of the context of a handler. */
 export type EventStep = Step & {
-  readonly instance: { requireOwn(message: AnyMessage, act: string): void };
   /** Those of all agents of the host. */
   readonly subscriberTables: Map<AgentId, SubscriberTable>;
 };

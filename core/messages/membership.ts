@@ -140,10 +140,7 @@ export class Membership {
    * followed by the word `json`, they answer unambiguously. A malformed command gets an error, and never harms the box.
    */
   command(line: string, now: number): Answer {
-    const trimmed = line.trim();
-    const blank = trimmed.search(/\s/);
-    const verb = blank < 0 ? trimmed : trimmed.slice(0, blank);
-    const rest = blank < 0 ? "" : trimmed.slice(blank).trim();
+    const [, verb = "", rest = ""] = /^(\S*)\s*(.*)$/s.exec(line.trim()) ?? [];
     switch (verb) {
       case "get":
         return { reply: `messages ${list(this.#log, rest)}` };

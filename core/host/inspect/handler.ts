@@ -107,9 +107,7 @@ function checkFilter(step: Step, filter: Filter, found: number, relay?: Relay): 
 
 function failingResult(step: Step, question: Question<"ovid.failing">, relay?: Relay): object {
   const earlier = relay?.found as Found<WorkView> | undefined;
-  const { found } = mergeFound(earlier, listFailing(step, question), question, {
-    complete: (work) => work,
-  });
+  const { found } = mergeFound(earlier, listFailing(step, question), question, (work) => work);
   return isLast(relay) ? pageOf(found) : forward(question, relay, found);
 }
 

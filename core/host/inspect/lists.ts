@@ -56,12 +56,8 @@ export function listEntities(
     if (problem !== undefined) summary.problem = problem;
     return summary;
   };
-  const { found, texts } = mergeFound(
-    earlier,
-    { ...own, problems },
-    question,
-    { complete: summaryOf, shorten: (item) => withinMessage(withinPage(item), question) },
-  );
+  const shorten = (item: EntitySummary) => withinMessage(withinPage(item), question);
+  const { found, texts } = mergeFound(earlier, { ...own, problems }, question, summaryOf, shorten);
   // An entity of the page may have shown that a field has changed.
   if (needsIndex) index.require(conditions, order);
   const fields = [...conditions, ...order ? [order] : []].map(({ field }) => field);

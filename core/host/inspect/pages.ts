@@ -95,20 +95,18 @@ function cutAfter<Item>(items: Found<Item>["items"]): Found<Item> {
 /** A page with the JSON of its items, which is made to measure them. */
 export type Merged<Item> = { readonly found: Found<Item>; readonly texts: readonly string[] };
 
-/** Makes the items of a page from what a scan has found. */
-interface ItemMaker<Own, Item> {
-  /** Is called only for the items that are within the limit, since it may run a query. */
-  complete(item: Own): Item;
-  /** Is called for an item that is longer than an answer may be. */
-  shorten?(item: Item): Item;
-}
-
-/** One page of what this shard and the earlier ones have found, as far as all of them cover it, and a message can hold it. */
+/**
+ * One page of what this shard and the earlier ones have found, as far as all of them cover it, and a message can hold it.
+ *
+ * @param complete Is called only for the items that are within the limit, since it may run a query.
+ * @param shorten Is called for an item that is longer than an answer may be.
+ */
 export function mergeFound<Own, Item>(
   earlier: Found<Item> | undefined,
   own: Found<Own>,
   { limit = pageLimits.usual }: { readonly limit?: number | undefined },
-  { complete, shorten }: ItemMaker<Own, Item>,
+  complete: (item: Own) => Item,
+  shorten?: (item: Item) => Item,
 ): Merged<Item> {
   const [rest] = [own.rest, earlier?.rest].sort();
   const problems = sharedProblems(own, earlier);

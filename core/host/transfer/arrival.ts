@@ -104,7 +104,8 @@ export function takePiece(
         continue;
       }
       attrs ??= attrsOf(share, definition);
-      share.stored = applyStored(definition, storedOf(share, definition), whole, attrs) as Data;
+      const stored = storedOf(share, definition);
+      share.stored = applyStored(definition, stored, whole, attrs) as Data;
     }
   }
   share.isWhole = isLast;

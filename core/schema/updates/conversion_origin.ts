@@ -52,7 +52,7 @@ export class Converter {
   /** Returns the origin after the update. */
   applyOlder(state: Fields, fields: Fields, version: number, found: Origin | undefined): Origin {
     let origin = found ?? { state: copyData(this.#states.recorded(state)) };
-    const marks = { version, isChanged: true, isOpen: true } as const;
+    let failure: Pick<Origin, "problem"> = {};
     try {
       if (!origin.isApplied) {
         this.#states.replace(state, this.#convertFrom(version)(withFields(origin.state, fields)));
@@ -68,15 +68,11 @@ export class Converter {
         if (sampling !== undefined) origin = { ...origin, sampling };
       }
     } catch (error) {
-      return {
-        ...origin,
-        ...marks,
-        state: withFields(origin.state, fields),
-        problem: messageOf(error),
-      };
+      failure = { problem: messageOf(error) };
     }
     const { problem: _, ...rest } = origin;
-    return { ...rest, ...marks, state: withFields(origin.state, fields) };
+    const marks = { version, isChanged: true, isOpen: true } as const;
+    return { ...rest, ...marks, state: withFields(origin.state, fields), ...failure };
   }
 
   /** Applies an older update if a sample of the old state is enough for that, and returns whether it was. */

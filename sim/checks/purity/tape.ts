@@ -102,11 +102,7 @@ export function durableAfter(code: Code, durable: unknown, { method, text }: Use
     ? definition["~updates"]?.recordOf(durable, (decodeData(text) as unknown[])[0], code)
     : (readJson(text) as unknown[])[0];
   if (definition["~entity"] !== undefined) {
-    return applyToEntity(
-      code,
-      durable,
-      readRecord(definition, ["", record]) as [string, unknown],
-    );
+    return applyToEntity(code, durable, readRecord(definition, ["", record]) as [string, unknown]);
   }
   definition.apply?.(durable, readRecord(definition, record), attrs);
   return durable;
