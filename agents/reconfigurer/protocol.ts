@@ -9,13 +9,18 @@ import { agentIdAttr } from "../ids.ts";
 
 const count = z.int().nonnegative();
 
-/** See `ReconfigurerAttrs` in core/config/change/nodes.ts. */
+/** What core/config/change/nodes.ts tells a reconfigurer. */
 const attrs = z.strictObject({
+  /** What it reports to the config agent of its box. */
   task: z.string(),
+  /** The same for all reconfigurers of a phase, and for no others. */
   leg: count,
   steward: agentIdAttr,
+  /** Those on its box. */
   replicas: z.array(agentIdAttr),
+  /** The reconfigurers of the old nodes. */
   before: z.array(agentIdAttr),
+  /** Those of the new nodes, each with its replica unless that is a spare. A shard has a preferred one. */
   after: z.array(
     z.strictObject({
       usher: agentIdAttr,
@@ -23,6 +28,7 @@ const attrs = z.strictObject({
       preferred: z.boolean().optional(),
     }),
   ),
+  /** For how long a majority of each side must have been in the phase. */
   waitMs: count,
 });
 

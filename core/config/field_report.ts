@@ -2,7 +2,7 @@
 
 import { printable } from "../text/escape.ts";
 import type { FieldChange, FieldReport } from "../schema/field_check/tally.ts";
-import { quote, shellWord } from "./wording.ts";
+import { plural, quote, shellWord } from "./wording.ts";
 
 /** What happens, said of one entity and of several. */
 const effects: Readonly<Record<FieldChange["kind"], readonly [string, string]>> = {
@@ -19,7 +19,7 @@ export function describeFields(
   option: string,
 ): string {
   const [one, several] = isKeyed ? ["entity", "entities"] : ["state", "states"];
-  const counted = (count: number): string => `${count} ${count === 1 ? one : several}`;
+  const counted = (count: number): string => plural(count, one, several);
   const effect = changes.length === 0 ? "; none gains a default or loses a value" : "";
   const lines = changes.flatMap((change) => {
     const { path, kind, count, keys, verdict } = change;

@@ -15,7 +15,7 @@ import { configAgentOn } from "../../grid/change.ts";
 import { digestOf } from "../../data/digest.ts";
 import { assert } from "../../error.ts";
 import type { AgentEntry } from "../../grid/grid.ts";
-import type { AgentId, BoxId } from "../../id.ts";
+import type { BoxId } from "../../id.ts";
 import { reconfigurerName, reconfigurerType } from "../../grid/parts.ts";
 import { plural } from "../wording.ts";
 
@@ -37,27 +37,6 @@ export interface Shift {
   /** The boxes of all its shifts. They number the reconfigurers. */
   readonly boxes: readonly BoxId[];
 }
-
-/** What a reconfigurer is told. */
-type ReconfigurerAttrs = {
-  /** What it reports to the config agent of its box. */
-  readonly task: string;
-  readonly steward: AgentId;
-  /** The same for all reconfigurers of a phase, and for no others. */
-  readonly leg: number;
-  /** Those on its box. */
-  readonly replicas: AgentId[];
-  /** The reconfigurers of the old nodes. */
-  readonly before: AgentId[];
-  /** Those of the new nodes, each with its replica unless that is a spare. A shard has a preferred one. */
-  readonly after: {
-    readonly usher: AgentId;
-    readonly member?: AgentId;
-    readonly preferred?: boolean;
-  }[];
-  /** For how long a majority of each side must have been in the phase. */
-  readonly waitMs: number;
-};
 
 /** The node of a front. `clientAttr` is the attr that names its client. */
 export function nodeOf(agents: readonly AgentEntry[], front: AgentEntry, clientAttr: string): Node {
@@ -109,7 +88,7 @@ export function keepersOf({ from, to }: Shift): AgentEntry[] {
   return all.filter(({ id }, index) => all.findIndex((each) => each.id === id) === index);
 }
 
-/** The reconfigurers of a shift, for one phase. */
+/** The reconfigurers of a shift, for one phase. agents/reconfigurer/ describes their attrs. */
 export function reconfigurersOf(
   { group, from, to, boxes }: Shift,
   { task, waitMs = 0 }: { readonly task: string; readonly waitMs?: number },
@@ -121,18 +100,10 @@ export function reconfigurersOf(
     ...isMember && { member: replica.id },
     ...front.attrs["preferred"] === true && { preferred: true },
   }));
-  const phase = digestOf([task, boxes, from.map(({ replica }) => replica.id), after]);
+  const leg = digestOf([task, boxes, from.map(({ replica }) => replica.id), after]);
   return [...Map.groupBy([...from, ...to], ({ box }) => box)].map(([box, nodes]) => {
     const replicas = [...new Set(nodes.map(({ replica }) => replica.id))];
-    const attrs: ReconfigurerAttrs = {
-      task,
-      steward: configAgentOn(box),
-      leg: phase,
-      replicas,
-      before,
-      after,
-      waitMs,
-    };
+    const attrs = { task, steward: configAgentOn(box), leg, replicas, before, after, waitMs };
     return { id: reconfigurerOn(box), type: reconfigurerType, box, attrs, routes: new Map() };
   });
 }

@@ -7,7 +7,7 @@ import type { AgentDefinition } from "../../contract/definition.ts";
 import { entityKeyOf, validateEntityKey } from "../../definitions/entities.ts";
 import { eventProtocol, subscribeType } from "../../messages/events.ts";
 import { failureSchema, failureType, type Invalid } from "../../messages/failure.ts";
-import type { Intake, Step } from "../step.ts";
+import type { Handler, Intake, Step } from "../step.ts";
 import { roleOf, wholeType } from "../../grid/parts.ts";
 import { isBounded, type QuickCheck, quickCheck } from "../../schema/quick_check.ts";
 import { anything, describeIssues, issuePath, type Schema } from "../../schema/schema.ts";
@@ -20,7 +20,7 @@ import {
 } from "../../contract/tags.ts";
 import { withinRoom } from "./new_data.ts";
 import { takeSubscription } from "../subscriber_table.ts";
-import { guarded, type Handler } from "../requests/requests.ts";
+import { guarded } from "../requests/requests.ts";
 import { isInspection, validateInspection } from "../../messages/inspection.ts";
 import { takeInspection } from "../inspect/handler.ts";
 import { answerBodyFor, bodyFor, dropFromMessage, ownFields } from "../../schema/fields/message.ts";

@@ -12,8 +12,8 @@ import {
 import { entityKeyOf } from "../../definitions/entities.ts";
 import { isInspection } from "../../messages/inspection.ts";
 import type { AgentId } from "../../id.ts";
-import { answerRepetition, failureTo, type Handler } from "../requests/requests.ts";
-import type { Step } from "../step.ts";
+import { answerRepetition, failureTo } from "../requests/requests.ts";
+import type { Handler, Step } from "../step.ts";
 import { attemptTimer } from "../work/activities.ts";
 import { parseTimerKey } from "../work/entities.ts";
 import { findWork, workTimer } from "../work/work.ts";

@@ -7,8 +7,8 @@ import type { AgentId } from "../../id.ts";
 import { optionsOf, receiptType, requestTagOf } from "../../contract/tags.ts";
 import type { Effects, HostCounters } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
-import { answerRepetition, failureTo, type Handler } from "../requests/requests.ts";
-import type { Intake, Step } from "../step.ts";
+import { answerRepetition, failureTo } from "../requests/requests.ts";
+import type { Handler, Intake, Step } from "../step.ts";
 
 /** How many dropped messages share a note. */
 const overflowsPerNote = 1000;

@@ -4,7 +4,6 @@
 // so each passes its verdicts on. Programs rely on empty lists, so a doubtful value is allowed.
 
 import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
-import { fieldsOf } from "../../data/record.ts";
 import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
 import type { FilterVerdict } from "../../messages/inspection.ts";
 import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";

@@ -15,14 +15,8 @@ import {
   type WorkView,
 } from "../../messages/inspection.ts";
 import type { Filter } from "../../messages/list_query.ts";
-import {
-  answerCaller,
-  answerRepetition,
-  failCaller,
-  guarded,
-  type Handler,
-} from "../requests/requests.ts";
-import { dataOf, type Step } from "../step.ts";
+import { answerCaller, answerRepetition, failCaller, guarded } from "../requests/requests.ts";
+import { dataOf, type Handler, type Step } from "../step.ts";
 import { recentIndexOf } from "../index/recent_index.ts";
 import { actOnWork } from "./actions.ts";
 import { countEntities } from "./counts.ts";

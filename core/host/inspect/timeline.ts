@@ -43,11 +43,8 @@ export function readTimeline(
   for (const [at, entry] of all.entries()) {
     const { name, status, since, endedAt = 0, dueAt = 0, detail = "" } = fieldsOf(entry);
     const refuse = (field: string, value: unknown, wanted: string): never => {
-      throw new TypeError(
-        `${field} of entry ${at + 1} is ${
-          typeof value === "number" ? value : `of type ${typeof value}`
-        }, expected ${wanted}`,
-      );
+      const found = typeof value === "number" ? value : `of type ${typeof value}`;
+      throw new TypeError(`${field} of entry ${at + 1} is ${found}, expected ${wanted}`);
     };
     for (const [field, value] of Object.entries({ name, status, detail })) {
       if (typeof value !== "string") refuse(field, value, "a string");

@@ -142,11 +142,9 @@ export function validateShape(made: unknown, read: unknown): string | undefined 
 
 /** Names a field that upgrade() has left undefined, as when it reads a field that the old state does not have. */
 function validateUpgradedFields(made: unknown, read: unknown): string | undefined {
-  const isLost = ([name, value]: [string, unknown]) =>
-    value !== undefined && fieldsOf(read)[name] === undefined;
-  const lost = kindOf(made) === "an object"
-    ? Object.entries(fieldsOf(made)).find(isLost)
-    : undefined;
+  if (kindOf(made) !== "an object") return undefined;
+  const lost = Object.entries(fieldsOf(made))
+    .find(([name, value]) => value !== undefined && fieldsOf(read)[name] === undefined);
   return lost && `the state has ${JSON.stringify(lost[0])} undefined`;
 }
 

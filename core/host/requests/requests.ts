@@ -37,8 +37,6 @@ import { noteUnknownField, outgoing } from "../unknown_fields.ts";
 /** How many further callers may wait for the answer under one idempotency key. The others get it when they ask again. */
 const waitersMax = 16;
 
-export type { Handler };
-
 /** The handler of a type of message, which is guarded if the definition declares it as a request or a query. */
 export function guarded(
   definition: Pick<AgentDefinition, "requests" | "queries">,
@@ -47,11 +45,8 @@ export function guarded(
 ): Handler {
   const { requests = {}, queries = {} } = definition;
   const isQuery = Object.hasOwn(queries, type);
-  const answer = isQuery
-    ? queries[type]
-    : Object.hasOwn(requests, type)
-    ? requests[type]
-    : undefined;
+  const declared = isQuery ? queries : requests;
+  const answer = Object.hasOwn(declared, type) ? declared[type] : undefined;
   if (answer === undefined) return handler;
   return (state, received, context) => {
     const step = context as Step;
