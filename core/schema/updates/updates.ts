@@ -68,7 +68,7 @@ export function updateParts(
 }
 
 /** What the author has written beside the schema. */
-type OwnParts = Pick<AgentDefinition, "version" | "apply" | "upgrade">;
+type OwnParts = { readonly [K in "version" | "apply" | "upgrade"]: AgentDefinition[K] };
 
 class StateUpdates implements Updates {
   readonly hasRecord: boolean;

@@ -7,7 +7,15 @@ import type { EventTarget } from "../../../agents/gobby/machine/operation.ts";
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
-import { type Asking, type News, resultOf, ScriptRunner, type Steps } from "./script_runner.ts";
+import { isEqual } from "../../../core/data/equal.ts";
+import {
+  type Asking,
+  type News,
+  resultOf,
+  type Script,
+  ScriptRunner,
+  type Steps,
+} from "./script_runner.ts";
 import { burst } from "./burst.ts";
 import type { GobbyJudge } from "./judge.ts";
 import type { GobbyLocks, LockOperation } from "./locks.ts";
@@ -15,7 +23,6 @@ import type { GobbyLog } from "./log.ts";
 import { lockDelayMsOf } from "./order.ts";
 import { changePair, changeSingle } from "./pair.ts";
 import type { GobbyStage } from "./stage.ts";
-import { isEqual } from "../../../core/data/equal.ts";
 
 export interface GobbyUserOptions extends GobbyStage {
   readonly name: string;
