@@ -1,5 +1,6 @@
 // The tests that need a guest. Each part boots its own, and can run alone.
 
+import { cutPower } from "./power/power.ts";
 import { compose } from "./supervisors/compose.ts";
 import { runScenario } from "./supervisors/scenario.ts";
 import { systemd } from "./supervisors/systemd.ts";
@@ -15,4 +16,5 @@ interface PartOptions {
 export const parts: Readonly<Record<string, (options: PartOptions) => Promise<void>>> = {
   systemd: (options) => runScenario(systemd, options),
   compose: (options) => runScenario(compose, options),
+  power: cutPower,
 };
