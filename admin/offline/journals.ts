@@ -5,9 +5,15 @@ import { ifThere } from "../../box/if_there.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 import { type GridRecord, readGridRecord } from "../../box/journal/grid_record.ts";
 
+/** How the folder is named in which a restore prepares the data of all boxes. A kill or a power cut leaves it behind. */
+export const restoreDraftPrefix = ".restored-";
+
 export function foldersIn(path: string): string[] {
   const entries = ifThere(() => [...Deno.readDirSync(path)]) ?? [];
-  return entries.filter(({ isDirectory }) => isDirectory).map(({ name }) => join(path, name));
+  return entries.filter(({ isDirectory, name }) =>
+    isDirectory && !name.startsWith(restoreDraftPrefix)
+  )
+    .map(({ name }) => join(path, name));
 }
 
 /** The journals of all boxes in the folder of a grid. */

@@ -28,7 +28,7 @@ import { openBackup } from "../backup/open.ts";
 import { inDraft } from "../draft.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 import { dataFolder, fileNameOf, gridFolder } from "../folders.ts";
-import { journalsIn, recordsIn } from "../offline/journals.ts";
+import { journalsIn, recordsIn, restoreDraftPrefix } from "../offline/journals.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "../load.ts";
 import type { OnProgress } from "../progress.ts";
 import { findDamage, fitGroups } from "./restore_groups.ts";
@@ -130,7 +130,7 @@ async function writeBoxes(
   makeFolderDurably(home);
   const name = drawRestoreName();
   // With the data of only some boxes the grid would start, and the rest would be missing.
-  await inDraft({ dir: home, prefix: ".restored-", signal }, async (draft) => {
+  await inDraft({ dir: home, prefix: restoreDraftPrefix, signal }, async (draft) => {
     for (const box of grid.boxes) {
       const images = imagesOn(grid, box, all);
       const journal = join(draft, fileNameOf(box), "journal");
