@@ -10,6 +10,7 @@ import { requireWhole } from "../backup/checksums.ts";
 import { readOwner } from "../data_owner.ts";
 import { describeFileError } from "../files.ts";
 import { readSecret } from "../keys/secret.ts";
+import { restoreDraftPrefix } from "./journals.ts";
 
 /**
  * @param refuse Makes the error for a folder that cannot be listed.
@@ -28,6 +29,7 @@ export async function readBoxes(
   readSecret(folder);
   const boxes: StoredBox[] = [];
   for (const { name } of entries.filter(({ isFile }) => !isFile)) {
+    if (name.startsWith(restoreDraftPrefix)) continue;
     const journal = join(folder, name, "journal");
     readOwner(join(folder, name));
     verifySmallFiles(journal);
