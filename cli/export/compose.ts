@@ -109,6 +109,8 @@ export function composeFile(deployment: Deployment, folder: string): string {
       ],
       ...published.has(box) && { ports: published.get(box) },
       networks: callers.has(box) ? ["grid", "outside"] : ["grid"],
+      // A box listens at its name, which Docker would resolve to its address in "outside" alone.
+      ...callers.has(box) && { extra_hosts: [`${names.get(box)}:0.0.0.0`] },
       init: true,
       // With "on-failure", Docker would not start it again after a reboot.
       restart: "unless-stopped",

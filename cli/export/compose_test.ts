@@ -173,4 +173,9 @@ Deno.test("composeFile() publishes the port of each gateway, on loopback unless 
     [["127.0.0.1:8080:8080", "0.0.0.0:80:80"], ["grid", "outside"], true],
     [["127.0.0.1::8080"], ["grid", "outside"], true],
   ]);
+  assertEquals(
+    Object.values(services).map((service) => service.extra_hosts),
+    [undefined, ["box-5001:0.0.0.0"], ["box-5002:0.0.0.0"]],
+    "a box in two networks listens in both",
+  );
 });
