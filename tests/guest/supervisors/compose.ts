@@ -10,10 +10,15 @@ ln -s /srv/docker-compose /usr/local/lib/docker/cli-plugins
 systemctl enable --now containerd docker
 docker import /srv/node_image.tar node:22-bookworm-slim`;
 
-const limits = {
-  services: Object.fromEntries(
-    ports.map((port) => [`box-${port}`, { mem_limit: "512m", cpus: 1 }]),
-  ),
+const limits = { mem_limit: "512m", cpus: 1 };
+
+// Three health checks would take most of the emulated processor, so Docker probes only one box.
+const overrides = {
+  services: {
+    "box-5101": { ...limits, healthcheck: { interval: "1h" } },
+    "box-5102": { ...limits, healthcheck: { timeout: "60s" } },
+    "box-5103": { ...limits, healthcheck: { interval: "1h" } },
+  },
 };
 
 const exportWithBackup =
@@ -31,10 +36,10 @@ export const compose: Supervisor = {
 
   async start(server) {
     await server.machine.run(setUp);
-    await server.run(`echo '${JSON.stringify(limits)}' >compose.override.yaml
+    await server.run(`echo '${JSON.stringify(overrides)}' >compose.override.yaml
       ovid export compose grid.json --new --out compose.yaml`);
     await server.follow("compose.yaml", ["docker build", "sudo"]);
-    await server.run("docker compose up --detach --wait");
+    await server.run("docker compose up --detach");
   },
 
   async addBackup(server) {
@@ -42,7 +47,8 @@ export const compose: Supervisor = {
   },
 
   async restart(server, port) {
-    await server.run(`docker compose up --detach --wait box-${port}`);
+    await server.run(`docker compose up --detach box-${port}
+      ${compose.commands.status} 127.0.0.1:${port} --ready --wait 60000`);
   },
 
   async replaceData(server, copy) {
@@ -58,6 +64,10 @@ export const compose: Supervisor = {
   },
 
   steps: {
+    async "Docker finds a box healthy"(server) {
+      await server.until("docker compose ps box-5102 | grep -F '(healthy)'");
+    },
+
     async "a container has only the key of its box, and no .env"(server) {
       const find = "find /app -name '*.key' -o -name .env";
       const found = await server.run(`docker compose exec box-5102 ${find}`);
@@ -71,7 +81,7 @@ export const compose: Supervisor = {
       await server.follow("compose.yaml", ["sudo"]);
       await server.run("docker compose up --detach --no-recreate");
       await server.run("docker compose run --rm apply --yes");
-      await server.run(`${exportWithBackup}; docker compose up --detach --remove-orphans --wait`);
+      await server.run(`${exportWithBackup}; docker compose up --detach --remove-orphans`);
       await server.charge("after-change");
       assertEquals(await server.totalOf("first"), 1);
       const running = await server.run("docker compose ps --services | sort | xargs");
