@@ -46,7 +46,7 @@ const ALONE = [
   "tests/master/pace_test.ts",
   // Its boxes collect all garbage every 75 ms, which leaves them no time on a busy machine.
   "tests/nightly/soak_test.ts",
-  // Its emulator needs two processors.
+  // Its emulator needs a whole processor.
   "tests/guest/nightly/guest_test.ts",
 ];
 

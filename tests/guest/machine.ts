@@ -18,7 +18,6 @@ export interface MachineOptions {
   /** They become /dev/vdb, /dev/vdc and so on, and are not mounted. */
   readonly disks?: readonly Disk[];
   readonly kernelArguments?: readonly string[];
-  readonly processors?: number;
 }
 
 const waitMsMax = 1_200_000;
@@ -38,7 +37,7 @@ export function slowClock(factor: number): string[] {
 
 function qemuArguments(
   { kernel, initrd, root }: Image,
-  { consoleFile, disks = [], kernelArguments = [], processors = 1 }: MachineOptions,
+  { consoleFile, disks = [], kernelArguments = [] }: MachineOptions,
 ): string[] {
   const drives = [{ file: root, options: "snapshot=on" }, ...disks].map(({ file, options }) =>
     [`file=${file.replaceAll(",", ",,")}`, "format=raw", "if=virtio", options ?? []].flat().join(
@@ -50,7 +49,7 @@ function qemuArguments(
   const speed = "norandmaps mitigations=off init_on_alloc=0 nowatchdog cryptomgr.notests";
   return [
     ["-nodefaults", "-display", "none", "-nic", "none"],
-    ["-accel", "tcg", "-cpu", "Westmere,+rdrand", "-smp", `${processors}`, "-m", "4G"],
+    ["-accel", "tcg", "-cpu", "Westmere,+rdrand", "-m", "4G"],
     ["-kernel", kernel, "-initrd", initrd, "-append", [boot, speed, ...kernelArguments].join(" ")],
     ["-serial", `file:${consoleFile}`, "-serial", "stdio"],
     ...drives.map((drive) => ["-drive", drive]),

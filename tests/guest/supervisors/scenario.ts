@@ -17,7 +17,7 @@ import { addScript, secret, Server, type Supervisor } from "./server.ts";
 /** Emulated code is many times slower, so without this the timeouts of Ovid and of its exports would expire. */
 const clockFactor = 10;
 
-export const commonSteps: Readonly<
+const commonSteps: Readonly<
   Record<string, (server: Server, supervisor: Supervisor) => Promise<void>>
 > = {
   async "three boxes start as the export says"(server, supervisor) {
