@@ -1,5 +1,5 @@
 // Finds the agents that a change removes while others ask them by name. A route to a missing agent is an error in the grid
-// file, but a name is only in the asker's code or attrs. A name that is computed cannot be found.
+// file, but a name is only in the asker's code. Only a literal in a call of `ask` counts, so that no right change is refused.
 
 import type { Refusal } from "../../core/config/change/migration.ts";
 import type { DraftEntry } from "../../core/config/draft.ts";
@@ -30,7 +30,7 @@ export async function refusalsOfRemovals(from: LoadedGrid, to: LoadedGrid): Prom
 
 /** The names to which an agent may send a question of one of these types. */
 async function namesAskedBy(
-  { type = "", attrs = {} }: DraftEntry,
+  { type = "" }: DraftEntry,
   questions: readonly string[],
   { types }: LoadedGrid,
 ): Promise<readonly string[]> {
@@ -38,8 +38,8 @@ async function namesAskedBy(
   if (definition && isWorkflow(definition) && definition.routes) return definition.routes;
   if (!questions.some((question) => definition?.asks?.[question] !== undefined)) return [];
   const files = file === undefined ? [] : [...(await filesOf(file)).values()];
-  const tokens = [JSON.stringify(attrs), ...files.map(({ text }) => text)].flatMap(tokensOf);
-  // An agent often has the name of its type, whose file the asker imports for the schemas.
-  return tokens.filter((token, at) => /^["'`]/.test(token) && tokens[at - 2] !== "type")
+  const tokens = files.flatMap(({ text }) => tokensOf(text));
+  const isAsked = (at: number) => tokens[at - 2] === "ask" && tokens[at - 1] === "(";
+  return tokens.filter((token, at) => /^["'`]/.test(token) && isAsked(at))
     .map((literal) => literal.slice(1, -1));
 }

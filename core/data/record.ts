@@ -12,7 +12,7 @@ export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
   return hasFields ? value as Record<string, unknown> : noFields;
 }
 
-/** The value at a path of keys and indices; undefined if there is none. Inherited fields do not count. */
+/** The value at a path of keys and indices; undefined if it is missing. Inherited fields do not count. */
 export function valueAt(root: unknown, path: readonly (string | number)[]): unknown {
   return path.reduce(
     (value, step) => Object.hasOwn(fieldsOf(value), step) ? fieldsOf(value)[step] : undefined,

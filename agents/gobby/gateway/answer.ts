@@ -4,6 +4,7 @@ import { retryLine } from "../../../core/contract/http_rules.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { errorAnswer, type GatewayAnswer } from "../../http/answer.ts";
 import type { GobbyEvent } from "../machine/event.ts";
+import { diskFullText } from "../../../core/host/disk/room.ts";
 import { describeRefusal } from "../machine/describe_refusal.ts";
 import type { LimitName } from "../machine/limits.ts";
 import type { Refusal } from "../machine/result.ts";
@@ -41,7 +42,9 @@ export function answerOf(
   { absent, existing, lock }: Wish = {},
 ): GatewayAnswer {
   if (outcome.kind === "failed") {
-    const { why, certain, code } = outcome;
+    const { why, certain } = outcome;
+    // A client on a box of 0.2.0 sends no code.
+    const code = why === diskFullText ? "diskFull" : outcome.code;
     return errorAnswer(code === "diskFull" ? 507 : 503, why, certain, { code });
   }
   const { result } = outcome;
