@@ -14,7 +14,11 @@ export interface Target {
   readonly port: number;
 }
 
-/** How the code of an agent is run. @internal */
+/**
+ * How the code of an agent is run.
+ *
+ * @internal
+ */
 export interface AgentSettings {
   /** The module with the code of its activities, as written: a path below the folder of the grid file. */
   readonly activities?: string;

@@ -1,6 +1,10 @@
 // The timing of an agent with `boxes`. Its entry sets at most two times, and those of all its parts follow from them.
 
-/** The times that an agent's entry can set. @internal */
+/**
+ * The times that an agent's entry can set.
+ *
+ * @internal
+ */
 export interface Timing {
   /** How long its boxes wait for a silent leader before they elect another; default 120. */
   readonly electionTimeoutMs?: number;
