@@ -72,7 +72,12 @@ export function renewForgottenPromises(step: Step): void {
 }
 
 /** For how many more milliseconds this replica must help no other leader; 0 if it may. */
-export function promisedMs({ state, ctx }: Step): number {
+export function promisedMs(
+  { state, ctx }: {
+    readonly state: Pick<Step["state"], "promisedUntil">;
+    readonly ctx: { readonly now: number };
+  },
+): number {
   return Math.max(0, state.promisedUntil - ctx.now);
 }
 
