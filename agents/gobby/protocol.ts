@@ -47,7 +47,7 @@ export const askOutcome = answerVariants("kind", {
   /** `ageMs` is the maximum age of a read that may be old: it includes everything acknowledged before that. */
   done: { result: gobbyResult, ageMs: count.optional() },
   /** `certain`: it did not happen, and will not. Otherwise it may have happened, or may still. */
-  failed: { certain: z.boolean(), why: z.string(), code: z.literal("diskFull").optional() },
+  failed: { certain: z.boolean(), why: z.string() },
 });
 
 export type AskOutcome = z.infer<typeof askOutcome>;

@@ -28,7 +28,7 @@ export interface Supply {
   /** How many characters of entries were executed since the last checkpoint. */
   uncoveredLength: number;
   /** The same since the start of the replica. */
-  executedLength: number;
+  executedLength?: number;
   /** When a checkpoint last covered only a part of those. */
   caughtUpAt?: number;
   /** Counts in place of {@linkcode keptLengthMax}. */
@@ -72,7 +72,10 @@ interface Offerable {
 }
 
 /** The checkpoint and the offset of a part. */
-type PartName = Pick<CheckpointPart, "op" | "offset">;
+interface PartName {
+  readonly op: number;
+  readonly offset: number;
+}
 
 /** How long to wait for a silent reader: it may be decoding a large checkpoint, or be gone. */
 const readerPatienceMs = 10_000;
@@ -113,7 +116,7 @@ export function lengthOfEntry({ journal }: AnyMachine, entry: unknown): number {
 
 /** Counts an executed entry of `length` characters. */
 export function countEntry(supply: Supply, length: number): void {
-  supply.executedLength += length;
+  supply.executedLength = (supply.executedLength ?? 0) + length;
   supply.lengths.push(length);
   supply.uncoveredLength += length;
 }
@@ -202,7 +205,7 @@ export function supplyAfter<E>(
     : undefined;
   const op = offered?.op ?? after;
   if (supply.readers.size < replicasMax || supply.readers.has(from)) {
-    const { executedLength } = supply;
+    const { executedLength = 0 } = supply;
     supply.readers.set(from, { op, askedAt: now, ...isThrottled && { executedLength } });
   }
   if (offered === undefined) return { after, entries: firstPart(step, entries(), logLength) };
@@ -215,7 +218,7 @@ export function supplyAfter<E>(
 
 /** How many characters of the checkpoint, and of the log, one message to `reader` carries. */
 function lengthsFor(
-  { executedLength, readers }: Supply,
+  { executedLength = 0, readers }: Supply,
   reader: AgentId,
   most: number,
   isThrottled: boolean,

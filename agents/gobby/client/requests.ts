@@ -34,8 +34,6 @@ import { endWait, wait } from "./waits.ts";
 /** After this many unanswered tries the client looks for the master. */
 const triesMax = 2;
 
-const diskFull: Outcome = { kind: "failed", certain: true, why: diskFullText, code: "diskFull" };
-
 /** Starts the next request, unless one is under way that something waits for. */
 export function proceed(step: ClientStep): void {
   const { state, ctx } = step;
@@ -199,7 +197,7 @@ function takeResult(
     const why = `it was done, but has ${result.length} characters`;
     return finishAsk(step, asked, sent, failed(false, why));
   }
-  if (isRefusedPut(result)) return finishAsk(step, asked, sent, diskFull);
+  if (isRefusedPut(result)) return finishAsk(step, asked, sent, failed(true, diskFullText));
   if (operation.kind === "acquire") {
     const isWaiting = result.kind === "waiting";
     if (isWaiting && asked.user !== null) return wait(step, asked, operation, result.ticket);

@@ -41,12 +41,10 @@ export function answerOf(
   outcome: DeepReadonly<AskOutcome>,
   { absent, existing, lock }: Wish = {},
 ): GatewayAnswer {
-  if (outcome.kind === "failed") {
-    const { why, certain } = outcome;
-    // A client on a box of 0.2.0 sends no code.
-    const code = why === diskFullText ? "diskFull" : outcome.code;
-    return errorAnswer(code === "diskFull" ? 507 : 503, why, certain, { code });
+  if (outcome.kind === "failed" && outcome.why === diskFullText) {
+    return errorAnswer(507, outcome.why, outcome.certain, { code: "diskFull" });
   }
+  if (outcome.kind === "failed") return errorAnswer(503, outcome.why, outcome.certain);
   const { result } = outcome;
   if (result.kind === "refused") {
     const isTooLarge = result.why === "limit" && tooLarge.has(result.limit);
