@@ -50,7 +50,7 @@ export async function deploy(
   return deployment;
 }
 
-/** The same for another version than that of the box's file. The given activities may be those of agents that it lacks. */
+/** Deploys another version than that of the box's file. The given activities may be those of agents that it lacks. */
 export function deployVersion(
   loaded: LoadedGrid,
   box: BoxId,

@@ -13,14 +13,14 @@ const count = z.int().nonnegative();
 const attrs = z.strictObject({
   /** What it reports to the config agent of its box. */
   task: z.string(),
-  /** The same for all reconfigurers of a phase, and for no others. */
+  /** A number that all reconfigurers of a phase share, and no others. */
   leg: count,
   steward: agentIdAttr,
-  /** Those on its box. */
+  /** The replicas on its box. */
   replicas: z.array(agentIdAttr),
   /** The reconfigurers of the old nodes. */
   before: z.array(agentIdAttr),
-  /** Those of the new nodes, each with its replica unless that is a spare. A shard has a preferred one. */
+  /** The reconfigurers of the new nodes, each with its replica unless that is a spare. A shard has a preferred one. */
   after: z.array(
     z.strictObject({
       usher: agentIdAttr,

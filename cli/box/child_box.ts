@@ -116,7 +116,7 @@ const inherited = {
   switches: ["debug", "hold-work", "insecure", "watch"],
 };
 
-/** Those of these flags, and of the further ones that are named, that `call` has. */
+/** The flags of `call` that a child gets: the inherited ones, and the further ones that are named. */
 export function passOn(
   call: Call,
   { values = [], switches = [] }: Partial<typeof inherited>,

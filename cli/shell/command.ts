@@ -379,7 +379,7 @@ export const verdictCodes = {
   unknown: exitCodes.failure,
 } as const;
 
-/** Those of these flags that were given, with or without a value. */
+/** The members of `flags` that `call` has, with or without a value. */
 export const givenFlags = (call: Call, flags: readonly string[]): string[] =>
   flags.filter((flag) => call.has(flag) || call.value(flag) !== undefined);
 

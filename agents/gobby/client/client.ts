@@ -67,13 +67,13 @@ export function makeGobbyClient(
     };
   }
 
-  /** The same for a timer, or the start. */
+  /** Makes the handler of a timer, or of the start. */
   function alone(act: (step: ClientStep, key?: string) => void) {
     const handler = taking(act);
     return (state: ClientState, ctx: ClientContext, key?: string): void => handler(state, key, ctx);
   }
 
-  /** The same for a message from a server. Others are ignored, and so are messages to an earlier life of the client. */
+  /** Makes the handler of a message from a server. It ignores other senders, and mail for an earlier life. */
   function hearing<M extends { readonly type: string; readonly client?: string }>(
     act: (step: ClientStep, message: M) => void,
   ) {
