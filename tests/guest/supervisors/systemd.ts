@@ -1,8 +1,8 @@
 // The exported units under systemd: first as units of the operator, and in the end as units of the system.
 
-import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { ports } from "./project.ts";
-import type { Supervisor } from "./server.ts";
+import type { Server, Supervisor } from "./server.ts";
 
 const units = "~/.config/systemd/user";
 const boxUnit = `${units}/shop@.service`;
@@ -18,11 +18,34 @@ const commands = {
   fetchBackup: "rclone copy ~/backup ~/saved --exclude '*.tmp' --exclude '*.tmp/**'",
 };
 
+/** The manual's lines that harden a unit: those for a unit of a user, and all of them. */
+function readHardening(): { user: string; system: string } {
+  const page = new URL("../../../docs/reference/deployment.md", import.meta.url);
+  const [, system, user] =
+    /```ini\n((\[Service][^#]+)#[^`]+)```/.exec(Deno.readTextFileSync(page)) ?? [];
+  assert(system !== undefined && user !== undefined, "The manual says how to harden a unit");
+  return { user, system };
+}
+
+/** A script that gives both units these lines. */
+function harden(lines: string): string {
+  return `mkdir -p ${boxUnit}.d ${backupUnit}.d
+    echo '${lines}' | tee {${boxUnit},${backupUnit}}.d/hardening.conf`;
+}
+
+/** Checks that the kernel filters the system calls of each box, and lets it gain no privileges. */
+async function assertHardened(server: Server): Promise<void> {
+  for (const id of await server.boxProcesses()) {
+    const status = await server.machine.run(`cat /proc/${id}/status`);
+    assertStringIncludes(status, "NoNewPrivs:\t1\nSeccomp:\t2");
+  }
+}
+
 export const systemd: Supervisor = {
   commands,
 
   async start(server) {
-    await server.run(`mkdir -p ${boxUnit}.d
+    await server.run(`${harden(readHardening().user)}
       printf '%s\\n' [Service] MemoryMax=512M CPUQuota=100% >${boxUnit}.d/limits.conf
       npx ovid export systemd grid.json --new --out ${boxUnit}`);
     await server.follow(boxUnit, ["systemctl --user enable", "sudo"]);
@@ -50,6 +73,8 @@ export const systemd: Supervisor = {
   },
 
   steps: {
+    "the boxes run with the manual's hardening": assertHardened,
+
     async "a box with a wrong grid stays down"(server) {
       const unit = instanceOf(ports[0]);
       await server.run(
@@ -63,11 +88,13 @@ export const systemd: Supervisor = {
     async "the same files work as units of the system, also after a reboot"(server) {
       await server.run(`systemctl --user disable --now ${instances} shop-backup
         sed -i '/^\\[Service]/a User=ops' ${boxUnit} ${backupUnit}
-        sudo mv ${boxUnit} ${backupUnit} /etc/systemd/system
+        ${harden(readHardening().system)}
+        sudo mv ${boxUnit}{,.d} ${backupUnit}{,.d} /etc/systemd/system
         sudo systemctl enable ${instances} shop-backup`);
       await server.machine.reboot();
       await server.charge("system");
       assertEquals(await server.totalOf("first"), 1);
+      await assertHardened(server);
       await server.until("ovid dump shop --data ~/backup | grep '\"system\"'");
     },
   },
