@@ -17,6 +17,7 @@ import {
   type Table,
   tables,
 } from "../../core/store.ts";
+import { pause } from "../../transport/pause.ts";
 import {
   commitTo,
   type Database,
@@ -37,6 +38,9 @@ import { Writer } from "./writer.ts";
 
 /** The name of the file of a store. */
 export const storePattern = /^store-[\w-]+\.sqlite$/;
+
+/** How often a failed salvage looks whether the views of its store have closed. */
+const viewPollMs = 20;
 
 /** How the names of an agent's stores begin. */
 export const storePrefixOf = (agent: AgentId): string =>
@@ -381,7 +385,12 @@ export class StoreFolder implements Stores {
     this.#salvaging.add(name);
     const done = this.#withoutWriter(store, () => Promise.resolve(store.release()))
       .then(() => draftSalvaged(store.path, store.meta, { ...options, signal }))
-      // The salvage has closed its own handle of the file, so the reader has to take its locks again.
+      // By closing its own handle of the file, the salvage has dropped SQLite's locks. SQLite takes them again only after
+      // all connections have closed, and the old file must get no transaction until then.
+      .catch(async (error) => {
+        while (this.#viewed.includes(name) && !signal.aborted) await pause(viewPollMs, signal);
+        throw error;
+      })
       .finally(() => store.release())
       .finally(() => this.#rewrites.delete(name));
     const ended = done.catch(() => {

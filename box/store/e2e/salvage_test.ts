@@ -1,6 +1,6 @@
 // Damage that the seeded soak of tests/nightly/damage_soak_test.ts rarely or never draws.
 
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { encodeData } from "../../../core/data/data.ts";
 import { isFinished } from "../../../core/host/records/answer_table.ts";
 import { newLedger } from "../../../core/host/records/ledger.ts";
@@ -11,6 +11,8 @@ import { StoredSessions } from "../../../core/host/rows/stored_sessions.ts";
 import { agentId } from "../../../core/id.ts";
 import { type Change, tables, valueUnlessLost } from "../../../core/store.ts";
 import { temporary } from "../../../tests/rigs/embedded.ts";
+import { pause } from "../../../transport/pause.ts";
+import { draftOf } from "../draft.ts";
 import { StoreFolder } from "../folder.ts";
 import { pagesOf } from "../pages.ts";
 import { scannerOf, type ScrubCursor, scrubSlice } from "../scrub.ts";
@@ -43,6 +45,8 @@ function filled(...more: Change[]) {
   };
   return {
     store,
+    stores,
+    folder: folder.file(),
     run,
     zeroRoot(tree: string) {
       const page = run(`select rootpage from sqlite_schema where name = '${tree}'`) || 1;
@@ -117,6 +121,26 @@ Deno.test("a salvage refuses if it cannot tell which keys are lost, and changes 
   const before = Deno.readFileSync(rig.store.path);
   await assertRejects(rig.salvage, Error, "keys are unknown");
   assertEquals(Deno.readFileSync(rig.store.path), before);
+});
+
+Deno.test("a store has SQLite's lock again after a failed salvage beside a view", async () => {
+  await using rig = filled(["answer", "1 a", "[1,null]"]);
+  rig.zeroRoot("answer");
+  rig.zeroRoot("answer_checksums");
+  const { store, stores } = rig;
+  const view = stores.view(store.name);
+  const changes = Deno.watchFs(rig.folder);
+  const failed = assertRejects(rig.salvage, Error, "keys are unknown");
+  for await (const { kind, paths } of changes) {
+    if (kind === "remove" && paths.includes(draftOf(store.path))) break;
+  }
+  await pause(0);
+  await assertRejects(() => stores.write(store, []), Error, "it is being salvaged");
+  view.close();
+  await failed;
+  assertEquals(store.get("entity", "k0"), valueOf("k0"));
+  const lock = new RegExp(`READ ${Deno.pid} \\S+:${Deno.statSync(store.path).ino} `);
+  assertMatch(Deno.readTextFileSync("/proc/locks"), lock);
 });
 
 Deno.test("after the loss of sessions, no earlier request can run again", async () => {
