@@ -24,7 +24,7 @@ export interface Witnesses {
   readonly journalOf: (box: BoxId) => string;
 }
 
-/** Those of the replicas without data in the journal `folder` that have begun before. */
+/** The replicas that have begun before, although the journal `folder` has no data of them. */
 export async function findLost(
   { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
   empty: readonly AgentEntry[],
@@ -44,7 +44,8 @@ export async function findLost(
     // A refusal has no kind on the wire, so the text of `nothingHeard` is a part of the protocol.
     if ("fault" in answer && answer.isRefused && answer.fault !== nothingHeard) {
       const cannot = `Cannot ask ${other} whether the replicas of this box are new`;
-      throw gridError("start.failed", `${cannot}: ${answer.fault}. Try again later`);
+      const advice = `Start this box again once ${other} answers ovid status from here`;
+      throw gridError("start.failed", `${cannot}: ${answer.fault}. ${advice}`);
     }
     const status = "status" in answer ? answer.status : undefined;
     heard.push(...ifPermitted(() => readHeard(journalOf(other))) ?? [], ...status?.heard ?? []);

@@ -18,6 +18,6 @@ Deno.test("findLost() does not take a witness that refuses for one that has hear
     const find = () => findLost(loaded, [{ id: "r", box: "b" }], workspace.path, witnesses);
     assertEquals(await find(), new Set());
     reason = "too many clients are linked";
-    await assertRejects(find, Error, reason);
+    await assertRejects(find, Error, `${reason}. Start this box again once 127.0.0.1:1 answers`);
   });
 });
