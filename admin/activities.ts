@@ -101,7 +101,8 @@ const stuckMs = 10_000;
 
 /** A module that awaits only the event "connect" of a socket would wait forever after an error. */
 async function importUnlessStuck<T>(file: string, load: () => Promise<T>, log: BoxLog): Promise<T> {
-  const [warn, stuck] = [strayLogger(log, file), Promise.withResolvers<never>()];
+  const warn = strayLogger(log, file);
+  const stuck = Promise.withResolvers<never>();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isLoading = true;
   const catcher = (error: unknown) => {

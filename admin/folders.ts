@@ -71,7 +71,8 @@ export function linkFolder(link: string, target: string): void {
  * a change may take the first file's folder for an old one. `folder.exists` if a release has data beside those of `current`.
  */
 export function settleFolder(gridFile: string): void {
-  const [named, shared] = [namedAfter(gridFile), acrossReleases(gridFile)];
+  const named = namedAfter(gridFile);
+  const shared = acrossReleases(gridFile);
   const link = [named, shared].find((each) => each !== undefined && isLink(each));
   const folder = gridFolder(gridFile);
   if (link !== undefined && link !== folder && !isFolder(folder) && folder !== named) {

@@ -56,7 +56,8 @@ function foreignIn(other: string, home: string, { added }: Sharing): string[] {
 /** The folder that stays, the one that becomes a link, and the folders of boxes that are in the way. */
 function planSharing(sharing: Sharing) {
   const { from, to, boxes, added, own } = sharing;
-  const [first, second] = [gridFolder(from), gridFolder(to)];
+  const first = gridFolder(from);
+  const second = gridFolder(to);
   if (first === second) return undefined;
   const members = namesOf(boxes);
   const runs = (folder: string) => members.some((name) => isInUse(folder, name));
@@ -67,7 +68,8 @@ function planSharing(sharing: Sharing) {
   const refuse = (why: string) =>
     gridError("folder.exists", `Cannot let ${to} use the data of ${from}: ${why}`);
   if (foreignIn(other, home, sharing).length > 0) {
-    const [link, foreign] = [namedAfter(file), `${other} has the data of another grid`];
+    const link = namedAfter(file);
+    const foreign = `${other} has the data of another grid`;
     // The old file has served its purpose, and the name may well belong to that grid now.
     if (isCopy && own !== file) return undefined;
     if (link === other) {

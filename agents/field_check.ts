@@ -77,7 +77,8 @@ export class FieldCheck {
       tally.add(key ?? name, findingsOf(agent, key, stored, applied));
       tell?.(() => `compared ${tally.entities} of ${stored.size} entities of ${name}`);
     }
-    const [isKeyed, isFormer] = [agent.keyedBy !== undefined, role === "former"];
+    const isKeyed = agent.keyedBy !== undefined;
+    const isFormer = role === "former";
     this.#counted.set(place, { agent: agentOfGroup(group), isKeyed, isFormer, rank, tally });
   }
 
@@ -133,7 +134,8 @@ function findingsOf(
 }
 
 function loadStates(entry: AgentEntry, definitions: Definitions, data: StoredData): States {
-  const [own, agent] = [definitions.get(entry.type), definitions.get(wholeType(entry.type))];
+  const own = definitions.get(entry.type);
+  const agent = definitions.get(wholeType(entry.type));
   assert(own !== undefined && agent !== undefined, "an agent and its parts have definitions");
   return openStates(loadOffline(entry, own, data), agent).states;
 }

@@ -7,7 +7,9 @@ import { writeAll } from "./streams.ts";
 /** The modes for new folders, and for new files outside of such folders. Windows ignores them. */
 export const ownerOnly = { folder: 0o700, file: 0o600 } as const;
 
-const [groupAndOthers, others, sticky] = [0o077, 0o007, 0o1000];
+const groupAndOthers = 0o077;
+const others = 0o007;
+const sticky = 0o1000;
 
 /**
  * Takes all rights to one of Ovid's folders or files from other users. Returns false if it stays open to all of them, as

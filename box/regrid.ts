@@ -13,7 +13,8 @@ export const wholeGridOf = ({ grid, wholeGrid = grid }: Deployment): Grid => who
 
 /** The grid as the host of a box sees it: its sandboxed agents are on a box of their own. */
 export function hostGridOf(box: BoxId, deployment: Deployment): Grid {
-  const [grid, { sandboxes }] = [wholeGridOf(deployment), deployment];
+  const grid = wholeGridOf(deployment);
+  const { sandboxes } = deployment;
   if (sandboxes === undefined) return grid;
   const agents = new Map(Array.from(grid.agents, ([id, entry]) => [
     id,

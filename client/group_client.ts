@@ -146,7 +146,8 @@ export class GroupClient implements AsyncDisposable {
     const there = new Map(present.map(({ agent, incarnation }) => [String(agent), incarnation]));
     const replicas = [...new Set([...this.#host.peers, ...named.keys()])].map(
       (id): GroupReplica => {
-        const [incarnation, found] = [named.get(id), there.get(id)];
+        const incarnation = named.get(id);
+        const found = there.get(id);
         const isMember = incarnation !== undefined;
         if (found === undefined) return { id, isMember, state: "silent" };
         return { id, isMember, state: !isMember || incarnation === found ? "present" : "lost" };

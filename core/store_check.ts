@@ -53,7 +53,8 @@ export function checkedKeys(
   { keys, expected }: { readonly keys: string[]; readonly expected: readonly string[] },
 ): string[] {
   for (let at = 0; at < Math.max(keys.length, expected.length); at++) {
-    const [key = "", wanted] = [keys[at], expected[at]];
+    const key = keys[at] ?? "";
+    const wanted = expected[at];
     if (keys[at] === wanted) continue;
     if (wanted === undefined || keys.includes(wanted)) throw rowError(store, table, key, unlisted);
     throw rowError(store, table, wanted, "is missing");

@@ -50,7 +50,8 @@ export function isTaken(port: number): boolean {
 export function closingPorts(): number[] {
   const [chosenFrom = 0, chosenTo = 0] = read("/proc/sys/net/ipv4/ip_local_port_range").split(/\s+/)
     .map(Number);
-  const [closing, owned] = [new Set<number>(), new Set<number>()];
+  const closing = new Set<number>();
+  const owned = new Set<number>();
   // The thread may have a network of its own; see jail.ts.
   const tables = read("/proc/thread-self/net/tcp") + read("/proc/thread-self/net/tcp6");
   for (const row of tables.split("\n")) {

@@ -52,9 +52,11 @@ function mark(side: DiffLine["side"], lines: readonly string[]): DiffLine[] {
 
 function diffMiddle(left: readonly string[], right: readonly string[]): DiffLine[] {
   const parts: DiffLine[][] = [];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   for (const text of commonLines(left, right)) {
-    const [atLeft, atRight] = [left.indexOf(text, i), right.indexOf(text, j)];
+    const atLeft = left.indexOf(text, i);
+    const atRight = right.indexOf(text, j);
     parts.push(mark("expected", left.slice(i, atLeft)), mark("actual", right.slice(j, atRight)));
     parts.push(mark("both", [text]));
     [i, j] = [atLeft + 1, atRight + 1];
@@ -128,7 +130,8 @@ function readCondition(line: string): Condition | undefined {
   for (const found of body.matchAll(field)) {
     fields.set(found[2]?.toLowerCase() ?? "", found[3] ?? found[4] ?? found[5] ?? "");
   }
-  const [count, log] = [fields.get("count"), fields.get("log")];
+  const count = fields.get("count");
+  const log = fields.get("log");
   if (count === undefined || (log === undefined && !fields.has("mandatory"))) {
     throw new Error(`Cannot read condition ${quote(line)}, expected ${conditionForm}`);
   }

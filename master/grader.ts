@@ -130,7 +130,8 @@ function withWarnings(
   if (warnings.length === 0) return run;
   const isExcused = isDoubtful || isUnmeetable && isForeign;
   if (run.verdict === "correct" || !isExcused) return { ...run, warnings };
-  const [faults, notes] = [[...warnings, ...run.faults], [...warnings, ...run.notes]];
+  const faults = [...warnings, ...run.faults];
+  const notes = [...warnings, ...run.notes];
   return { ...run, verdict: "ungraded", faults, notes };
 }
 

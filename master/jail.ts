@@ -134,7 +134,8 @@ async function outputOf(...line: readonly string[]): Promise<string> {
 const network = 0x4000_0000; // CLONE_NEWNET
 const setFlags = 0x8914n; // SIOCSIFFLAGS
 const up = 1; // IFF_UP
-const [inet, datagram] = [2, 2]; // AF_INET, SOCK_DGRAM
+const inet = 2;
+const datagram = 2; // AF_INET, SOCK_DGRAM
 const flagsAt = 16; // In an ifreq, after the interface's name.
 
 const symbols = {

@@ -158,7 +158,8 @@ function formatSum(report: Report, style: ReportStyle): string {
 export function jsonReport(report: Report) {
   const { tests, ms, ...rest } = report;
   const count = (wanted: Verdict) => tests.filter(({ verdict }) => verdict === wanted).length;
-  const [passed, ungraded] = [count("correct"), count("ungraded")];
+  const passed = count("correct");
+  const ungraded = count("ungraded");
   return {
     ...rest,
     passed,

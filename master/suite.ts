@@ -202,6 +202,8 @@ export function earned({ verdict, diff }: TestRun, { points, partial }: Worth): 
   if (verdict === "correct") return points;
   if (!partial || diff === undefined) return 0;
   const count = (wanted: string) => diff.filter(({ side }) => side === wanted).length;
-  const [right, missing, wrong] = [count("both"), count("expected"), count("actual")];
+  const right = count("both");
+  const missing = count("expected");
+  const wrong = count("actual");
   return Math.floor(points * right / (right + Math.max(missing, wrong)));
 }

@@ -82,7 +82,8 @@ export async function readTestFiles(
 async function readSaved(test: FoundTest, options: ReadOptions): Promise<Saved> {
   const { name, drawn } = test;
   if (drawn !== undefined) {
-    const [input, output] = [{ name, text: drawn.script }, { name, text: drawn.expected }];
+    const input = { name, text: drawn.script };
+    const output = { name, text: drawn.expected };
     return { test, input, output, lab: "chatroom" };
   }
   const output = await readFile(test.input.replace(/\.input$/, ".output"));

@@ -152,7 +152,8 @@ function layerOf(path: string): string {
 }
 
 function mayImport(from: string, to: string): boolean {
-  const [importer, imported] = [layerOf(from), layerOf(to)];
+  const importer = layerOf(from);
+  const imported = layerOf(to);
   // An example does not import another one.
   const isApart = importer === "examples" && from.split("/")[1] !== to.split("/")[1];
   if (importer === imported) return !isApart;

@@ -245,6 +245,11 @@ export default {
         if (type !== "ObjectExpression" && type !== "ArrayExpression") return;
         report(node, "The spread of a literal adds nothing", "Write its parts in its place");
       },
+      VariableDeclarator(node) {
+        if (node.id.type !== "ArrayPattern" || node.init?.type !== "ArrayExpression") return;
+        if (node.init.elements.some((element) => element?.type === "SpreadElement")) return;
+        report(node, "A tuple parts each name from its value", "Declare one variable at a time");
+      },
     })),
     "no-test-only": rule(isTest, (report) => ({
       "CallExpression > MemberExpression[property.name='only']"(node: Deno.lint.MemberExpression) {

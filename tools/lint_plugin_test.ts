@@ -182,6 +182,12 @@ Deno.test("ovid/plain: source has no Object(x), and no spread of a literal", () 
   assertEquals(lint("box/box_test.ts", source), []);
 });
 
+Deno.test("ovid/plain: source declares one variable at a time", () => {
+  const source = "const [a, b] = [1, 2]; const [c] = [...set]; let [d, e] = f(); [d, e] = [e, d];";
+  assertEquals(lint("box/box.ts", source), ["ovid/plain [a, b] = [1, 2]"]);
+  assertEquals(lint("box/box_test.ts", source), []);
+});
+
 Deno.test("no-flags: finds a flag in a message below cli/, and no style or command line", () => {
   const advice = 'const a = "name one with --lab"; const b = `${a} or --config`;';
   assertEquals(lint("master/suite.ts", advice).length, 2);

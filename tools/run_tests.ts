@@ -127,7 +127,8 @@ async function planSteps(
     ...options.isQuick && { OVID_QUICK: "1" },
     ...busy > 0 && { OVID_BUSY: "1" },
   };
-  const [together, alone]: [TestStep[], TestStep[]] = [[], []];
+  const together: TestStep[] = [];
+  const alone: TestStep[] = [];
   for (const [tier, own] of Map.groupBy(tests, tierOf)) {
     const env = {
       ...shared,
@@ -191,7 +192,8 @@ async function runTests(
   // help with them.
   const ordered = slowestFirst(together, readTimes(timesPath));
   const lanes = Map.groupBy(ordered, ({ name }) => COMPUTING.test(name));
-  const [long, others] = [(lanes.get(true) ?? []).values(), (lanes.get(false) ?? []).values()];
+  const long = (lanes.get(true) ?? []).values();
+  const others = (lanes.get(false) ?? []).values();
   const print = console.log;
   await Promise.all([
     runSteps(chain(long, others), { stepsMax: 1, run, print }),

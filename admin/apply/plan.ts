@@ -121,7 +121,8 @@ function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDef
     if (phases.some(({ tasks }) => !tasks.every(isEntering))) {
       needs.push(...groupsOf(was).map((own) => most(own, `for the data of ${name}`)));
     }
-    const [old, next] = [groupsOf(was), groupsOf(now)];
+    const old = groupsOf(was);
+    const next = groupsOf(now);
     const gained = boxes.filter((box) =>
       next.some((own, shard) => own.includes(box) && !(old[shard] ?? old[0])?.includes(box))
     );

@@ -105,7 +105,8 @@ export async function backupGrid(
 
 function requireTimes({ nameOption }: CheckedGrid, options: BackupGridOptions): void {
   for (const name of ["everyMs", "keepMs", "waitMs"] as const) {
-    const [value, least] = [options[name], backupMsMin[name]];
+    const value = options[name];
+    const least = backupMsMin[name];
     if (value === undefined || (Number.isSafeInteger(value) && value >= least)) continue;
     throw optionError(value, nameOption(name), `a whole number of milliseconds from ${least}`);
   }

@@ -90,8 +90,11 @@ export class Boxes implements AsyncDisposable {
   ): Promise<{ readonly time: number; readonly answers: Answers<ResultOf<"hold">> }> {
     const links = [...boxes].filter((box) => !this.#late.has(box)).map((box) => this.linkTo(box));
     const held = new Map<BoxId, ResultOf<"hold"> | Unavailable>();
-    const [enough, over] = [Promise.withResolvers<void>(), new AbortController()];
-    const [beganAt, sentAt, isAlone] = [performance.now(), Date.now(), links.length === 1];
+    const enough = Promise.withResolvers<void>();
+    const over = new AbortController();
+    const beganAt = performance.now();
+    const sentAt = Date.now();
+    const isAlone = links.length === 1;
     const all = Promise.all(links.map(async (link) => {
       this.#late.add(link.box);
       const answer = link.call("hold", { ms: 2 * this.#holdMs, isAlone }).finally(() =>

@@ -38,7 +38,8 @@ export async function writeSums(folder: string, files: readonly string[]): Promi
  * @throws {OvidError} `format.newer`
  */
 export async function requireWhole(folder: string): Promise<void> {
-  const [marker, list] = [join(folder, markerName), join(folder, name)];
+  const marker = join(folder, markerName);
+  const list = join(folder, name);
   const [format, text] = [marker, list].map(textIfThere);
   if (format !== undefined) await requireKnown(marker, format, text);
   if (text === undefined) return;

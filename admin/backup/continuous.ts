@@ -90,7 +90,8 @@ class Run {
     this.#lastPoint = await readLastPoint(this.#chains);
     this.#spawn(this.#extend(await this.#resume() ?? this.#newTarget()));
     while (this.#tasks.size > 0) await allEnded(this.#tasks);
-    const [{ reason }, { signal }] = [this.#failed.signal, this.#options];
+    const { reason } = this.#failed.signal;
+    const { signal } = this.#options;
     const mayBeOtherGrid = reason instanceof Unavailable || hasCode(reason, "folder.exists");
     // A full disk takes no point, and its chains must expire all the same.
     if (!signal.aborted && !mayBeOtherGrid) await this.#retention.drop(this.#chains, signal);
@@ -153,7 +154,8 @@ class Run {
       onCopied: (bytes) => report.copied(bytes),
       onDamage: onProgress,
     });
-    let [dueAt, hasSuccessor] = [performance.now(), false];
+    let dueAt = performance.now();
+    let hasSuccessor = false;
     while (!hasSuccessor || this.#chains.at(-1) === target.chain) {
       const isFullCopy = target.last === undefined;
       try {

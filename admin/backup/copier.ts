@@ -309,7 +309,8 @@ export class Copier implements AsyncDisposable {
   }
 
   async #copyFiles(box: string, files: readonly HeldFile[]): Promise<void> {
-    const [link, { crc32 }] = [this.#boxes.linkTo(box), loadModules()];
+    const link = this.#boxes.linkTo(box);
+    const { crc32 } = loadModules();
     this.#files = this.#files.filter((file) =>
       file.box !== box || files.some(({ name }) => name === file.name)
     );

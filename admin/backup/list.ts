@@ -38,13 +38,16 @@ export async function listPoints(
     throw gridError("restore.no_point", `${cannot}: ${why}`);
   }
   await requireWhole(folder);
-  const [points, faults]: [ListedPoint[], string[]] = [[], []];
+  const points: ListedPoint[] = [];
+  const faults: string[] = [];
   const tell = sometimes(onProgress);
   for (const chain of chainsIn(folder)) {
     const last = pointsOf([chain]).reduce((most, { number }) => Math.max(most, number), 0);
     const end = await readPiece(chain, last).catch(() => undefined);
     const read = pieceReader(chain);
-    let [bytes, isFull, isRestorable] = [0, true, true];
+    let bytes = 0;
+    let isFull = true;
+    let isRestorable = true;
     for (const number of numbersUpTo(last, end?.point?.skipped ?? [])) {
       const piece = chain.pieces.get(number);
       try {

@@ -78,7 +78,8 @@ export function chainsIn(folder: string): Chain[] {
     // A running backup may have dropped it by now.
     for (const file of namesIn(path).sort()) {
       const [, digits, stamp] = piecePattern.exec(file) ?? [];
-      const [number, time] = [Number(digits), stamp === undefined ? undefined : timeOf(stamp)];
+      const number = Number(digits);
+      const time = stamp === undefined ? undefined : timeOf(stamp);
       if (digits !== undefined) {
         pieces.set(number, { number, time, isIncomplete: file.includes(incomplete) });
       }
@@ -110,7 +111,8 @@ export async function writePiece(
 }
 
 function makeHeadSchema() {
-  const [text, count] = [z.string(), z.int().nonnegative()];
+  const text = z.string();
+  const count = z.int().nonnegative();
   const pairs = z.array(z.tuple([count, count]));
   return z.object({
     chain: text,

@@ -79,7 +79,8 @@ export function findPoint(folder: string, chains: readonly Chain[], until = Infi
   if (last !== undefined) return last;
   const points = pointsOf(chains);
   const index = points.findLastIndex(({ time }) => time <= until);
-  const [found, next] = [points[index], points[index + 1]];
+  const found = points[index];
+  const next = points[index + 1];
   if (next !== undefined && found?.time !== until) {
     const { chain, number } = next;
     for (let each = number - 1; each > 0 && chain.pieces.get(each)?.time === undefined; each--) {

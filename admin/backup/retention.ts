@@ -42,7 +42,8 @@ export class Retention {
   /** The earliest time of day that must stay restorable. A clock that jumps ahead makes no point expire sooner. */
   oldest(): number {
     const now = this.#clock.now();
-    const [offsetMs, since] = [this.#clock.wallNow() - now, now - this.#options.keepMs];
+    const offsetMs = this.#clock.wallNow() - now;
+    const since = now - this.#options.keepMs;
     if (offsetMs >= this.#offsetMs + jumpMsMin) {
       this.#jumps.push({ at: now, offsetMs: this.#offsetMs });
     }

@@ -78,7 +78,8 @@ async function copyPatiently(
   { waitMs, signal, onProgress }: SingleOptions,
 ): Promise<Point> {
   const tell = sometimes(onProgress);
-  for (let [since, setbacks] = [performance.now(), 0];; await pause(retryMs, signal)) {
+  let setbacks = 0;
+  for (let since = performance.now();; await pause(retryMs, signal)) {
     const before = copied();
     const outcome = await copier.copyPoint().catch(onlyUnavailable);
     if (!(outcome instanceof Unavailable)) return outcome;

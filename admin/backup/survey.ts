@@ -65,7 +65,8 @@ export function surveyOf<D extends Description>(answers: Answers<D>, only?: stri
   const isWanted = (id = "") => only === undefined || id === only || isPartOf(id, only);
   const boxes = new Map<BoxId, D>();
   for (const { box, agents } of leading.boxes) {
-    const [problem, agent] = [problemOf(box), agents.find(isWanted)];
+    const problem = problemOf(box);
+    const agent = agents.find(isWanted);
     if (problem === undefined) boxes.set(box as BoxId, answers.get(box as BoxId) as D);
     else if (agent !== undefined) {
       throw explained(problem, `No other box has the data of agent ${agent}`);

@@ -97,7 +97,8 @@ async function displacedIn(
 function leftAt({ box, grid }: Testimony, file: LoadedGrid, running: Grid): Displaced[] {
   const named = (each: Grid) =>
     Map.groupBy(withData(each, file.definitions), ({ id }) => entryOfData(id));
-  const [before, after] = [named(running), named(file.grid)];
+  const before = named(running);
+  const after = named(file.grid);
   return (grid?.left ?? [])
     .filter((name) => !before.has(name) && after.get(name)?.every((each) => each.box !== box))
     .map((name) => ({ name, box }));

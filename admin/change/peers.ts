@@ -125,7 +125,8 @@ export class Peers {
   meet(peer: BoxId, hello: Json | undefined): string | undefined {
     const { known, present, folder } = this.#options;
     const { grid, changes = 0 } = fieldsOf(hello);
-    const [claim, own] = [readClaim(grid), known.claim];
+    const claim = readClaim(grid);
+    const own = known.claim;
     const { progress, standsBy } = present();
     this.#disputes.delete(peer);
     this.#differing.delete(peer);

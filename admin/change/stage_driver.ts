@@ -473,7 +473,8 @@ export class BoxStageDriver implements StageDriver {
   /** Lets the box find its data from either file of a change. */
   #shareFolder(change: Change): void {
     const { isAtHome, log } = this.#options;
-    const [file, name] = [this.path, basename(this.path)];
+    const file = this.path;
+    const name = basename(this.path);
     const isNext = name === change.to.file;
     const other = join(dirname(file), isNext ? change.from.file : change.to.file);
     // On this machine, another grid may have a file of that name.

@@ -177,7 +177,8 @@ function validFor(days: number, since = 0) {
 /** The authority of the grid: a new one, unless there is one already. */
 async function openAuthority(ca: string, days: number, warn: KeyFiles["warn"]): Promise<Certified> {
   const path = authorityKeyOf(ca);
-  const [hasCert, hasKey] = [exists(ca), exists(path)];
+  const hasCert = exists(ca);
+  const hasKey = exists(path);
   if (hasCert && hasKey) {
     await requireCertificate({ ca, cert: ca, key: path });
     return { cert: await Deno.readTextFile(ca), key: await Deno.readTextFile(path) };

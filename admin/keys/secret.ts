@@ -97,7 +97,8 @@ export function withGridSecret(transport: Transport, ...grids: readonly Grid[]):
  * when a change joins their folders.
  */
 export function followSecret(grid: Grid): () => string | undefined {
-  let [folder, secret] = [gridFolder(grid.file), findSecret(grid)];
+  let folder = gridFolder(grid.file);
+  let secret = findSecret(grid);
   return () => {
     const now = gridFolder(grid.file);
     // Only the name of its file may have gone to another grid, or to another release.

@@ -55,8 +55,10 @@ export async function readStore(
   const { entities, damage } = readMeta(view, name);
   // A replica that has gone on without a damaged entity may have only right checksums. A copy marks such entities as lost.
   if (copy === undefined && damage !== undefined) throw new OvidError("store.corrupt", damage);
-  const [tell, pause] = [sometimes(onProgress), inStretches()];
-  let [length, count] = [0, 0];
+  const tell = sometimes(onProgress);
+  const pause = inStretches();
+  let length = 0;
+  let count = 0;
   for (const table of tables) {
     for (const key of keysIn(view, table)) {
       const line = lineOf([table, key, valueUnlessLost(view, table, key) ?? lostValue]);

@@ -41,7 +41,8 @@ export function restoreLosses(
 ): string[] {
   const warnings = new Set<string>();
   for (const [id, image] of images) {
-    const [lost, name] = [lossesOf(image), storeInUse(image)];
+    const lost = lossesOf(image);
+    const name = storeInUse(image);
     if (name === undefined || lost.length === 0) continue;
     const group = replicaPartOf(id)?.group;
     const warn = (rows: LostRow[], outcome: string) =>

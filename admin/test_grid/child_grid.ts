@@ -109,7 +109,8 @@ export class ChildGrid implements TestGrid {
 
   async #awaitReady(box: string): Promise<void> {
     const { deadlineMs = 60_000 } = this.#options;
-    const [child, endsAt] = [lookUp("box", box, this.#running), performance.now() + deadlineMs];
+    const child = lookUp("box", box, this.#running);
+    const endsAt = performance.now() + deadlineMs;
     for (let problem; (problem = await this.#problemOf(box)) !== undefined;) {
       if (child.end !== undefined || performance.now() > endsAt) {
         const why = child.end ?? `it is not ready after ${deadlineMs} ms: ${problem}`;

@@ -46,7 +46,8 @@ export const nameOfData = ({ id, type }: AgentEntry): string =>
 /** The agents that store what somebody could miss. A client of a group does not. */
 export function withData({ agents }: Grid, definitions: Definitions): AgentEntry[] {
   return [...agents.values()].filter(({ type }) => {
-    const [role, definition] = [roleOf(type), definitions.get(wholeType(type))];
+    const role = roleOf(type);
+    const definition = definitions.get(wholeType(type));
     if (role === "replica" || role === "former") return definition !== undefined;
     return role === undefined && keepsData(definition) && definition?.type !== "vr_client";
   });

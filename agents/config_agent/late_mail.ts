@@ -54,7 +54,8 @@ export class LateMail {
       this.hear(peer, Number(message.number), at);
     }
     if (this.#gone.size + this.#back.size === 0 || from === configAgentOn(peer)) return false;
-    const [sender, receiver] = [`${from} ${peer}`, `${to} ${this.#box}`];
+    const sender = `${from} ${peer}`;
+    const receiver = `${to} ${this.#box}`;
     if (this.#gone.has(sender)) return true;
     const since = Math.max(this.#back.get(sender) ?? 0, this.#back.get(receiver) ?? 0);
     const heard = this.#heard.get(peer) ?? { number: 0, at };

@@ -42,7 +42,8 @@ export function adopt(state: ConfigAgent, progress: Progress, ctx: ConfigAgentCo
   const own = state.durable.progress;
   // A box that left earlier knows only of an old change, in which this box may have had agents whose data are gone.
   if (own?.stage === standingBy && progress.change.number < own.change.number) return;
-  const [theirs, ours] = [positionOf(progress), positionOf(own)];
+  const theirs = positionOf(progress);
+  const ours = positionOf(own);
   if (theirs.number <= ours.number) {
     const isSame = theirs.number < ours.number || theirs.number === 0 ||
       progress.change.id === own?.change.id;

@@ -182,7 +182,8 @@ function openStep(state: Gateway, ctx: GatewayContext, answered: Call, listing: 
 
 /** Tells an agent which calls are open, if its receipt asks for that. */
 function sendReport({ sessions }: Gateway, ctx: GatewayContext, receipt: AnyMessage): void {
-  const [session, wanted] = [sessions.get(ctx.from), wantedBy(receipt)];
+  const session = sessions.get(ctx.from);
+  const wanted = wantedBy(receipt);
   const call = session?.open.get(Number(receipt.asked));
   if (session === undefined || call === undefined || wanted === undefined) return;
   const copy = withReport(call.message, reportFor(wanted, session.last, session.open.keys()));

@@ -146,7 +146,8 @@ function parseQuery(query: string, { names, operators }: QuerySyntax): Options {
   const conditions: TextCondition[] = [];
   const seen = new Set<string>();
   for (const [name, value] of new URLSearchParams(query)) {
-    const [isOption, path] = [names.includes(name), name.replace(/^where\./, "")];
+    const isOption = names.includes(name);
+    const path = name.replace(/^where\./, "");
     const operator = operators.find((each) => path.endsWith(`.${each}`));
     if (isOption ? name in options : operator === undefined && seen.has(path)) {
       const advice = isOption || operators.length === 0

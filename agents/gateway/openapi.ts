@@ -113,7 +113,8 @@ export function openApiOf(
       answer: { $ref: referenceTo(nameOf(answer)) },
     }));
     for (const [name, described] of Object.entries(describeListOperations(definition, asks))) {
-      const [path, get] = [listPathOf(agent, name), listOf(name, described)];
+      const path = listPathOf(agent, name);
+      const get = listOf(name, described);
       add("get", `${listName}_${name}_get`, get, path);
       add("post", `${listName}_${name}`, withBody(get, described.body), path);
     }

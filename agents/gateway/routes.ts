@@ -52,7 +52,8 @@ export function pathOf(agent: string, type: string): string {
 /** Undefined unless the path names an exposed agent. */
 export function targetOf(path: string, ctx: GatewayContext): Target | undefined {
   const last = path.lastIndexOf("/");
-  const [agent, name] = [decoded(path.slice(1, last)) as AgentId, decoded(path.slice(last + 1))];
+  const agent = decoded(path.slice(1, last)) as AgentId;
+  const name = decoded(path.slice(last + 1));
   if (last < 1 || !ctx.attrs.expose.includes(agent)) return undefined;
   const definition = internalsOf(ctx).declaredBy(agent);
   return definition && { agent, definition, name };

@@ -121,7 +121,8 @@ function awaitedLearners(
 }
 
 function isSame(a: readonly Member[], b: readonly Member[], keyOf: (member: Member) => string) {
-  const [left, right] = [new Set(a.map(keyOf)), new Set(b.map(keyOf))];
+  const left = new Set(a.map(keyOf));
+  const right = new Set(b.map(keyOf));
   return left.size === right.size && [...left].every((key) => right.has(key));
 }
 

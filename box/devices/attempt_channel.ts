@@ -116,7 +116,8 @@ export class AttemptChannel {
     const { counts, call, start: { id } } = this.#options;
     counts.busy++;
     while (this.#waiting.size > 0 || this.#reading !== undefined) {
-      const [reading, number] = [this.#reading, ++counts.calls];
+      const reading = this.#reading;
+      const number = ++counts.calls;
       const { events, length } = this.#takeEvents();
       this.#reading = undefined;
       const reply = await new Promise<Reply>((resolve) => {

@@ -102,7 +102,9 @@ export class HttpConnection {
   }
 
   begin(answer: HttpAnswer): void {
-    const [exchange, head, { streams }] = [this.#exchange, this.#head, this.#port.capacity];
+    const exchange = this.#exchange;
+    const head = this.#head;
+    const { streams } = this.#port.capacity;
     if (this.#phase !== "asked" || exchange === undefined || head === undefined) return;
     if (exchange.quota !== streams) {
       if (!streams.take(1)) return this.#refuseAsFull(streams);

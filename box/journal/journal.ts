@@ -224,7 +224,8 @@ class FileJournal implements Journal {
   /** Undefined for an object that wraps this one, since the stores would go past that one's methods. */
   get stores(): JournalStores | undefined {
     if (!(#stores in this)) return undefined;
-    const [stores, named] = [this.#stores, () => this.#named];
+    const stores = this.#stores;
+    const named = () => this.#named;
     return {
       get named() {
         return named();
@@ -288,7 +289,8 @@ class FileJournal implements Journal {
     if (this.#closing !== undefined) return;
     const kept = await this.#stores.closeAllBut(new Set([...this.#named, ...inUse]));
     for (const name of await attempt("list", this.#folder, () => this.#files.list(this.#folder))) {
-      const [store, path] = [storeOfFile(name), join(this.#folder, name)];
+      const store = storeOfFile(name);
+      const path = join(this.#folder, name);
       if (store === undefined || kept(store)) continue;
       await attempt("remove", path, () => this.#files.remove(path));
     }
@@ -368,7 +370,8 @@ class FileJournal implements Journal {
       });
     try {
       let firstLine = new Uint8Array();
-      let [bytes, synced] = [0, 0];
+      let bytes = 0;
+      let synced = 0;
       const pause = inStretches();
       for (const chunk of writeSnapshot(generation, snapshot, (line) => firstLine = line)) {
         await this.#watch(writeAll(file, path, chunk, bytes));

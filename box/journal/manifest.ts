@@ -313,7 +313,8 @@ export async function requireAtHome(
     const data = await readData(realFiles, journal);
     const unnamed = renamed.filter((id) => data.has(id as AgentId));
     for (const { id, writer } of fresh) {
-      const [name, older] = [entryOfData(id), namesake(writer, unnamed, manifest)];
+      const name = entryOfData(id);
+      const older = namesake(writer, unnamed, manifest);
       if (older === undefined) continue;
       warnings.set(
         name,

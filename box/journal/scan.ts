@@ -20,7 +20,8 @@ const partBytes = 1024 * 1024;
 /** Lines of an agent that are at most so far apart are read together. */
 const gapBytesMax = 512;
 
-const [lineFeed, space] = [0x0a, 0x20];
+const lineFeed = 0x0a;
+const space = 0x20;
 
 /** Where the records of an agent are in one journal. */
 export interface RecordPlaces {
@@ -51,7 +52,8 @@ export function* scanGroups(
     end: from,
     nextSequence: sequence,
   };
-  let [part, partAt]: [Uint8Array, number] = [new Uint8Array(), from];
+  let part: Uint8Array = new Uint8Array();
+  let partAt: number = from;
   const read = (at: number, length: number) => {
     if (at + length > partAt + part.length) {
       [part, partAt] = [file.read(at, Math.min(Math.max(length, partBytes), to - at)), at];
@@ -86,7 +88,8 @@ interface Lines {
 /** Undefined if a line has no agent. */
 function linesIn(group: Uint8Array): Lines[] | undefined {
   const all: Lines[] = [];
-  let [name, agent]: [Uint8Array, string] = [new Uint8Array(), ""];
+  let name: Uint8Array = new Uint8Array();
+  let agent: string = "";
   for (let from = groupHeaderBytes; from < group.length;) {
     const to = group.indexOf(lineFeed, from) + 1;
     if (!startsWith(group, from, name)) {
@@ -122,7 +125,8 @@ function note(agents: ScannedGroups["agents"], lines: Lines, offset: number): vo
     () => ({ stretches: [], count: 0, discards: false }),
   );
   const { stretches } = places;
-  const [from, to] = [offset + lines.from, offset + lines.to];
+  const from = offset + lines.from;
+  const to = offset + lines.to;
   const [begin = -Infinity, end = -Infinity] = stretches.slice(-2);
   // The header of a group looks like a record of an agent with that name.
   const isNear = from - end <= gapBytesMax && to - begin <= partBytes && agent !== "group";

@@ -102,7 +102,8 @@ export async function bundlePlugin(
       plugins: [importsOf({ file, resolver, inputs, packages, texts, modules: confined })],
     });
     const text = (end: string) => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
-    const [code, map] = [text(".js"), text(".map")];
+    const code = text(".js");
+    const map = text(".map");
     return { file, code, map, inputs: [...inputs], packages: [...packages] };
   } catch (error) {
     // Installing a missing package changes one of the project's files.
@@ -271,7 +272,8 @@ export default { ...meta, resolve: (path) => new URL(path, meta.url).href };`;
 }
 
 function takeFromHost(module: string, names: readonly string[]): string {
-  const [symbol, key] = [JSON.stringify(hostModules), JSON.stringify(module)];
+  const symbol = JSON.stringify(hostModules);
+  const key = JSON.stringify(module);
   const lines = names.map((name, index) => {
     const quoted = JSON.stringify(name);
     // Some names are reserved words, which may still be exported.

@@ -324,7 +324,8 @@ export class StoreFolder implements Stores {
   async buildChecksumTables(name: string, onBegin: () => void): Promise<void> {
     if (this.#isClosed || !lacksChecksumTables(this.#folder, name)) return;
     onBegin();
-    const [path, writer] = [pathOf(this.#folder, name), this.#writer ??= new Writer()];
+    const path = pathOf(this.#folder, name);
+    const writer = this.#writer ??= new Writer();
     this.#building = Promise.allSettled([writer.ask({ path, changes: [] }), writer.ask({ path })]);
     await this.#building;
   }
@@ -416,7 +417,8 @@ export class StoreFolder implements Stores {
 
   /** Replaces a store by its salvaged draft, if it has one. Returns the path of the damaged file, if that is kept. */
   endSalvage(name: string): string | undefined {
-    const [store, hasDraft] = [this.#open.get(name), this.#salvaging.delete(name)];
+    const store = this.#open.get(name);
+    const hasDraft = this.#salvaging.delete(name);
     if (store === undefined) return undefined;
     store.awaitsSalvage = store.hasFailedSalvage = false;
     this.changeLogs.drop(name);

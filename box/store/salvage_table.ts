@@ -52,7 +52,8 @@ export function copySound(draft: Database, source: TableSource): Comparison {
   ) => {
     const gaps: Gap[] = [];
     const end = "\uffff".repeat(8);
-    let [last, open]: [string, Gap?] = [""];
+    let last = "";
+    let open: Gap | undefined;
     for (const found of tree) {
       const [key, checksum, value] = found ?? [];
       if (typeof key !== "string" || typeof checksum !== "number" || !take(key, checksum, value)) {

@@ -43,7 +43,8 @@ export interface Modules {
 export function loadModules(): Modules {
   const load = (name: string) =>
     Reflect.get(globalThis, "process").getBuiltinModule(name) as Modules;
-  const [{ DatabaseSync }, { crc32 }] = [load("node:sqlite"), load("node:zlib")];
+  const { DatabaseSync } = load("node:sqlite");
+  const { crc32 } = load("node:zlib");
   return { DatabaseSync, crc32, checksumOf: (key, value) => crc32(value, crc32(key)) };
 }
 
@@ -111,7 +112,9 @@ export function commitTo(modules: Modules, database: Database, changes: readonly
   try {
     for (const [table, own] of Map.groupBy(changes, ([table]) => table)) {
       const values = new Map(own.map(([, key, value]) => [key, value]));
-      const [deleted, rows, checksums]: [string[], unknown[], unknown[]] = [[], [], []];
+      const deleted: string[] = [];
+      const rows: unknown[] = [];
+      const checksums: unknown[] = [];
       // In the order of the keys, each page is read and written once, also if the cache cannot hold them all.
       for (const key of [...values.keys()].sort()) {
         const value = values.get(key) ?? null;

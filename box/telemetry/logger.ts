@@ -279,7 +279,8 @@ export class BoxLogger {
   #warnOfMistake({ agent, event, detail }: Note): void {
     const fields = fieldsOf(detail);
     const { type, why, want, route } = fields;
-    const [from, to] = [`${fields.from ?? agent}` as AgentId, `${fields.to ?? agent}` as AgentId];
+    const from = `${fields.from ?? agent}` as AgentId;
+    const to = `${fields.to ?? agent}` as AgentId;
     const mail = `dropped mail ${JSON.stringify(type)} from ${this.#name(from)}`;
     const warn = (to: unknown, quoted: unknown, text: string) => {
       const lines = this.#sourceOf(from)?.linesWith(`${quoted}`) ?? [];

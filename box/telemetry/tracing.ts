@@ -184,7 +184,8 @@ export class Tracing {
 
   #tellState(agent: AgentId, curious: readonly [AgentId, Tracer][]): void {
     const instance = this.#options.host.instanceOf(agent);
-    const [status, whole] = [instance?.status, instance && stateToShow(instance)];
+    const status = instance?.status;
+    const whole = instance && stateToShow(instance);
     const shown = status === "running" ? outline(whole, { ...outlineRoom }) : null;
     const state = JSON.stringify(shown);
     const view = shown === null ? undefined : ownViewOf(whole, stateToShow);

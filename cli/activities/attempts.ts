@@ -146,7 +146,8 @@ export class Attempts {
 
   /** A late beat shows a stall, which each attempt is credited with, less its own share. */
   #beat(): void {
-    const [before, now] = [this.#beatAt, performance.now()];
+    const before = this.#beatAt;
+    const now = performance.now();
     this.#beatAt = now;
     this.#options.watchdog.beat();
     for (const entry of this.#entries.values()) {

@@ -37,12 +37,17 @@ export class Watchdog {
       box.on("error", () => {}).on("close", () => setTimeout(kill, 5 * sampleMs)).resume();
       const read = (place: number) => Number(Atomics.load(shared, place));
       // Samples are counted, and no clock is read, so a machine that was suspended shows no stall.
-      const [missedMax, perSecond] = [2, 1000 / sampleMs];
-      let [count, beats, missed] = [0, 0, 0];
+      const missedMax = 2;
+      const perSecond = 1000 / sampleMs;
+      let count = 0;
+      let beats = 0;
+      let missed = 0;
       const growthBytesMax = 4 * 2 ** 20;
       let reportedBytes = 0;
       setInterval(() => {
-        const [wasStalled, before, running] = [missed > missedMax, beats, read(places.running)];
+        const wasStalled = missed > missedMax;
+        const before = beats;
+        const running = read(places.running);
         beats = read(places.beats);
         missed = beats === before && running >= 0 ? missed + 1 : 0;
         const isStalled = missed > missedMax;
@@ -51,7 +56,8 @@ export class Watchdog {
         const hasGrown = residentBytes > reportedBytes + growthBytesMax;
         if (count++ % perSecond !== 0 && !isStalled && !wasStalled && !hasGrown) return;
         reportedBytes = residentBytes;
-        const [epoch, begun] = [read(places.epoch), read(places.begun)];
+        const epoch = read(places.epoch);
+        const begun = read(places.begun);
         const sample: Sample = { isStalled, running, epoch, begun, residentBytes };
         box.write(`${JSON.stringify([sample])}\n`);
       }, sampleMs);

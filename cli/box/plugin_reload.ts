@@ -47,7 +47,8 @@ export function bundleActivities(loaded: LoadedGrid, box: BoxId): Promise<Bundle
 export function bundlesOf(
   { grid, types }: Pick<RunnableGrid, "grid" | "types">,
 ): Record<"inPlace" | "byRestart", Map<string, PluginBundle>> {
-  const [inPlace, byRestart] = [new Map<string, PluginBundle>(), new Map<string, PluginBundle>()];
+  const inPlace = new Map<string, PluginBundle>();
+  const byRestart = new Map<string, PluginBundle>();
   const used = new Set(grid.agents.values().map(({ type }) => type));
   for (const [type, { plugin, sandboxed }] of types) {
     const bundle = plugin?.bundle ?? sandboxed?.bundle;

@@ -30,7 +30,8 @@ export function readBackupPlan(system: string, call: Call): BackupPlan | undefin
     throw new UsageError(`Cannot use --backup-${stray} without --backup-every`);
   }
   const flags = (["every", "keep"] as const).flatMap((name) => {
-    const [flag, least] = [`backup-${name}`, backupMsMin[`${name}Ms`]];
+    const flag = `backup-${name}`;
+    const least = backupMsMin[`${name}Ms`];
     const ms = readDuration(call, flag);
     if (ms === undefined) return [];
     if (ms >= least) return `--${name}=${call.value(flag)}`;

@@ -34,7 +34,8 @@ const readers: Readonly<Record<string, Reader>> = {
 
 /** A warning about the `.env` of a grid that is exported to `system`, if it needs one. */
 export function envWarning(system: string, gridFile: string): string | undefined {
-  const [reader, env] = [readers[system], readEnvFile(gridFile)];
+  const reader = readers[system];
+  const env = readEnvFile(gridFile);
   if (reader === undefined || env === undefined) return undefined;
   const start = `${env.file}: ${reader.program} may misread`;
   if (env.isConverted) return `${start} it; save it as UTF-8 with LF or CRLF`;

@@ -24,7 +24,8 @@ export function publishGateways(
   { name, labels }: Metadata,
   { podOf, isChange }: { readonly podOf: (box: BoxId) => string; readonly isChange: boolean },
 ): { objects: (Service | Deployment)[]; hints: string[] } {
-  const [objects, hints]: [(Service | Deployment)[], string[]] = [[], []];
+  const objects: (Service | Deployment)[] = [];
+  const hints: string[] = [];
   const serviceOf = ({ box, port }: GatewayPort) => `${podOf(box)}-${port}`;
   const alike = new Map<string, GatewayPort[]>();
   for (const each of gatewayPorts(grid)) {

@@ -302,7 +302,8 @@ function carryFiles(deployment: Deployment, metadata: Metadata): {
     );
   }
   // Any attr of a plugin may be a password, so the whole grid is a secret.
-  const [hidden, open] = [carried.slice(0, 1), carried.slice(1)];
+  const hidden = carried.slice(0, 1);
+  const open = carried.slice(1);
   const dataOf = (some: typeof carried) =>
     Object.fromEntries(some.map(({ key, text }) => [key, text]));
   const itemsOf = (some: typeof carried) => some.map(({ key, path }): KeyToPath => ({ key, path }));

@@ -62,7 +62,8 @@ export class CarriedPackages {
    */
   addDeclared(): { added: string[]; links: Map<string, string> } {
     const { projects } = this.#graph.resolver;
-    const [before, links] = [this.#names.size, new Map<string, string>()];
+    const before = this.#names.size;
+    const links = new Map<string, string>();
     const follow = (manifest: string, below: string) => {
       const { dependencies, optionalDependencies, peerDependencies } = projects.read(manifest) ??
         {};
@@ -202,7 +203,8 @@ export function placesOfPackages(graph: ImportGraph): { project: string[]; cache
   if (!needsProject(graph)) return { project: [], cached: [] };
   const { modules, resolver } = graph;
   const { projects } = resolver;
-  const [project, cached] = [new Set<string>(), new Set<string>()];
+  const project = new Set<string>();
+  const cached = new Set<string>();
   for (const [module, imports] of modules) {
     if (isRemote(module)) cached.add(dirname(cachedFile(module)));
     else if (resolver.isCached(module)) cached.add(resolver.packageFolder(module) ?? module);

@@ -34,7 +34,8 @@ export async function chooseVolumes(
 ): Promise<Volumes> {
   const file = recordFile(grid.file);
   const recorded = parseRecord(await textIfFile("the record of volumes", file), file)[system];
-  const [from, out] = [call.value("from"), call.value("out")];
+  const from = call.value("from");
+  const out = call.value("out");
   if (from !== undefined) {
     const running = volumesIn(system, earlier);
     if (running.size === 0) {
@@ -144,7 +145,8 @@ export function chooseSizes(
   const known = sizesIn(earlier);
   const warnings: string[] = [];
   function choose(flag: string, set: string): string | undefined {
-    const [size, before] = [call.value(flag), known.get(set)];
+    const size = call.value(flag);
+    const before = known.get(set);
     if (size === undefined) return before;
     if (!(bytesOf(size) > 0)) {
       throw new UsageError(

@@ -54,7 +54,8 @@ export async function runUnder(
     warn(messageOf(error) + by);
     return takenCode;
   }
-  const [key, { ttlMs }] = [JSON.stringify(lock.key), lock.session];
+  const key = JSON.stringify(lock.key);
+  const { ttlMs } = lock.session;
   let code: number;
   try {
     const ended = await run(lock, stop.signal, command, { graceMs, haste: haste.signal });

@@ -174,7 +174,8 @@ async function run(
 async function copyFolder(from: string, to: string): Promise<void> {
   for await (const { name, isDirectory } of Deno.readDir(from)) {
     if (name.startsWith(".") || name === "node_modules") continue;
-    const [source, target] = [join(from, name), join(to, name)];
+    const source = join(from, name);
+    const target = join(to, name);
     if (isDirectory) {
       await Deno.mkdir(target, { recursive: true });
       await copyFolder(source, target);

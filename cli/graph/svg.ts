@@ -271,7 +271,8 @@ function boxLines(box: string, layout: GraphLayout): string {
 function agentLines(agent: GraphAgent, layout: GraphLayout): string {
   const { id, type } = agent;
   const area = areaOf(layout.areas.get(nodeName("agent", id)));
-  const [depth, details] = [depthOf(agent), detailsOf(agent)];
+  const depth = depthOf(agent);
+  const details = detailsOf(agent);
   const middle = `text-anchor="middle" font-size=`;
   const x = area.x + (area.width - depth) / 2;
   const y = area.y + (area.height + depth - (details.length - 1) * detailHeight) / 2 - 3;

@@ -44,7 +44,8 @@ export function readEnvFile(gridFile: string): EnvFile | undefined {
   try {
     file = envFileOf(gridFile);
     if (!isEnvFile(file)) return undefined;
-    const [bytes, guesses]: [Uint8Array, string[]] = [Deno.readFileSync(file), []];
+    const bytes: Uint8Array = Deno.readFileSync(file);
+    const guesses: string[] = [];
     const text = decodeSavedText(bytes, file, { onGuess: (why) => guesses.push(describe(why)) });
     const { assignments, problems } = parseEnv(text);
     const isConverted = text !== decodeUtf8(bytes)?.replaceAll(/^\ufeff|\r(?=\n)/g, "");

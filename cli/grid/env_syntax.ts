@@ -23,11 +23,13 @@ const statement = String.raw`${head}(?<written>${quoted}|[^#\n]*)(?<comment>#[^\
 
 /** @param source Its lines end in line feeds. */
 export function parseEnv(source: string): ParsedEnv {
-  const [assignments, problems]: [Assignment[], string[]] = [[], []];
+  const assignments: Assignment[] = [];
+  const problems: string[] = [];
   let next = 1;
   for (const { 0: whole, groups = {} } of `${source}\n`.matchAll(new RegExp(statement, "gy"))) {
     const { name, written = "", comment } = groups;
-    const [line, text] = [next, whole.slice(0, -1).trimStart()];
+    const line = next;
+    const text = whole.slice(0, -1).trimStart();
     next += whole.split("\n").length - 1;
     if (text === "" || text.startsWith("#")) continue;
     if (name === undefined || written.includes("\0")) {

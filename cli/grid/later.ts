@@ -18,7 +18,8 @@ import { readGridFile, readGridOptions } from "./file.ts";
 
 /** Undefined if the file is the version that runs, or this user cannot tell. */
 export function runningVersionOf(grid: Grid): GridVersion | undefined {
-  let [progress, records]: [Progress | undefined, ReturnType<typeof recordsIn>] = [undefined, []];
+  let progress: Progress | undefined = undefined;
+  let records: ReturnType<typeof recordsIn> = [];
   try {
     progress = latestOf(testimoniesIn(gridFolder(grid.file)));
     records = recordsIn(gridFolder(grid.file)).filter(({ isRunning }) => isRunning);

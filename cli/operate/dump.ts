@@ -63,7 +63,8 @@ certificates, the right to control. An entity that cannot be read is named on st
   },
   async run(call) {
     const [path = "", name = ""] = call.operands;
-    const [data, until] = [call.value("data"), readUntil(call)];
+    const data = call.value("data");
+    const until = readUntil(call);
     if (data === undefined && until !== undefined) {
       throw new UsageError(
         "Cannot use --until without --data: only a continuous backup has earlier points",

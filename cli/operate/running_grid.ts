@@ -60,7 +60,8 @@ export async function lookAt(access: GridAccess, only?: BoxId): Promise<Look> {
 const gridIn = (answer: StatusAnswer) => "fault" in answer ? undefined : answer.status.grid;
 
 function isForeign(one: GridStatus | undefined, other: GridStatus): boolean {
-  const [a, b] = [readGridId(one), readGridId(other)];
+  const a = readGridId(one);
+  const b = readGridId(other);
   return a !== undefined && b !== undefined && !isSameGrid(a, b);
 }
 

@@ -118,7 +118,8 @@ function quantileOf(buckets: readonly number[], quantile: number): number | unde
   let rank = quantile * sum(buckets);
   if (rank === 0) return undefined;
   for (const [at, upperMs] of boundsMs.entries()) {
-    const [count, lowerMs] = [buckets[at] ?? 0, boundsMs[at - 1] ?? 0];
+    const count = buckets[at] ?? 0;
+    const lowerMs = boundsMs[at - 1] ?? 0;
     if (rank <= count) return lowerMs + (upperMs - lowerMs) * rank / count;
     rank -= count;
   }

@@ -23,7 +23,8 @@ export function isScript(bytes: Uint8Array): boolean {
 function header(path: string, bytes: Uint8Array): Uint8Array {
   // Some readers, such as publint's, ignore the field for the folder. So only a long path uses it.
   const cut = Buffer.byteLength(path) <= 100 ? -1 : path.lastIndexOf("/");
-  const [folder, name] = [path.slice(0, Math.max(cut, 0)), path.slice(cut + 1)];
+  const folder = path.slice(0, Math.max(cut, 0));
+  const name = path.slice(cut + 1);
   if (Buffer.byteLength(name) > 100 || Buffer.byteLength(folder) > 155) {
     throw new RangeError(`Cannot pack ${JSON.stringify(path)}: its name is too long`);
   }

@@ -23,7 +23,8 @@ const operators = new Map<string, TextCondition[1]>([
 ]);
 
 export function readEntityQuery(call: Call): ListQuery {
-  const [order, asked] = [call.value("order-by"), call.value("ask")];
+  const order = call.value("order-by");
+  const asked = call.value("ask");
   const conditions = call.values("where").map(parseCondition);
   const orderBy = order === undefined ? undefined : parseOrdering(order);
   const query = {

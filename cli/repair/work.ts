@@ -93,7 +93,8 @@ function readAction(verb: string, call: Call): Action {
   if (paged !== undefined) {
     throw new UsageError(`Cannot use --${paged} with ${action}: it is for lists`);
   }
-  const [rest, hasValue] = [call.operands.slice(3), action === "resolve"];
+  const rest = call.operands.slice(3);
+  const hasValue = action === "resolve";
   if (rest.length !== Number(call.value("failing") === undefined) + Number(hasValue)) {
     const forms = ["ID", "--failing NAME"].map((which) =>
       `${action} ${which}${hasValue ? " JSON" : ""}`
@@ -154,7 +155,8 @@ async function actOnOne(
       `Agent ${agent} has no work with the id ${pastable(id)}; it may have ended\n${toList}`,
     );
   }
-  const [{ action }, { key }] = [asked, work];
+  const { action } = asked;
+  const { key } = work;
   const keepsTime = action === "retry" && work.kind === "alarm" && work.error === undefined;
   const next = keepsTime
     ? `To fire it now: ${lineOf("work", ["resolve", id, "null"])}`

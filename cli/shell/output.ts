@@ -8,7 +8,8 @@ let unmuted: typeof console.log | undefined;
 
 /** Until the result is disposed, agents print nothing by `console.log`. */
 export function muteAgents(): Disposable {
-  const [before, { log }] = [unmuted, console];
+  const before = unmuted;
+  const { log } = console;
   unmuted ??= log;
   console.log = () => {};
   return { [Symbol.dispose]: () => void ([unmuted, console.log] = [before, log]) };

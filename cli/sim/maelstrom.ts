@@ -113,7 +113,8 @@ function openLogs(dir: string | undefined, nodes: readonly string[]): NodeLogs |
 function showProgress(history: History, { timeLimitMs }: Options): Disposable {
   const progress = new Progress();
   const text = () => {
-    const [seconds, limit] = [Math.floor(progress.seconds), timeLimitMs / 1000];
+    const seconds = Math.floor(progress.seconds);
+    const limit = timeLimitMs / 1000;
     const phase = seconds <= limit
       ? `${seconds} of ${limit} s`
       : `${seconds} s, waiting for the nodes`;

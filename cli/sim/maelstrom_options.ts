@@ -100,7 +100,8 @@ export type Options = Omit<RunOptions, "signal" | "onLog"> & { readonly ids: rea
 /** @throws {UsageError} if a flag has a wrong value, or the program cannot be run. */
 export async function readOptions(call: Call): Promise<Options> {
   const name = readChoice("workload", call.value("workload") ?? "lin-kv", [...workloads.keys()]);
-  const [workload, bin] = [workloads.get(name), call.value("bin")];
+  const workload = workloads.get(name);
+  const bin = call.value("bin");
   if (workload === undefined || bin === undefined) {
     throw new UsageError("Cannot run without a program, expected --bin FILE");
   }

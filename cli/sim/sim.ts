@@ -179,7 +179,8 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
 };
 
 function readOrigin(call: Call): Origin | undefined {
-  const [from, to] = [call.value("from"), call.value("apply-to")];
+  const from = call.value("from");
+  const to = call.value("apply-to");
   if (from === undefined) refuseFlags(call, ["accept-loss"], "without --from OLD_GRID");
   if (to !== undefined) {
     return { to, lost: call.value("lost")?.split(",") ?? [], isIdle: call.has("idle") };

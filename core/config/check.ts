@@ -323,7 +323,8 @@ function checkListed({ entry, path, draft, options, report }: EntryChecking): vo
     Array.isArray(names) ? names.map(String) : []
   );
   for (const [at, name] of listed.entries()) {
-    const [place, found] = [[...path, "attrs", "list", at], `is ${quote(name)}`];
+    const place = [...path, "attrs", "list", at];
+    const found = `is ${quote(name)}`;
     const shape = options.lookUp(draft.agents.get(name as AgentId)?.type ?? "");
     if (!exposed.includes(name)) report(place, { found, wanted: 'an agent that "expose" names' });
     else if (shape !== undefined && "on" in shape && shape.index === undefined) {

@@ -147,7 +147,8 @@ const gobby: Service = defineService({
       throw new RangeError(`attrs.replicas is ${count}, but it has ${boxes.length} boxes`);
     }
     const called = (letter: string) => boxes.map((_, index) => `${name}/${letter}${index + 1}`);
-    const [servers, replicas] = [called("s"), called("r")];
+    const servers = called("s");
+    const replicas = called("r");
     const founders = replicas.slice(0, count);
     return Object.fromEntries(boxes.flatMap((box, index): [string, ServiceAgent][] => {
       const number = index + 1;

@@ -76,7 +76,8 @@ function validateFields(agent: IndexedAgent, fields: unknown, key = ""): string 
 
 function validateArrays(arrays: readonly [string, unknown[]][], key: string): string | undefined {
   const most = Math.min(indexLimits.elements, Math.floor(indexLimits.keysLength / key.length));
-  let [count, length] = [0, 0];
+  let count = 0;
+  let length = 0;
   for (const [field, elements] of arrays) {
     if ((count += elements.length) > most) {
       return `with ${field}, its arrays have ${count} elements, expected at most ${most}` +

@@ -36,7 +36,8 @@ function hasBackslashKey(value: unknown): boolean {
 function readWithNumberedKeys(text: string): unknown {
   const keys: string[] = [];
   const colon = /\s*:/y;
-  let [numbered, done] = ["", 0];
+  let numbered = "";
+  let done = 0;
   for (let at = text.indexOf('"'); at >= 0;) {
     const end = colon.lastIndex = stringEnd(text, at) + 1;
     if (colon.test(text)) {

@@ -122,7 +122,8 @@ export function copiesOf({ open, rest, fault }: DataReader): Data[] {
 /** Reads the whole items of the innermost collection. Returns whether it then ends, or another one begins. */
 function readItems(reader: DataReader): boolean {
   const { open } = reader;
-  const [outer, inner] = [open.at(-2), open.at(-1) as Open];
+  const outer = open.at(-2);
+  const inner = open.at(-1) as Open;
   const text = reader.rest.startsWith(",") ? reader.rest.slice(1) : reader.rest;
   const length = itemsLength(text);
   const whole = text.slice(0, length);

@@ -101,7 +101,8 @@ function begin(
   };
   if (Array.isArray(value)) return collection("[", value, "]");
   if (value instanceof Map) {
-    const [items, mapKeys] = [[...value.values()], [...value.keys()]];
+    const items = [...value.values()];
+    const mapKeys = [...value.keys()];
     slices.push({ items, keys: undefined, mapKeys, ...from, end: "]}" });
     return '{"$map":[';
   }

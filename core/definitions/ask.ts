@@ -305,7 +305,8 @@ function findByOwnId({ open, name }: Questions, answer: AnyMessage): Question | 
 
 /** A plain question gets a receipt only if its receiver wants a report. */
 function takeReceipt({ open, last }: Questions, receipt: AnyMessage, ctx: AskingContext): void {
-  const [question, wanted] = [open.get(Number(receipt.asked)), wantedBy(receipt)];
+  const question = open.get(Number(receipt.asked));
+  const wanted = wantedBy(receipt);
   if (wanted === undefined || !question?.to.includes(ctx.from)) {
     return ctx.takeDurableReceipt(receipt);
   }

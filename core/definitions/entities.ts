@@ -49,7 +49,8 @@ export function entityParts(
     durable: (): Entities => new Map(),
     record: entityRecordSchema(record),
     apply(state: unknown, value: unknown, attrs?: unknown) {
-      const [entities, change] = [state as Entities, value as EntityRecord];
+      const entities = state as Entities;
+      const change = value as EntityRecord;
       const [key] = change;
       if (change.length === 1) return void entities.delete(key);
       let entity = entities.get(key);

@@ -29,7 +29,8 @@ function parametersIn(source: string): string[] {
   const [head = ""] = /^[^(]*/.exec(source) ?? [];
   const [single = "", body] = head.split("=>");
   if (body !== undefined) return [single];
-  let [list, depth] = ["", 0];
+  let list = "";
+  let depth = 0;
   for (const character of source.slice(head.length + 1)) {
     if (depth === 0 && character === ")") break;
     if (depth === 0) list += character;

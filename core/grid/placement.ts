@@ -40,7 +40,8 @@ export function placeShards(placing: Placing, previous?: ShardPlacement): ShardP
   // A group's first leader is its founder at this place, so a new grid begins with the leaders that it prefers.
   const leaders = leadersOf(placing.name, boxes, members);
   return members.map((own, shard) => {
-    const [from, to] = [leaders[shard] ?? 0, shard % copies];
+    const from = leaders[shard] ?? 0;
+    const to = shard % copies;
     return own.map((box, place) => own[place === to ? from : place === from ? to : place] ?? box);
   });
 }

@@ -33,7 +33,8 @@ export function ownViewOf(
   // An agent's state may have any fields, but only that of an executor has a host.
   const inner = fieldsOf(fieldsOf(whole).phase).host instanceof Host ? agentIn(whole) : undefined;
   const instance = inner?.host.instanceOf(inner.id);
-  const [term, state] = [inner?.term ?? 0, instance === undefined ? whole : show(instance)];
+  const term = inner?.term ?? 0;
+  const state = instance === undefined ? whole : show(instance);
   const { [ledgerField]: ledger } = state as { readonly [ledgerField]?: Ledger };
   const own = ownState(state);
   if (inner === undefined && own === state) return undefined;

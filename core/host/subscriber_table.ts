@@ -76,7 +76,8 @@ export function sendEvent(step: EventStep, published: Published): void {
 
 /** The handler of `ovid.subscribe`, which every agent has. */
 export function takeSubscription(_state: object, message: unknown, context: unknown): void {
-  const [given, step] = [message as Subscribe, context as EventStep];
+  const given = message as Subscribe;
+  const step = context as EventStep;
   // An agent on one box has no proxy that could tell a subscriber that its shards are gone.
   const wish = step.shard === undefined ? { ...given, shard: 0, shards: 1 } : given;
   const { from, now } = step;

@@ -18,7 +18,8 @@ export function whereOf(conditions: readonly TextCondition[]): Record<string, st
 }
 
 function operatorsOf(conditions: readonly TextCondition[]): string | Operators {
-  const [values, bounds] = [new Set<string>(), new Map<string, string>()];
+  const values = new Set<string>();
+  const bounds = new Map<string, string>();
   for (const [field, operator, value] of conditions) {
     // A box of release 0.1.0 knows only plain values.
     if (operator === "in" && conditions.length === 1) return value;

@@ -91,7 +91,8 @@ function formOf(node: Node): SchemaNode {
 function morphOf(node: Node): SchemaNode {
   // Version 2 has the schema of the input apart, and version 3 as the first morph.
   const steps = [node.inner.in ?? [], node.inner.morphs ?? []].flat();
-  const [[first, ...morphs], last] = [steps, node.inner.declaredOut ?? steps.at(-1)];
+  const [first, ...morphs] = steps;
+  const last = node.inner.declaredOut ?? steps.at(-1);
   if (last?.kind) return { kind: "codec", input: first?.kind ? first : anything, output: last };
   if (!first?.kind) return { kind: "opaque" };
   return {

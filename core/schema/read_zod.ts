@@ -47,7 +47,8 @@ interface Definition extends Readonly<Record<Part, Zod>> {
 
 export function readZod(given: unknown): SchemaNode {
   const schema = given as Zod;
-  const [{ def }, form] = [schema._zod, formOf(schema)];
+  const { def } = schema._zod;
+  const form = formOf(schema);
   const makeRules = (): Parser[] => [
     ...form.kind === "transform" ? [parserOf(def.out)] : [],
     ...def.checks?.length ? [checksOf(schema)] : [],

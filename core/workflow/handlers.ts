@@ -140,7 +140,8 @@ export function stepHandlers(
   runner: Runner,
 ): object {
   const end = ({ durable: run }: State, result: Result, ctx: RunContext) => {
-    const [number, at] = [completedStep(run, ctx), nowOf(ctx)];
+    const number = completedStep(run, ctx);
+    const at = nowOf(ctx);
     const step = run.steps[number];
     if (step === undefined) return;
     if (!result.ok) {
@@ -156,7 +157,8 @@ export function stepHandlers(
     ctx: RunContext,
     { type, key }: AnyMessage,
   ) => {
-    const [{ durable: run }, step] = [state, completedStep(state.durable, ctx)];
+    const { durable: run } = state;
+    const step = completedStep(state.durable, ctx);
     if (type === childTypes.cancel && step < 0) report(run, ctx, noticesOfEnd(String(key), answer));
     else if (type !== childTypes.start) end(state, { ok: true, value: answer as Json }, ctx);
     else if (!answer.otherInput) end(state, resultOfChild(answer), ctx);

@@ -41,7 +41,8 @@ export class Inbox {
       if (channel.steps.size > 0 && nextOrder(channel) < nextOrder(first)) first = channel;
     }
     if (first === undefined) return undefined;
-    const [[step = 0], [, signal] = []] = [first.steps, first.signals[first.taken++]];
+    const [step = 0] = first.steps;
+    const [, signal] = first.signals[first.taken++] ?? [];
     return signal && { step, signal };
   }
 

@@ -123,7 +123,8 @@ export class Runner {
     input: Json | undefined,
     taken: Execution["inbox"]["taken"],
   ): void {
-    const [{ version = 1 }, seed] = [this.#workflow, Math.floor(ctx.random() * 2 ** 48)];
+    const { version = 1 } = this.#workflow;
+    const seed = Math.floor(ctx.random() * 2 ** 48);
     const beginning = { version, seed, ...input !== undefined && { input } };
     if (isFormat4(ctx)) return ctx.append(["began", nowOf(ctx), beginning, taken]);
     const parsed = parseOnce(this.#workflow, inputSource, input);

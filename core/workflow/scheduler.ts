@@ -268,7 +268,8 @@ export class Scheduler {
   /** @param isRepeated Whether to interrupt tasks that are stopped already, too. */
   #stop(fiber: Fiber, how: () => Outcome, isRepeated: boolean): void {
     if (fiber.stop !== undefined && !isRepeated) return;
-    const [{ awaited }, stop] = [fiber, stopOf(fiber)];
+    const { awaited } = fiber;
+    const stop = stopOf(fiber);
     stop.interrupted = fiber.wait;
     if (typeof awaited === "number") {
       this.#steps.abandon(awaited);

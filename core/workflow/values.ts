@@ -47,7 +47,8 @@ function parseSent(
   source: Source,
   sent: Json | undefined,
 ): Validation<unknown> {
-  const [schema, copy] = [schemaFor(workflow, source), sent && copyJson(sent)];
+  const schema = schemaFor(workflow, source);
+  const copy = sent && copyJson(sent);
   if (schema === undefined) return { ok: true, value: copy };
   const isAbsent = source.kind === "signal" && isAbsentSignal(schema, copy);
   const body = isAbsent ? undefined : source.kind === "ask" ? answerBodyFor(schema, copy) : copy;
@@ -77,7 +78,8 @@ export function parseOnce(
 /** Whether a schema has left a primitive or a flat object as it was sent. That is usual, and needs no encoding to see. */
 function isUnchanged(parsed: unknown, sent: Json | undefined): boolean {
   if (!isFields(parsed) || !isFields(sent)) return parsed === sent;
-  const [names, sentNames] = [Object.keys(parsed), Object.keys(sent)];
+  const names = Object.keys(parsed);
+  const sentNames = Object.keys(sent);
   return names.length === sentNames.length &&
     names.every((name, at) => name === sentNames[at] && parsed[name] === sent[name]);
 }

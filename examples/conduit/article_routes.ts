@@ -51,7 +51,8 @@ async function find(c: Call, id?: string) {
 }
 
 async function findOwn(c: Call) {
-  const [user, article] = [me(c).id, await find(c)];
+  const user = me(c).id;
+  const article = await find(c);
   return article.author === user ? article : refuse(403, "article", "forbidden");
 }
 
@@ -65,7 +66,8 @@ articleRoutes.get("/articles/feed", (c) => page(c, { following: me(c).following 
 articleRoutes.get("/articles/:slug", async (c) => c.json({ article: await show(c) }));
 
 articleRoutes.post("/articles", async (c) => {
-  const [author, article] = [me(c).id, crypto.randomUUID()];
+  const author = me(c).id;
+  const article = crypto.randomUUID();
   const given = await read(c, "article", text.extend({ tagList: tagList.default([]) }));
   const publish = (slug: string) =>
     c.var.store.articles.ask({ type: "publish", article, draft: { ...given, author, slug } });
@@ -88,7 +90,9 @@ articleRoutes.delete("/articles/:slug", async (c) => {
 });
 
 articleRoutes.on(["POST", "DELETE"], "/articles/:slug/favorite", async (c) => {
-  const [user, { id }, favorited] = [me(c).id, await find(c), c.req.method === "POST"];
+  const user = me(c).id;
+  const { id } = await find(c);
+  const favorited = c.req.method === "POST";
   const { isFull } = await c.var.store.favorite(user, id, favorited);
   if (isFull) refuse(422, "favorites", `are limited to ${idsMax} articles; remove one first`);
   return c.json({ article: { ...await show(c, id), favorited } });
@@ -101,14 +105,16 @@ articleRoutes.get("/articles/:slug/comments", async (c) => {
 });
 
 articleRoutes.post("/articles/:slug/comments", async (c) => {
-  const [author, { id: article }] = [me(c).id, await find(c)];
+  const author = me(c).id;
+  const { id: article } = await find(c);
   const { body } = await read(c, "comment", draft.pick({ body: true }));
   const added = await c.var.store.addComment({ article, author, body });
   return c.json({ comment: (await showComments(c, [added]))[0] });
 });
 
 articleRoutes.delete("/articles/:slug/comments/:comment", async (c) => {
-  const [user, { id }] = [me(c).id, await find(c)];
+  const user = me(c).id;
+  const { id } = await find(c);
   const { comment } = parse(z.object({ comment: integer }), c.req.param());
   const { note } = await c.var.store.comments.ask({ type: "get", comment });
   if (note?.article !== id) refuse(404, "comment", "not found");

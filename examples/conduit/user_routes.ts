@@ -77,7 +77,8 @@ userRoutes.get("/profiles/:username", async (c) => {
 });
 
 userRoutes.on(["POST", "DELETE"], "/profiles/:username/follow", async (c) => {
-  const [user, isOn] = [me(c).id, c.req.method === "POST"];
+  const user = me(c).id;
+  const isOn = c.req.method === "POST";
   const { id: author, ...rest } = await profile(c);
   const { isFull } = await c.var.store.users.ask({ type: "follow", user, author, isOn });
   if (isFull) refuse(422, "following", `is limited to ${idsMax} authors; unfollow one first`);

@@ -7,9 +7,11 @@ import till from "./till.ts";
 export default defineInvariant({
   doc: "Each sale is counted once, and in the end all of them are.",
   always(view) {
-    const [sold, counted] = [view.of(till)[0], view.of(counter)[0]];
+    const sold = view.of(till)[0];
+    const counted = view.of(counter)[0];
     if (sold === undefined || counted === undefined) return;
-    const [{ sum }, { total }] = [sold.state.durable, counted.state.durable];
+    const { sum } = sold.state.durable;
+    const { total } = counted.state.durable;
     if (total > sum) throw new Error(`${total} were counted, and ${sum} were sold`);
   },
   eventually: (view) =>

@@ -15,7 +15,10 @@ export default defineInvariant({
     }
   },
   eventually(view) {
-    let [held, sold, paid, charged] = [0, 0, 0, 0];
+    let held = 0;
+    let sold = 0;
+    let paid = 0;
+    let charged = 0;
     for (const item of view.entities(stock).values()) {
       held += item.held;
       sold += item.sold;

@@ -8,7 +8,8 @@ export default defineScriptedClient({
   name: "visitor",
   agents: { accounts: account },
   *run(client) {
-    const [user, beganAt] = [client.name, client.wallNow];
+    const user = client.name;
+    const beganAt = client.wallNow;
     const email = client.pick(["ann@example.com", "bob@example.com"]);
     try {
       yield* client.ask("accounts", { type: "signUp", user, email });

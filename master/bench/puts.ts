@@ -81,7 +81,8 @@ async function rate(all: readonly Client[]): Promise<number> {
     for (; !stopped; count++) await client.put();
   });
   await pause(leadMs);
-  const [before, began] = [count, performance.now()];
+  const before = count;
+  const began = performance.now();
   await pause(sliceMs);
   const figure = (count - before) / (performance.now() - began) * 1000;
   stopped = true;

@@ -93,7 +93,8 @@ const ticks = 4;
 /** An SVG with one panel a series. */
 export function chartSvg(series: readonly ScaleSeries[]): string {
   const most = Math.max(...series.flatMap(({ points }) => points.flatMap(({ rates }) => rates)));
-  const [width, height] = [panel.width * series.length, panel.height];
+  const width = panel.width * series.length;
+  const height = panel.height;
   const look = { "font-family": "sans-serif", "font-size": 11 };
   return svgPicture(
     "Messages a second",
@@ -109,7 +110,8 @@ export function chartSvg(series: readonly ScaleSeries[]): string {
 }
 
 function drawPanel({ name, of, points }: ScaleSeries, top: number): string[] {
-  const [right, bottom] = [panel.width - panel.right, panel.height - panel.bottom];
+  const right = panel.width - panel.right;
+  const bottom = panel.height - panel.bottom;
   const step = (right - panel.left) / Math.max(1, points.length - 1);
   const x = (index: number) => points.length === 1 ? middle : panel.left + step * index;
   const y = (rate: number) => bottom - (bottom - panel.top) * rate / top;
@@ -126,7 +128,9 @@ function drawPanel({ name, of, points }: ScaleSeries, top: number): string[] {
     ]),
     element("polyline", { points: path, fill: "none", stroke: "#1f5fa8", "stroke-width": 2 }),
     ...points.flatMap(({ size, rates }, index) => {
-      const [at, least, most] = [x(index), y(Math.min(...rates)), y(Math.max(...rates))];
+      const at = x(index);
+      const least = y(Math.min(...rates));
+      const most = y(Math.max(...rates));
       return [
         element("line", { x1: at, x2: at, y1: least, y2: most, stroke: "#444" }),
         element("circle", { cx: at, cy: y(median(rates)), r: 3.5, fill: "#1f5fa8" }),

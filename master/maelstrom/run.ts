@@ -293,7 +293,8 @@ class Run {
 
 /** Whether a call is a read or cas that has found no key, or another value. */
 function isMiss(call: Call): boolean {
-  const [type, code] = [asked(call, "type"), answered(call, "code")];
+  const type = asked(call, "type");
+  const code = answered(call, "code");
   if (type === "cas" && code === errorCodes.preconditionFailed) return true;
   return (type === "cas" || type === "read") && code === errorCodes.keyDoesNotExist;
 }

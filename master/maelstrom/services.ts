@@ -110,7 +110,9 @@ function lastWriteWinsKv(random: Random): Service {
   const second = { values: entries(), unmerged: entries(), clock: 0 };
   const draw = () => randomInteger(random, 0, 1) === 0 ? first : second;
   return (_client, request) => {
-    const [source, target, asked] = [draw(), draw(), draw()];
+    const source = draw();
+    const target = draw();
+    const asked = draw();
     if (source !== target) {
       for (const [key, stamped] of source.unmerged) {
         if (stamped.at > (target.values.get(key)?.at ?? -1)) target.values.set(key, stamped);

@@ -138,7 +138,8 @@ export function arrange(nodes: readonly string[], shape: typeof topologies[numbe
     if (shape === "total") return a !== b;
     if (shape === "line") return Math.abs(a - b) === 1;
     if (shape === "grid") {
-      const [rows, columns] = [Math.floor(a / side) - Math.floor(b / side), a % side - b % side];
+      const rows = Math.floor(a / side) - Math.floor(b / side);
+      const columns = a % side - b % side;
       return Math.abs(rows) + Math.abs(columns) === 1;
     }
     const children = shape === "tree" ? 2 : Number(shape.at(-1));

@@ -16,8 +16,10 @@ import {
   requireUsable,
 } from "./verdicts.ts";
 
-/** For each input: how many orders of concurrent calls are tried, and how many sequences of several faults. */
-const [ordersMax, sequencesMax] = [120, 2000];
+/** How many orders of concurrent calls are tried for each input. */
+const ordersMax = 120;
+/** How many sequences of several faults are tried for each input. */
+const sequencesMax = 2000;
 
 export async function search(
   activities: ActivityFunctions,
@@ -83,7 +85,8 @@ async function tryFaults(run: Run, options: Options): Promise<ActivitiesSummary>
   if (actsOf(repeated).length > actsOf(expected.trials[0]).length) {
     requireSound(repeated, expected, options);
   }
-  let [trials, sequences] = [0, 0];
+  let trials = 0;
+  let sequences = 0;
   for (let count = 1; count <= (options.faultsMax ?? 2); count++) {
     const faults = count === 1 ? allFaults : mainFaults;
     for (const choose of choices(count)) {

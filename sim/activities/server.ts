@@ -62,7 +62,8 @@ export class Server {
 
   /** @throws {Error} if the stand-in fails. The activity must not take that for a fault. */
   async serve(request: Request): Promise<Exchange> {
-    const [before, target] = [this.effects, targetOf(request)];
+    const before = this.effects;
+    const target = targetOf(request);
     const lines = [request.url];
     request.headers.forEach((value, name) => lines.push(`${name}: ${value}`));
     const sent = request.body === null ? null : await request.arrayBuffer();

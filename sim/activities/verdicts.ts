@@ -17,7 +17,8 @@ export interface Expected {
   readonly trials: readonly [Trial, ...Trial[]];
 }
 
-const [linesMax, columnsMax] = [20, 300];
+const linesMax = 20;
+const columnsMax = 300;
 
 export function failure(
   { run, server }: Trial,

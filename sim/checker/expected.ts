@@ -167,7 +167,8 @@ export function compareAnswers(
 function describeValues(values: readonly Json[], seen: Json): string {
   if (!values.every((value) => typeof value === "number")) return listValues(values, seen);
   const sorted = values.toSorted((a, b) => a - b);
-  const [least = 0, most = 0] = [sorted[0], sorted.at(-1)];
+  const least = sorted[0] ?? 0;
+  const most = sorted.at(-1) ?? 0;
   if (typeof seen !== "number" || least === most) return listValues(sorted, seen);
   if (seen < least) return `at least ${least}`;
   if (seen > most) return `at most ${most}`;

@@ -26,7 +26,9 @@ const valueNames = ["result", "output", "val", "ret", "return", "values"];
 export function pairEvents(entries: Iterable<Entry>, refuse: Refuse): FileHistory {
   const lines = new Map<Call, number>();
   const open = new Map<string, { readonly call: Call; readonly event: JepsenEvent }>();
-  let [nowUs, failed, answerTime] = [-1, 0, -Infinity];
+  let nowUs = -1;
+  let failed = 0;
+  let answerTime = -Infinity;
   let unsortedLine: number | undefined;
   for (const { line, map } of entries) {
     const event = asEvent(map, (problem) => refuse(line, problem));

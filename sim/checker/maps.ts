@@ -34,7 +34,8 @@ export function excerpt(text: string): string {
 }
 
 export function* readMaps(text: string, refuse: Refuse): Generator<Entry> {
-  let [line, counted] = [1, 0];
+  let line = 1;
+  let counted = 0;
   const lineAt = (index: number) => {
     for (; counted < index; counted++) if (text[counted] === "\n") line++;
     return line;

@@ -279,11 +279,13 @@ export class Search<S> {
 
   /** Whether each of the next answers can still find its total, if the model is a counter. If not, nothing explains it. */
   #isInReach(): boolean {
-    const [reach, ring] = [this.#reach, this.#ring];
+    const reach = this.#reach;
+    const ring = this.#ring;
     if (reach === undefined) return true;
     if (!reach.hasEnough) return false;
     reach.begin();
-    let [place, lost] = [ring.after(ring.end), 0];
+    let place = ring.after(ring.end);
+    let lost = 0;
     for (let events = 0; place !== ring.end && events < eventsAheadMax; events++) {
       this.#budget.steps -= 1 / eventsInStep;
       for (; lost < this.#unanswered.length; lost++) {

@@ -345,7 +345,8 @@ export class InvariantWatch {
     kept.answers[when] = undefined;
     this.#read = reading.nothing;
     const value = this.#run(kept, () => this.#ask(kept, when, view));
-    const [read, changes] = [this.#read, this.#changes];
+    const read = this.#read;
+    const changes = this.#changes;
     // A check that reads nothing of its view has other sources.
     if (read === reading.nothing || read === reading.anything || changes === undefined) {
       return value;
@@ -375,7 +376,8 @@ export class InvariantWatch {
 
   /** Builds a memory again from the steps that still count. Returns false if it has seen no others. */
   #forgetUndone(kept: Kept): boolean {
-    const [{ invariant }, past] = [kept, this.#past];
+    const { invariant } = kept;
+    const past = this.#past;
     if (past === undefined || past.revision === kept.revision) return false;
     const { earlier, revision } = past;
     kept.revision = revision;

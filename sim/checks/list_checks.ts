@@ -84,7 +84,8 @@ export function validateCount(reading: Reading, progress: CountProgress): string
   const { query: { by }, records, samples } = reading;
   // Without `by`, all entities count for one value.
   const found = by === undefined ? new Map([[null, progress.count]]) : progress.counts;
-  const [least, most] = [new Map<IndexValue, number>(), new Map<IndexValue, number>()];
+  const least = new Map<IndexValue, number>();
+  const most = new Map<IndexValue, number>();
   for (const key of keysIn(reading)) {
     if (mayBeWritten(key, records)) continue;
     const states = statesOf(key, reading)

@@ -123,7 +123,8 @@ export class ListWatch {
 
   #begin(): void {
     const samples = this.#sample();
-    const [all, isLast] = [fieldsIn(samples), this.#phase === "healed"];
+    const all = fieldsIn(samples);
+    const isLast = this.#phase === "healed";
     const { sortable = [] } = samples[0]?.runner.definition ?? {};
     const query = drawQuery(this.#random, all, sortable);
     const limit = randomInteger(this.#random, 1, 3) + Math.min(all.length >> 3, 100);
@@ -141,7 +142,8 @@ export class ListWatch {
   }
 
   #count(where: Reading["query"]["where"], isLast: boolean): void {
-    const [random, samples] = [this.#random, this.#sample()];
+    const random = this.#random;
+    const samples = this.#sample();
     const by = pick(random, [undefined, ...Object.keys(pick(random, fieldsIn(samples)) ?? {})]);
     const query = { where, ...by !== undefined && { by } };
     const reading = this.#reading = { query, samples, records: [] };

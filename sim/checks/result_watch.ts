@@ -87,7 +87,8 @@ export class ResultWatch {
         if (agents.get(agent as AgentId)?.box === event.box) this.#awaited.delete(id);
       }
     } else if (event.kind === "output" && event.output.output.device === "activity") {
-      const [entry, start] = [agents.get(event.output.agent), event.output.output.output];
+      const entry = agents.get(event.output.agent);
+      const start = event.output.output.output;
       if (entry === undefined || start.type !== "start" || this.#taken.has(start.id)) return;
       this.#awaited.set(start.id, { agent: ownNameOf(entry), name: start.name });
     }

@@ -116,8 +116,11 @@ const sameDrawsMax = 100;
 /** More different inputs than a Map can hold. */
 const inputsMax = 2 ** 25;
 
-/** The numbers of inputs. Those of callers follow. */
-const [crashKey, startKey, timerKey, firstKey] = [0, 1, 2, 3];
+// The numbers of inputs. The inputs of callers begin at `firstKey`.
+const crashKey = 0;
+const startKey = 1;
+const timerKey = 2;
+const firstKey = 3;
 
 export const lucks: readonly Luck[] = ["usual", "low", "high"];
 

@@ -48,7 +48,9 @@ interface Queue {
 /** How many more messages may be lost, timers fire, boxes crash and steps draw unusual numbers. */
 export const budgets = { losses: 0, timers: 1, crashes: 2, draws: 3 } as const;
 
-const [seenPlace, timePlace, boxesPlace] = [4, 5, 6];
+const seenPlace = 4;
+const timePlace = 5;
+const boxesPlace = 6;
 
 /** The state that an exploration is in. To go to another one, copy its row to `row`. */
 export class Whole {

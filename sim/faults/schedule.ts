@@ -310,7 +310,8 @@ const drawActs: { readonly [K in FaultKind]?: Draw } = {
   ...Object.fromEntries(plainKinds.map((kind) => [kind, onVictim((box) => ({ kind, box }))])),
   ...Object.fromEntries(workFaults.map((kind) => [kind, () => ({ kind })])),
   clog(random, { boxes }) {
-    const [from, to] = [pick(random, boxes), pick(random, boxes)];
+    const from = pick(random, boxes);
+    const to = pick(random, boxes);
     if (from === undefined || to === undefined || from === to) return undefined;
     return { kind: "clog", from, to, intervalUs: randomInteger(random, 500, 50_000) };
   },
@@ -449,7 +450,8 @@ function timed(
 
 /** Mostly far shorter than the safety phase; sometimes about as long as time-outs, or any length. */
 export function drawLength(random: Random, lengthUs: number): number {
-  const [minUs, maxUs] = [1_000, Math.max(1_000, lengthUs)];
+  const minUs = 1_000;
+  const maxUs = Math.max(1_000, lengthUs);
   switch (randomInteger(random, 0, 2)) {
     case 0:
       return drawDelay(random, { minUs, maxUs, heavyTail: true });

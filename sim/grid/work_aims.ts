@@ -133,7 +133,8 @@ export class WorkAims implements Aiming {
 
   /** The fault of a kind that wants to strike this work. Each is asked once. */
   #choose(kind: AimedFault, wait: Wait): Armed | undefined {
-    const [key, sort] = [keyOf(wait), sortOf(wait)];
+    const key = keyOf(wait);
+    const sort = sortOf(wait);
     for (const armed of this.#armed) {
       const { passed, random } = armed;
       if (armed.kind !== kind || passed.has(key)) continue;

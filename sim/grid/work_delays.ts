@@ -73,12 +73,14 @@ export class WorkDelay {
     const { random, remark } = this.#options;
     const { runner: { definition = {} }, name } = this.#target;
     const attempts = optionOf(definition, name, "attempts");
-    const [isSlow, hasActed] = [random() < 0.5, random() < 0.85];
+    const isSlow = random() < 0.5;
+    const hasActed = random() < 0.85;
     const system = first.standIn?.name ?? "the other system";
     const error = isSlow
       ? `it did not end within ${optionOf(definition, name, "timeoutMs")} ms`
       : `${system} is down`;
-    let [latest, isFinal] = [first.start.attempt, false];
+    let latest = first.start.attempt;
+    let isFinal = false;
     this.troubleOf = (attempt) => {
       if (attempt.standIn !== first.standIn) return undefined;
       const acts = attempt === first && hasActed;
@@ -144,13 +146,15 @@ export class WorkDelay {
   /** An alarm comes due while an activity runs, or just after its result. */
   *alarmRace(alarm: Wait): Course {
     const { random, remark } = this.#options;
-    const [isDuring, acts] = [random() < 0.5, random() < 0.5];
+    const isDuring = random() < 0.5;
+    const acts = random() < 0.5;
     const hold: Trouble["hold"] = (goOn) => this.#hold(goOn);
     if (isDuring) {
       this.troubleOf = ({ start }) => start.id === this.#target.id ? { acts, hold } : undefined;
     }
     yield lookMs;
-    const [activity, due] = [describeWait(this.#target), `${describeWait(alarm)} is due`];
+    const activity = describeWait(this.#target);
+    const due = `${describeWait(alarm)} is due`;
     remark(
       isDuring ? `${activity} takes until ${due}` : `after ${activity}, time passes until ${due}`,
     );

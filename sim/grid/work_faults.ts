@@ -136,7 +136,8 @@ export class WorkFaults {
 
   /** The operator calls the other system, with the same idempotency key. Undefined if that fails. */
   #resultByHand({ runner, id, work }: Target): { value?: Json } | undefined {
-    const [standIn, start] = [this.#standIns[runner.agent], this.#starts.get(id)];
+    const standIn = this.#standIns[runner.agent];
+    const start = this.#starts.get(id);
     if (start === undefined || !standIn?.activities[start.name] || work.result) return undefined;
     const state = this.#stage.world.activities.states.get(standIn.name);
     const end = playAttempt(standIn, state, start, this.#random, {

@@ -146,7 +146,8 @@ export class OwnEvents {
     const isLeaving = nameOfProxy(mail.to, mail.envelope.to) !== undefined;
     if (isLeaving && this.#whole.names.has(envelope.to)) return;
     if (!this.#options.tellsCopies && this.#isCopy(envelope, mail)) return;
-    const [from, to] = [this.#shortName(envelope.from), this.#shortName(envelope.to)];
+    const from = this.#shortName(envelope.from);
+    const to = this.#shortName(envelope.to);
     this.#add({ ...mail, envelope: { ...envelope, from, to } });
   }
 
@@ -172,7 +173,8 @@ export class OwnEvents {
     const { records, term } = fieldsOf(fieldsOf(message.command).operation);
     const told = Array.isArray(records) ? records.filter(isWorthTelling) : [];
     if (told.length === 0) return;
-    const [agent, atUs] = [this.#whole.nameOf(from), this.#world.nowUs];
+    const agent = this.#whole.nameOf(from);
+    const atUs = this.#world.nowUs;
     for (const record of told) this.#add({ kind: "append", atUs, box, append: { agent, record } });
     const doubt = this.#remark(box, `${agent} never hears on ${box} that this is committed`);
     this.#doubts.set(doubt, "open");

@@ -509,7 +509,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
         batch = inHandlers(() => this.#host.revive(this.#nowMs, this.#id));
       } else if (batch.busy) batch = inHandlers(() => this.#host.step(this.#nowMs, []));
       else {
-        const [standIn, [start]] = [this.#standIn, this.#attempts.running.values()];
+        const standIn = this.#standIn;
+        const [start] = this.#attempts.running.values();
         if (standIn === undefined || start === undefined) break;
         const inputs = this.#play(standIn, start);
         batch = inHandlers(() => this.#host.step(this.#nowMs, inputs));

@@ -63,7 +63,8 @@ export async function findInevitable(
     shares.set(index, share);
     return share;
   }
-  let [low, high] = [0, last];
+  let low = 0;
+  let high = last;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (await shareAt(middle) === 1) high = middle;

@@ -148,7 +148,8 @@ class Shrinker {
     const { sizes } = this.#plan;
     const { screen } = this.#options;
     // The weight of a candidate still includes faults that it does not need, so compare events only.
-    const [bug, eventsMax] = [bugOf(best.result), best.result.events - 1];
+    const bug = bugOf(best.result);
+    const eventsMax = best.result.events - 1;
     for (let index = 0; index < seedsMax && this.#mayRun;) {
       const drawAts: number[] = [];
       const length = Math.min(screen?.width ?? 1, seedsMax - index);

@@ -28,7 +28,8 @@ export class Stretches implements Disposable {
     if (this.#end !== undefined && ++this.#runs < stretchRunsMax && realNow() < this.#endAt) return;
     this[Symbol.dispose]();
     await turnOfEventLoop();
-    const [zone, { log }] = [Deno.env.get("TZ"), console];
+    const zone = Deno.env.get("TZ");
+    const { log } = console;
     Deno.env.set("TZ", "UTC");
     if (this.#isMuted) console.log = () => {};
     this.#end = () => {

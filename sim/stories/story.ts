@@ -118,7 +118,8 @@ export class Story implements Teller {
       { ...commonOptions, ...cast.options },
       settings,
     );
-    const [latencyUs, syncUs] = [toUs(Number(latency)), toUs(Number(sync))];
+    const latencyUs = toUs(Number(latency));
+    const syncUs = toUs(Number(sync));
     const world = new World({
       grid: cast.grid(options, true),
       laterGrid: cast.grid(options, false),

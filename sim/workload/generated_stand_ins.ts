@@ -37,7 +37,8 @@ export function withGeneratedStandIns(
 }
 
 function activityOf(outputs: readonly Schema<unknown>[]) {
-  const [forAll, forNewest] = [drawerOf(outputs), drawerOf(outputs.slice(0, 1))];
+  const forAll = drawerOf(outputs);
+  const forNewest = drawerOf(outputs.slice(0, 1));
   const keyFields = new Set<string>();
   function drawOutcome(random: Random): Outcome {
     if (random() < refusedShare) return { error: "the other system refused" };

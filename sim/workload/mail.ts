@@ -131,7 +131,8 @@ function repertoireOf(
       after[messages.indexOf(each)] ??
         requestOf(each, `answered.${each.message.type}.oldForm`, declared)
     );
-  const [before, during] = [early(transition?.before), early(transition?.during)];
+  const before = early(transition?.before);
+  const during = early(transition?.during);
   const { newFieldsOf = () => [], isOver = () => true } = transition ?? {};
   return { before, during, after, all: [...after, ...before], newFieldsOf, isOver };
 }

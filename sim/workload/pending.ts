@@ -242,7 +242,8 @@ export class PendingWatch {
     const roomMs = this.#retries?.check(runners) ?? Infinity;
     // The operator is about to retry held work.
     if (roomMs <= 0 || runners.flatMap(workOf).some(({ isHeld }) => isHeld)) return;
-    const [far, near]: [number[], number[]] = [[], []];
+    const far: number[] = [];
+    const near: number[] = [];
     const add = (ms: number, limit: number) => (ms >= limit ? far : near).push(ms);
     for (const runner of runners) {
       for (const { at } of workOf(runner)) {

@@ -188,7 +188,8 @@ export class ScriptedCode {
   }
 
   #standIn(standIn: unknown): unknown {
-    const [{ states }, { name }] = [this.#options.world.activities, fieldsOf(standIn)];
+    const { states } = this.#options.world.activities;
+    const { name } = fieldsOf(standIn);
     if (typeof name !== "string") this.#refuse("client.standIn needs the result of defineStandIn");
     if (!states.has(name)) this.#refuse(`the grid names no stand-in "${name}" under "activities"`);
     return structuredClone(states.get(name));

@@ -116,7 +116,8 @@ function refusalOf(
   message: AnyMessage,
 ): string | undefined {
   const { protocol, keyedBy, requests, queries } = definition;
-  const [{ type }, offered] = [fieldsOf(message), offeredBy(definition)];
+  const { type } = fieldsOf(message);
+  const offered = offeredBy(definition);
   if (offered.length === 0) return `${agent} declares no requests or queries for clients`;
   const schema = typeof type === "string" && offered.includes(type) ? protocol[type] : undefined;
   if (schema === undefined) {

@@ -87,7 +87,8 @@ export class Sleepers {
   }
 
   #advance(): void {
-    const [world, { skipsEarly, isAnyBusy }] = [this.#world, this.#options];
+    const world = this.#world;
+    const { skipsEarly, isAnyBusy } = this.#options;
     const idleMs = this.#hasWaited(this.#movedAt) ? Infinity : this.#idleMs();
     if (idleMs === undefined || this.#wake(({ wakesAt }) => wakesAt <= world.wallNow)) return;
     if (this.pending?.maySkip === false || (!skipsEarly && world.now < this.#healedAt)) return;
@@ -110,7 +111,8 @@ export class Sleepers {
 
   /** For how long the agents have nothing to do; undefined if one has now, or does not run. */
   #idleMs(): number | undefined {
-    const [world, pending] = [this.#world, this.pending];
+    const world = this.#world;
+    const pending = this.pending;
     if (pending?.isWhole === false || world.activities.isBusy) return undefined;
     const isHealed = world.now >= this.#healedAt;
     let idleMs = Infinity;

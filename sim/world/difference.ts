@@ -26,7 +26,8 @@ export function differenceOf(
   second: unknown,
   path: Path = [],
 ): Difference | undefined {
-  const [left, right] = [partsOf(first), partsOf(second)];
+  const left = partsOf(first);
+  const right = partsOf(second);
   if (left === undefined || right === undefined || left.kind !== right.kind) {
     if (textOf(first) === textOf(second)) return undefined;
     const place = path.length === 0 ? "the state" : showPath(path);

@@ -96,7 +96,8 @@ export class Operator {
    * @internal
    */
   ask(agent: string, question: AnyMessage, then: (answer: AnyMessage) => void): () => void {
-    const [world, number] = [this.#world, ++this.#number];
+    const world = this.#world;
+    const number = ++this.#number;
     const message = { ...question, [requestField]: [number, world.wallNow, 0] };
     const send = () => {
       if (!this.#open.has(number)) return;
@@ -128,7 +129,8 @@ export class Operator {
   }
 
   #boxesOf(agent: string): BoxId[] {
-    const [{ agents, boxes }, id] = [this.#world.grid, agent as AgentId];
+    const { agents, boxes } = this.#world.grid;
+    const id = agent as AgentId;
     return boxes.filter((box) => agents.get(id)?.box === box || agents.has(proxyOn(box, id)));
   }
 

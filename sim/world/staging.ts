@@ -85,7 +85,8 @@ export class Staging {
 
   /** A box takes no link from one that its grid does not have, and no mail of agents that have gone. */
   admits({ from, to, envelope, sentAtUs }: Mail): boolean {
-    const [sender, receiver] = [this.#settings.get(from), this.#settings.get(to)];
+    const sender = this.#settings.get(from);
+    const receiver = this.#settings.get(to);
     if (sender === undefined || !receiver?.grid.boxes.includes(from)) return false;
     const late = this.#late.get(to);
     // The box of a client has no config agent. A real client has its proxies on a box that has one.

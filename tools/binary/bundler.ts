@@ -17,7 +17,8 @@ export async function bundlerFiles(): Promise<Map<string, Uint8Array>> {
   const folders = await packageFolders(["tools/binary/bundle.ts"]);
   const platform = `@esbuild/${Deno.build.os}-${Deno.build.arch.replace("x86_64", "x64")}`
     .replace("aarch64", "arm64").replace("windows", "win32");
-  const [main, native] = [folders.get("esbuild"), folders.get(platform)];
+  const main = folders.get("esbuild");
+  const native = folders.get(platform);
   if (main === undefined || native === undefined) {
     throw new Error(`Cannot find the bundler for this machine, expected the package ${platform}`);
   }

@@ -146,7 +146,8 @@ async function* seedsReaching(id: string): AsyncGenerator<Reaching> {
   const found: { scenario: Scenario; ms: number }[] = [];
   let hits = 0;
   for (const [scenario, trials] of firstSeeds) {
-    let [ms, own] = [0, 0];
+    let ms = 0;
+    let own = 0;
     for (const trial of trials) {
       const rehearsal = await rehearse(trial);
       ms += rehearsal.ms;

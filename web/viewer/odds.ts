@@ -14,9 +14,13 @@ export function inevitableButton({ run, goTo }: View): ComponentChild {
   });
 }
 
-/** The size of the chart, and the corners of the part between its axes. */
-const [width, height] = [360, 100];
-const [left, right, top, bottom] = [44, 350, 8, 76];
+// The size of the chart, and the corners of the part between its axes.
+const width = 360;
+const height = 100;
+const left = 44;
+const right = 350;
+const top = 8;
+const bottom = 76;
 
 const percent = (share: number) => `${Math.round(100 * share)} %`;
 
@@ -30,7 +34,8 @@ function ticksUntil(end: number): number[] {
 /** The share of replays that fail, over the time at which they begin to differ from this run. */
 export function oddsChart({ run, cursor, goTo }: View): ComponentChild {
   const { odds = [] } = run.head;
-  const [first, last] = [odds[0], odds.at(-1)];
+  const first = odds[0];
+  const last = odds.at(-1);
   if (first === undefined || last === undefined || first === last) return undefined;
   if (odds.every(({ share }) => share === 1)) {
     return h("p", null, "Chance plays no part: every replay with new seeds fails as well.");

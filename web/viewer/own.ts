@@ -74,10 +74,8 @@ export function ownTrace(trace: Trace): Trace {
 /** The messages of the calls that a failure names, and all that was written, or moved, between the first and the last. */
 function storyOf(calls: Trace["calls"], events: Trace["events"]): number[] {
   const named = calls.filter(({ clash, named }) => clash || named);
-  const [fromUs, toUs] = [
-    Math.min(...named.map(({ invokeUs }) => invokeUs)),
-    Math.max(...named.map(({ returnUs = 0 }) => returnUs)),
-  ];
+  const fromUs = Math.min(...named.map(({ invokeUs }) => invokeUs));
+  const toUs = Math.max(...named.map(({ returnUs = 0 }) => returnUs));
   return events.flatMap(({ kind, atUs, from, to, fate }, index) => {
     const isOfCall = (call: TraceCall) =>
       [from, to].includes(personOf(call)) && call.invokeUs <= atUs &&

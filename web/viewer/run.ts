@@ -231,7 +231,8 @@ export function causesOf(run: Run, indexes: readonly number[]): ReadonlySet<numb
 /** Adds the crashes in which the boxes of these events forgot something, and the messages that should have arrived. */
 function withLosses({ events }: Run, chosen: Set<number>): ReadonlySet<number> {
   const boxes = new Set<string | undefined>();
-  let [first, last] = [Infinity, 0];
+  let first = Infinity;
+  let last = 0;
   for (const index of chosen) {
     boxes.add(events[index]?.box ?? events[index]?.to);
     [first, last] = [Math.min(first, index), Math.max(last, index)];

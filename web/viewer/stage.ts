@@ -73,7 +73,8 @@ export function stage(view: View): ComponentChild {
     run.spans.flatMap((span) => span.what === "cut" && isAt(span, cursor) ? span.about : []),
   );
   const links = run.links.map(([a, b]) => {
-    const [from, to] = [places.get(a), places.get(b)];
+    const from = places.get(a);
+    const to = places.get(b);
     const ends = { x1: `${from?.x}%`, y1: `${from?.y}%`, x2: `${to?.x}%`, y2: `${to?.y}%` };
     const isCut = cuts.has(`${a} ${b}`) || cuts.has(`${b} ${a}`);
     const isThin = run.people.has(a) || run.people.has(b);
@@ -225,7 +226,8 @@ export function flyingMail(view: View, stage: Element): ComponentChild {
     const from = Math.min(sentIn(run, index), index - flight);
     if (event.kind !== "mail" || from > at) continue;
     const to = isLost(event) ? Math.max(index, from + lossEvents) : index;
-    const [start, end] = [spotOf(event.from), spotOf(event.to)];
+    const start = spotOf(event.from);
+    const end = spotOf(event.to);
     if (at >= to || start === undefined || end === undefined) continue;
     shown.push(mailShape(event, [start, end], (at - from) / (to - from), room));
   }
@@ -240,10 +242,12 @@ function mailShape(
   room: Room,
 ): ComponentChild {
   const way = isLost(event) ? Math.min(share, lossReach) : share;
-  const [x, y] = [from.x + (to.x - from.x) * way, from.y + (to.y - from.y) * way];
+  const x = from.x + (to.x - from.x) * way;
+  const y = from.y + (to.y - from.y) * way;
   const text = mailWords(event, 24);
   const width = widthOf(text);
-  const [above, below] = [y - labelHeight - 5, y + 5];
+  const above = y - labelHeight - 5;
+  const below = y + 5;
   // Those that go the other way have their labels on the other side.
   const rows = from.x < to.x ? [above, below] : [below, above];
   const area = room.take(width, rows.map((y) => ({ x: x - width / 2, y })));

@@ -112,7 +112,8 @@ export const callStateOf = ({ clash, returnUs }: TraceCall): "clash" | "unknown"
 /** The calls in sight. Those that the failure names are labelled first, and drawn on top. */
 function callShapes(scale: Scale): ComponentChild {
   const { run: { calls, events }, first, last } = scale.view;
-  const [fromUs, toUs] = [events[first]?.atUs ?? 0, events[last]?.atUs ?? Infinity];
+  const fromUs = events[first]?.atUs ?? 0;
+  const toUs = events[last]?.atUs ?? Infinity;
   const rank = ({ clash, named }: TraceCall) => clash ? 0 : named ? 1 : 2;
   const room = new Room(scale.bounds);
   // Most calls of a long run are out of sight.
@@ -127,7 +128,8 @@ function callShape({ view, x, isInSight }: Scale, call: TraceCall, room: Room): 
   const from = Math.min(eventAt(run, invokeUs), eventAt(run, invokeUs + 1) - 1);
   const to = returnUs === undefined ? from + unansweredColumns : eventAt(run, returnUs);
   if (!isInSight(from, to)) return undefined;
-  const [left, right] = [x(Math.max(from, first)) - 4, x(Math.min(to, last + 1)) + 4];
+  const left = x(Math.max(from, first)) - 4;
+  const right = x(Math.min(to, last + 1)) + 4;
   const y = run.clients.indexOf(personOf(call)) * callHeight;
   const text = shorten(briefly(call), 48);
   const width = widthOf(text);
@@ -300,7 +302,8 @@ function markLabel(scale: Scale, event: TraceEvent, index: number, room: Room): 
 /** From where a message was sent to where it arrived, or a part of the way if it was lost. */
 function flight({ view, x, lineOf }: Scale, { from, to, fate }: TraceEvent, index: number) {
   const reach = fate === undefined ? 1 : 0.6;
-  const [x1, y1] = [x(sentIn(view.run, index)), lineOf(from)];
+  const x1 = x(sentIn(view.run, index));
+  const y1 = lineOf(from);
   return { x1, y1, x2: x1 + (x(index) - x1) * reach, y2: y1 + (lineOf(to) - y1) * reach };
 }
 

@@ -54,7 +54,8 @@ export function useAnswer<Q extends Question>(
     const { signal } = ending;
     let timer = setTimeout(look, (last.asked ?? asked) === asked ? 0 : typingMs);
     async function look(): Promise<void> {
-      const [startMs, isHealth] = [performance.now(), question.type === "health"];
+      const startMs = performance.now();
+      const isHealth = question.type === "health";
       // The title of a hidden tab still shows the health.
       if (isHealth || !document.hidden) {
         try {

@@ -34,7 +34,8 @@ export function Plot(
   { title, unit, scaleOf, series, points, shown, pointedMs, point }: PlotProps,
 ): ComponentChild {
   const values = series.flatMap(({ field }) => points.flatMap((each) => each[field] ?? []));
-  const [highest, scale] = [Math.max(0, ...values), scaleOf(values)];
+  const highest = Math.max(0, ...values);
+  const scale = scaleOf(values);
   const onPointerMove = (
     { currentTarget, clientX }: { currentTarget: Element; clientX: number },
   ) => {

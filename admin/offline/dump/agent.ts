@@ -39,7 +39,8 @@ export function findAgent(
     if (names.size === 0) return undefined;
     throw refuse(`it consists of several agents; name one of ${[...names].join(", ")}`);
   }
-  const [id, type] = [ownNameOf(found), wholeType(found.type)];
+  const id = ownNameOf(found);
+  const type = wholeType(found.type);
   const definition = definitions.get(type);
   if (types.get(type)?.sandboxed) throw refuse("a dump would run its code outside its sandbox");
   if (definition?.durable === undefined) throw refuse("it has no durable state");

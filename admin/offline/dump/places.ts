@@ -70,7 +70,8 @@ function imagesIn(box: BoxInChange, agent: DumpedAgent, latest: Grid | undefined
   return ids.filter((id) => id === name || agentOfGroup(replicaPartOf(id)?.group ?? "") === name)
     .filter((id) => isCurrent || latest === undefined || isPlacedBy(latest, id, box))
     .flatMap((id) => {
-      const [written, image] = [writers.get(id), images.get(id)];
+      const written = writers.get(id);
+      const image = images.get(id);
       const writer = written && decodeWriter(written);
       if (image === undefined && writer?.left) return [];
       if (image !== undefined && writer !== undefined) requireWriter(agent, id, writer);

@@ -41,7 +41,8 @@ export function takeRoomStamp({ ctx, state }: Step, noRoom: boolean | undefined)
 /** The leader notes the room of the sender, if either of them is short of it. */
 export function takeRoomReport(step: Step, report: Report | undefined): void {
   const { state, ctx: { from, now } } = step;
-  const [own, shortage] = [shortageOf(step), report?.shortage ?? 0];
+  const own = shortageOf(step);
+  const shortage = report?.shortage ?? 0;
   if (own + shortage === 0) return void state.memberRooms?.delete(from);
   const isRoomier = shortage < own && couldTakeOver(step, report);
   const rooms = state.memberRooms ??= new Map();

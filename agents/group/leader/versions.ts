@@ -327,7 +327,8 @@ function leadingByVersion(step: Step): Omit<GroupMessage<"leading">, "type"> {
 /** What `ovid status` shows of versions: nothing while all is version 1. Only a leader knows whom an upgrade waits for. */
 export function versionStatus(step: Step): AgentStatus {
   const { state: { versions: { codes } }, ctx, machine, consensus } = step;
-  const [own, group] = [codeVersion(machine), groupVersion(step)];
+  const own = codeVersion(machine);
+  const group = groupVersion(step);
   const others = consensus.leads(step) ? othersOf(step) : [];
   const to = Math.max(own, group, ...others.map((agent) => codes.get(agent)?.version ?? 1));
   if (to === 1) return {};

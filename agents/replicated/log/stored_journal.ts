@@ -47,7 +47,8 @@ export function storedJournalOf(
   return {
     ...machine,
     apply(data, json) {
-      const [state, operation] = [journalIn(data), json as Operation];
+      const state = journalIn(data);
+      const operation = json as Operation;
       const inMemory = (operation: Operation) => machine.apply(data, operation as Json);
       const execution = { state, store, inMemory };
       const isWrite = operation.kind === "store" || operation.kind === "append" ||

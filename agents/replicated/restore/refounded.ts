@@ -96,7 +96,8 @@ export function agreedDonor(options: DonorOptions): Donor | undefined {
 /** The donor with the latest data, committed or not; undefined if no replica has an intact store. */
 export function latestDonor(options: DonorOptions): Donor | undefined {
   const { replicas, definitions, images } = options;
-  let [latest, ahead]: (Donor | undefined)[] = [];
+  let latest: Donor | undefined;
+  let ahead: Donor | undefined;
   for (const entry of replicas.filter((each) => hasTakenPart(each, definitions, images))) {
     const next = donorOf(entry, options);
     if (next !== undefined && isLater(next, latest)) latest = next;
@@ -127,7 +128,8 @@ function donorOf(
   assert(store !== undefined, "a replica of an agent has a store");
   const { data } = store;
   const logged = positionOf(journal) ?? 0;
-  const [{ newest }, { version }] = [data.versions, data.entities.code.definition];
+  const { newest } = data.versions;
+  const { version } = data.entities.code.definition;
   if (data.isStopped && newest > version) {
     return unfit(
       "code",

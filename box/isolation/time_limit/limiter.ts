@@ -109,7 +109,8 @@ export class Limiter implements TimeLimits {
     this.#types.clear();
     for (const entry of grid.agents.values()) {
       const { id, type, box, attrs, handlerMs = rulesOf(entry).handlerMs } = entry;
-      const [role, plugin] = [roleOf(type), pluginOf(wholeType(type))];
+      const role = roleOf(type);
+      const plugin = pluginOf(wholeType(type));
       if (plugin === undefined || ![undefined, "executor", "exporter"].includes(role)) continue;
       const ms = handlerMs ?? handlerMsDefault[role === "executor" ? "boxes" : "box"];
       const agent = role === "executor" ? String(attrs["name"]) : id;

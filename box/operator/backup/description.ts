@@ -34,7 +34,8 @@ export function describeBox(source: DurableBox): Description {
   const replicas = new Set(groups.flat());
   const hasOwnData = (entry: AgentEntry): boolean => {
     if (replicas.has(entry) || isConfigAgent(entry.id)) return false;
-    const [role, definition] = [roleOf(entry.type), definitions.get(entry.type)];
+    const role = roleOf(entry.type);
+    const definition = definitions.get(entry.type);
     if (role !== undefined) return role === "former";
     if (definition === undefined) return true;
     const isBuiltIn = builtInTypes.includes(entry.type) && isReserved(entry.type);

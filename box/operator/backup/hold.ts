@@ -24,7 +24,8 @@ export class Hold<T> {
   /** Resolves once the writes have stopped. They go on when all holders have released it, which may be before that. */
   acquire(holder: object): Promise<Held<T>> {
     if (this.#current === undefined) {
-      const [held, ended] = [Promise.withResolvers<Held<T>>(), Promise.withResolvers<void>()];
+      const held = Promise.withResolvers<Held<T>>();
+      const ended = Promise.withResolvers<void>();
       const { journal, freeze } = this.#journal;
       const synced = this.#sample();
       journal.commit().then(() =>

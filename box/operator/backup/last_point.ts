@@ -83,7 +83,8 @@ export class LastPoint {
   }
 
   async #save(): Promise<void> {
-    const [path, age] = [this.#path, this.age];
+    const path = this.#path;
+    const age = this.age;
     this.#isSaved = true;
     if (path === undefined || age === undefined) return;
     const body = JSON.stringify({ time: this.#clock.wallNow() - age.ageMs, everyMs: age.everyMs });

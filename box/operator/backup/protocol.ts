@@ -21,7 +21,8 @@ export const holdMsMax = 5000;
 export const filePattern = /^(agents\.json|grid|(journal|snapshot)-\d+)$/;
 
 function makeDescriptionSchema() {
-  const [name, count] = [z.string(), z.int().nonnegative()];
+  const name = z.string();
+  const count = z.int().nonnegative();
   return z.object({
     grid: z.object({ id: name, foundedAt: z.number(), aliases: z.array(name).readonly() })
       .optional(),
@@ -73,7 +74,9 @@ function makeDescriptionSchema() {
 
 /** Makes the schemas of each call and of its result. A box builds them for its first backup. */
 export function makeCallSchemas() {
-  const [name, count, nothing] = [z.string(), z.int().nonnegative(), z.object({})];
+  const name = z.string();
+  const count = z.int().nonnegative();
+  const nothing = z.object({});
   const position = z.object({ log: name, at: count });
   const cursor = z.object({ table: z.enum(tables), from: name });
   const description = makeDescriptionSchema();

@@ -66,7 +66,9 @@ export function withMoment<T>(
     return isComparable ? `${position} ${oldest} ${newest}` : undefined;
   };
   // A read that fails may end the transaction which the others share.
-  const [before, result, after] = [unlessDamaged(momentOf), read(), unlessDamaged(momentOf)];
+  const before = unlessDamaged(momentOf);
+  const result = read();
+  const after = unlessDamaged(momentOf);
   return [result, before === after ? before : undefined];
 }
 

@@ -41,7 +41,8 @@ export function differenceOf(
   to: WrittenGrid,
   definitions: ReadonlyMap<string, AgentDefinition>,
 ): Difference {
-  const [before, after] = [placedOf(from), placedOf(to)];
+  const before = placedOf(from);
+  const after = placedOf(to);
   const migrations = new Map<AgentId, Migration>();
   const refusals = refusalsOfGrid(from.grid, to.grid);
   const words = to.grid.boxes.filter((box) => !from.grid.boxes.includes(box))

@@ -29,7 +29,8 @@ const serversMax = 31;
 export const planGobby: Planner = ({ before, after }) => {
   const { id: group, type } = after.entry;
   if (type !== "gobby") return undefined;
-  const [from, to] = [nodesOf(before), nodesOf(after)];
+  const from = nodesOf(before);
+  const to = nodesOf(after);
   const shifts = shiftsOf({ group, from, to }, renumbered);
   if (shifts.some((shift) => serversOf(shift).length > serversMax)) {
     return {
@@ -59,7 +60,8 @@ const isServer = ({ type }: AgentEntry): boolean => type === "gobby_server";
 /** Its replica is a spare of the old group. */
 function renumbered(node: Node, index: number, [old = node]: readonly Node[]): Node {
   const nameOf = ({ id }: AgentEntry) => id.replace(/\d+$/, `${index + 1}`) as AgentId;
-  const [group, replica] = [nameOf(node.client), nameOf(node.replica)];
+  const group = nameOf(node.client);
+  const replica = nameOf(node.replica);
   return {
     ...node,
     front: { ...withAttrs(node.front, { group, replica }), id: nameOf(node.front) },
@@ -80,7 +82,8 @@ function phasesOf(shift: Shift, isFirst: boolean, last: readonly Node[]): Phase[
   const stays = (node: Node) => Number(last.some(({ front }) => front.id === node.front.id));
   const electorateOf = (nodes: readonly Node[]) =>
     nodes.toSorted((a, b) => stays(b) - stays(a)).map(({ front }) => front.id);
-  const [old, next] = [electorateOf(from), electorateOf(to)];
+  const old = electorateOf(from);
+  const next = electorateOf(to);
   // A tenth more, for the errors of clocks.
   const leaseMs = Math.ceil(1.1 * Number(fronts[0]?.attrs["maxLeaseMs"]));
   const phaseOf = (
@@ -97,7 +100,8 @@ function phasesOf(shift: Shift, isFirst: boolean, last: readonly Node[]): Phase[
       ...reconfigurersOf(shift, { task, waitMs }),
     ],
   });
-  const [gains, loses] = [servers.length > old.length, servers.length > next.length];
+  const gains = servers.length > old.length;
+  const loses = servers.length > next.length;
   const copy = phaseOf(
     `${isFirst ? "reconfigure" : "renumber"} ${group}`,
     isFirst

@@ -120,7 +120,8 @@ function placeInWords({ box, boxes, shard }: DraftEntry): string {
 }
 
 function refusalOf({ before, after, definition }: Relocation): Refusal | undefined {
-  const [{ entry: was }, { entry: now }] = [before, after];
+  const { entry: was } = before;
+  const { entry: now } = after;
   const { id: name } = now;
   if (definition?.devices?.includes("file")) {
     return {
@@ -156,7 +157,8 @@ function refusalOf({ before, after, definition }: Relocation): Refusal | undefin
 
 function phaseOf({ before, after }: Relocation, isClosing: boolean): Phase {
   const name = after.entry.id;
-  const [old, next] = [sourceAgents(before, isClosing), targetAgents(after)];
+  const old = sourceAgents(before, isClosing);
+  const next = targetAgents(after);
   const handover: Handover = {
     name,
     sources: placesIn(old),

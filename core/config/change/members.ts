@@ -38,9 +38,11 @@ import {
 const movingMax = 4;
 
 export const planMembers: Planner = ({ before, after, definition }) => {
-  const [was, now] = [before.entry, after.entry];
+  const was = before.entry;
+  const now = after.entry;
   if (definition === undefined || was.boxes === undefined || now.boxes === undefined) return;
-  const [old, next] = [nodesOf(before), nodesOf(after)];
+  const old = nodesOf(before);
+  const next = nodesOf(after);
   const isSameKind = (was.consensus ?? "vr") === (now.consensus ?? "vr") &&
     was.shard?.by === now.shard?.by && was.shard?.into === now.shard?.into;
   if (!isSameKind || was.former !== now.former) return;
@@ -116,7 +118,8 @@ function nodesOf({ agents }: Placed): Map<string, Node[]> {
 function renumbered(node: Node, index: number, [old]: readonly Node[]): Node {
   const part = old && replicaPartOf(old.replica.id);
   assert(old !== undefined && part !== undefined, "a group has a replica");
-  const [client, replica] = [clientName(part.group, index), replicaName({ ...part, index })];
+  const client = clientName(part.group, index);
+  const replica = replicaName({ ...part, index });
   return {
     ...node,
     front: {

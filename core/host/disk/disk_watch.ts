@@ -79,7 +79,8 @@ export class DiskWatch {
   /** An operation begins that writes `length` characters. Call the result when it ends. */
   begin(file: DiskFile, length = 0): () => void {
     const running = this.#running.getOrInsert(file, { count: 0, progressAt: 0 });
-    const [begunAt, isQueued] = [this.#now, running.count++ > 0];
+    const begunAt = this.#now;
+    const isQueued = running.count++ > 0;
     if (!isQueued) running.progressAt = begunAt;
     this.#tickSoon();
     return () => {

@@ -201,7 +201,8 @@ export class RecordingContext implements Step {
     const caller = this.scope?.caller;
     // Its caller would take no other message for the answer.
     if (caller?.answer === message.type && caller.agent === this.#from) return this.answer(message);
-    const [agent, id] = [this.#from, this.asked];
+    const agent = this.#from;
+    const id = this.asked;
     const isAnswer = id !== undefined && id === message.id;
     if (!isAnswer || !refuseLargeAnswer(this, { agent, id }, message)) this.sendTo(agent, message);
   }
@@ -525,7 +526,8 @@ export class RecordingContext implements Step {
   }
 
   savepoint(): () => void {
-    const [rollBack, queued] = [this.#effects.savepoint(), this.#queue.size];
+    const rollBack = this.#effects.savepoint();
+    const queued = this.#queue.size;
     return () => {
       rollBack();
       this.#queue.truncate(queued);

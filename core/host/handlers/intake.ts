@@ -130,7 +130,8 @@ export class Intakes {
   #limited(intake: Intake, keyedBy: string | undefined): Intake {
     const instance = this.#owner;
     const { type } = instance.definition;
-    const [role, whole] = [roleOf(type), wholeType(type)];
+    const role = roleOf(type);
+    const whole = wholeType(type);
     if (timeLimits() === undefined || (role ?? "proxy") !== "proxy") return intake;
     const limitOf = () => timeLimits()?.ofAgent(instance.entry.id) ?? timeLimits()?.ofType(whole);
     const read = (message: AnyMessage): Handler | Invalid => {

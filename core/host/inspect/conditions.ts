@@ -73,7 +73,8 @@ function isWithin(intervals: readonly Interval[], value: IndexValue): boolean {
 
 /** The values of one type that are within all bounds. The interval is empty if a bound has another type. */
 function intervalOf(operators: Operators, type: keyof typeof sortTags, asText: boolean): Interval {
-  let [low, high]: Interval = [sortTags[type], endOf(sortTags[type])];
+  let low: string = sortTags[type];
+  let high = endOf(low);
   for (const operator of rangeOperators) {
     const bound = operators[operator];
     if (bound === undefined) continue;

@@ -68,7 +68,9 @@ function tally(
   valuesAt: (rowKey: string) => readonly IndexValue[],
 ): Pick<Counted, "count" | "counts"> & { readonly rest: string | undefined } {
   const counts = new Map(earlier);
-  let [count, values, length] = [0, 0, jsonLength(earlier)];
+  let count = 0;
+  let values = 0;
+  let length = jsonLength(earlier);
   for (const [place, rowKey] of items) {
     if (length >= lengths.page || values >= countedMax.values) {
       return { count, counts: [...counts], rest: place };

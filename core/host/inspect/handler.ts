@@ -36,7 +36,8 @@ const indexedMax = 1024;
 
 /** For a message that `validateInspection` accepts. */
 export const takeInspection: Handler = (state, received, context) => {
-  const [message, step] = [received as AnyMessage & Question, context as Step];
+  const message = received as AnyMessage & Question;
+  const step = context as Step;
   // A shard that only passes an action on stores nothing. Its answer would outlast a change of the shards.
   const isPassedOn = message.type === "ovid.work" && findWork(step, message.work) === undefined;
   if (isPassedOn && answerRepetition(step, message)) return;

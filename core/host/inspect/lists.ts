@@ -30,7 +30,8 @@ export function listEntities(
   const showsWork = question.type === "ovid.entities";
   const failing = showsWork && question.failing === true;
   const index = new IndexReader(step);
-  const [conditions, order] = [conditionsOf(question), orderOf(question.orderBy)];
+  const conditions = conditionsOf(question);
+  const order = orderOf(question.orderBy);
   const needsIndex = !showsWork || conditions.length > 0 || order !== undefined;
   if (needsIndex) index.require(conditions, order);
   const ask = question.ask && askerOf(step, question.ask);

@@ -65,7 +65,8 @@ export function findItems<Item>(
       ? place
       : place.slice(0, keyStartIn(scan.order, place) + placeLength);
   const items: [string, Item][] = [];
-  let [places, hasLong] = [0, false];
+  let places = 0;
+  let hasLong = false;
   let firstReads: number | undefined, lastHead: string | undefined, rest: string | undefined;
   for (const [place, isInAll] of joined(scan.seeks, headOf(from))) {
     const head = headOf(place);

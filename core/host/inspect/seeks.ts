@@ -13,7 +13,9 @@ const batchMax = { places: 256, length: 4_000_000 };
 /** Reads a source in batches, which grow while their places are used and shrink while they are skipped. */
 export function seekIn(source: KeySource, firstSize: number): Seek {
   let batch: string[] = [];
-  let [at, calls, isLast] = [0, 0, false];
+  let at = 0;
+  let calls = 0;
+  let isLast = false;
   return (from) => {
     while (at < batch.length && (batch[at] ?? "") < from) at++;
     if (at === batch.length && !isLast) {

@@ -131,7 +131,8 @@ export function validateShape(made: unknown, read: unknown): string | undefined 
     if (value === undefined) continue;
     const field = `the state has ${JSON.stringify(name)}`;
     if (!Object.hasOwn(fieldsOf(read), name)) return `the state has no ${JSON.stringify(name)}`;
-    const [wanted, found] = [kindOf(value), kindOf(fieldsOf(read)[name])];
+    const wanted = kindOf(value);
+    const found = kindOf(fieldsOf(read)[name]);
     // A field may hold different kinds of simple values over time, null among them.
     if (wanted !== found && wanted !== simple && found !== simple) {
       return `${field} as ${found}, expected ${wanted}`;

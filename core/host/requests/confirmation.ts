@@ -72,7 +72,8 @@ export function takeReport(step: Step, slot: Slot, [after, upTo, open]: OpenRepo
   rounds.left = isLast ? null : [upTo, left[1]];
   rounds.askAt = 0;
   if (!isLast) return;
-  const [{ size }, listed] = [session.answers, session.reported?.open.length ?? 0];
+  const { size } = session.answers;
+  const listed = session.reported?.open.length ?? 0;
   const sizeMax = table === "peers" ? questionsMax : requestLimits.answersOfSession;
   const room = sizeMax - size;
   // A full session must always be due, since it cannot grow.

@@ -97,7 +97,8 @@ function slotOf(step: Step, message: AnyMessage, tag: RequestTag | undefined): S
     const isNumbered = Number.isSafeInteger(message.id) && keyedBy !== "id";
     return isNumbered ? ["sessions", `${from} by id`, Number(message.id)] : undefined;
   }
-  const [[number], more] = [tag, optionsOf(tag)];
+  const [number] = tag;
+  const more = optionsOf(tag);
   if (more === undefined) return ["sessions", from, number];
   if (more.key !== undefined) {
     // A key belongs to its entity, so that it means the same with and without shards.
@@ -331,7 +332,8 @@ function waitedAs([table, name, number]: Slot): string {
 }
 
 function addWaiter(step: Step, slot: Slot, caller: Caller): void {
-  const [waiters, key] = [waitersOf(step), waitedAs(slot)];
+  const waiters = waitersOf(step);
+  const key = waitedAs(slot);
   // They ask again, and some requests are never answered.
   if (waiters.size >= requestLimits.answersById) waiters.clear();
   const isOther = ({ agent, number }: Caller) => agent !== caller.agent || number !== caller.number;

@@ -192,9 +192,11 @@ export function mergeKeys(
 function merged(a: string[], b: string[], range: KeyRange | undefined): string[] {
   if (a.length === 0 || b.length === 0) return a.length === 0 ? b : a;
   const keys: string[] = [];
-  let [inA, inB] = [0, 0];
+  let inA = 0;
+  let inB = 0;
   while (inA < a.length && inB < b.length) {
-    const [ofA, ofB] = [a[inA] ?? "", b[inB] ?? ""];
+    const ofA = a[inA] ?? "";
+    const ofB = b[inB] ?? "";
     const key = (range?.isDescending ? ofA > ofB : ofA < ofB) ? ofA : ofB;
     keys.push(key);
     if (ofA === key) inA++;

@@ -85,7 +85,8 @@ export class SortedMap<V> {
       const number = blockOf(blocks, key);
       const block = blocks[number] ??= [];
       const at = indexOf(block, key);
-      const [isListed, exists] = [block[at] === key, this.#values.has(key)];
+      const isListed = block[at] === key;
+      const exists = this.#values.has(key);
       if (exists && !isListed) block.splice(at, 0, key);
       if (isListed && !exists) block.splice(at, 1);
       if (block.length === 0) blocks.splice(number, 1);

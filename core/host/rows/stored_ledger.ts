@@ -270,7 +270,9 @@ export class StoredLedger {
 
   /** Brings the rows of the sessions up to date, and returns the ledger's metadata. */
   write(): LedgerSummary {
-    const [ledger, generations, queues] = [this.#ledger, this.#generations, this.#queues];
+    const ledger = this.#ledger;
+    const generations = this.#generations;
+    const queues = this.#queues;
     if (ledger === undefined) return { ledger, generations, queues };
     this.#sessions?.write(ledger.answers, generations.sessions);
     return { ledger: withoutSessions(ledger), generations, queues };
@@ -307,7 +309,8 @@ export class StoredLedger {
   #replaceWork(id: string, before: Keyed | undefined, after: Keyed | undefined): void {
     const last = after ?? before;
     if (last === undefined) return;
-    const [rowKey, isActivity] = [rowKeyOf(id), after?.work.kind === "activity"];
+    const rowKey = rowKeyOf(id);
+    const isActivity = after?.work.kind === "activity";
     if (this.#decoded.size >= decoded.countMax) this.#decoded.clear();
     if (isActivity) this.#decoded.set(id, last);
     else this.#decoded.delete(id);

@@ -96,13 +96,16 @@ export function compareEntity(
 
 function* sampledKeys({ rows }: KeyedData): Generator<string, void> {
   const range = { below: endOf("value ") };
-  for (let [from, field, values] = ["value ", "", 0];;) {
+  let field = "";
+  let values = 0;
+  for (let from = "value ";;) {
     const [row = ""] = rows.keys("indexed", from, 1, range);
     const [head, ofField] = /^(value \["(?:\\.|[^"\\])*",)"(?:\\.|[^"\\])*"\] /
       .exec(textOfRowKey(row))?.map(rowKeyOf) ?? [];
     if (head === undefined || ofField === undefined) return;
     yield row.slice(head.length);
-    [field, values] = [ofField, ofField === field ? values + 1 : 1];
+    values = ofField === field ? values + 1 : 1;
+    field = ofField;
     from = endOf(values < sampleMax.values ? head : ofField);
   }
 }

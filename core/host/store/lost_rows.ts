@@ -122,10 +122,12 @@ function* rebuildQueues(
   changes: Change[],
   dropped: ReadonlySet<string | undefined> = new Set(),
 ): Generator<void, Map<string, number>> {
-  const [sizes, gone] = [new Map<string, number>(), new Set<string>()];
+  const sizes = new Map<string, number>();
+  const gone = new Set<string>();
   for (const key of keysIn(store, "work")) {
     yield;
-    const [id, text] = [textOfRowKey(key), valueUnlessLost(store, "work", key)];
+    const id = textOfRowKey(key);
+    const text = valueUnlessLost(store, "work", key);
     const work = text ? readJson(text) as Work : undefined;
     if (work === undefined || dropped.has(work.origin.entity)) {
       gone.add(key);
@@ -162,7 +164,8 @@ function* closeSessions(store: StoreReader, meta: Meta, changes: Change[]): Gene
   );
   for (const key of keysIn(store, "session")) {
     yield;
-    const [text, isPeer] = [valueUnlessLost(store, "session", key), key.startsWith("peers ")];
+    const text = valueUnlessLost(store, "session", key);
+    const isPeer = key.startsWith("peers ");
     if (text === null && !isPeer) {
       changes.push(["session", key, null], ["meta", `${lostPrefix}session ${key}`, null]);
     } else if (text && lacksAnswer && key[0] !== "~") {

@@ -171,7 +171,8 @@ function* importBase(data: KeyedData, image: DurableImage | undefined): Generato
 /** Takes over a whole stored state. */
 function importState(data: KeyedData, stored: Data, version: number): void {
   const { definition, attrs } = data.entities.code;
-  const [own, ledger] = [ownOf(stored), ledgerOf(stored)];
+  const own = ownOf(stored);
+  const ledger = ledgerOf(stored);
   // `upgraded` throws here, and explains that the data were written without keyedBy.
   if (!(own instanceof Map)) upgraded(definition, stored, version, attrs);
   requireUpgradable(definition, version);
@@ -206,7 +207,8 @@ export function requireFit(
   if (missing !== undefined) throw missing;
   // A schema judges each entity by itself.
   if (wanted === "any" && definition["~updates"] !== undefined) return;
-  let [misfit, hasFit]: [{ readonly error: unknown } | undefined, boolean] = [undefined, false];
+  let misfit: { readonly error: unknown } | undefined = undefined;
+  let hasFit: boolean = false;
   for (const key of entityKeysIn(data.entities).take(limit)) {
     try {
       const row = data.entities.rowOf(key) ?? "";
@@ -279,7 +281,8 @@ export function* openLedger(
   const checkpoint = checkpointOf(image);
   const store = checkpoint && options.stores.open(checkpoint.name);
   let data = store && new KeyedData(store, readMeta(store, store.name), ledgerCode, options);
-  const [first, stored] = [checkpoint?.position ?? 0, data?.position ?? 0];
+  const first = checkpoint?.position ?? 0;
+  const stored = data?.position ?? 0;
   let count = 0;
   const own = yield* replay({
     import: (ledger) =>

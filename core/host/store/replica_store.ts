@@ -267,7 +267,8 @@ export class ReplicaStore {
 
   /** Lets a copy that has all rows replace the data, unless it lacks records that are gone here. Returns whether it has. */
   installCopy(): boolean {
-    const [data, log] = [this.#incoming, this.#log];
+    const data = this.#incoming;
+    const log = this.#log;
     if (data === undefined || data.position < log.base) return false;
     const { position } = data;
     data.copiedTo(position);
@@ -364,7 +365,8 @@ export class ReplicaStore {
       const store = stores.open(name);
       const meta = readMeta(store, name);
       const data = new KeyedData(store, meta, this.#codeFor(meta.attrs), this.#options);
-      const [{ newest }, { version }] = [meta.versions, code.definition];
+      const { newest } = meta.versions;
+      const { version } = code.definition;
       // The box went back to the old code before the group raised its version.
       if (newest > version) {
         data.stop(storeError(name, `it has entities of version ${newest}, expected ${version}`));

@@ -117,7 +117,8 @@ function scanRows(
   records: string[],
 ): void {
   const { limits, rules } = data.options;
-  let [room, count] = [options.length, limits.rows];
+  let room = options.length;
+  let count = limits.rows;
   for (let table; (table = copiedTables[bookmark.table]);) {
     const keys = keysFrom(data, table, bookmark.from);
     if (keys.length === 0) [bookmark.table, bookmark.from] = [bookmark.table + 1, ""];

@@ -198,7 +198,8 @@ export class Sweep {
         length += row.length;
         this.#noteRename(key, row, note);
         if (versionOfRow(row) < version || hasRecords(row)) {
-          const [digest, loaded] = [digestOfRow(row), loadEntity(entities.code, key, row)];
+          const digest = digestOfRow(row);
+          const loaded = loadEntity(entities.code, key, row);
           const state = updates?.recorded(loaded) ?? loaded;
           entities.put(key, formatRow({ version, ...digest > 0 && { digest }, state }), true);
         }

@@ -160,7 +160,9 @@ export class ValueQueues {
     if (this.#unsorted === undefined) this.#needsSort = false;
     const { value: id } = (this.#unsorted ??= this.#staleIds()).next();
     if (id === undefined) return this.#unsorted = undefined;
-    const [name, rule, work] = [this.#name, this.#rule, this.#data.ledger.findWork(id)];
+    const name = this.#name;
+    const rule = this.#rule;
+    const work = this.#data.ledger.findWork(id);
     if (work?.kind !== "activity" || work.name !== name || work.queue?.rule === rule) return;
     if (this.#sorted % notedEvery === 0) step.note("queue.sorting", { name, done: this.#sorted });
     this.#sorted++;
@@ -173,7 +175,8 @@ export class ValueQueues {
 
   /** The ids in each queue whose counter leaves room for a stale activity. */
   *#staleIds(): Generator<string, void> {
-    const [name, { rows, ledger: { queues } }] = [this.#name, this.#data];
+    const name = this.#name;
+    const { rows, ledger: { queues } } = this.#data;
     for (const queue of [behindQueue(name), ...activityQueues(name), postponedQueue, heldQueue]) {
       const current = this.#rule === undefined
         ? undefined

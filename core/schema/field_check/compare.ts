@@ -134,10 +134,12 @@ function probeFields(conversion: Conversion, known: Fields, found: readonly Find
     let unexplained = namesIn(parent.after).difference(namesIn(parent.before)).size;
     for (const step of stepsBelow(parent.path, parent.before, found)) {
       const path: Path = [...parent.path, step];
-      const [before, after] = [valuesBelow(parent.before, step), valuesBelow(parent.after, step)];
+      const before = valuesBelow(parent.before, step);
+      const after = valuesBelow(parent.after, step);
       if (before.length === 0 || digest(before) === digest(after)) continue;
       if (step !== anyElement) {
-        const [text, isGone] = [formatPath(path), after.length === 0];
+        const text = formatPath(path);
+        const isGone = after.length === 0;
         if (isGone && found.some(({ kind, path }) => path === text && kind !== "lost")) continue;
         if (path.length > 1 && nestedProbes++ >= nestedProbesMax) break;
         const use = useOf(conversion, parent.path, step);

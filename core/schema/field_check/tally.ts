@@ -127,7 +127,8 @@ function addTo(total: Count, more: Count): void {
 /** Whether two fields are alike, and are in the same object, or have the same name in different objects. */
 function mayBeRenamed(from: Finding, to: Finding): boolean {
   if (from.isCollection && to.isSimple) return false;
-  const [old, next] = [parsePath(from.path), parsePath(to.path)];
+  const old = parsePath(from.path);
+  const next = parsePath(to.path);
   return old.at(-1) === next.at(-1) ||
     formatPath(old.slice(0, -1)) === formatPath(next.slice(0, -1));
 }

@@ -92,7 +92,8 @@ class Comparison {
 
   /** The differences of a value at the present path. They are not added to those found so far. */
   of(type: ValueType, value: unknown, isThorough = this.#isThorough): Difference[] {
-    const [outer, wasThorough] = [this.#found, this.#isThorough];
+    const outer = this.#found;
+    const wasThorough = this.#isThorough;
     const found = this.#found = [];
     this.#isThorough = isThorough;
     this.#compare(type, value);

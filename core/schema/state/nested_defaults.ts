@@ -129,7 +129,8 @@ const isHidden = ({ object, name }: Gap): boolean =>
 
 /** The field of a state that each object is in, and the fields with an object that the state has in two places. */
 function ownersIn(state: Fields): { owners: Map<unknown, string>; sharing: Set<unknown> } {
-  const [owners, sharing] = [new Map<unknown, string>(), new Set<unknown>()];
+  const owners = new Map<unknown, string>();
+  const sharing = new Set<unknown>();
   const add = (value: unknown, name: string) => {
     if (
       typeof value !== "object" || value === null || ArrayBuffer.isView(value) ||

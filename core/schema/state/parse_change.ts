@@ -61,7 +61,8 @@ export function joined<K, T>(
   parts: Iterable<readonly [K, Verdict]>,
   build: (entries: [K, unknown][]) => T,
 ): Validation<T> {
-  const [entries, issues]: [[K, unknown][], SchemaIssue[]] = [[], []];
+  const entries: [K, unknown][] = [];
+  const issues: SchemaIssue[] = [];
   for (const [key, verdict] of parts) {
     if (verdict.ok) entries.push([key, verdict.value]);
     for (const { message, path = [] } of verdict.ok ? [] : verdict.issues) {

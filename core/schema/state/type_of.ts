@@ -21,7 +21,8 @@ export function typeOf(root: Schema<unknown>): ValueType {
   const read: ReadType = (schema) => {
     const found = known.get(schema);
     if (found !== undefined) return found;
-    const [node, parse] = [nodeOf(schema, undeclared), quickParserOf(schema)];
+    const node = nodeOf(schema, undeclared);
+    const parse = quickParserOf(schema);
     const later: ValueType = { kind: "lazy", resolve: () => read(schema), parse, rules: [] };
     const isFar = depth > eagerMax.depth || (depth > 0 && known.size > eagerMax.schemas);
     if (node === undeclared && depth === 0) return { ...anyType, parse };

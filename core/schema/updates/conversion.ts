@@ -46,7 +46,8 @@ export function afterUpdate(
   converts: { readonly old: Convert; readonly update: Convert },
 ): Fields {
   const updated = withFields(old, fields);
-  const [before, after] = [converts.old(old), converts.update(updated)];
+  const before = converts.old(old);
+  const after = converts.update(updated);
   // An update may reset a renamed field to the value that the old state still has. Then only another value shows the link.
   const isMadeOf = (name: string, source: string): boolean => {
     if (source === name) return true;

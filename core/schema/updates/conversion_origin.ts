@@ -58,7 +58,8 @@ export class Converter {
         this.#states.replace(state, this.#convertFrom(version)(withFields(origin.state, fields)));
       } else if (origin.version !== version || !this.#applySampled(state, fields, origin)) {
         origin = this.close(state, origin);
-        const [old, update] = [this.#convertFrom(origin.version), this.#convertFrom(version)];
+        const old = this.#convertFrom(origin.version);
+        const update = this.#convertFrom(version);
         const next = afterUpdate(this.#conversionOf(state, origin), fields, { old, update });
         const sampling = beginSampling(
           { old: withFields(origin.state, fields), state: next },

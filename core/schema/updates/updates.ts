@@ -170,7 +170,8 @@ class StateUpdates implements Updates {
   }
 
   stored(state: unknown): unknown {
-    const [recorded, origin] = [this.recorded(state), this.#origins.get(state as Fields)];
+    const recorded = this.recorded(state);
+    const origin = this.#origins.get(state as Fields);
     return origin?.isChanged ? { ...recorded as Fields, [originField]: origin } : recorded;
   }
 
@@ -181,7 +182,8 @@ class StateUpdates implements Updates {
   }
 
   recordOf(durable: unknown, update: unknown, updater?: Updater): UpdateRecord {
-    const [state, { version }] = [durable as Fields, this.#own];
+    const state = durable as Fields;
+    const { version } = this.#own;
     const fields: Fields = {};
     for (const name of this.#implied.get(state) ?? []) fields[name] = state[name];
     for (const name in this.#nested.recordedIn(state)) fields[name] = state[name];

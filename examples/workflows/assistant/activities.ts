@@ -11,7 +11,8 @@ export default {
     const body = JSON.stringify(messagesOf(await state()));
     const response = await fetch(url, { method: "POST", body, signal });
     if (!response.ok || !response.body) throw new Error(`The model says ${response.status}`);
-    let [text, rest] = ["", ""];
+    let text = "";
+    let rest = "";
     for await (const chunk of response.body.pipeThrough(new TextDecoderStream())) {
       const lines = (rest + chunk).split("\n");
       rest = lines.pop() ?? "";

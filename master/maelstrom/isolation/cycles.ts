@@ -89,7 +89,8 @@ class Search {
    * @param isExact Otherwise it gives up in linear time; the search for G-nonadjacent finds all that it missed.
    */
   findSingle(order: Order, isExact: boolean): Dependency[] | undefined {
-    const [graph, others] = [this.#graph("G-single", order), this.#graph("G1c", order)];
+    const graph = this.#graph("G-single", order);
+    const others = this.#graph("G1c", order);
     const parts = components(graph);
     let steps = isExact ? Infinity : 100_000 + 8 * graph.size;
     for (let from = 0; from < 2 * this.#txns.length; from += 2) {

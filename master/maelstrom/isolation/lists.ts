@@ -25,7 +25,8 @@ export function examineList(use: KeyUse, evidence: Evidence, rules: Rules): void
   }
   evidence.findLostUpdate(use);
   if (longest === undefined) return;
-  const [witness, list] = [longest, listOf(longest)];
+  const witness = longest;
+  const list = listOf(longest);
   const stray = reads.find((read) => listOf(read).some((value, index) => value !== list[index]));
   if (stray !== undefined) {
     return evidence.flaw(
@@ -84,7 +85,8 @@ function examineElements(use: KeyUse, read: Read, evidence: Evidence): void {
       );
     }
     seen.add(value);
-    const [before, write] = [last, evidence.source(use, read, value)];
+    const before = last;
+    const write = evidence.source(use, read, value);
     if (before?.txn.fate === "refused" && write?.txn.fate === "done") {
       evidence.flaw(
         "dirty-update",

@@ -36,7 +36,9 @@ function findImpossible(calls: readonly Call[]): Finding | undefined {
   const adds = calls.filter((call) => asked(call, "type") === "add" && fateOf(call) !== "refused");
   const reads = calls.filter((call) => asked(call, "type") === "read" && fateOf(call) === "done")
     .sort((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
-  let [least, most, next] = [0, 0, 0];
+  let least = 0;
+  let most = 0;
+  let next = 0;
   for (const read of reads) {
     for (let add = adds[next]; add !== undefined; add = adds[++next]) {
       if (add.invokeUs > (read.returnUs ?? 0)) break;
@@ -64,7 +66,8 @@ function findWrongSum(calls: readonly Call[], finals: readonly Call[]): Finding 
   }
   const wrong = lastCalls(finals).find((read) => !sums.has(valueOf(read) - known));
   if (wrong === undefined) return undefined;
-  const [least, most] = [Math.min(...sums) + known, Math.max(...sums) + known];
+  const least = Math.min(...sums) + known;
+  const most = Math.max(...sums) + known;
   const expected = least === most ? `${least}` : `${least} to ${most}`;
   const what = `the sum ${valueOf(wrong)}, expected ${expected}`;
   return finding("liveness", `${nodeOf(wrong)} has ${what}`, [wrong]);

@@ -36,7 +36,8 @@ export const kafka: Workload = {
     const used = new Set<string>();
     /** The last polls that are followed by one for other keys. */
     const unfinished = new WeakSet<object>();
-    let [keys, messages] = [keyCount, 0];
+    let keys = keyCount;
+    let messages = 0;
     const drawKey = () => {
       const index = randomInteger(random, 0, keyCount - 1);
       const { key = "", sends = 0 } = present[index] ?? {};
@@ -59,7 +60,8 @@ export const kafka: Workload = {
           const assigned = present.map(({ key }) => key);
           const { offsets } = yield { type: "list_committed_offsets", keys: assigned };
           // At the committed offset, not behind it: many programs say 0 or -1 for a key without a commit.
-          const [before, committed] = [next, offsetsIn(offsets)];
+          const before = next;
+          const committed = offsetsIn(offsets);
           next = new Map(
             assigned.map((key) => [key, before.get(key) ?? Math.max(0, committed.get(key) ?? 0)]),
           );
@@ -208,11 +210,13 @@ function findDouble(sends: readonly Send[], reads: readonly Read[]): Finding | u
       messages.map(([offset, message]) => ({ key, offset, message, call }))
     ),
   ];
-  const [byPlace, byName] = [new Map<string, Send>(), new Map<string, Send>()];
+  const byPlace = new Map<string, Send>();
+  const byName = new Map<string, Send>();
   for (const entry of all) {
     const { key, offset, message, call } = entry;
     if (offset === undefined) continue;
-    const [place, name] = [placeOf(key, offset), nameOf(key, message)];
+    const place = placeOf(key, offset);
+    const name = nameOf(key, message);
     const rival = byPlace.getOrInsert(place, entry);
     if (rival.message !== message) {
       const both = `${rival.message} and ${message}`;

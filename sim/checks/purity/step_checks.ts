@@ -244,7 +244,8 @@ function checkReplay(
 /** How a step differs when it is repeated; undefined if it does not. */
 function repeat({ call, code, tape, before, after }: Recorded): string | undefined {
   const args = decodeData(before) as unknown[];
-  const [state, uses] = [args[0] as State, [] as Use[]];
+  const state = args[0] as State;
+  const uses = [] as Use[];
   args[call.contextAt] = playing(tape, code, state, uses);
   let end: string | undefined;
   try {

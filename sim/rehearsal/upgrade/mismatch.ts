@@ -23,16 +23,19 @@ interface Placed {
 
 /** All reasons why `next` is no upgrade of `old`, a sentence each. */
 export function findMismatches(old: Program, next: Program): string[] {
-  const [before, after] = [placesIn(old), placesIn(next)];
+  const before = placesIn(old);
+  const after = placesIn(next);
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((id) => {
-    const [was, is] = [before.get(id), after.get(id)];
+    const was = before.get(id);
+    const is = after.get(id);
     const agent = `agent ${quote(id)}`;
     if (was === undefined) return `${agent} is only in the new grid`;
     if (is === undefined) return `${agent} is only in the old grid`;
     if (was.place !== is.place) {
       return `${agent} lives ${was.place} in the old grid, and ${is.place} in the new one`;
     }
-    const [from, to] = [was.definition, is.definition];
+    const from = was.definition;
+    const to = is.definition;
     if (from === undefined || to === undefined) return [];
     if (from.type !== to.type) {
       return `${agent} has the type ${quote(from.type)} in the old grid, and ${

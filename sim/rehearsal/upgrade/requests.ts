@@ -37,7 +37,8 @@ export interface Release extends Program {
 type Novelty = "message" | readonly Path[];
 
 function noveltyOf(message: AnyMessage, old: AgentDefinition, next: AgentDefinition): Novelty {
-  const [before, after] = [read(message, old), read(message, next)];
+  const before = read(message, old);
+  const after = read(message, next);
   if (after === undefined) return [];
   return before === undefined ? "message" : pathsOnlyIn(after, before, message);
 }
@@ -101,7 +102,8 @@ export function mailTransition(
   next: Release,
 ): Adapted<Omit<MailTransition, "isOver">> {
   const targets = [to].flat().flatMap((name) => {
-    const [before, after] = [definitionOf(name, old), definitionOf(name, next)];
+    const before = definitionOf(name, old);
+    const after = definitionOf(name, next);
     return before === undefined || after === undefined ? [] : [{ before, after }];
   });
   const noveltyIn = ({ message }: Request): Novelty => {

@@ -189,7 +189,8 @@ class Drawing {
     const { boxes } = this.#excerpt;
     const title = escapeXml(shorten(this.#options.title, 70));
     const bold = { "font-size": 17, "font-weight": "bold", fill: ink };
-    const [top, height] = [this.#headTop, this.#top - this.#headTop - 4];
+    const top = this.#headTop;
+    const height = this.#top - this.#headTop - 4;
     return [
       element("text", { x: 24, y: 34, ...bold }, title),
       ...this.#remarks.map(([color, line], index) => text(24, 54 + 18 * index, color, line)),
@@ -238,7 +239,8 @@ class Drawing {
     });
     for (const { what, about, from, to } of spansOf(this.#excerpt, this.#layout)) {
       if (what === "cut") continue;
-      const [x, y] = [this.#xOf(about) - 5, this.#y(from)];
+      const x = this.#xOf(about) - 5;
+      const y = this.#y(from);
       const [name, fill] = what === "down" ? [what, "#e5484d"] : ["still", "#a3adb8"];
       lines.push(element("rect", { class: name, x, y, width: 10, height: this.#y(to) - y, fill }));
     }
@@ -250,7 +252,8 @@ class Drawing {
     return [...Map.groupBy(cuts, ({ from, to }) => `${from} ${to}`).values()].map((band) => {
       const { from = 0, to = 0 } = band[0] ?? {};
       const columns = band.flatMap(({ about }) => about.split(" ")).map((box) => this.#column(box));
-      const [left, right] = [this.#x(Math.min(...columns)), this.#x(Math.max(...columns))];
+      const left = this.#x(Math.min(...columns));
+      const right = this.#x(Math.max(...columns));
       const y = this.#y(from);
       return element("rect", {
         class: "cut",
@@ -276,13 +279,16 @@ class Drawing {
 
   #arrow(mail: Mail, again: boolean): string {
     const { from, fate } = mail;
-    const [x, y] = [this.#xOf(from), this.#y(this.#layout.sentRowOf.get(mail) ?? -1)];
-    const [endX, endY] = [this.#endX(mail), this.#yOf(mail)];
+    const x = this.#xOf(from);
+    const y = this.#y(this.#layout.sentRowOf.get(mail) ?? -1);
+    const endX = this.#endX(mail);
+    const endY = this.#yOf(mail);
     const color = isLost(fate) ? red : this.#hue(mail);
     const dashes = fate === "delivered" ? (again ? "1.5 3" : "none") : "5 4";
     // An arrow that crosses a lifeline is bent; otherwise it would run over the arrow to that lifeline's box.
     const bend = Math.abs(endX - x) > this.#columnWidth ? 14 : 0;
-    const [midX, midY] = [(x + endX) / 2, (y + endY) / 2 - bend];
+    const midX = (x + endX) / 2;
+    const midY = (y + endY) / 2 - bend;
     const end = !isLost(fate)
       ? arrowHead(midX, midY, endX, endY, color)
       : cross(endX, endY, 5, { class: "cross" }, 2);
@@ -360,7 +366,8 @@ class Drawing {
   #incident(event: BoxEvent): string {
     const caption = captionOf(event);
     const { tone } = caption;
-    const [x, y] = [this.#xOf(event.box), this.#yOf(event)];
+    const x = this.#xOf(event.box);
+    const y = this.#yOf(event);
     const mark = tone === "failure"
       ? cross(x, y, 7, {}, 3)
       : element("circle", { cx: x, cy: y, r: 3.5, fill: toneStyles[tone].text, stroke: "#ffffff" });
@@ -372,7 +379,8 @@ class Drawing {
     const lines = this.#failure;
     if (lines.length === 0) return [];
     const y = this.#bottom + 40;
-    const [width, height] = [this.#width - 48, 28 + 17 * lines.length];
+    const width = this.#width - 48;
+    const height = 28 + 17 * lines.length;
     const frame = { rx: 6, fill: "#fdebec", stroke: red, "stroke-width": 2 };
     return [
       element("rect", { class: "verdict", x: 24, y, width, height, ...frame }),
@@ -386,7 +394,8 @@ class Drawing {
 /** The head of an arrow from one point to another. Its tip is exactly at the end point. */
 function arrowHead(x: number, y: number, endX: number, endY: number, color: string): string {
   const length = Math.sqrt((endX - x) ** 2 + (endY - y) ** 2) || 1;
-  const [dx, dy] = [(endX - x) / length, (endY - y) / length];
+  const dx = (endX - x) / length;
+  const dy = (endY - y) / length;
   const point = (back: number, side: number) =>
     `${(endX - back * dx - side * dy).toFixed(1)} ${(endY - back * dy + side * dx).toFixed(1)}`;
   const d = `M${point(1, 0)}L${point(10, 4)}L${point(10, -4)}Z`;

@@ -74,7 +74,8 @@ function firstDifference([first = "", ...others]: readonly string[]): number {
 function excerpt(text: string, ranges: readonly Range[], { gap = "…" }: Cut): string {
   // A character of two code units is not split.
   const boundary = (at: number): number => (text.codePointAt(at - 1) ?? 0) > 0xffff ? at + 1 : at;
-  let [result, position] = ["", 0];
+  let result = "";
+  let position = 0;
   for (const [from, to] of ranges.toSorted(([a], [b]) => a - b)) {
     if (from > position + 1) [result, position] = [result + gap, boundary(from)];
     const end = Math.max(position, boundary(to));

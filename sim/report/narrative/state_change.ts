@@ -63,7 +63,8 @@ function changesOf(
   after: Snapshot | undefined,
   path: readonly string[],
 ): (readonly [path: readonly string[], now: Snapshot | undefined])[] {
-  const [was, is] = [before?.content, after?.content];
+  const was = before?.content;
+  const is = after?.content;
   if (typeof was !== "object" || typeof is !== "object") return was === is ? [] : [[path, after]];
   return [...new Set([...is.keys(), ...was.keys()])].flatMap((name) =>
     changesOf(was.get(name), is.get(name), [...path, name])

@@ -56,7 +56,8 @@ export class WorkflowEnds {
 
   /** Call it after each call that a step makes for its run. */
   follow(step: Entry, definition: AgentDefinition, run: Run): void {
-    const [before, { entity }] = [this.#before, step];
+    const before = this.#before;
+    const { entity } = step;
     if (entity !== undefined && before !== undefined && isOpen(before) && !isOpen(run)) {
       this.#endings.push({ step, entity, definition, before, after: { ...run } });
     }

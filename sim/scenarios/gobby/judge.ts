@@ -138,7 +138,8 @@ export class GobbyJudge {
     const { world, rules = gobbyRules } = this.#options;
     const clock = world.clock(box);
     // The two clocks do not tick together, so each is asked by itself.
-    const [now, wallNow] = [clock.now(world.nowUs), clock.wallNow(world.nowUs)];
+    const now = clock.now(world.nowUs);
+    const wallNow = clock.wallNow(world.nowUs);
     return Math.min(
       clock.reaches(now + rules.leftMs(until, { now, wallNow: -Infinity })),
       clock.wallReaches(wallNow + rules.leftMs(until, { now: -Infinity, wallNow })),

@@ -35,7 +35,8 @@ function gridOf(type: string, replicas: number, clients: number, machine: string
   const attrs = { replicas: ids, machine, bootstrap: true };
   for (const id of ids) agents[id] = { type, box: boxOf(id), attrs };
   for (const name of namesOf("c", clients)) {
-    const [client, box] = [`${name}_client`, boxOf(name)];
+    const client = `${name}_client`;
+    const box = boxOf(name);
     agents[client] = { type: "vr_client", box, attrs: { replicas: ids } };
     agents[name] = { type: "vr_asker", box, attrs: { client } };
   }

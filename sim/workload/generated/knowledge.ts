@@ -116,7 +116,8 @@ export class Knowledge {
   }
 
   readonly observe: StepObserver = (call, step) => {
-    const [aim, { definition }] = [{ agent: step.self, key: step.scope?.key }, step.instance];
+    const aim = { agent: step.self, key: step.scope?.key };
+    const { definition } = step.instance;
     const subject = subjectOf(definition.keyedBy ?? "");
     const about = subject.length > 0 ? subject : subjectOf(definition.type);
     const before = viewOf(call, step, about);

@@ -119,7 +119,8 @@ export function drawNumber(field: Field, supply: Supply, previous?: number): num
 /** A number from the whole range of a field: by turns uniform, with any number of digits, or round. */
 function drawSpread(field: Field, random: Random): number {
   const { step, least, most } = rangeOf(field);
-  const [hasLeast, hasMost] = [least > -boundMax, most < boundMax];
+  const hasLeast = least > -boundMax;
+  const hasMost = most < boundMax;
   if (hasLeast && hasMost && random() < 0.5) {
     return randomInteger(random, Math.ceil(least / step), Math.floor(most / step)) * step;
   }

@@ -95,7 +95,8 @@ const renewalUs = 1000;
 /** Caches of one to four entities, flushes after a few changes, and short logs. */
 function drawStoreLimits(seed: bigint): StoreLimits {
   const random = seededRandom(deriveSeed(seed, "stores"));
-  const [entities, rows] = [randomInteger(random, 1, 4), 2 ** randomInteger(random, 1, 4)];
+  const entities = randomInteger(random, 1, 4);
+  const rows = 2 ** randomInteger(random, 1, 4);
   return {
     entities,
     rows,

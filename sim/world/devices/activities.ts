@@ -228,7 +228,8 @@ export class SimulatedActivities {
 
   /** Sends events, or without any asks for the state. Returns the number of the call. */
   #call(attempt: Attempt, events: readonly AnyMessage[] = []): number {
-    const [{ id, run }, number] = [attempt.start, ++this.#calls];
+    const { id, run } = attempt.start;
+    const number = ++this.#calls;
     this.#tell(attempt, { type: "call", id, run, number, events, wantsState: events.length === 0 });
     return number;
   }
@@ -239,8 +240,10 @@ export class SimulatedActivities {
       return this.#after(usual, () => attempt.call = this.#call(attempt));
     }
     const has = (kind: ActivityFault) => this.#random() < (this.faults[kind] ?? 0);
-    const [failsBefore, failsAfter] = [has("failBefore"), has("failAfter")];
-    const [runsTwice, isLate] = [has("runTwice"), has("lateAnswer")];
+    const failsBefore = has("failBefore");
+    const failsAfter = has("failAfter");
+    const runsTwice = has("runTwice");
+    const isLate = has("lateAnswer");
     const actsLate = isLate && this.#random() < 0.5;
     const trouble = this.troubleOf?.(attempt, failsBefore || failsAfter || runsTwice);
     if (trouble !== undefined) return this.#after(usual, () => this.#suffer(attempt, trouble));

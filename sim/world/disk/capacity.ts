@@ -36,7 +36,8 @@ export class Capacity {
   }
 
   get room(): Room {
-    const [freeBytes, owedBytes] = [this.freeBytes, this.#journalBytes];
+    const freeBytes = this.freeBytes;
+    const owedBytes = this.#journalBytes;
     const dataBytes = owedBytes + this.#storeBytes;
     return this.#room = roomOf({ freeBytes, owedBytes, dataBytes }, this.#room);
   }
