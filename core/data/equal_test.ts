@@ -24,5 +24,12 @@ Deno.test("isEqual() compares the content of all kinds of data", () => {
   for (const [at, [one, other, wanted]] of cases.entries()) {
     assertEquals([isEqual(one, other), isEqual(other, one)], [wanted, wanted], `case ${at}`);
   }
-  assertEquals(isEqual([{ cents: 1 }], [new Money()], true), true);
+  assertEquals(isEqual([{ cents: 1 }], [new Money()], { ignoresClasses: true }), true);
+});
+
+Deno.test("isEqual() takes an undefined field for a missing one, unless it is to count it", () => {
+  for (const [one, other] of [[{ a: undefined }, {}], [{}, { a: undefined }]]) {
+    assertEquals(isEqual([one], [other]), true);
+    assertEquals(isEqual([one], [other], { countsUndefined: true }), false);
+  }
 });

@@ -31,7 +31,7 @@ export function trimResult<T>(
     try {
       const value = store(candidate());
       const parsed = validate(schema, store(value));
-      if (parsed.ok && isEqual(parsed.value, whole.value, ignoresClasses)) return { value };
+      if (parsed.ok && isEqual(parsed.value, whole.value, { ignoresClasses })) return { value };
     } catch {
       // This candidate cannot be stored.
     }

@@ -62,3 +62,17 @@ Deno.test("parseChange() reads a stored element no more often in a deep field", 
   };
   assertEquals(readsAt(5), readsAt(1));
 });
+
+Deno.test("parseChange() transforms an element that has gained an undefined field, at any position", () => {
+  const element = z.object({ a: z.int(), b: z.int().optional() });
+  const list = typeOf(z.array(element.transform(({ a }) => ({ a: a * 2 }))));
+  const changed = { a: 2, b: undefined };
+  const cases = [
+    [[changed], [{ a: 2 }], [{ a: 4 }]],
+    [[changed, { a: 5 }], [{ a: 2 }, { a: 5 }], [{ a: 4 }, { a: 5 }]],
+    [[{ a: 5 }, changed], [{ a: 2 }, { a: 5 }], [{ a: 5 }, { a: 4 }]],
+  ];
+  for (const [given, stored, value] of cases) {
+    assertEquals(parseChange(list, given, stored), { ok: true, value });
+  }
+});

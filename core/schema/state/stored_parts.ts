@@ -5,6 +5,9 @@ import { encodeData, isFields } from "../../data/data.ts";
 import { unlessThrown } from "../../error.ts";
 import { isEqual } from "../../data/equal.ts";
 
+/** The stored text of a value keeps its undefined fields. */
+const asStored = { countsUndefined: true };
+
 export class StoredParts {
   readonly #values: readonly unknown[];
   /** The values that are not taken yet, until `#byText` has them. */
@@ -27,7 +30,7 @@ export class StoredParts {
   take(value: unknown): boolean {
     if (this.#untaken.length === 0) return false;
     if (this.#untaken.length === 1) {
-      const isFound = isEqual(value, this.#untaken[0]);
+      const isFound = isEqual(value, this.#untaken[0], asStored);
       if (isFound) this.#untaken = [];
       return isFound;
     }
@@ -38,7 +41,7 @@ export class StoredParts {
   /** Takes out the values of a list. If it ends with all stored ones, the new ones are those before them. */
   takeEach(list: readonly unknown[]): boolean[] {
     const isAt = (start: number) =>
-      this.#values.every((value, at) => isEqual(value, list[start + at]));
+      this.#values.every((value, at) => isEqual(value, list[start + at], asStored));
     const added = list.length - this.#values.length;
     const first = added > 0 && isAt(added) && !isAt(0) ? added : 0;
     const areIdentical = this.#takeIdentical(list.slice(first));
