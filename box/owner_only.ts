@@ -31,7 +31,7 @@ export function isOpenToAll(path: string): boolean {
   return ((unlessThrown(() => Deno.statSync(path).mode) ?? 0) & others) !== 0;
 }
 
-/** What `read` returns; undefined if it needs the data of a box that runs as another user. */
+/** What `read` returns; undefined if it needs a file or a folder that another user keeps private. */
 export function ifPermitted<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -3,6 +3,7 @@
 
 import { dirname } from "@std/path";
 import { exists, isFolder } from "../if_there.ts";
+import { ifPermitted } from "../owner_only.ts";
 
 /** Where the new text of a file is until it is on disk. */
 export const draftOf = (path: string) => `${path}.new`;
@@ -27,7 +28,9 @@ export function replaceFile(
 /** Makes the names in a file's folder survive a loss of power. */
 export function syncFolderOf(path: string): void {
   // Windows cannot open a folder, and logs changes of names itself.
-  if (Deno.build.os !== "windows") sync(dirname(path), { read: true });
+  if (Deno.build.os === "windows") return;
+  // A shared folder may let its users add names, but not read them.
+  ifPermitted(() => sync(dirname(path), { read: true }));
 }
 
 /** Makes a folder and its missing parents. A synced file is lost all the same if the name of a folder above it is. */

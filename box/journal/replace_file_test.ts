@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { basename, join } from "@std/path";
-import { replaceFile } from "./replace_file.ts";
+import { makeFolderDurably, replaceFile } from "./replace_file.ts";
 
 Deno.test("replaceFile() renames a file only once its text is on disk, and then syncs the name", async () => {
   const folder = await Deno.makeTempDir({ prefix: "ovid-replace-" });
@@ -29,4 +29,20 @@ Deno.test("replaceFile() renames a file only once its text is on disk, and then 
   assertEquals(steps, ["sync small.new", "rename to small", `sync ${basename(folder)}`]);
   assertEquals(await Deno.readTextFile(path), "new");
   await Deno.remove(folder, { recursive: true });
+});
+
+Deno.test("makeFolderDurably() works below a folder that it may write to, but not read", () => {
+  const parent = Deno.makeTempDirSync({ prefix: "ovid-replace-" });
+  const { openSync } = Deno;
+  // Root may open any folder, so a mode would not do.
+  Deno.openSync = () => {
+    throw new Deno.errors.PermissionDenied();
+  };
+  try {
+    makeFolderDurably(join(parent, "backup"));
+  } finally {
+    Deno.openSync = openSync;
+  }
+  assertEquals(Deno.statSync(join(parent, "backup")).isDirectory, true);
+  Deno.removeSync(parent, { recursive: true });
 });
