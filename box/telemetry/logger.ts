@@ -4,6 +4,7 @@
 
 import { overloadedEvent } from "../../core/host/scheduling/caller_queues.ts";
 import { messageWithCause } from "../../core/activities/attempt_outcome.ts";
+import { isDeferral } from "../../core/contract/time_limit.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { AgentFailure } from "../../core/host/handlers/instance.ts";
 import type { Fault, Note } from "../../core/messages/envelope.ts";
@@ -246,6 +247,7 @@ export class BoxLogger {
   }
 
   fault({ agent, error, then, entity }: Fault): void {
+    if (isDeferral(error)) return this.#log.warn(messageOf(error));
     if (entity !== undefined && !this.#hasRoomFor(agent)) {
       const text = `the handlers of further entities of agent ${agent} have thrown`;
       return this.#throttle.note(text, `${text}: ${JSON.stringify(messageOf(error))}`, {});

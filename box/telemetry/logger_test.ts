@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { Interruption } from "../../core/contract/time_limit.ts";
 import type { Json } from "../../core/data/data.ts";
 import { agentId } from "../../core/id.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
@@ -29,6 +30,25 @@ Deno.test("BoxLogger.note() logs news and warnings in words, and other notes onl
     "warn r1 waits: add it",
     "debug r1 works",
   ]);
+});
+
+Deno.test("BoxLogger.fault() logs a deferred call as a warning, and an interrupted one as an error", () => {
+  const logged: string[] = [];
+  const log = {
+    ...silent,
+    warn: (text: string) => void logged.push(`warn ${text}`),
+    error: (text: string) => void logged.push(`error ${text}`),
+  };
+  const logger = new BoxLogger(
+    log,
+    { grid: plainGrid({ a: { type: "own", box: "b" } }) },
+    () => false,
+  );
+  for (const isFinal of [false, true]) {
+    const error = new Interruption("slow", { isFinal });
+    logger.fault({ agent: agentId("a"), error, then: "rebuild" });
+  }
+  assertEquals(logged, ["warn slow", "error agent a starts again from its durable state: slow"]);
 });
 
 const grid = makeGrid({

@@ -57,6 +57,10 @@ export class Interruption extends Error {
   }
 }
 
+/** Whether a call was put off until later, through no fault of its code. */
+export const isDeferral = (error: unknown): boolean =>
+  error instanceof Interruption && !error.isFinal;
+
 /** The most characters of a key that name a call. */
 export const keyLengthMax = 100;
 

@@ -283,10 +283,12 @@ interface Attempt {
   readonly maySkip: boolean;
 }
 
-const silentPeer = `it took over ${briefMs} ms, and may be why another box is silent`;
+const silentPeer = `it took over ${briefMs} ms while the former leader was silent`;
 
 function deferral({ agent, call }: Attempt, why: string, hasRun: boolean): Interruption {
-  const text = `Deferred ${describeCall(agent, call)}: ${why}`;
+  const text = `Deferred ${
+    describeCall(agent, call)
+  }: ${why}. It has had no effect, and can run again`;
   return new Interruption(text, { isFinal: false, hasRun });
 }
 

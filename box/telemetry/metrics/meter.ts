@@ -5,6 +5,7 @@ import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../../core/contract/definition.ts";
 import type { HttpOutput } from "../../../core/contract/devices.ts";
 import { answerField, requestField } from "../../../core/contract/tags.ts";
+import { isDeferral } from "../../../core/contract/time_limit.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { isConfigAgent } from "../../../core/grid/change.ts";
 import { agentsOf, type Grid } from "../../../core/grid/grid.ts";
@@ -92,8 +93,8 @@ export class Meter implements MailMeter {
     } else if (message[answerField] !== undefined) this.#open.get(from)?.answered(to, message);
   }
 
-  fault({ agent }: Fault): void {
-    this.agents.get(this.nameOf(agent))?.addError(this.#clock.now());
+  fault({ agent, error }: Fault): void {
+    if (!isDeferral(error)) this.agents.get(this.nameOf(agent))?.addError(this.#clock.now());
   }
 
   note({ agent, event, detail }: Note): void {
