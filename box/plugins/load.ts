@@ -7,7 +7,6 @@ import {
   isAgentDefinition,
   validateDefinition,
 } from "../../core/definitions/define.ts";
-import { wantsDebugger } from "../debugger.ts";
 import { exists } from "../if_there.ts";
 import type { BundleOptions, PluginBundle } from "./bundle.ts";
 import { importFromProject } from "./import.ts";
@@ -119,7 +118,7 @@ export async function importFile(
 
 /** Runs a bundle; `what` is how error messages refer to it. */
 export async function importBundle(bundle: PluginBundle, what: string): Promise<ImportedModule> {
-  const code = wantsDebugger() ? await debuggableCode(bundle) : bundle.code;
+  const code = await mappedCode(bundle);
   const url = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
   const source = new PluginSource(bundle.file, { url, bundle });
   try {
@@ -135,8 +134,8 @@ export async function importBundle(bundle: PluginBundle, what: string): Promise<
   }
 }
 
-/** A bundle's code with its source map, by which a debugger binds the breakpoints in the author's files. */
-async function debuggableCode({ file, code, map }: PluginBundle): Promise<string> {
+/** A bundle's code with its source map, by which stacks and a debugger name the author's files. */
+async function mappedCode({ file, code, map }: PluginBundle): Promise<string> {
   const { withInlineMap } = await import("./rewriting.ts");
   const parsed: { sources: string[] } = JSON.parse(map);
   const sources = parsed.sources.map((path) => toFileUrl(resolve(dirname(file), path)).href);

@@ -9,6 +9,7 @@ import { FileWatch } from "../../box/file_watch.ts";
 import { findBelow } from "../../box/start/loader.ts";
 import { BundleError, bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
 import { parseGrid } from "../../core/config/parse.ts";
+import { describeProblem } from "../../core/config/problem.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import { fingerprintOf } from "../../core/grid/change.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
@@ -16,6 +17,7 @@ import type { BoxId } from "../../core/id.ts";
 import { requireGrid } from "../grid/file.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
+import { checkTasks } from "../tasks/check_tasks.ts";
 import { bundlesOf } from "./plugin_reload.ts";
 
 export interface GridWatchOptions {
@@ -63,6 +65,14 @@ export function watchGrid(
     );
   }
 
+  /** A box runs a workflow that lacks a `yield*` until its next step, which may have effects. */
+  async function warnOfTasks(): Promise<void> {
+    // The box itself says why a file does not load.
+    const problems = await checkTasks(loaded).catch(() => []);
+    for (const problem of problems) say(`ovid: ${describeProblem(problem)}`);
+  }
+
+  void warnOfTasks();
   return new FileWatch({
     files: () => [...sources.values()].flatMap(({ inputs }) => inputs),
     async check() {
@@ -74,6 +84,7 @@ export function watchGrid(
       if (changed.length === 0) return;
       for (const [file] of changed) edited.add(file);
       await follow().catch((error) => say(`ovid: the grid goes on as it was: ${messageOf(error)}`));
+      await warnOfTasks();
     },
     lost: (reason) => say(`ovid: ${path} and its plugins are not watched any more: ${reason}`),
   });

@@ -1,4 +1,4 @@
-// Checks the source of a grid's workflows, for `ovid check` and `ovid sim`. Only a grid with a workflow loads the parser.
+// Checks the source of a grid's workflows, for `ovid check`, `ovid sim` and `--watch`. Only a grid with a workflow loads the parser.
 
 import { relative } from "@std/path";
 import type { Loaded } from "../../box/start/loader.ts";
@@ -9,7 +9,7 @@ import { readImports } from "../../box/plugins/import.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 
 /** The tasks that never begin or are begun twice, in the workflows and the user's files that they import. */
-export async function checkTasks({ types }: Loaded): Promise<Problem[]> {
+export async function checkTasks({ types }: Pick<Loaded, "types">): Promise<Problem[]> {
   const files = [...types.values()].flatMap(({ file, definition }) =>
     file !== undefined && isWorkflow(definition) ? [file] : []
   );
