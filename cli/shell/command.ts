@@ -224,7 +224,8 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   if (grid !== undefined) operands.unshift(grid);
   if (operands.length < least || operands.length > most) {
     const found = `Cannot run ovid ${command.name} with ${count(operands.length, "operand")}`;
-    throw new UsageError(`${found}, expected ${command.synopsis}`);
+    const hint = command.hasDefaultGrid && lacksGrid ? "; this folder has no grid.json" : "";
+    throw new UsageError(`${found}, expected ${command.synopsis}${hint}`);
   }
   checkFileFlags(flags, parsed, operands);
   const valueOf = (flag: string): string | undefined => {

@@ -77,3 +77,8 @@ Deno.test("parseCall: joins the values of a repeatable flag", () => {
   assertEquals(warningsOf(() => assertEquals(runs("-r", "1", "--runs=2"), "1,2")), []);
   assertEquals([runs("--runs", "1"), runs()], ["1", undefined]);
 });
+
+Deno.test("parseCall: says that the folder has no default grid", () => {
+  const status: Command = { ...command, synopsis: "GRID", operands: [1, 1], hasDefaultGrid: true };
+  assertThrows(() => parseCall(status, []), UsageError, "GRID; this folder has no grid.json");
+});

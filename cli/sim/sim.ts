@@ -97,7 +97,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--seconds S": "Start no new seed after S seconds",
     "--guided": "Aim more faults at moments that few runs have reached; for long searches",
     "--until-failure":
-      "Stop after the first failure; go on after a history that is too hard to judge",
+      "Start no new seed after a failure; go on after a history that is too hard to judge",
     "--fail-on-untested KIND":
       "Fail if `lines` of handlers never ran, or `requests` never changed anything; or for `all`",
     "--accept-untested ITEM,...":
