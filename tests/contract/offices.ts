@@ -211,8 +211,17 @@ export class Office implements AsyncDisposable {
     await this.until(`${ms} ms`, () => this.#ground.wallNow() >= end);
   }
 
-  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-    const end = this.#ground.wallNow() + 60_000;
+  get now(): number {
+    return this.#ground.wallNow();
+  }
+
+  /** @param dueAt The latest time at which the condition is due. The wait ends a minute after that. */
+  async until(
+    what: string,
+    condition: () => boolean | Promise<boolean>,
+    dueAt = this.now,
+  ): Promise<void> {
+    const end = Math.max(dueAt, this.now) + 60_000;
     while (!await condition()) {
       assert(this.#ground.wallNow() < end, `Not within 60 s: ${what}`);
       await this.#ground.pass(2);

@@ -33,10 +33,11 @@ export async function begin(office: Office, request: AnyMessage, key = String(re
   await office.insist(request, async () => (await office.lines(key)).length > length);
 }
 
-export const untilLine = (office: Office, key: string, start: string) =>
+export const untilLine = (office: Office, key: string, start: string, dueAt?: number) =>
   office.until(
     `${key} has "${start}"`,
     async () => (await office.lines(key)).some((line) => line.startsWith(start)),
+    dueAt,
   );
 
 const wordsOf = (lines: string[]) => lines.map((line) => line.replace(/ [\d.]+$/, ""));
@@ -193,6 +194,7 @@ const rows: Record<string, Row> = {
   async *"pending work whose handler throws has no effect, and is handled once later"(office, key) {
     const other = neighbourOf(key, false);
     office.served.add(key);
+    const jammedAt = office.now;
     await office.ask(write(key, "jammed"));
     await begin(office, office.tagged({ type: "consult", key, other, about: "defer" }), other);
     await office.ask({ type: "release", key: other });
@@ -202,7 +204,9 @@ const rows: Record<string, Row> = {
     yield;
     const before = await linesIn(office.ask(write(key, "mended"))) as string[];
     assertEquals(before.length, 5, `${before}`);
-    for (const start of ["bell rang", "ended", other]) await untilLine(office, key, start);
+    // The waits between retries double, so the next one may be as long as the work has failed so far.
+    const dueAt = office.now + (office.now - jammedAt);
+    for (const start of ["bell rang", "ended", other]) await untilLine(office, key, start, dueAt);
     assertEquals((await office.lines(key)).length, 8);
   },
 
