@@ -56,7 +56,7 @@ export function logStrayFailures(
     const isOfAgent = plugins.some((each) => each.placeOf(error)?.startsWith(`${each.file}:`));
     if (isSurviving && !isOfAgent && !isOvidsFailure(error)) return;
     const text = plugins.find((each) => each.placeOf(error) !== undefined)?.messageOf(error);
-    if (text === undefined) {
+    if (text === undefined || isBrokenBelief(error)) {
       return log.error(`ends, because no code handles this failure: ${messageOf(error)}`);
     }
     event.preventDefault();

@@ -111,8 +111,9 @@ for (const activitiesInBox of [false, true]) {
       );
       return assertEquals(await jobs.go("all"), "reloaded");
     }
+    const ending = "ends, because no code handles this failure: Broken belief";
+    await eventually("the end", () => box.stderr.includes(ending), 60_000);
     assertEquals([(await box.end()).code, box.stdout], [1, ""]);
-    assertStringIncludes(box.stderr, "ends, because no code handles this failure: Broken belief");
   });
 }
 
