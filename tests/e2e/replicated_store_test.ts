@@ -44,10 +44,11 @@ function namedStores(boxes: RealBoxes, box: string): string[] {
 
 /** Writes until the condition holds for each box. Only a growing journal leads to a snapshot. */
 async function writeUntil(tabs: ReplicatedTabs, what: string, holds: (box: string) => boolean) {
+  // A snapshot may need 64 MB of journal, which takes minutes on a slow machine.
   await eventually(what, async () => {
     await tabs.growJournals();
     return tabs.boxes.addresses.every(holds);
-  });
+  }, 300_000);
 }
 
 function writeUntilStored(tabs: ReplicatedTabs, shards = 1): Promise<void> {
