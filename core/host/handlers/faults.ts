@@ -1,7 +1,7 @@
 // What becomes of an agent whose handler has thrown, and who is told.
 
 import { warnsOfUnknownFields } from "../unknown_fields.ts";
-import { Interruption } from "../../contract/time_limit.ts";
+import { Interruption, isDeferral } from "../../contract/time_limit.ts";
 import type { Fault } from "../../messages/envelope.ts";
 import { roleOf } from "../../grid/parts.ts";
 import type { RecordingContext } from "./context.ts";
@@ -169,8 +169,8 @@ export const handlerThrewPrefix = "its handler threw: ";
 /** Records that the pending work of a failed handler is tried again later. Returns false if it had no such work. */
 function postpone(context: RecordingContext, error: unknown): boolean {
   const { work, result } = context.scope ?? {};
+  if (work === undefined && isDeferral(error)) return false;
   const isInterrupted = error instanceof Interruption;
-  if (work === undefined && isInterrupted && !error.isFinal) return false;
   const why = isInterrupted ? error.message : handlerThrewPrefix + messageOf(error);
   const delay = work ? postponement(context, work, why, result) : ownFailure(context, error);
   if (delay === undefined) return false;

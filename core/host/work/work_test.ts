@@ -78,7 +78,10 @@ const orders = defineAgent({
     },
   },
   onAnswer: {
-    reserve: (_state, [{ ok }], ctx, question) => ctx.append(`${JSON.stringify(question)} ${ok}`),
+    reserve(_state, [{ ok }], ctx, question) {
+      if (throws) throw new Error("not now");
+      ctx.append(`${JSON.stringify(question)} ${ok}`);
+    },
   },
   onTimeout: { reserve: (_state, _question, ctx) => ctx.append("late") },
 });
@@ -291,6 +294,19 @@ Deno.test("questions: a durable one is asked under one identity until it is answ
   agent.deliver("peer", reserved(second));
   agent.restart();
   assertEquals([logs(), agent.advance(hourMs)], [{ a: [taken], b: [taken] }, []]);
+});
+
+Deno.test("questions: copies of an answer whose handler throws add no wait", () => {
+  const { agent, logs, tell } = start();
+  const [question] = tell("move", "a", { durable: true });
+  throws = true;
+  for (let copy = 0; copy < 10; copy++) agent.deliver("peer", reserved(question));
+  assertEquals([agent.advance(999), agent.advance(1)], [[], [question]]);
+  agent.deliver("peer", reserved(question));
+  assertEquals([agent.advance(1999), agent.advance(1)], [[], [question]]);
+  throws = false;
+  agent.deliver("peer", reserved(question));
+  assertEquals(logs(), { a: [taken] });
 });
 
 Deno.test("questions: the timeout of a durable one lasts over a restart", () => {
