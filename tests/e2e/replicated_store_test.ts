@@ -115,6 +115,8 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
   Deno.mkdirSync(sources);
   await unpack?.(sources);
   boxes.build = (args) => ovidCommand(args, sources);
+  // The release's first command fetches and compiles its modules, which no client's deadline allows for.
+  await boxes.fine("check", boxes.grid);
   await found(tabs);
   const hasSnapshot = (box: string) => boxes.filesOf(box, snapshotPattern).length > 0;
   // That takes 64 MB of journal. The grid with shards starts from its journals alone.
