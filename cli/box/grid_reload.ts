@@ -9,7 +9,6 @@ import { FileWatch } from "../../box/file_watch.ts";
 import { findBelow } from "../../box/start/loader.ts";
 import { BundleError, bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
 import { parseGrid } from "../../core/config/parse.ts";
-import { describeProblem } from "../../core/config/problem.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import { fingerprintOf } from "../../core/grid/change.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
@@ -17,7 +16,7 @@ import type { BoxId } from "../../core/id.ts";
 import { requireGrid } from "../grid/file.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
-import { checkTasks } from "../tasks/check_tasks.ts";
+import { warnOfTasks } from "../tasks/check_tasks.ts";
 import { bundlesOf } from "./plugin_reload.ts";
 
 export interface GridWatchOptions {
@@ -65,14 +64,7 @@ export function watchGrid(
     );
   }
 
-  /** A box runs a workflow that lacks a `yield*` until its next step, which may have effects. */
-  async function warnOfTasks(): Promise<void> {
-    // The box itself says why a file does not load.
-    const problems = await checkTasks(loaded).catch(() => []);
-    for (const problem of problems) say(`ovid: ${describeProblem(problem)}`);
-  }
-
-  void warnOfTasks();
+  let isFirstCheck = true;
   return new FileWatch({
     files: () => [...sources.values()].flatMap(({ inputs }) => inputs),
     async check() {
@@ -80,11 +72,17 @@ export function watchGrid(
       sources = await readSources(loaded);
       const changed = [...sources].filter(([file, { code, map }]) =>
         code !== before.get(file)?.code || map !== before.get(file)?.map
-      );
-      if (changed.length === 0) return;
-      for (const [file] of changed) edited.add(file);
-      await follow().catch((error) => say(`ovid: the grid goes on as it was: ${messageOf(error)}`));
-      await warnOfTasks();
+      ).map(([file]) => file);
+      for (const file of changed) edited.add(file);
+      if (changed.length > 0) {
+        await follow().catch((error) =>
+          say(`ovid: the grid goes on as it was: ${messageOf(error)}`)
+        );
+      }
+      // An edit of the grid file may have added a workflow.
+      const only = isFirstCheck || changed.includes(path) ? undefined : changed;
+      isFirstCheck = false;
+      await warnOfTasks(loaded, (line) => say(`ovid: ${line}`), only);
     },
     lost: (reason) => say(`ovid: ${path} and its plugins are not watched any more: ${reason}`),
   });

@@ -2,17 +2,16 @@
 
 import { relative } from "@std/path";
 import type { Loaded } from "../../box/start/loader.ts";
-import type { Problem } from "../../core/config/problem.ts";
+import { describeProblem, type Problem } from "../../core/config/problem.ts";
+import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { readImports } from "../../box/plugins/import.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 
 /** The tasks that never begin or are begun twice, in the workflows and the user's files that they import. */
-export async function checkTasks({ types }: Pick<Loaded, "types">): Promise<Problem[]> {
-  const files = [...types.values()].flatMap(({ file, definition }) =>
-    file !== undefined && isWorkflow(definition) ? [file] : []
-  );
+export async function checkTasks(loaded: Pick<Loaded, "types">): Promise<Problem[]> {
+  const files = workflowFiles(loaded);
   if (files.length === 0) return [];
   const { taskProblems } = await import("./task_problems.ts");
   const imported = await Promise.all(files.map(readImports));
@@ -24,4 +23,28 @@ export async function checkTasks({ types }: Pick<Loaded, "types">): Promise<Prob
   };
   return taskProblems(files, { read: (file) => Deno.readTextFileSync(file), resolve })
     .map((problem) => ({ ...problem, file: printable(relative(Deno.cwd(), problem.file)) }));
+}
+
+/**
+ * The check for `--watch`: a box runs a workflow that lacks a `yield*` until its next step, which may have effects.
+ *
+ * @param edited The plugins that have changed. Unless one is a workflow, nothing is checked.
+ */
+export async function warnOfTasks(
+  loaded: Pick<Loaded, "types">,
+  warn: (line: string) => void,
+  edited: readonly string[] = workflowFiles(loaded),
+): Promise<void> {
+  if (!workflowFiles(loaded).some((file) => edited.includes(file))) return;
+  try {
+    for (const problem of await checkTasks(loaded)) warn(describeProblem(problem));
+  } catch (error) {
+    warn(`cannot check the workflows for a missing yield*: ${messageOf(error)}`);
+  }
+}
+
+function workflowFiles({ types }: Pick<Loaded, "types">): string[] {
+  return [...types.values()].flatMap(({ file, definition }) =>
+    file !== undefined && isWorkflow(definition) ? [file] : []
+  );
 }

@@ -35,21 +35,25 @@ Deno.test("check and sim name the line of a missing yield*, and its fix can be r
   }
 });
 
-Deno.test("--watch warns of a missing yield*, and a stuck run names its file after a reload", async () => {
-  using workspace = new Workspace();
-  write(workspace, "flow", "pause(flow);");
-  const grid = workspace.file("flow.json");
-  Deno.writeTextFileSync(grid, onFreePorts(Deno.readTextFileSync(grid)));
-  await using boxes = new Running(["box", grid, "--watch"]);
-  const logs = (words: string) => eventually(words, () => boxes.stderr.includes(words), 60_000);
-  await logs("flow_steps.ts:3:1: warning: pause(...) makes a task that never begins");
-  await logs("up, seed");
-  const steps = workspace.file("flow_steps.ts");
-  const edited = "\nflow.sleep(1); null.field;";
-  Deno.writeTextFileSync(steps, Deno.readTextFileSync(steps).replace("pause(flow);", edited));
-  await logs("flow_steps.ts:4:1: warning: flow.sleep(...) makes a task that never begins");
-  await logs("reloaded");
-  const start = JSON.stringify({ type: "start", key: "a", input: null });
-  assertEquals((await ovid(["send", grid, "it", start])).code, 0);
-  await logs('"line":"flow_steps.ts:4:');
-});
+for (const which of ["all boxes", "one box"]) {
+  Deno.test(`--watch of ${which} warns of a missing yield*, and a stuck run names its file after a reload`, async () => {
+    using workspace = new Workspace();
+    write(workspace, "flow", "pause(flow);");
+    const grid = workspace.file("flow.json");
+    Deno.writeTextFileSync(grid, onFreePorts(Deno.readTextFileSync(grid)));
+    const box = which === "one box" ? [JSON.parse(Deno.readTextFileSync(grid)).it.box] : [];
+    await using boxes = new Running(["box", grid, ...box, "--watch"]);
+    const logs = (words: string) => eventually(words, () => boxes.stderr.includes(words), 60_000);
+    await logs("flow_steps.ts:3:1: warning: pause(...) makes a task that never begins");
+    await logs("up, seed");
+    const steps = workspace.file("flow_steps.ts");
+    const edited = "\nflow.sleep(1); null.field;";
+    Deno.writeTextFileSync(steps, Deno.readTextFileSync(steps).replace("pause(flow);", edited));
+    await logs("flow_steps.ts:4:1: warning: flow.sleep(...) makes a task that never begins");
+    await logs("reloaded");
+    const start = JSON.stringify({ type: "start", key: "a", input: null });
+    assertEquals((await ovid(["send", grid, "it", start])).code, 0);
+    await logs('"line":"flow_steps.ts:4:');
+    assertEquals(boxes.stderr.split("pause(...) makes a task").length, 2, boxes.stderr);
+  });
+}
