@@ -16,7 +16,7 @@ import type { BoxId } from "../../core/id.ts";
 import { requireGrid } from "../grid/file.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
-import { warnOfTasks } from "../tasks/check_tasks.ts";
+import { TaskWarnings } from "../tasks/check_tasks.ts";
 import { bundlesOf } from "./plugin_reload.ts";
 
 export interface GridWatchOptions {
@@ -64,7 +64,7 @@ export function watchGrid(
     );
   }
 
-  let isFirstCheck = true;
+  const taskWarnings = new TaskWarnings((line) => say(`ovid: ${line}`));
   return new FileWatch({
     files: () => [...sources.values()].flatMap(({ inputs }) => inputs),
     async check() {
@@ -79,10 +79,7 @@ export function watchGrid(
           say(`ovid: the grid goes on as it was: ${messageOf(error)}`)
         );
       }
-      // An edit of the grid file may have added a workflow.
-      const only = isFirstCheck || changed.includes(path) ? undefined : changed;
-      isFirstCheck = false;
-      await warnOfTasks(loaded, (line) => say(`ovid: ${line}`), only);
+      await taskWarnings.check(loaded, sources);
     },
     lost: (reason) => say(`ovid: ${path} and its plugins are not watched any more: ${reason}`),
   });

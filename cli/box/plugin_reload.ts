@@ -17,7 +17,7 @@ import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
 import { readSandbox } from "../grid/sandbox.ts";
 import type { Call } from "../shell/command.ts";
-import { warnOfTasks } from "../tasks/check_tasks.ts";
+import { TaskWarnings } from "../tasks/check_tasks.ts";
 import type { Host } from "../../core/host/host.ts";
 import { type EntityCache, entityKeysIn } from "../../core/host/store/entity_cache.ts";
 import { pause } from "../../transport/pause.ts";
@@ -125,10 +125,11 @@ export function watchPlugins(
   };
   void tryEntities();
   // A parent checks the workflows once for all of its boxes.
-  const checkWorkflows = (edited?: string[]): void => {
-    if (!call.has("supervised")) void warnOfTasks({ types }, (line) => log.warn(line), edited);
-  };
-  checkWorkflows();
+  const taskWarnings = call.has("supervised")
+    ? undefined
+    : new TaskWarnings((line) => log.warn(line));
+  const reloaded = new Map<string, PluginBundle>();
+  void taskWarnings?.check({ types }, reloaded);
   const watch = watchBundles({
     plugins,
     bundle: (file, type) => isSandboxed(type) ? bundleConfined(file) : bundlePlugin(file),
@@ -138,7 +139,8 @@ export function watchPlugins(
       // Only boxes with agents of this type log the reload.
       if (agents.length > 0) log.info(`reloaded ${bundle.file} for ${agents.join(", ")}`);
       if (agents.length > 0 && module === undefined) void tryEntities();
-      checkWorkflows([bundle.file]);
+      reloaded.set(bundle.file, bundle);
+      void taskWarnings?.check({ types }, reloaded);
     },
     failed(type, reason) {
       const what = watched.get(type)?.file ?? `plugin ${type}`;

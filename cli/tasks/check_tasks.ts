@@ -6,6 +6,7 @@ import { describeProblem, type Problem } from "../../core/config/problem.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
+import type { PluginBundle } from "../../box/plugins/bundle.ts";
 import { readImports } from "../../box/plugins/import.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 
@@ -25,21 +26,28 @@ export async function checkTasks(loaded: Pick<Loaded, "types">): Promise<Problem
     .map((problem) => ({ ...problem, file: printable(relative(Deno.cwd(), problem.file)) }));
 }
 
-/**
- * The check for `--watch`: a box runs a workflow that lacks a `yield*` until its next step, which may have effects.
- *
- * @param edited The plugins that have changed. Unless one is a workflow, nothing is checked.
- */
-export async function warnOfTasks(
-  loaded: Pick<Loaded, "types">,
-  warn: (line: string) => void,
-  edited: readonly string[] = workflowFiles(loaded),
-): Promise<void> {
-  if (!workflowFiles(loaded).some((file) => edited.includes(file))) return;
-  try {
-    for (const problem of await checkTasks(loaded)) warn(describeProblem(problem));
-  } catch (error) {
-    warn(`cannot check the workflows for a missing yield*: ${messageOf(error)}`);
+/** The present code of plugins, by their files. A plugin that was never edited may be missing. */
+type Sources = ReadonlyMap<string, Pick<PluginBundle, "code" | "map">>;
+
+/** The check for `--watch`: a box runs a workflow that lacks a `yield*` until its next step, which may have effects. */
+export class TaskWarnings {
+  /** The workflows of the last check, with their code. */
+  #checked = "";
+
+  constructor(readonly warn: (line: string) => void) {}
+
+  /** Checks the workflows, unless all are as they were at the last check. */
+  async check(loaded: Pick<Loaded, "types">, sources: Sources): Promise<void> {
+    const workflows = JSON.stringify(
+      workflowFiles(loaded).map((file) => [file, sources.get(file)?.code, sources.get(file)?.map]),
+    );
+    if (workflows === this.#checked) return;
+    this.#checked = workflows;
+    try {
+      for (const problem of await checkTasks(loaded)) this.warn(describeProblem(problem));
+    } catch (error) {
+      this.warn(`cannot check the workflows for a missing yield*: ${messageOf(error)}`);
+    }
   }
 }
 
