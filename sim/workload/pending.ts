@@ -322,7 +322,7 @@ export class PendingWatch {
       if ((runners.get(name)?.term ?? 0) > term) continue;
       const timers = () =>
         host?.timers ?? this.#world.hostOf(id)?.timers.filter(({ agent }) => agent === id) ?? [];
-      runners.set(name, { ...running, agent: ownNameOf(entry), name, box, timers });
+      runners.set(name, { agent: ownNameOf(entry), name, box, timers, ...running });
     }
     return runners;
   }

@@ -146,7 +146,8 @@ export class Recall {
         const value = valueAs(want.field, each.value);
         if (value === undefined) continue;
         const origin = knowledge.originOf(each.value);
-        const candidate = { ...each, origin, isFar: place === "other", isUsed: used.has(value) };
+        // Node 20 is slow to make and to read an object that gets further fields after a leading spread.
+        const candidate = { origin, isFar: place === "other", isUsed: used.has(value), ...each };
         // A run that still waits has had no use for what it was sent.
         const isSpent = offer.isOfWorkflow && entity === receiver && origin === undefined;
         // A request that names no entity is often refused only by the next agent, so its score does not tell.
@@ -154,8 +155,10 @@ export class Recall {
           want.kind !== "key";
         const weight = places[isWanted ? "fact" : isSpent ? "other" : place] *
           affinityOf(want, candidate, habits);
-        const source = `${place} ${kind} ${each.subject.join("_")}`;
-        if (weight > 0) all.push({ source, weight, found: { entity, fact, value } });
+        if (weight > 0) {
+          const source = `${place} ${kind} ${each.subject.join("_")}`;
+          all.push({ source, weight, found: { entity, fact, value } });
+        }
       }
     };
     for (const entity of knowledge.entities) {
