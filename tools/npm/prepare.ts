@@ -6,10 +6,14 @@ import { join } from "@std/path";
 import { ifThere } from "../../box/if_there.ts";
 import { conclude, projectFiles, ROOT } from "../files.ts";
 
-async function hashSources(): Promise<string> {
+/** What the build and npm write beside `lib`, between the two runs. */
+const WRITTEN = ["ovid", "package-lock.json"];
+
+export async function hashSources(root: string): Promise<string> {
   const hash = createHash("sha256");
-  for (const path of await projectFiles(ROOT)) {
-    const bytes = await Deno.readFile(join(ROOT, path));
+  for (const path of await projectFiles(root)) {
+    if (WRITTEN.includes(path)) continue;
+    const bytes = await Deno.readFile(join(root, path));
     hash.update(`${path}\0${bytes.length}\0`).update(bytes);
   }
   return hash.digest("hex");
@@ -17,7 +21,7 @@ async function hashSources(): Promise<string> {
 
 async function build(): Promise<void> {
   const stamp = join(ROOT, "lib", "sources.sha256");
-  const hash = await hashSources();
+  const hash = await hashSources(ROOT);
   if (ifThere(() => Deno.readTextFileSync(stamp)) === hash) return;
   const { bundleProgram } = await import("../binary/bundle.ts");
   const { libFiles, writeFiles } = await import("./lib.ts");
