@@ -12,7 +12,8 @@ if (import.meta.main) {
   const { name, version, license, exports, imports } = config;
   await Deno.remove(folder, { recursive: true }).catch(() => {});
   const entries = Object.values(exports);
-  const program = await openProgram(entries, { outDir: folder, rootDir: ROOT });
+  // The gate checks the sources.
+  const program = await openProgram(entries, { noCheck: true, outDir: folder, rootDir: ROOT });
   const typed = new Set(entries.map((entry) => join(folder, entry.replace(/\.ts$/, ".js"))));
   const { diagnostics } = program.emit(undefined, (path, text) => {
     const isTypes = path.endsWith(".d.ts");

@@ -1,6 +1,6 @@
 // Finds the packages of the lock file on this machine, and the project's own modules that an entry point loads.
 
-import { relative } from "@std/path";
+import { join, relative, toFileUrl } from "@std/path";
 import { ROOT, runDeno } from "../files.ts";
 
 /** The part of `deno info --json` that we use. */
@@ -11,28 +11,31 @@ interface Info {
   >;
 }
 
-/** The packages that the project's modules import, with their dependencies: name -> folder. */
+/** The modules whose packages are downloaded. A build asks for the same ones many times. */
+const installed = new Set<string>();
+
+/** Downloads the packages that `entries` need. Returns the folders of all packages of the lock file, by name. */
 export async function packageFolders(entries: readonly string[]): Promise<Map<string, string>> {
-  await runDeno(["install", "--quiet", "--frozen", "--entrypoint", ...entries]);
-  const folders = new Map<string, string>();
-  for (const entry of entries) {
-    const { npmPackages } = await readInfo(entry);
-    for (const { name, localPath } of Object.values(npmPackages)) folders.set(name, localPath);
+  if (!entries.every((entry) => installed.has(entry))) {
+    await runDeno(["install", "--quiet", "--frozen", "--entrypoint", ...entries]);
+    for (const entry of entries) installed.add(entry);
   }
-  return folders;
+  // Deno lists the whole lock file, whatever the module imports.
+  const { npmPackages } = await readInfo([]);
+  return new Map(Object.values(npmPackages).map(({ name, localPath }) => [name, localPath]));
 }
 
 /** The project's own modules that `entries` load, as paths relative to its folder. */
 export async function projectModules(entries: readonly string[]): Promise<Set<string>> {
-  const paths = new Set<string>();
-  for (const entry of entries) {
-    for (const { local } of (await readInfo(entry)).modules) {
-      if (local?.startsWith(ROOT)) paths.add(relative(ROOT, local));
-    }
-  }
-  return paths;
+  const { modules } = await readInfo(entries);
+  return new Set(
+    modules.flatMap(({ local }) => local?.startsWith(ROOT) ? relative(ROOT, local) : []),
+  );
 }
 
-async function readInfo(entry: string): Promise<Info> {
-  return JSON.parse(await runDeno(["info", "--json", entry]));
+/** Asks about one module that imports all `entries`, so that Deno reads their common imports once. */
+async function readInfo(entries: readonly string[]): Promise<Info> {
+  const code = entries.map((entry) => `import "${toFileUrl(join(ROOT, entry))}";`).join("");
+  const module = `data:text/javascript,${encodeURIComponent(code)}`;
+  return JSON.parse(await runDeno(["info", "--json", "--config=deno.json", module]));
 }
