@@ -77,14 +77,16 @@ class Nodes implements AsyncDisposable {
   }
 
   /** Requires that the lease was acquired this often, and that all nodes name this owner. */
-  async require(owner: string, acquired: number): Promise<void> {
+  async require(owner: string, acquired: number, { evenIfStarved = false } = {}): Promise<void> {
     await this.boxes.until(`all to know ${owner}`, async () => {
       for (const box of this.running) await this.boxes.type(box, "OWNER");
       const id = this.boxes.idAt(owner);
       return this.running.every((box) => this.#saysLast(box) === id);
     });
     this.#noteStarved();
-    if (!this.#starved) assertEquals(this.acquired, acquired, "how often the lease was got");
+    if (evenIfStarved || !this.#starved) {
+      assertEquals(this.acquired, acquired, "how often the lease was got");
+    }
   }
 
   #noteStarved(): void {
@@ -184,6 +186,10 @@ Deno.test({
     const owner = await nodes.owner();
     await nodes.boxes.type(owner, "RELEASE");
     const next = await nodes.boxes.until("another one", () => nodes.acquired > 1 && nodes.owner());
-    await assertRejects(() => nodes.require(next, 1), Error, "how often the lease was got");
+    await assertRejects(
+      () => nodes.require(next, 1, { evenIfStarved: true }),
+      Error,
+      "how often the lease was got",
+    );
   },
 });
