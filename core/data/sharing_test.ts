@@ -17,6 +17,7 @@ import { isComplete, nextSlice, sliceData } from "./slices.ts";
 import { digestOf } from "./digest.ts";
 import { type Random, randomInteger, seededRandom } from "../random.ts";
 import { slow } from "../../tests/rigs/slow.ts";
+import { searchSize } from "../../tests/rigs/search_size.ts";
 
 const pick = <T>(random: Random, all: readonly T[]) =>
   all[randomInteger(random, 0, all.length - 1)] as T;
@@ -80,7 +81,7 @@ function slicesOf(data: unknown, length: number): string[] {
 
 slow.test("each copy of a state is like that of structuredClone(), and so is a copy of the copy", () => {
   const random = seededRandom(1n);
-  for (let run = 0; run < 200; run++) {
+  for (let run = 0; run < searchSize(50, 200); run++) {
     // As in the checkpoint of a replica.
     const whole = { before: [{}], state: drawState(random), after: new Map([[1, {}]]) };
     const wanted = described(structuredClone(whole));

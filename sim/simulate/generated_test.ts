@@ -16,6 +16,7 @@ import {
   SimulationError,
 } from "../mod.ts";
 import { slow } from "../../tests/rigs/slow.ts";
+import { searchSize } from "../../tests/rigs/search_size.ts";
 
 const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
 const quick = { runs: 20, shrink: false };
@@ -119,7 +120,8 @@ slow.test("a request that is never answered fails the run, unless mayWait has it
     const { verdict, failure } = await failureOf(gridOf(till("forgets"), { workload }));
     assertEquals(verdict, "liveness");
     assertStringIncludes(failure, 'has no answer to {"type":"pay"');
-    await simulate(gridOf(till("forgets"), { workload: { ...workload, mayWait: ["pay"] } }), quick);
+    const patient = gridOf(till("forgets"), { workload: { ...workload, mayWait: ["pay"] } });
+    await simulate(patient, { ...quick, runs: searchSize(5, 20) });
   }
 });
 

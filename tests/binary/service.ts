@@ -117,6 +117,12 @@ export async function tryService(test: Deno.TestContext, installed: string): Pro
 
   await test.step("vitest fails with a seed for a wrong request, and passes once it is repaired", async () => {
     await addBrokenRequest(cwd);
+    // The README's journey runs these searches at their full size.
+    const tests = join(cwd, "agent.test.ts");
+    await Deno.writeTextFile(
+      tests,
+      (await Deno.readTextFile(tests)).replaceAll("runs: 50", "runs: 10"),
+    );
     const { code, stderr } = await run("npm", ["test"], { cwd, env: npmEnv });
     assertEquals(code, 1);
     assertMatch(stderr, /SimulationError: grid\.json fails with seed \d+: /);

@@ -4,6 +4,7 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { expressionOf, type Outcome, ovid, projectPath, Running, Workspace } from "./support.ts";
+import { searchSize } from "../rigs/search_size.ts";
 
 /** How many seeds a repaired program must pass. Those of chapter 10, with its replicas, take ten times as long. */
 const repairedRuns = (chapter: string) => chapter === "10_one_word" ? 100 : 300;
@@ -38,6 +39,19 @@ function sessionsOf(page: string): Session[] {
   });
 }
 
+/** A search through hundreds of seeds has its full size only in `deno task nightly`, and otherwise a tenth. */
+function sized(command: Command): Command {
+  const [, runs] = /--runs (\d+00)\b/.exec(command.line) ?? [];
+  if (runs === undefined) return command;
+  const size = `${searchSize(Number(runs) / 10, Number(runs))}`;
+  const count = new RegExp(`(?<=--runs |fine |^)${runs}\\b`, "gm");
+  return {
+    ...command,
+    line: command.line.replace(count, size),
+    printed: command.printed.replace(count, size),
+  };
+}
+
 function verdictsOf(printed: string): string[] {
   return printed.split("\n").filter((line) => /^[A-Z ]+: /.test(line));
 }
@@ -48,7 +62,8 @@ async function run({ line, stdin }: Command, { path: cwd }: Workspace): Promise<
   const root = projectPath("");
   if (program === "deno") {
     const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-      args,
+      // The gate checks the types of the examples.
+      args: [...args, "--no-check"],
       cwd: root,
       env: { NO_COLOR: "1" },
     }).output();
@@ -100,7 +115,7 @@ async function follow({ commands, isLoose }: Session, workspace: Workspace): Pro
   };
   await using stack = new AsyncDisposableStack();
   const running: Running[] = [];
-  for (const command of commands) {
+  for (const command of commands.map(sized)) {
     const { line, printed, stays } = command;
     if (stays) {
       const args = locate(line.split(" ").slice(1), workspace.path);

@@ -7,6 +7,7 @@ import { commands } from "../../cli/commands.ts";
 import { originalPorts } from "../ports.ts";
 import { eventually } from "../eventually.ts";
 import { freePorts, ovidCommand, projectPath } from "./support.ts";
+import { searchSize } from "../rigs/search_size.ts";
 
 /** How long an example may take before it is killed, and has failed. */
 const endMsMax = 300_000;
@@ -28,6 +29,7 @@ const adapted: Readonly<Record<string, (port: () => number) => string>> = {
     () =>
       "ovid sim compare examples/guide/05_two_copies/repaired.json " +
       "examples/guide/06_majorities/repaired.json --runs 20 --seed 1",
+  "ovid sim kvs 1 --runs 1000": () => `ovid sim kvs 1 --runs ${searchSize(50, 1000)}`,
   "ovid chatroom 0 3 10000": (port) => `ovid chatroom 0 3 ${port()} --base-port ${port()}`,
   "ovid lab chat 0 3 10000": (port) => `ovid lab chat 0 3 ${port()} --base-port ${port()}`,
 };

@@ -29,6 +29,10 @@ function walletsOf(durable: boolean) {
 }
 
 Deno.test("a few seeds find a plain question to another shard, and pass a durable one", async () => {
-  await assertRejects(() => simulate(walletsOf(false), { runs: 6 }), Error, "has no answer");
+  await assertRejects(
+    () => simulate(walletsOf(false), { runs: 6, shrink: false }),
+    Error,
+    "has no answer",
+  );
   assertEquals((await simulate(walletsOf(true), { runs: 6 })).runs, 6);
 });

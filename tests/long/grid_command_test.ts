@@ -4,9 +4,12 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { fromFileUrl, join } from "@std/path";
 import { parseHistory } from "../../sim/checker/history.ts";
 import { ovid, ovidCommand } from "../e2e/support.ts";
+import { searchSize } from "../rigs/search_size.ts";
 
 const root = fromFileUrl(new URL("../..", import.meta.url));
-const seeds = "200";
+const seeds = searchSize("20", "200");
+/** Ends a batch at its first failure. Each further one would be confirmed by a process of its own. */
+const firstFailure = ["--runs", "40", "--until-failure", "--jobs", "1"];
 
 interface Run {
   readonly code: number;
@@ -74,7 +77,6 @@ for (const kind of ["typed", "text"]) {
     assertStringIncludes(written.out, box);
     // With the generated deno.json, as for a user in that folder.
     const checks = [
-      await deno(folder.path, "check", "mine.ts", "mine_invariant.ts", "mine_test.ts"),
       await deno(folder.path, "fmt", "--check", ...files),
       await deno(folder.path, "lint"),
     ];
@@ -104,6 +106,16 @@ for (const kind of ["typed", "text"]) {
     assertStringIncludes(sim.out, `fine ${seeds}, safety 0, liveness 0; hash `);
   });
 }
+
+// One check serves both kinds, since it spends nearly all of its time on Ovid's sources.
+Deno.test("ovid new agent: the types of both kinds are right with the generated deno.json", async () => {
+  using folder = new Folder({ sources: true });
+  const kinds = ["typed", "text"];
+  for (const kind of kinds) await folder.ovid("new", "agent", kind, `--${kind}`);
+  const files = kinds.flatMap((kind) => [`${kind}.ts`, `${kind}_invariant.ts`, `${kind}_test.ts`]);
+  const { code, out, err } = await deno(folder.path, "check", ...files);
+  assertEquals(code, 0, out + err);
+});
 
 Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes where it is told to", async () => {
   using folder = new Folder({ sources: true });
@@ -222,7 +234,7 @@ Deno.test("ovid sim GRID: the invariant finds letters that come twice, and those
   await folder.ovid("new", "agent", "mine", "--text");
   const own = await folder.read("mine.ts");
   await folder.edit("mine.ts", "if (Number(number) === state.durable.arrived + 1)", "if (line)");
-  const twice = await folder.ovid("sim", "mine.json", "1", "--runs", "40");
+  const twice = await folder.ovid("sim", "mine.json", "1", ...firstFailure);
   assertEquals(twice.code, 10, twice.out + twice.err);
   assertMatch(
     twice.out,
@@ -232,7 +244,7 @@ Deno.test("ovid sim GRID: the invariant finds letters that come twice, and those
   assertEquals((await folder.ovid("sim", "mine.json", seed)).code, 10);
   await folder.write("mine.ts", own);
   await folder.edit("mine.ts", 'ctx.setTimer("again", [100, 200]);', "");
-  const never = await folder.ovid("sim", "mine.json", "1", "--runs", "40");
+  const never = await folder.ovid("sim", "mine.json", "1", ...firstFailure);
   assertEquals(never.code, 11, never.out + never.err);
   assertStringIncludes(
     never.out,
@@ -411,8 +423,8 @@ export default model;
 
 Deno.test("ovid sim: the example with an agent of one's own passes, as its README says", async () => {
   const grid = "examples/own_agent/grid.json";
-  const { code, stdout: out, stderr: err } = await ovid(["sim", grid, "1", "--runs", seeds]);
+  const { code, stdout: out, stderr: err } = await ovid(["sim", grid, "1", "--runs", "200"]);
   // A batch of a hundred runs or more must also have reached the marks of its "sometimes".
   assertEquals(code, 0, out + err);
-  assertStringIncludes(out, `fine ${seeds}`);
+  assertStringIncludes(out, "fine 200");
 });

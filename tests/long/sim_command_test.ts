@@ -94,7 +94,7 @@ Deno.test("ovid sim --json: a line for each seed, after the end of all seeds as 
 
 Deno.test("ovid sim: a failure is exit 10, with the command that repeats it, and a short story", async () => {
   const file = "tests/sim/forgetful.ts";
-  const batch = await sim(file, "1", "--runs", "40");
+  const batch = await sim(file, "1", "--runs", "40", "--until-failure", "--jobs", "1");
   assertEquals(batch.code, 10, batch.err);
   const [, seed = ""] = /ovid sim \S+ (\d+)/.exec(batch.out) ?? [];
   const { code, out } = await sim(file, seed, "--shrink");

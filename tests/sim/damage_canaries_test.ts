@@ -71,7 +71,7 @@ Deno.test("canary: lost work is noticed", () => {
 });
 
 slow.test("damage to one replica fails no request, and loses or doubles no bill", () => {
-  const seeds = Array.from({ length: searchSize(24, 1000) }, (_, index) => BigInt(index + 1));
+  const seeds = Array.from({ length: searchSize(8, 1000) }, (_, index) => BigInt(index + 1));
   for (const home of Object.values(homes)) {
     assertEquals(firstFailure(tillScenario(home), seeds), undefined);
   }
