@@ -69,9 +69,10 @@ const LAYERS: Readonly<Record<string, Layer>> = {
   "mod.ts": { below: LIBRARY, rule: "may re-export every layer but cli/" },
   "examples": { below: ["mod.ts"], rule: "may import ovid and its own files only" },
   "tests/binary": {
-    below: ["tests/ports.ts", "tests/eventually.ts"],
+    below: ["tests/ports.ts", "tests/eventually.ts", "tests/built_once.ts"],
     rule: "tries what users run: it imports no product code",
   },
+  "tests/built_once.ts": { below: [], rule: "stands alone" },
   "tests/eventually.ts": { below: [], rule: "stands alone" },
   "tests/ports.ts": { below: [], rule: "stands alone" },
 };

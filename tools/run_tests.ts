@@ -122,6 +122,7 @@ async function planSteps(
 ): Promise<{ together: TestStep[]; alone: TestStep[] }> {
   const { task, tests, flags, seed, busy } = options;
   const shared = {
+    OVID_BUILDS: await Deno.makeTempDir({ dir: runner.folder }),
     ...seed !== undefined && { OVID_SEED: `${seed}` },
     ...task === "nightly" && { OVID_LONG: "1" },
     ...options.isQuick && { OVID_QUICK: "1" },

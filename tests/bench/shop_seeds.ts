@@ -9,7 +9,7 @@ import { inColumns } from "../../core/config/wording.ts";
 import { engineFlags } from "../../master/bench/bare_command.ts";
 import type { Result } from "../../sim/search/run.ts";
 import { readArguments } from "../../tools/arguments.ts";
-import { olderBuild } from "../e2e/older.ts";
+import { hasCommit, unpackCommit } from "../e2e/older.ts";
 import { projectPath } from "../e2e/support.ts";
 import { median } from "./support.ts";
 
@@ -87,14 +87,13 @@ async function measure(program: Program, first: number): Promise<Record<string, 
   };
 }
 
-const unpack = olderBuild(release);
-if (unpack === undefined) {
+if (!hasCommit(release)) {
   console.error(`Cannot find the commit ${release}: fetch the whole history of the repository`);
   Deno.exit(2);
 }
 const folder = await Deno.makeTempDir({ prefix: "ovid-shop-seeds-" });
 try {
-  await unpack(folder);
+  await unpackCommit(release, folder);
   const ours = await programIn(projectPath(), join(folder, "ovid-here"));
   const theirs = await programIn(folder, join(folder, "ovid-release"));
   // Fills the runtime's caches.

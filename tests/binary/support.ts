@@ -5,6 +5,7 @@
 import { assertEquals } from "@std/assert";
 import { fromFileUrl, join, resolve } from "@std/path";
 import { freePorts } from "../ports.ts";
+import { buildExecutable } from "./executable.ts";
 
 export { freeOffset, freePorts } from "../ports.ts";
 
@@ -19,27 +20,16 @@ const given = Deno.env.get("OVID_BINARY");
 /** The executable. */
 export const binary: string = given === undefined ? join(scratch, "ovid") : resolve(given);
 
-/** The output of the build; undefined if the executable was already there. */
-export const making: string | undefined = given === undefined ? await build() : undefined;
+/** The build; undefined if the executable was already there. */
+export const making = given === undefined ? await buildExecutable() : undefined;
+// Other users cannot enter the folder of the build.
+if (making !== undefined) await Deno.copyFile(making.path, binary);
 
 /** Whether it unpacks itself; one made by `deno compile` does not. */
 export const unpacks: boolean = new TextDecoder().decode(await readHead(2)) === "#!";
 
 /** Marks every process of these tests, so that leftovers can be found. */
 const mark = `OVID_TEST_RUN=${crypto.randomUUID()}`;
-
-// Any program will do as the base of `deno compile`: the result is not Ovid, so the build falls back on an executable
-// that unpacks itself, which works everywhere.
-async function build(): Promise<string> {
-  const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["task", "--quiet", "compile", "--level", "1", "--out", binary],
-    cwd: root,
-    env: { NO_COLOR: "1", DENORT_BIN: "/bin/echo" },
-  }).output();
-  const decoder = new TextDecoder();
-  if (!success) throw new Error(decoder.decode(stderr));
-  return decoder.decode(stdout);
-}
 
 /** The first bytes of the executable. */
 export async function readHead(count: number): Promise<Uint8Array> {

@@ -5,7 +5,7 @@ import { assertEquals, assertGreaterOrEqual, fail } from "@std/assert";
 import { inRealTime, Lan } from "./lan.ts";
 import { latestRelease } from "../releases/releases.ts";
 import { skip } from "../rigs/programs.ts";
-import { olderBuild } from "./older.ts";
+import { hasCommit, sourcesOf } from "./older.ts";
 import {
   expressionOf,
   freePorts,
@@ -22,13 +22,11 @@ const daySecondsMax = 300;
 const onOneCore = ["taskset", "--cpu-list", "0"];
 const endOfBlock = "(end of block)\n";
 
-/** The build that the boxes run at first: the latest release. */
-const unpack = olderBuild(latestRelease);
 const fault = Lan.fault();
 
 // The day runs without either, and these say what it then leaves out.
 if (fault !== undefined) skip(`a_day.md on hosts of their own (${fault})`);
-if (unpack === undefined) skip("a_day.md with an upgrade (the older build is not here)");
+if (!hasCommit(latestRelease)) skip("a_day.md with an upgrade (the older build is not here)");
 
 /** The page with other addresses: those of the three hosts come first in it. */
 function moved(page: string, lan: Lan | undefined): { page: string; addresses: string[] } {
@@ -63,9 +61,8 @@ linuxTest("a_day.md: a day with three hosts loses no acknowledged write", async 
   using stack = new DisposableStack();
   const workspace = stack.use(new Workspace());
   const lan = fault === undefined ? stack.use(new Lan(hosts + 1)) : undefined;
-  const older = unpack === undefined ? projectPath() : workspace.file("older");
-  for (const folder of ["bin", "older"]) Deno.mkdirSync(workspace.file(folder));
-  await unpack?.(older);
+  const older = hasCommit(latestRelease) ? await sourcesOf(latestRelease) : projectPath();
+  Deno.mkdirSync(workspace.file("bin"));
   const { page, addresses } = moved(Deno.readTextFileSync(projectPath("tests/e2e/a_day.md")), lan);
   const ovid = program(addresses, lan, older);
   Deno.writeTextFileSync(workspace.file("bin/ovid"), ovid, { mode: 0o755 });

@@ -5,8 +5,8 @@ import { AgentClient } from "../../client/agent_client.ts";
 import { eventsOf, inTurn, Site } from "../rigs/topics/site.ts";
 import { eventually } from "../eventually.ts";
 import { bundleClient, runOnNode } from "./node_support.ts";
-import { olderBuild } from "./older.ts";
-import { freePorts, Running, Workspace } from "./support.ts";
+import { hasCommit, sourcesOf } from "./older.ts";
+import { freePorts, ovidCommand, Running, Workspace } from "./support.ts";
 
 const said = (key: string, count: number) => ({ type: "said", key, count, text: "" });
 
@@ -49,16 +49,15 @@ Deno.test("an agent in a sandbox publishes to a stream, and to a client on Node"
   assertEquals(readers.flatMap(eventsOf), [said("a", 1), said("a", 2)]);
 });
 
-const release = olderBuild("3777d019");
+const release = "3777d019";
 
 Deno.test("a subscription to a box of a release without events fails, and says so", {
-  ignore: release === undefined,
+  ignore: !hasCommit(release),
 }, async () => {
   using workspace = new Workspace();
-  await release?.(workspace.path);
   const [grid, box] = [workspace.file("old.json"), `127.0.0.1:${freePorts(1)}`];
   Deno.writeTextFileSync(grid, JSON.stringify({ it: { type: "dummy", box } }));
-  const line = ["run", "-A", workspace.file("cli/main.ts"), "box", grid, box];
+  const { args: line } = ovidCommand(["box", grid, box], await sourcesOf(release));
   await using running = new Running([], { cwd: workspace.path, line });
   await running.up();
   await using client = new AgentClient({ agent: "it", boxes: [box], deadlineMs: 600_000 });

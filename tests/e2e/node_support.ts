@@ -1,11 +1,16 @@
 // Shared code of the tests of the client library on Node: the library in one file, and programs that use it.
 
+import { join } from "@std/path";
+import { builtOnce } from "../built_once.ts";
 import type { Outcome, Workspace } from "./support.ts";
 
 /** Bundles the client library as for the npm package, into `client.mjs`. */
 export async function bundleClient(workspace: Workspace): Promise<void> {
-  const tool = await import("../../tools/binary/bundle.ts");
-  await Deno.writeFile(workspace.file("client.mjs"), await tool.bundleClient());
+  const folder = await builtOnce("client", async (folder) => {
+    const tool = await import("../../tools/binary/bundle.ts");
+    await Deno.writeFile(join(folder, "client.mjs"), await tool.bundleClient());
+  });
+  await Deno.copyFile(join(folder, "client.mjs"), workspace.file("client.mjs"));
 }
 
 /** Runs a program that imports `./client.mjs` on Node. */

@@ -1,25 +1,27 @@
 // The sources of an older build, whose boxes and those of today's must work together.
 
-import { assert } from "@std/assert";
+import { execFile, spawnSync } from "node:child_process";
+import { promisify } from "node:util";
+import { builtOnce } from "../built_once.ts";
 import { projectPath } from "./support.ts";
 
-/** Writes the sources to an existing folder. */
-export type Unpack = (folder: string) => Promise<void>;
+const run = promisify(execFile);
 
-/** Finds the sources of a commit. Returns undefined if they are not here, as in a shallow clone. */
-export function olderBuild(commit: string): Unpack | undefined {
-  const archive = ["-C", projectPath(), "archive", "--format=tar", commit];
-  try {
-    const { success, stdout } = new Deno.Command("git", { args: archive }).outputSync();
-    return success ? (folder) => unpack(stdout, folder) : undefined;
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return undefined;
-    throw error;
-  }
+/** Whether the history has a commit. That of a shallow clone may not. */
+export function hasCommit(commit: string): boolean {
+  return spawnSync("git", ["-C", projectPath(), "cat-file", "-e", `${commit}^{tree}`]).status === 0;
 }
 
-async function unpack(archive: Uint8Array<ArrayBuffer>, folder: string): Promise<void> {
-  const tar = new Deno.Command("tar", { args: ["-x", "-C", folder], stdin: "piped" }).spawn();
-  await new Blob([archive]).stream().pipeTo(tar.stdin);
-  assert((await tar.status).success);
+/** Writes the sources of a commit into an existing folder, for a caller that changes them. */
+export async function unpackCommit(commit: string, folder: string): Promise<void> {
+  const script = 'git archive --format=tar "$1" | tar -x -C "$2"';
+  await run("sh", ["-c", script, "sh", commit, folder], { cwd: projectPath() });
+}
+
+/** The folder with the sources of a commit. They are compiled already, which no deadline of a test allows for. */
+export function sourcesOf(commit: string): Promise<string> {
+  return builtOnce(commit, async (cwd) => {
+    await unpackCommit(commit, cwd);
+    await run(Deno.execPath(), ["cache", "--quiet", "cli/main.ts", "mod.ts"], { cwd });
+  });
 }

@@ -7,13 +7,12 @@ import { DatabaseSync } from "node:sqlite";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { eventually } from "../eventually.ts";
 import { testSeed } from "../rigs/seed.ts";
-import { olderBuild } from "./older.ts";
+import { hasCommit, sourcesOf } from "./older.ts";
 import { ReplicatedTabs } from "./replicated_tabs.ts";
 import { ovidCommand, type Running } from "./support.ts";
 import type { RealBoxes } from "./real_boxes.ts";
 
 const release = "8cd9f530";
-const unpack = olderBuild(release);
 const smallCache = { cacheMb: 1 };
 const snapshotPattern = /^snapshot-\d+$/;
 
@@ -104,19 +103,15 @@ for (const { name, entry, shards } of upgrades) {
   Deno.test({
     name:
       `${name}: entities and pending work of ${release} move into stores when all boxes restart`,
-    ignore: unpack === undefined,
+    ignore: !hasCommit(release),
     fn: () => withTabs(entry, (tabs) => upgrade(tabs, shards)),
   });
 }
 
 async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
   const { boxes } = tabs;
-  const sources = tabs.workspace.file("sources");
-  Deno.mkdirSync(sources);
-  await unpack?.(sources);
+  const sources = await sourcesOf(release);
   boxes.build = (args) => ovidCommand(args, sources);
-  // The release's first command fetches and compiles its modules, which no client's deadline allows for.
-  await boxes.fine("check", boxes.grid);
   await found(tabs);
   const hasSnapshot = (box: string) => boxes.filesOf(box, snapshotPattern).length > 0;
   // That takes 64 MB of journal. The grid with shards starts from its journals alone.

@@ -7,13 +7,14 @@ import { readFiles, writeFiles } from "./data_archive.ts";
 
 export class MixedGrid implements AsyncDisposable {
   readonly boxes: string[] = freePorts(3).map((port) => `127.0.0.1:${port}`);
-  /** The folder into which the caller unpacks the release. */
-  readonly release: Workspace = new Workspace();
   readonly project: Workspace = new Workspace();
   readonly #running = new Map<string, Running>();
 
-  /** @param folder The files of the project, relative to this file. */
-  constructor(folder: string, agentsOn: (boxes: string[]) => object) {
+  /**
+   * @param release The folder with the sources of the release.
+   * @param folder The files of the project, relative to this file.
+   */
+  constructor(readonly release: string, folder: string, agentsOn: (boxes: string[]) => object) {
     writeFiles(this.project.path, readFiles(fromFileUrl(new URL(folder, import.meta.url))));
     const grid = JSON.stringify({ agents: agentsOn(this.boxes) });
     Deno.writeTextFileSync(this.project.file("grid.json"), grid);
@@ -25,7 +26,7 @@ export class MixedGrid implements AsyncDisposable {
     for (const box of boxes) {
       const { command, args: line } = ovidCommand(
         ["box", "grid.json", box, "--supervised", ...this.#running.has(box) ? [] : ["--new"]],
-        build === "old" ? this.release.path : undefined,
+        build === "old" ? this.release : undefined,
       );
       this.#running.set(box, new Running([], { cwd, command, line }));
     }
@@ -52,6 +53,5 @@ export class MixedGrid implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop(this.boxes, "SIGKILL");
     this.project[Symbol.dispose]();
-    this.release[Symbol.dispose]();
   }
 }

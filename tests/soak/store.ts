@@ -10,7 +10,7 @@ import { parseArgs } from "@std/cli/parse-args";
 import { join } from "@std/path";
 import { gridFolder } from "../../admin/folders.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { olderBuild } from "../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../e2e/older.ts";
 import { Running } from "../e2e/support.ts";
 import { Tabs } from "../e2e/tabs.ts";
 import { eventually } from "../eventually.ts";
@@ -34,11 +34,9 @@ async function kill(box: Running): Promise<void> {
 
 /** Returns whether the release is in this clone. */
 async function fillWithRelease(): Promise<boolean> {
-  const unpack = olderBuild("8cd9f530");
-  if (unpack === undefined) return false;
-  const sources = tabs.workspace.file("sources");
-  Deno.mkdirSync(sources);
-  await unpack(sources);
+  const release = "8cd9f530";
+  if (!hasCommit(release)) return false;
+  const sources = await sourcesOf(release);
   tabs.writeGrid({});
   const program = [
     "run",

@@ -3,6 +3,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
+import { buildExecutable } from "../../binary/executable.ts";
 import { eventually } from "../../eventually.ts";
 import { freePorts, onFreePorts, projectPath, Running, Workspace } from "../support.ts";
 import { buildImage } from "./image.ts";
@@ -42,11 +43,14 @@ await grid.stop();
 assert.deepEqual([grid.folder, ".ovid"].filter(existsSync), []);`;
 
 async function writeProject(cwd: string, database: Postgres): Promise<void> {
-  // An executable has the package, which the sources must build first.
-  const [binary, words] = [Deno.env.get("OVID_BINARY"), ["new", "service", cwd]];
-  const made = binary
-    ? new Running([], { command: binary, line: words })
-    : Running.program(projectPath("cli/main.ts"), words);
+  // The executable carries the npm package.
+  using cache = new Workspace();
+  const command = Deno.env.get("OVID_BINARY") ?? (await buildExecutable()).path;
+  const made = new Running([], {
+    command,
+    line: ["new", "service", cwd],
+    env: { OVID_CACHE: cache.path },
+  });
   assertEquals((await made.end()).code, 0, made.stderr);
   const write = (name: string, text: string) => Deno.writeTextFileSync(join(cwd, name), text);
   const edit = (name: string, from: string, to: string) =>

@@ -3,24 +3,21 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { globSync } from "node:fs";
 import { AgentClient } from "../../../client/mod.ts";
-import { olderBuild } from "../../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { ovidCommand, Running } from "../../e2e/support.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { rollingReleases } from "../releases.ts";
 
 for (const release of rollingReleases) {
-  const unpack = olderBuild(release);
-
   Deno.test(`the command and the boxes of a backup may each be those of ${release}`, {
-    ignore: unpack === undefined,
+    ignore: !hasCommit(release),
   }, async (t) => {
-    await using grid = new MixedGrid("pending_work", (boxes) => (
+    await using grid = new MixedGrid(await sourcesOf(release), "pending_work", (boxes) => (
       { pages: { type: "./keyed.ts", activities: "./activities.ts", boxes } }
     ));
     const { boxes, project: { path: cwd } } = grid;
-    await unpack?.(grid.release.path);
     async function run(build: "old" | "new", code: number, ...args: string[]) {
-      const program = ovidCommand(args, build === "old" ? grid.release.path : undefined);
+      const program = ovidCommand(args, build === "old" ? grid.release : undefined);
       await using running = new Running([], { cwd, command: program.command, line: program.args });
       assertEquals((await running.end()).code, code, running.stderr + grid.logs);
       return running.stderr;

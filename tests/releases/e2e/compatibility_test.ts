@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "../../../client/mod.ts";
-import { olderBuild } from "../../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { freePorts, ovid, ovidCommand, Running, Workspace } from "../../e2e/support.ts";
 
 /** An agent whose answer shows whether `ctx.update` transforms a value that equals the stored one. */
@@ -26,13 +26,12 @@ export default defineAgent({
   },
 });`;
 
-const unpack = olderBuild("b633f0ce");
+const release = "b633f0ce";
 
-Deno.test("the agents of 0.1.0 keep its rules", { ignore: !unpack }, async (t) => {
-  using sources = new Workspace();
+Deno.test("the agents of 0.1.0 keep its rules", { ignore: !hasCommit(release) }, async (t) => {
+  const sources = await sourcesOf(release);
   using project = new Workspace();
   await using stack = new AsyncDisposableStack();
-  await unpack?.(sources.path);
   const cwd = project.path;
   const [a, b, c, d] = freePorts(4).map((port) => `127.0.0.1:${port}`);
   const grid = {
@@ -77,7 +76,7 @@ Deno.test("the agents of 0.1.0 keep its rules", { ignore: !unpack }, async (t) =
 
   for (const name of ["probe.ts", "confined.ts"]) Deno.writeTextFileSync(project.file(name), probe);
   save();
-  await start([a, b, c], ["--new"], sources.path);
+  await start([a, b, c], ["--new"], sources);
   await expectRules("0.1");
 
   await step("through a rolling upgrade, and the status says so", async () => {

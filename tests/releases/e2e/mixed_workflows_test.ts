@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../../client/mod.ts";
-import { olderBuild } from "../../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { rollingReleases } from "../releases.ts";
 import { storedRuns } from "../workflows/stored_runs.ts";
@@ -28,18 +28,16 @@ const runs = Object.entries(storedRuns).filter(([name]) => names.includes(name))
 const restarts = [[0, "new"], [1, "old"], [2, "old"], [0, "new"], [1, "new"], [2, "new"]] as const;
 
 for (const release of rollingReleases) {
-  const unpack = olderBuild(release);
   Deno.test({
     name: `runs pass between boxes of ${release} and of today, and end with the right outputs`,
-    ignore: unpack === undefined,
+    ignore: !hasCommit(release),
     async fn() {
-      await using grid = new MixedGrid("workflows/project", (boxes) => {
+      await using grid = new MixedGrid(await sourcesOf(release), "workflows/project", (boxes) => {
         const routes = { children: ["children"] };
         const workflow = { type: "./runs.ts", activities: "./activities.ts", boxes, routes };
         return { runs: workflow, children: workflow };
       });
       const { boxes } = grid;
-      await unpack?.(grid.release.path);
       await grid.start(boxes, "old");
       await using client = new AgentClient({ agent: "runs", boxes, deadlineMs: 60_000 });
 

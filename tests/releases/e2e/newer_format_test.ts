@@ -1,12 +1,12 @@
 // Release 0.1.0 refuses data of format 5, and leaves them whole.
 
 import { assertStringIncludes } from "@std/assert";
-import { olderBuild } from "../../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { freePorts, ovidCommand, Workspace } from "../../e2e/support.ts";
 import { RealBoxes } from "../../e2e/real_boxes.ts";
 import { eventually } from "../../eventually.ts";
 
-const unpack = olderBuild("b633f0ce");
+const release = "b633f0ce";
 
 const workflow = `import { defineWorkflow } from "ovid";
 import { z } from "zod";
@@ -22,11 +22,10 @@ export default defineWorkflow({
 for (const place of ["box", "boxes"]) {
   Deno.test({
     name: `b633f0ce refuses a workflow of format 5 with "${place}"`,
-    ignore: unpack === undefined,
+    ignore: !hasCommit(release),
     async fn() {
-      using sources = new Workspace();
+      const sources = await sourcesOf(release);
       using project = new Workspace();
-      await unpack?.(sources.path);
       const [grid, box] = [project.file("grid.json"), `127.0.0.1:${freePorts(1)[0]}`];
       const echo = { type: "./echo.ts", [place]: place === "box" ? box : [box] };
       Deno.writeTextFileSync(project.file("echo.ts"), workflow);
@@ -38,7 +37,7 @@ for (const place of ["box", "boxes"]) {
       await send({ type: "start", key: "a", input: "kept" });
       await boxes.stop(box, "SIGTERM");
 
-      boxes.build = (args) => ovidCommand(args, sources.path);
+      boxes.build = (args) => ovidCommand(args, sources);
       const old = boxes.run("box", grid, box);
       const refusal = /(Cannot start|was stopped).*(reads format 5|"format":5)/;
       await eventually("it refuses the data", () => refusal.test(old.stderr), 60_000);

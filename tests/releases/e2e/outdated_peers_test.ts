@@ -1,7 +1,7 @@
 // Real boxes of today beside those of releases before the previous one.
 
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import { olderBuild } from "../../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { ovidCommand, Workspace } from "../../e2e/support.ts";
 import { RealBoxes } from "../../e2e/real_boxes.ts";
 import { eventually } from "../../eventually.ts";
@@ -39,13 +39,11 @@ export default defineAgent({
 });`;
 
 for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] as const) {
-  const unpack = olderBuild(release);
   Deno.test(`a box shares mail but no group with ${release}, and all boxes upgrade together`, {
-    ignore: unpack === undefined,
+    ignore: !hasCommit(release),
   }, async () => {
-    using sources = new Workspace();
+    const sources = await sourcesOf(release);
     using project = new Workspace();
-    await unpack?.(sources.path);
     await using boxes = new RealBoxes({ grid: project.file("grid.json"), boxes: 3 });
     const { grid, addresses, addresses: [first, second] } = boxes;
     const agents = {
@@ -65,7 +63,7 @@ for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] a
         "--timeout",
         "60000",
       );
-    boxes.build = (args) => ovidCommand(args, sources.path);
+    boxes.build = (args) => ovidCommand(args, sources);
     for (const box of addresses) boxes.startBox(box, "--new");
     boxes.build = ovidCommand;
     await boxes.whole();

@@ -2,7 +2,7 @@
 // behaviour. Add an exception only if the test has expected a wrong result.
 
 import { assert, assertEquals } from "@std/assert";
-import { olderBuild } from "../../e2e/older.ts";
+import { hasCommit, unpackCommit } from "../../e2e/older.ts";
 import { Workspace } from "../../e2e/support.ts";
 import { runOwnTests } from "../own_tests.ts";
 
@@ -34,28 +34,31 @@ const releases: readonly Release[] = [
 ];
 
 for (const { commit, compatibility, testCount, secondCancel, exceptions } of releases) {
-  const unpack = olderBuild(commit);
   const excepted = (name: string) => Object.keys(exceptions).some((part) => name.includes(part));
 
-  Deno.test(`the tests of ${commit} pass with today's code`, { ignore: !unpack }, async (t) => {
-    using sources = new Workspace();
-    await unpack?.(sources.path);
-    const { passed, failed, output } = await runOwnTests(sources.path, { compatibility });
-    assertEquals(failed.filter((name) => !excepted(name)), [], output);
-    assertEquals(passed.filter(excepted), [], "these need no exception");
-    assertEquals(passed.length + failed.length, testCount, output);
+  Deno.test(
+    `the tests of ${commit} pass with today's code`,
+    { ignore: !hasCommit(commit) },
+    async (t) => {
+      using sources = new Workspace();
+      await unpackCommit(commit, sources.path);
+      const { passed, failed, output } = await runOwnTests(sources.path, { compatibility });
+      assertEquals(failed.filter((name) => !excepted(name)), [], output);
+      assertEquals(passed.filter(excepted), [], "these need no exception");
+      assertEquals(passed.length + failed.length, testCount, output);
 
-    await t.step(
-      "canary: they fail with the other release's rule for a second cancel",
-      async () => {
-        const switched = { keepsFormat4Runs: compatibility !== "0.1" };
-        const canary = await runOwnTests(sources.path, {
-          compatibility,
-          switched,
-          filter: secondCancel,
-        });
-        assert(canary.failed.some((name) => passed.includes(name)), canary.output);
-      },
-    );
-  });
+      await t.step(
+        "canary: they fail with the other release's rule for a second cancel",
+        async () => {
+          const switched = { keepsFormat4Runs: compatibility !== "0.1" };
+          const canary = await runOwnTests(sources.path, {
+            compatibility,
+            switched,
+            filter: secondCancel,
+          });
+          assert(canary.failed.some((name) => passed.includes(name)), canary.output);
+        },
+      );
+    },
+  );
 }

@@ -5,7 +5,7 @@ import { assert, assertEquals } from "@std/assert";
 import { dirname } from "@std/path";
 import { globSync } from "node:fs";
 import { AgentClient } from "../../../client/mod.ts";
-import { olderBuild } from "../../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { rollingReleases } from "../releases.ts";
 
@@ -144,13 +144,11 @@ async function fill(grid: MixedGrid, clients: Clients): Promise<void> {
 }
 
 for (const release of rollingReleases) {
-  const unpack = olderBuild(release);
   Deno.test({
     name: `a grid of ${release} is upgraded under load: each request and its work take effect once`,
-    ignore: unpack === undefined,
+    ignore: !hasCommit(release),
     async fn() {
-      await using grid = new MixedGrid("pending_work", agentsOn);
-      await unpack?.(grid.release.path);
+      await using grid = new MixedGrid(await sourcesOf(release), "pending_work", agentsOn);
       await grid.start(grid.boxes, "old");
       await using clients = new Clients(grid);
       await clients.hold();

@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join, toFileUrl } from "@std/path";
 import { eventually } from "../eventually.ts";
+import { cleanUpAfter } from "./cleanup.ts";
 import { tryTools } from "./other_tools.ts";
 import { tryService } from "./service.ts";
 import {
@@ -11,7 +12,6 @@ import {
   fine,
   follow,
   freeOffset,
-  making,
   npmEnv as env,
   npmFolder as folder,
   projectPath,
@@ -20,10 +20,15 @@ import {
   warm,
 } from "./support.ts";
 
+const installFlags = ["--no-audit", "--no-fund", "--prefer-offline"];
+
 /** A git URL of the project's files as they are now, in one commit: the project's own history may be shallow or missing. */
 async function commitProject(): Promise<string> {
   const repository = join(scratch, "repository");
   await fine("git", ["init", "--quiet", repository]);
+  // npm clones it six times, and git would compress the files anew for each clone.
+  await fine("git", ["-C", repository, "config", "core.compression", "0"]);
+  await fine("git", ["-C", repository, "config", "pack.window", "0"]);
   const settings = ["user.name=test", "user.email=test@example.com", "commit.gpgsign=false"];
   const git = [
     `--git-dir=${join(repository, ".git")}`,
@@ -118,7 +123,6 @@ defineAgent({ type: 5, protocol: {}, on: {} });
 
 Deno.test({
   name: "the npm package, installed by npm alone, has the program and a client for Node",
-  ignore: making === undefined,
   async fn(test) {
     await Deno.mkdir(folder);
     // In a clone, a new service gets the archive of `deno task pack`.
@@ -129,8 +133,8 @@ Deno.test({
     const archive = join(packed, "vendor", "ovid-0.3.0.tgz");
     await fine("tar", ["-xzf", archive], { cwd: packed });
     const source = join(packed, "package");
-    await fine("npm", ["install", "--no-audit", "--no-fund", archive]);
-    await fine("npm", ["install", "--no-audit", "--no-fund", "node-cron@4.6.0"]);
+    await fine("npm", ["install", ...installFlags, archive]);
+    await fine("npm", ["install", ...installFlags, "node-cron@4.6.0"]);
 
     const fromArchive = await installed(folder);
     const url = await commitProject();
@@ -154,7 +158,7 @@ Deno.test({
     await test.step("from a git URL, it has the same files, and does the same", async () => {
       const cwd = join(scratch, "git");
       await Deno.mkdir(cwd);
-      await fine("npm", ["install", "--no-audit", "--no-fund", "--prefix", cwd, url], { cwd });
+      await fine("npm", ["install", ...installFlags, "--prefix", cwd, url], { cwd });
       assertEquals(await installed(cwd), fromArchive);
       await assertWorks(cwd);
       // As after an install with --ignore-scripts.
@@ -200,7 +204,7 @@ Deno.test({
       const cwd = join(scratch, "client");
       await Deno.mkdir(cwd);
       await Deno.writeTextFile(join(cwd, "package.json"), "{}");
-      await fine("npm", ["install", "--omit=optional", "--no-audit", "--no-fund", archive], {
+      await fine("npm", ["install", "--omit=optional", ...installFlags, archive], {
         cwd,
       });
       assertEquals((await fine("node", importClient, { cwd })).stdout, "function\n");
@@ -216,7 +220,7 @@ Deno.test({
     });
 
     await test.step("the compiler of any project finds the types of an agent and its simulation", async () => {
-      await fine("npm", ["install", "--no-audit", "--no-fund", "typescript@6.0.3"]);
+      await fine("npm", ["install", ...installFlags, "typescript@6.0.3"]);
       await Deno.writeTextFile(join(folder, "own", "wrong.ts"), wrong);
       await Deno.writeTextFile(join(folder, "own", "asking.ts"), asking);
       const flags = ["--noEmit", "--strict", "--skipLibCheck", "--allowImportingTsExtensions"];
@@ -256,3 +260,5 @@ Deno.test({
     });
   },
 });
+
+cleanUpAfter("the npm package");
