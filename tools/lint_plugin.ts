@@ -61,7 +61,10 @@ function isTest(path: string): boolean {
   return /_(test|bench)\.ts$/.test(path);
 }
 
-/** A rule that applies only to files for which `applies` returns true. */
+/**
+ * A rule that applies only to files for which `applies` returns true. Its visitor names plain types of nodes, since
+ * selectors with attributes make the linter much slower.
+ */
 function rule(
   applies: (path: string) => boolean,
   visit: (report: Report) => Deno.lint.LintVisitor,
@@ -75,6 +78,10 @@ function rule(
       return visit((node, message, hint) => ctx.report({ node, message, hint }));
     },
   };
+}
+
+function isNamed(node: Node, ...names: string[]): boolean {
+  return node.type === "Identifier" && names.includes(node.name);
 }
 
 function samePlace(a: Node | null | undefined, b: Node): boolean {
@@ -207,9 +214,8 @@ export default {
       (report) => sameEverywhere(UNTIMELY, report),
     ),
     "no-exit": rule((path) => !/^(cli|tests)\//.test(path) && !isTest(path), (report) => ({
-      "MemberExpression[property.name='exit']"(node: Deno.lint.MemberExpression) {
-        const { object } = node;
-        if (object.type === "Identifier" && ["Deno", "process"].includes(object.name)) {
+      MemberExpression(node) {
+        if (isNamed(node.property, "exit") && isNamed(node.object, "Deno", "process")) {
           report(
             node,
             "Only cli/ ends the process",
@@ -221,7 +227,10 @@ export default {
     "escaped": rule(
       (path) => /^cli\/(?!shell\/output\.ts)/.test(path) && !isTest(path),
       (report) => ({
-        "MemberExpression[object.name='console'][property.name=/^(log|error|warn)$/]"(node: Node) {
+        MemberExpression(node) {
+          if (!isNamed(node.object, "console") || !isNamed(node.property, "log", "error", "warn")) {
+            return;
+          }
           report(node, "The console passes escapes on to the terminal", "Use cli/shell/output.ts");
         },
       }),
@@ -237,7 +246,8 @@ export default {
       }),
     ),
     "plain": rule((path) => !path.startsWith("tests/") && !isTest(path), (report) => ({
-      "CallExpression[callee.name='Object']"(node: Node) {
+      CallExpression(node) {
+        if (!isNamed(node.callee, "Object")) return;
         report(node, "Object(x) hides an any", "Give it a type, or use fieldsOf()");
       },
       SpreadElement(node) {
@@ -252,7 +262,8 @@ export default {
       },
     })),
     "no-test-only": rule(isTest, (report) => ({
-      "CallExpression > MemberExpression[property.name='only']"(node: Deno.lint.MemberExpression) {
+      MemberExpression(node) {
+        if (!isNamed(node.property, "only") || node.parent.type !== "CallExpression") return;
         report(node, "One test keeps all others from running", "Remove `.only`");
       },
     })),
