@@ -13,7 +13,7 @@ interface Runs {
   readonly sim?: Run;
   readonly cost?: Run;
   readonly journeys?: Run;
-  /** The last tier never ends. */
+  /** The journeys never end. */
   readonly hang?: boolean;
 }
 
@@ -67,7 +67,7 @@ async function verdict(runs: Runs): Promise<[code: number, line: string | undefi
 }
 
 Deno.test(".ci/run shows everything in order, adds up the tiers, and waits for no process left behind", async () => {
-  const out = `${CHECKS[0]}${TESTS[0]}${SIM[0]}${COST[0]}${JOURNEYS[0]}129 passed, 0 failed\n`;
+  const out = `${TESTS[0]}${CHECKS[0]}${SIM[0]}${JOURNEYS[0]}${COST[0]}129 passed, 0 failed\n`;
   assertEquals(await runCi({}), { code: 0, out });
 });
 
@@ -96,15 +96,17 @@ Deno.test(".ci/run never succeeds if a tier has no tests, or fails without namin
     assertEquals(await verdict({ journeys: run }), [1, "109 passed, 1 failed"]);
   }
   assertEquals(await verdict({ tests: [TESTS[0], 1] }), [1, "129 passed, 1 failed"]);
+  assertEquals(await verdict({ sim: [SIM[0], 1] }), [1, "129 passed, 1 failed"]);
 });
 
 Deno.test(".ci/run ends tests that hang, behind the name of the one that does", async () => {
   const busy = "busy     60.0 s  tests/journeys/a_test.ts: b ...";
   const { code, out } = await runCi({ journeys: [`${busy}\n`, 0], hang: true });
   assertEquals(code, 1);
-  assertEquals(out.trimEnd().split("\n").slice(-3), [
+  assertEquals(out.trimEnd().split("\n").slice(-4), [
     busy,
     "ended: it took longer than 2 s",
+    COST[0].trimEnd(),
     "109 passed, 1 failed",
   ]);
 });

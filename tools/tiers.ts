@@ -51,11 +51,23 @@ export function selectTests(
   return [...new Set(selected)];
 }
 
-/** The folders that take longest. They start first where no times are recorded, as in CI. */
-const LONGEST = ["agents", "tests/releases", "sim", "core", "box", "admin"];
+/** The folders and files that take longest. They start first where no times are recorded, as in CI. */
+const LONGEST = [
+  "agents",
+  "tests/releases",
+  "sim",
+  "core",
+  "box",
+  "tests/property",
+  "tests/contract",
+  "tests/journeys/readme_test.ts",
+  "tests/binary/npm_test.ts",
+  "tests/binary/binary_test.ts",
+  "tests/releases/e2e/own_tests_test.ts",
+];
 
 /**
- * The files of each process, by its name, the longest folders first. In `test` a folder shares one process, so
+ * The files of each process, by its name, the longest first. In `test` a folder shares one process, so
  * that its code is loaded and optimized once. The files of `test:sim` are dealt out to two. Every other file has its own.
  */
 export function groupTests(tests: readonly string[]): [name: string, files: string[]][] {
