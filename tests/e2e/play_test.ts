@@ -15,9 +15,10 @@ import { formatScript, parseScript } from "../../sim/faults/script.ts";
 import { shown, sitePage } from "../../tools/site.ts";
 import { browserTest as test, withPage } from "./browser.ts";
 import { assertReadable, overlapsOn } from "./overlaps.ts";
+import { searchSize } from "../rigs/search_size.ts";
 
 const root = fromFileUrl(new URL("../..", import.meta.url));
-const seeds = 5;
+const seeds = searchSize(2, 5);
 
 let site: Promise<string> | undefined;
 
