@@ -31,6 +31,7 @@ import {
   readWriters,
   type Writer,
 } from "./manifest_file.ts";
+import { isRestored } from "./origin.ts";
 import { readData } from "./recovery.ts";
 import { replaceFile } from "./replace_file.ts";
 import { verifySmallFiles } from "./small_files.ts";
@@ -288,9 +289,10 @@ export async function requireAtHome(
   const grid = dirname(home);
   const fresh = durableAgents.filter(({ id }) => !images.has(id));
   const warnings = new Map<string, string>();
-  for (
-    const other of [...await foldersIn(grid), ...fresh.length > 0 ? await renamedGrids(grid) : []]
-  ) {
+  const homes = await foldersIn(grid);
+  // A restore replaces the data that were moved away for it, also for a replica that has none now.
+  const mayBeRenamed = fresh.length > 0 && !homes.some((each) => isRestored(join(each, "journal")));
+  for (const other of [...homes, ...mayBeRenamed ? await renamedGrids(grid) : []]) {
     const isBox = dirname(other) === grid;
     if (other === home || (isBox && !counts(basename(other)))) continue;
     const journal = isBox ? join(other, "journal") : join(other, basename(home), "journal");

@@ -12,6 +12,7 @@ import {
   requireUndivided,
   unnamedIn,
 } from "./manifest.ts";
+import { drawRestoreName, markRestored } from "./origin.ts";
 
 const a = agentId("a");
 
@@ -181,6 +182,20 @@ Deno.test("requireAtHome() finds the data of a grid file that was renamed", () =
     await Deno.writeTextFile(join(folder, "old.json"), "{}");
     await start();
   }));
+
+for (const [which, box] of [["this box", "b"], ["another box", "c"]]) {
+  Deno.test(`requireAtHome() ignores the data that were moved away for a restore of ${which}`, () =>
+    withFolder(async (folder) => {
+      const [old, own, restored] = ["before/b", "grid/b", `grid/${box}`]
+        .map((home) => join(folder, ".ovid", home, "journal"));
+      await enrol(old, { ...asked("till"), images: await write(old, a) });
+      const options = { ...asked("till"), images: await write(own) };
+      await assertRejects(() => requireAtHome(own, options), Error, "where it lived before");
+      await Deno.mkdir(restored, { recursive: true });
+      markRestored(restored, drawRestoreName());
+      await requireAtHome(own, options);
+    }));
+}
 
 Deno.test("unnamedIn() names the agents that the grid no longer has, but not those that have moved", () => {
   const agents = { b: { type: "till" }, [`c/at/${boxA}`]: { type: "till#door" } };

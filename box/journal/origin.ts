@@ -5,6 +5,7 @@
 import { join } from "@std/path";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import {
   damaged,
@@ -44,6 +45,11 @@ export function readRestored(folder: string, unchecked?: Unchecked): string | un
   if (!releasedName.test(found.value)) throw damaged(path, advice);
   if (unchecked === "addChecksum") writeSumFile(path, found.value);
   return found.value;
+}
+
+/** Whether the data in the journal `folder` come from a restore; false if this user cannot tell. */
+export function isRestored(folder: string): boolean {
+  return unlessThrown(() => readRestored(folder)) !== undefined;
 }
 
 /** Marks the data in the journal `folder`, which have no such mark, as those of a restore with this unique name. */

@@ -34,7 +34,8 @@ async function gridOf(agentsOn: (boxes: string[]) => object) {
     backUp: (waitMs = 60_000) => backupGrid(loaded, folder.file("backup"), { waitMs }),
     async restore() {
       await stop(0, 1, 2);
-      Deno.removeSync(gridFolder(loaded.path), { recursive: true });
+      // No box may take these for the data of a renamed grid file, even if the backup has none for it.
+      Deno.renameSync(gridFolder(loaded.path), folder.file(".ovid/before"));
       return (await restoreGrid(loaded, folder.file("backup"))).warnings;
     },
     async [Symbol.asyncDispose]() {
