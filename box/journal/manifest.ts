@@ -338,7 +338,8 @@ export async function requireAtHome(
             dismissal(journal)
           }`
           // This start has made the new folder, and `mv` would put the old one into it.
-          : `If the grid file was renamed, move "${grid}" away, and rename "${other}" to it; otherwise move "${other}" away`),
+          : `If the grid file was renamed, move "${grid}" away, and rename "${other}" to it. ` +
+            `If those data are outdated, as after a restore, or belong to another grid, move "${other}" out of .ovid`),
     );
   }
   return warnings;

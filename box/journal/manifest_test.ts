@@ -178,6 +178,7 @@ Deno.test("requireAtHome() finds the data of a grid file that was renamed", () =
     const start = () => requireAtHome(own, { ...asked("till"), images });
     const [now, before] = ["new", "old"].map((name) => join(folder, ".ovid", name));
     await assertRejects(start, Error, `move "${now}" away, and rename "${before}" to it`);
+    await assertRejects(start, Error, `move "${before}" out of .ovid`);
     // Two grids may have agents of the same name.
     await Deno.writeTextFile(join(folder, "old.json"), "{}");
     await start();
@@ -196,6 +197,15 @@ for (const [which, box] of [["this box", "b"], ["another box", "c"]]) {
       await requireAtHome(own, options);
     }));
 }
+
+Deno.test("requireAtHome() ignores the data that the manual moves away, after the restored ones are lost", () =>
+  withFolder(async (folder) => {
+    const [old, own] = ["before/grid/b", "grid/b"]
+      .map((home) => join(folder, ".ovid", home, "journal"));
+    await enrol(old, { ...asked("till"), images: await write(old, a) });
+    const warnings = await requireAtHome(own, { ...asked("till"), images: await write(own) });
+    assertEquals(warnings.size, 0);
+  }));
 
 Deno.test("unnamedIn() names the agents that the grid no longer has, but not those that have moved", () => {
   const agents = { b: { type: "till" }, [`c/at/${boxA}`]: { type: "till#door" } };
