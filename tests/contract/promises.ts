@@ -88,6 +88,8 @@ export const everywhere: Rows<Deployed> = {
   },
 
   async "the handlers before one that throws take effect, once"(grid) {
+    // While a new group chooses its leader, two boxes may run a request. One commits it, but both report the fault.
+    await look(grid);
     assertEquals((await grid.ask(add(2, { throws: "next" })))["sum"], 2);
     assertEquals([await sumOf(grid), grid.faults()], [2, ["probe: no credit in probe"]]);
   },

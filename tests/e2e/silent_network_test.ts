@@ -27,6 +27,13 @@ const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const printed = ({ stdout }: Running) =>
   stdout.split("\n").slice(0, -1).map((line) => JSON.parse(line));
 
+/** Whether both clients of a program have named the master. One may report slow puts before the other does. */
+const isServed = (program: Running) =>
+  printed(program).filter((line) => !("ms" in line)).length === 2;
+
+const hasBothLinks = ({ stderr }: Running) =>
+  stderr.split("linked to").length - stderr.split("lost the link").length === 2;
+
 const linksOf = (boxes: readonly Running[]) =>
   boxes.reduce((sum, { stderr }) => sum + stderr.split("linked to").length - 1, 0);
 
@@ -56,11 +63,9 @@ Deno.test({
       lan.run(host, programCommand(steadyClient, [join(folder, "keys"), ...clients])),
     );
   });
-  await eventually(
-    "all programs to be served",
-    () => programs.every((program) => printed(program).length >= 2),
-    60_000,
-  );
+  await eventually("all programs to be served", () => programs.every(isServed), 60_000);
+  // A group serves before the link between its followers is up.
+  await eventually("all boxes to be linked", () => boxes.every(hasBothLinks), 60_000);
   const master = Object.keys(servers).indexOf(printed(programs[0] as Running)[0].master);
   const other = (master + 1) % 3;
 
@@ -71,7 +76,8 @@ Deno.test({
     const ends = ways.map(([from, to]) => lan.silence(from, to));
     await pause(silentMs);
     for (const end of ends) end();
-    await eventually("both to be linked again", () => linksOf(boxes) === links + 2, 20_000);
+    await eventually("both to be linked again", () => linksOf(boxes) >= links + 2, 20_000);
+    assertEquals(linksOf(boxes), links + 2, boxes.map(({ stderr }) => stderr).join("\n"));
     // A server that returns must not upset the others.
     await pause(1000);
   }
