@@ -2,7 +2,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { eventually } from "../tests/eventually.ts";
-import { slow } from "../tests/rigs/slow.ts";
+import { verySlow } from "../tests/rigs/slow.ts";
 import { Box } from "./box.ts";
 import { type JournalFiles, realFiles } from "./journal/files.ts";
 import { openJournal } from "./journal/journal.ts";
@@ -26,7 +26,7 @@ Deno.test("probes before, beside and after commits leave a journal whole", async
   }
 });
 
-slow.test("an idle box is not ready while the syncs of its journal hang", async () => {
+verySlow.test("an idle box is not ready while the syncs of its journal hang", async () => {
   await using stack = new AsyncDisposableStack();
   let stall = Promise.resolve();
   const files: JournalFiles = {

@@ -6,6 +6,7 @@ import { join, relative, resolve } from "@std/path";
 import { type Call, UsageError } from "../cli/shell/command.ts";
 import { readArguments } from "./arguments.ts";
 import { startBusyProcesses } from "./busy.ts";
+import { changedPaths, unaffectedTests } from "./changed.ts";
 import { projectFiles, ROOT, runDeno } from "./files.ts";
 import {
   DENO_TEST,
@@ -27,17 +28,17 @@ import {
 } from "./test_results.ts";
 import { readTimes, recordTimes, slowestFirst } from "./test_times.ts";
 import {
+  DEFERRALS,
   GATE_TIERS,
   groupTests,
   selectTests,
-  SLOW_MARK,
   type Tier,
   tierOf,
   TIERS,
 } from "./tiers.ts";
 
 const SYNOPSIS = "[--tier NAME] [--nightly] [--filter TEXT] [--seed N] [--jobs N] [--busy N] " +
-  "[--may-skip TEXT] [--verbose] [PATH ...]";
+  "[--changed COMMIT] [--may-skip TEXT] [--verbose] [PATH ...]";
 
 /** Tests that need the machine to themselves. */
 const ALONE = [
@@ -62,16 +63,24 @@ const SLOWEST = 10;
 /** fast-check takes a signed 32-bit number. */
 const SEED_MAX = 2 ** 31 - 1;
 
+interface DeferredTests {
+  readonly files: readonly string[];
+  /** Ends the name of each of these tests. */
+  readonly mark: string;
+}
+
 interface Options {
   /** The task that repeats this run. */
   readonly task: Tier | "nightly";
   readonly tests: readonly string[];
   /** Whether the examples in comments and pages run, too. */
   readonly withExamples: boolean;
-  /** Whether each `slow.test` is left to `test:e2e`. */
+  /** Whether slow tests are left to later tiers. */
   readonly isQuick: boolean;
-  /** Further files, of which only each `slow.test` runs. */
-  readonly slowFiles: readonly string[];
+  /** The slow tests that this tier takes over from other files. */
+  readonly deferred: DeferredTests | undefined;
+  /** The tests that `--changed` leaves out, by their area. */
+  readonly leftOut: ReadonlyMap<string, readonly string[]>;
   /** Further flags for `deno test`. */
   readonly flags: readonly string[];
   readonly seed: number | undefined;
@@ -102,6 +111,17 @@ function importsRig(test: string, rig: string): boolean {
   return Deno.readTextFileSync(join(ROOT, test)).includes(`/${rig}";`);
 }
 
+function deferredTests(task: Options["task"], files: readonly string[]): DeferredTests | undefined {
+  if (task !== "test:sim" && task !== "test:e2e") return undefined;
+  const { rig, mark } = DEFERRALS[task];
+  const imports = new RegExp(`^import \\{.*\\b${rig}\\b.*\\} from ".*/slow\\.ts";`, "m");
+  return {
+    files: GATE_TIERS.flatMap((tier) => selectTests(tier, files, []))
+      .filter((test) => imports.test(Deno.readTextFileSync(join(ROOT, test)))),
+    mark,
+  };
+}
+
 /** Builds the program that a tier's tests start, and returns the variables by which they find it. */
 async function buildProgram(tier: Tier, folder: string): Promise<Record<string, string>> {
   if (tier !== "test:journeys") {
@@ -125,7 +145,6 @@ async function planSteps(
     OVID_BUILDS: await Deno.makeTempDir({ dir: runner.folder }),
     ...seed !== undefined && { OVID_SEED: `${seed}` },
     ...task === "nightly" && { OVID_LONG: "1" },
-    ...options.isQuick && { OVID_QUICK: "1" },
     ...busy > 0 && { OVID_BUSY: "1" },
   };
   const together: TestStep[] = [];
@@ -133,6 +152,7 @@ async function planSteps(
   for (const [tier, own] of Map.groupBy(tests, tierOf)) {
     const env = {
       ...shared,
+      ...options.isQuick && { OVID_QUICK: "1" },
       ...!GATE_TIERS.includes(tier) && await buildProgram(tier, runner.folder),
     };
     for (const [name, files] of groupTests(own)) {
@@ -148,9 +168,12 @@ async function planSteps(
       });
     }
   }
-  if (options.slowFiles.length > 0) {
-    const step = runner.testStep("slow unit tests", options.slowFiles, [`--filter=${SLOW_MARK}`]);
-    together.unshift({ ...step, env: shared, timed: [step.name] });
+  if (options.deferred !== undefined) {
+    const { files, mark } = options.deferred;
+    for (const [group, own] of groupTests(files)) {
+      const step = runner.testStep(`${group} ${mark}`, own, [`--filter=${mark}`]);
+      together.push({ ...step, env: shared, timed: [step.name] });
+    }
   }
   if (options.withExamples) {
     const args = [...DENO_TEST, "--doc", "--ignore=dist,**/*_test.ts"];
@@ -229,15 +252,17 @@ async function readOptions(call: Call): Promise<Options> {
   // The tests of `test:e2e` mostly wait for processes. Any other file needs a processor.
   const jobs = navigator.hardwareConcurrency + (tiers.includes("test:e2e") ? 1 : 0);
   const isWhole = paths.length === 0 && filter === undefined;
+  const tests = [...new Set(tiers.flatMap((tier) => selectTests(tier, files, paths)))];
+  const base = call.value("changed");
+  const leftOut = base === undefined ? new Map() : unaffectedTests(tests, changedPaths(base, ROOT));
+  const omitted = new Set([...leftOut.values()].flat());
   return {
     task,
-    tests: [...new Set(tiers.flatMap((tier) => selectTests(tier, files, paths)))],
+    tests: tests.filter((test) => !omitted.has(test)),
+    leftOut,
     withExamples: tiers.includes("test:e2e") && isWhole,
     isQuick: isGate && isWhole,
-    slowFiles: task === "test:e2e" && isWhole
-      ? GATE_TIERS.flatMap((each) => selectTests(each, files, []))
-        .filter((test) => importsRig(test, "slow.ts"))
-      : [],
+    deferred: isWhole ? deferredTests(task, files) : undefined,
     flags: filter === undefined ? [] : [`--filter=${filter}`],
     seed: call.integer("seed", 0, SEED_MAX) ??
       (task === "nightly" ? randomInt(SEED_MAX) : undefined),
@@ -252,6 +277,9 @@ async function main(options: Options): Promise<void> {
   const start = performance.now();
   const { task, seed, maySkip } = options;
   if (seed !== undefined) console.log(`Seed ${seed}`);
+  for (const [area, tests] of options.leftOut) {
+    console.log(`Left out, as nothing changed that concerns ${area}: ${tests.join(" ")}`);
+  }
   await withStepRunner(async (runner) => {
     const { totals: { passed, failed, skipped }, times } = await runTests(runner, options);
     if (times.length > 1) console.log(["Slowest:", ...formatSlowest(times, SLOWEST)].join("\n"));
@@ -260,7 +288,8 @@ async function main(options: Options): Promise<void> {
     for (const name of totals.skipped) console.log(`skipped: ${name}`);
     for (const name of missed) console.log(`FAILED, as CI skips no test: ${name}`);
     if (missed.length > 0) console.log("Install what they need, or name them with --may-skip TEXT");
-    const isEmpty = passed + failed + skipped.length === 0;
+    const isEmpty = passed + failed + skipped.length === 0 &&
+      (options.tests.length > 0 || options.leftOut.size === 0);
     if (isEmpty) console.log("No test ran: --filter takes a part of a test's name, or /a pattern/");
     if (failed > 0 && seed !== undefined) {
       console.log(`Again with: deno task ${task} --seed ${seed} PATH`);

@@ -14,8 +14,14 @@ const E2E = /(^|\/)e2e\/|^tests\/(binary|long|master|maelstrom)\//;
 /** Folders of searches, mutants and soaks, which take too long to wait for. */
 const NIGHTLY = /(^|\/)nightly\//;
 
-/** Ends the name of a `slow.test`: one in a file of the gate's tiers that `test:e2e` runs instead. */
-export const SLOW_MARK = "(slow)";
+/**
+ * The tiers that also run slow tests from the files of the gate's tiers. `rig` is the export of
+ * tests/rigs/slow.ts that declares such a test, and `mark` ends the test's name.
+ */
+export const DEFERRALS = {
+  "test:sim": { rig: "slow", mark: "(slow)" },
+  "test:e2e": { rig: "verySlow", mark: "(very slow)" },
+} as const;
 
 /** The tier of a test file, given its path below the project's folder. */
 export function tierOf(path: string): Tier {

@@ -68,10 +68,10 @@ Deno.test("groupTests() deals the simulations out to two processes", () => {
   assertEquals(groupTests([a, b, c]), [["tests/sim, part 1", [a, c]], ["tests/sim, part 2", [b]]]);
 });
 
-Deno.test("only files of tests import slow.ts, since test:e2e looks for it nowhere else", async () => {
+Deno.test("only files of tests import slow.ts, since the runner looks for it nowhere else", async () => {
   const others = (await projectFiles(ROOT)).filter((file) => /(?<!_test)\.ts$/.test(file));
   const importing = others.filter((file) =>
-    /^import \{ slow\b/m.test(Deno.readTextFileSync(join(ROOT, file)))
+    /^import \{ (slow|verySlow)\b/m.test(Deno.readTextFileSync(join(ROOT, file)))
   );
   assertEquals(importing, []);
 });

@@ -7,7 +7,7 @@ import {
   put,
   SimulatedGroup,
 } from "../../tests/rigs/paxos_group.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 const large = "v".repeat(60_000);
 const count = 100;
@@ -29,7 +29,7 @@ function groupWithLaggard(options: GroupOptions = {}) {
   return { group, parts };
 }
 
-slow.test("a member that is behind learns under load, from one snapshot and without a new leader", () => {
+verySlow.test("a member that is behind learns under load, from one snapshot and without a new leader", () => {
   const { group, parts } = groupWithLaggard({ clients: 8, operations: 100_000, thinkMs: 0 });
   const { round } = group.member("r0").ballot;
   const operations = () => group.member("r0").application?.operations ?? 0;

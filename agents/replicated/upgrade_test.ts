@@ -6,7 +6,7 @@ import { type AgentDefinition, defineAgent } from "../../core/definitions/define
 import { messageOf } from "../../core/error.ts";
 import { formatRequest } from "../../sim/workload/asker.ts";
 import { boxes, ChangingCode } from "../../tests/rigs/changing_code.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 const sale = z.object({ price: z.int(), tip: z.int().optional(), note: z.string().optional() });
 const protocol = { sell: sale, total: z.object({ total: z.int(), version: z.int() }) };
@@ -162,7 +162,7 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(grid.noted("agent.upgraded").length, 1);
   });
 
-  slow.test(`${consensus}: a large state reaches the new version whole, though its executor dies on the way`, () => {
+  verySlow.test(`${consensus}: a large state reaches the new version whole, though its executor dies on the way`, () => {
     const { grid, sell, journals } = open();
     const notes = Array.from({ length: 20 }, (_, index) => `${index}"😀`.repeat(10_000));
     for (const note of notes) sell(1, { note });

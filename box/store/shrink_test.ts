@@ -2,11 +2,11 @@ import { assert, assertEquals } from "@std/assert";
 import { join } from "@std/path";
 import { agentId } from "../../core/id.ts";
 import { eventually } from "../../tests/eventually.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 import { StoreFolder } from "./folder.ts";
 
 for (const restarts of [false, true]) {
-  slow.test(`a store shrinks after deletes${restarts ? " and a restart" : ""}`, async () => {
+  verySlow.test(`a store shrinks after deletes${restarts ? " and a restart" : ""}`, async () => {
     const path = Deno.makeTempDirSync();
     const sizes = () =>
       Array.from(Deno.readDirSync(path), ({ name }) => Deno.statSync(join(path, name)).size);

@@ -5,7 +5,7 @@ import { gridLimits } from "./form.ts";
 import { natsServers } from "../grid/nats_servers.ts";
 import { parseGrid } from "./parse.ts";
 import { describeProblem } from "./problem.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 const dummy = { type: "dummy", box: "127.0.0.1:5000" };
 
@@ -384,7 +384,7 @@ Deno.test("parseGrid: names the file as it is told, and keeps the other name in 
   assertEquals(parseGrid("", "/there/g.json", { shownAs: "g.json" }).problems[0]?.file, "g.json");
 });
 
-slow.test("parseGrid: has limits on the text and its agents", () => {
+verySlow.test("parseGrid: has limits on the text and its agents", () => {
   const spaces = (length: number) => " ".repeat(length - 2) + "{}";
   assertEquals(words(spaces(gridLimits.charactersMax)), [
     "the grid has no agents, expected at least one",

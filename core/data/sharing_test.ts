@@ -16,7 +16,7 @@ import { keepShared } from "./sharing.ts";
 import { isComplete, nextSlice, sliceData } from "./slices.ts";
 import { digestOf } from "./digest.ts";
 import { type Random, randomInteger, seededRandom } from "../random.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 import { searchSize } from "../../tests/rigs/search_size.ts";
 
 const pick = <T>(random: Random, all: readonly T[]) =>
@@ -79,7 +79,7 @@ function slicesOf(data: unknown, length: number): string[] {
   return texts;
 }
 
-slow.test("each copy of a state is like that of structuredClone(), and so is a copy of the copy", () => {
+verySlow.test("each copy of a state is like that of structuredClone(), and so is a copy of the copy", () => {
   const random = seededRandom(1n);
   for (let run = 0; run < searchSize(50, 200); run++) {
     // As in the checkpoint of a replica.

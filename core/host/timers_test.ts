@@ -4,7 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { agentId } from "../id.ts";
 import { type Timer, Timers } from "./timers.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 const a = agentId("a");
 const b = agentId("b");
@@ -112,7 +112,7 @@ function heapUsed(): number {
   return Deno.memoryUsage().heapUsed;
 }
 
-slow.test("timers: one that is re-armed for ever does not fill the memory", () => {
+verySlow.test("timers: one that is re-armed for ever does not fill the memory", () => {
   const timers = new Timers();
   timers.set(a, "soon", undefined, 1);
   const before = heapUsed();

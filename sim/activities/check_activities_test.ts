@@ -3,7 +3,7 @@ import { type ActivityContext, NonRetryableError } from "../../core/contract/act
 import { checkActivities } from "./check_activities.ts";
 import { choices } from "./faults.ts";
 import type { CheckActivitiesOptions } from "./options.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 type Charge = (cents: number, context: ActivityContext) => unknown;
 type Bank = { charges: { key: string | null; cents: number }[]; limit?: number };
@@ -179,7 +179,7 @@ for (const [name, [charge, options]] of Object.entries(sound)) {
   });
 }
 
-slow.test("checkActivities() says when it has skipped sequences", async () => {
+verySlow.test("checkActivities() says when it has skipped sequences", async () => {
   assertEquals((await check(right, { inputs: { charge: [5] }, faultsMax: 5 })).isComplete, false);
 });
 

@@ -17,7 +17,7 @@ import type { BoxStep } from "./state.ts";
 import { kvsSubject } from "../scenarios/kvs/explore.ts";
 import { impatientVr, vrSubject } from "../scenarios/vr/explore.ts";
 import { plainGrid } from "../world/plain_grid.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 /** `subject`, with a judge that reports a violation as soon as `is` is true of a step. */
 function reaching(subject: Subject, is: (step: BoxStep) => boolean): Subject {
@@ -34,7 +34,7 @@ function brokenVr(rules: Partial<VrRules>): Subject {
   return withAgents(vrSubject, makeVrReplica({ rules: { ...impatientVr, ...rules } }));
 }
 
-slow.test("explore() goes through all of vr with one view change, and finds nothing", () => {
+verySlow.test("explore() goes through all of vr with one view change, and finds nothing", () => {
   const { complete, violation, states, depth } = explore(brokenVr({}));
   assertEquals([complete, violation], [true, undefined]);
   // Far fewer would mean that something never happens.
@@ -42,7 +42,7 @@ slow.test("explore() goes through all of vr with one view change, and finds noth
   assertGreater(depth, 20);
 });
 
-slow.test("explore() reaches an answer in vr, before and after a view change", () => {
+verySlow.test("explore() reaches an answer in vr, before and after a view change", () => {
   const subject = brokenVr({});
   const answered = reaching(subject, (step) => prints(step, "applied"));
   assertEquals(explore(answered, { timers: 0 }).violation?.steps, 8);

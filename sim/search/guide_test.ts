@@ -4,7 +4,7 @@ import { Coverage, Guide, type Trial } from "./guide.ts";
 import { type Changes, makePlan, requireScript } from "./plan.ts";
 import { runScenario } from "./run.ts";
 import { formatScript, parseScript } from "../faults/script.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 /** The runs of a guided search, and whether each has failed. */
 function* search(runs: number, changes: Changes = {}): Generator<Trial & { failed: boolean }> {
@@ -20,7 +20,7 @@ function* search(runs: number, changes: Changes = {}): Generator<Trial & { faile
   }
 }
 
-slow.test("Guide finds a bug that takes four crashes in a row, and as many new seeds do not", () => {
+verySlow.test("Guide finds a bug that takes four crashes in a row, and as many new seeds do not", () => {
   const runs = 1000;
   assert(search(runs).some(({ failed }) => failed));
   for (let seed = 1n; seed <= runs; seed++) {
@@ -44,7 +44,7 @@ Deno.test("Guide adds only faults that the scenario and the user allow, as a scr
   assertEquals([...aimed].sort(), ["kill b1", "partition"]);
 });
 
-slow.test("Guide prefers new seeds as long as they reach new moments", () => {
+verySlow.test("Guide prefers new seeds as long as they reach new moments", () => {
   const aimedShare = (nameOf: (run: number, isAimed: boolean) => string) => {
     const guide = new Guide(deepBug, { seed: 1n, changes: {} });
     let aimed = 0;

@@ -17,7 +17,7 @@ import { failRun } from "../world/failure.ts";
 import { defineScenario, type Play, type Scenario, type Stage } from "./scenario.ts";
 import { type Candidate, screenOne, shrink, type ShrinkOptions } from "./shrink.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 type Sizes = "words" | "listeners";
 
@@ -215,7 +215,7 @@ Deno.test("makePlan(): steps keep their numbers when others are left out", () =>
   }
 });
 
-slow.test("shrink(): leaves what a failure needs, and nothing else", async () => {
+verySlow.test("shrink(): leaves what a failure needs, and nothing else", async () => {
   // Fails if there are seven words or more, and a box was killed.
   const scenario = makeScenario(({ world, sizes, violated }) => {
     world.observe((event) => {
@@ -276,7 +276,7 @@ Deno.test("shrink(): keeps to the bug that was found, and to the place where it 
   }
 });
 
-slow.test("shrink(): finds the same runs, however many seeds are tried ahead", async () => {
+verySlow.test("shrink(): finds the same runs, however many seeds are tried ahead", async () => {
   const scenario = makeScenario(({ world, violated }) => {
     world.observe((event) => event.kind === "crash" && violated("killed"));
     return { ...fine, done: () => world.now > 120 };

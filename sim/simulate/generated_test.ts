@@ -15,7 +15,7 @@ import {
   simulate,
   SimulationError,
 } from "../mod.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 import { searchSize } from "../../tests/rigs/search_size.ts";
 
 const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
@@ -114,7 +114,7 @@ Deno.test("simulate() runs a grid with nothing to ask under faults, and says so"
   assert("fault.kill" in reached);
 });
 
-slow.test("a request that is never answered fails the run, unless mayWait has it", async () => {
+verySlow.test("a request that is never answered fails the run, unless mayWait has it", async () => {
   const mail = { type: "mail", to: "it", messages: [{ message: { type: "pay", name: "{key}" } }] };
   for (const workload of [{ type: "generated" }, mail]) {
     const { verdict, failure } = await failureOf(gridOf(till("forgets"), { workload }));
@@ -125,7 +125,7 @@ slow.test("a request that is never answered fails the run, unless mayWait has it
   }
 });
 
-slow.test("a request may wait for another one or an alarm, while its caller is kept", async () => {
+verySlow.test("a request may wait for another one or an alarm, while its caller is kept", async () => {
   const { advice = [] } = await simulate(gridOf(gate("all")), quick);
   assertMatch(advice.join("\n"), /Still waiting at the end of a run: wait/);
   await simulate({ agents: { it: { type: gate("all"), boxes } } }, { ...quick, runs: 4 });
@@ -172,7 +172,7 @@ Deno.test("simulate() refuses settings that a generated workload cannot use", as
   }
 });
 
-slow.test("eventually waits for the election of a group whose agent has no ledger", async () => {
+verySlow.test("eventually waits for the election of a group whose agent has no ledger", async () => {
   const type = defineAgent({
     type: "idle",
     protocol: {},

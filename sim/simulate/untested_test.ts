@@ -9,7 +9,7 @@ import { toFileUrl } from "@std/path";
 import { OvidError } from "../../core/error.ts";
 import { projectPath } from "../../tests/e2e/support.ts";
 import { shelves, unrunOfShelves } from "../../tests/rigs/shelves.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 import { simulate, type SimulateOptions, SimulationError } from "../mod.ts";
 
 const quick = { runs: 3, without: "all" } as const;
@@ -119,7 +119,7 @@ Deno.test("a throw on a counted line has its place in the user's file", async ()
   assertStringIncludes(failure, `boom at ${folder.file("rules.ts")}:4:25`);
 });
 
-slow.test("the advice points to checkActivities, and counts the lines of a workflow", async () => {
+verySlow.test("the advice points to checkActivities, and counts the lines of a workflow", async () => {
   const advice = await adviceOf(projectPath("examples", "shop", "grid.json"), { runs: 1 });
   assertMatch(advice, /^\d+ of \d+ lines of handlers ran/);
   assertMatch(advice, /real activities of .* did not run: test them with checkActivities/);

@@ -5,10 +5,10 @@ import { deployments } from "./deployments.ts";
 import { inspectionRows, workOf } from "./inspection.ts";
 import { Office } from "./offices.ts";
 import { begin, checkServices, untilLine, upsets, wake } from "./services.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 for (const [where, home] of Object.entries(deployments)) {
-  const test = "consensus" in home || "shard" in home ? slow.test : Deno.test;
+  const test = "consensus" in home || "shard" in home ? verySlow.test : Deno.test;
   // The protocol of a group matters only to the upsets themselves.
   const ways = "consensus" in home
     ? [Object.keys(upsets)]

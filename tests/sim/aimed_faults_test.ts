@@ -9,7 +9,7 @@ import { agentId } from "../../core/id.ts";
 import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { failureOf, runsOf, type Service } from "./service_grid.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const hourMs = 3_600_000;
 const keyed = z.object({ key: z.string() });
@@ -127,7 +127,7 @@ for (const isReplicated of [false, true]) {
     });
   }
 
-  slow.test(`services without these bugs pass each aimed fault ${where}`, () => {
+  verySlow.test(`services without these bugs pass each aimed fault ${where}`, () => {
     for (const fault of new Set(bugs.map(([fault]) => fault))) {
       const service = ["outage", "alarmRace"].includes(fault)
         ? shop({})

@@ -5,7 +5,7 @@ import { configAgent } from "../../agents/config_agent/config_agent.ts";
 import { checkDeterminism } from "../../sim/search/determinism.ts";
 import { failChange, passChange, scenarioOf } from "../rigs/change.ts";
 import { mixedChanges, plainChanges } from "./change_trials.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 for (const [what, trial] of Object.entries({ ...plainChanges, ...mixedChanges })) {
   Deno.test(`a change ${what}`, async () => {
@@ -15,7 +15,7 @@ for (const [what, trial] of Object.entries({ ...plainChanges, ...mixedChanges })
 
 const small = plainChanges["adds an agent and its box"];
 
-slow.test("boxes crash at every moment of a change, and so does the program that applies it", async () => {
+verySlow.test("boxes crash at every moment of a change, and so does the program that applies it", async () => {
   const scenario = scenarioOf(small);
   const counted = await passChange(small, 100, { sizes: { clients: 1, requests: 1 } });
   const moments = scenario.exposure({}).aims.flat().map(({ at }) => at);

@@ -9,7 +9,7 @@ import type { Scenario } from "../../sim/search/scenario.ts";
 import type { RowDamage } from "../../sim/world/disk/simulated_store.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 import { searchSize } from "../rigs/search_size.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 import { hasDamage, homes, tillScenario } from "./damage_trials.ts";
 
 function firstFailure(scenario: Scenario, seeds: Iterable<bigint>) {
@@ -70,7 +70,7 @@ Deno.test("canary: lost work is noticed", () => {
   assertEquals([failure, notes.has("store.copied")], [undefined, true]);
 });
 
-slow.test("damage to one replica fails no request, and loses or doubles no bill", () => {
+verySlow.test("damage to one replica fails no request, and loses or doubles no bill", () => {
   const seeds = Array.from({ length: searchSize(8, 1000) }, (_, index) => BigInt(index + 1));
   for (const home of Object.values(homes)) {
     assertEquals(firstFailure(tillScenario(home), seeds), undefined);

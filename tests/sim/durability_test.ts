@@ -7,7 +7,7 @@ import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { herald, tally, witness } from "../rigs/tally.ts";
 import { counterGrid, definitions } from "./counter_grid.ts";
 import { searchSize } from "../rigs/search_size.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const seeds = searchSize(1000, 10_000);
 const canarySeeds = 100;
@@ -53,7 +53,7 @@ function finished(world: World): boolean {
   return true;
 }
 
-slow.test(`World: over ${seeds} seeds nothing acknowledged is lost, and nothing is counted twice`, () => {
+verySlow.test(`World: over ${seeds} seeds nothing acknowledged is lost, and nothing is counted twice`, () => {
   let tornTails = 0;
   let compactions = 0;
   let lostMail = 0;

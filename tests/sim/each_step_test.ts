@@ -5,7 +5,7 @@ import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { defineInvariant } from "../../sim/checks/invariant.ts";
 import { failureOf, runsOf } from "./service_grid.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 /** Each request adds 2, by two handlers in one step of the host. */
 function counterWith(flaw?: "isNotStored") {
@@ -49,7 +49,7 @@ const byOne = defineInvariant({
 
 for (const isReplicated of [false, true]) {
   const where = isReplicated ? "on three boxes" : "on one box";
-  const test = isReplicated ? slow.test : Deno.test;
+  const test = isReplicated ? verySlow.test : Deno.test;
 
   test(`an invariant sees each step, and forgets those that are undone, ${where}`, () => {
     let memories = 0;

@@ -9,7 +9,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { SimulatedHttp } from "../../sim/world/devices/http.ts";
 import { World } from "../../sim/world/world.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const counter = defineAgent({
   type: "counter",
@@ -111,7 +111,7 @@ for (const consensus of ["vr", "paxos"]) {
     });
   }
 
-  slow.test(`${consensus}: a shard leaves a slow disk, and returns only when that has recovered`, () => {
+  verySlow.test(`${consensus}: a shard leaves a slow disk, and returns only when that has recovered`, () => {
     const site = start(service(shards));
     site.world.runFor(11_000);
     assert(site.leaders().includes(first));
@@ -127,7 +127,7 @@ for (const consensus of ["vr", "paxos"]) {
     assert(site.leaders().includes(first));
   });
 
-  slow.test(`${consensus}: if each leader's disk turns slow, hand-overs become rare, but a stall still causes one`, () => {
+  verySlow.test(`${consensus}: if each leader's disk turns slow, hand-overs become rare, but a stall still causes one`, () => {
     const site = start(service({ boxes, consensus, electionTimeoutMs: 1000 }));
     const handOversIn = (seconds: number) => {
       const before = site.count("replica.leaves_slow_disk");
@@ -157,7 +157,7 @@ for (const consensus of ["vr", "paxos"]) {
     for (const each of exchanges) assertEquals(site.finish(each).sum, 1);
   });
 
-  slow.test(`${consensus}: if all disks are slow, the group settles on a leader`, () => {
+  verySlow.test(`${consensus}: if all disks are slow, the group settles on a leader`, () => {
     const site = start(service({ boxes, consensus }));
     for (const box of boxes) site.delayOf(box).set(250);
     const leaders = Array.from({ length: 60 }, (_, index) => {

@@ -11,7 +11,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { stepRecordsLengthMax } from "../../core/host/handlers/effects.ts";
 import { makeAsker } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const writer = defineAgent({
   type: "writer",
@@ -61,7 +61,7 @@ Deno.test("alarms that are due together may append more than one operation holds
   assertEquals([said.length, said.at(-1), faults], [5, 'said {"length":500010}', []]);
 });
 
-slow.test("an alarm that appends too much waits longer each time, and the others fire", () => {
+verySlow.test("an alarm that appends too much waits longer each time, and the others fire", () => {
   const { said, faults } = run([1, stepRecordsLengthMax, 70]);
   assertEquals([said, faults], [
     ['said {"length":1}', 'said {"length":71}'],

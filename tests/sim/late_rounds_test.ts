@@ -11,7 +11,7 @@ import { runScenario } from "../../sim/search/run.ts";
 import { serviceStoryOf } from "../../sim/report/service_story.ts";
 import { formatEvent } from "../../sim/world/event.ts";
 import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 import { failureOf, runsOf, scenarioOf, type Service } from "./service_grid.ts";
 
 const dayMs = 86_400_000;
@@ -118,14 +118,14 @@ function accounts({ checksState = true }): Service {
 
 for (const isReplicated of [false, true]) {
   const where = isReplicated ? "on three boxes" : "on one box";
-  const test = isReplicated ? slow.test : Deno.test;
+  const test = isReplicated ? verySlow.test : Deno.test;
 
   test(`longIdle finds a missing alarm ${where}`, () => {
     const runs = runsOf({ ...holds({ setsAlarm: false }), isReplicated }, 20, "longIdle");
     assertMatch(failureOf(runs), /held too long/);
   });
 
-  slow.test(`an alarm that is set is never blamed for skipped time ${where}`, () => {
+  verySlow.test(`an alarm that is set is never blamed for skipped time ${where}`, () => {
     const runs = [...runsOf({ ...holds({}), isReplicated }, isReplicated ? 6 : 30)];
     assertEquals(failureOf(runs), "");
     assert(runs.some(({ counters }) => "fault.longIdle" in counters));
@@ -140,7 +140,7 @@ for (const isReplicated of [false, true]) {
     }
   });
 
-  slow.test(`most runs with busyCrash meet a late activity, and pass ${where}`, () => {
+  verySlow.test(`most runs with busyCrash meet a late activity, and pass ${where}`, () => {
     const runs = [...runsOf({ ...deposits({}), isReplicated }, 10, "busyCrash")];
     assertEquals(failureOf(runs), "");
     const met = runs.filter(({ counters }) => "fault.busyCrash.activity" in counters);

@@ -8,7 +8,7 @@ import { runScenario } from "../../sim/search/run.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 import { a, b, c, d, e, scenarioOf, type Trial } from "../rigs/change.ts";
 import { gobbyTrial } from "../rigs/gobby_trials.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const trial = gobbyTrial([{ boxes: [a, b, c] }, { boxes: [a, d, e] }]);
 
@@ -57,7 +57,7 @@ function runWithStraggler(cutAt: number, types: Trial["types"] = {}) {
 const careless = { gobby_server: makeGobbyServer({ ...gobbyRules, abstains: () => false }) };
 
 for (const [cutAt, behind] of ["knows nothing of the change", "is in the middle of it"].entries()) {
-  slow.test(`a server with a new disk elects none that ${behind}`, () => {
+  verySlow.test(`a server with a new disk elects none that ${behind}`, () => {
     assertEquals(runWithStraggler(cutAt).failure, undefined);
   });
 

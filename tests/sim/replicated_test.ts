@@ -18,7 +18,7 @@ import { runScenario } from "../../sim/search/run.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
 import { searchSize } from "../rigs/search_size.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const file = new URL("../rigs/plain_counter/grid.json", import.meta.url);
 
@@ -118,7 +118,7 @@ const wide = defineAgent({
   },
 });
 
-slow.test("an agent on three boxes goes on from a whole copy of a large state, whatever fails", () => {
+verySlow.test("an agent on three boxes goes on from a whole copy of a large state, whatever fails", () => {
   const scenario = scenarioOf(wide);
   let copied = 0;
   const seeds = searchSize(8, 200);
@@ -151,7 +151,7 @@ const sharing = defineAgent({
   },
 });
 
-slow.test("an agent on three boxes keeps an object in two places and a Date, whatever fails", () => {
+verySlow.test("an agent on three boxes keeps an object in two places and a Date, whatever fails", () => {
   const scenario = scenarioOf(sharing);
   for (let seed = 1n; seed <= 10n; seed++) {
     const { verdict, failure } = runScenario(scenario, seed);
@@ -274,7 +274,7 @@ function longestMs(homes: readonly string[], a: string, b: string, oneWay: boole
 }
 
 for (const boxes of [3, 5]) {
-  slow.test(`an agent on ${boxes} boxes serves agents on all of them, though a link is cut`, () => {
+  verySlow.test(`an agent on ${boxes} boxes serves agents on all of them, though a link is cut`, () => {
     const homes = Array.from({ length: boxes }, (_, index) => `127.0.0.1:${5061 + index}`);
     const [first = "", second = "", third = ""] = homes;
     for (const [a, b] of [[first, second], [first, third], [second, third]] as const) {
@@ -340,7 +340,7 @@ const patient = defineAgent({
   },
 });
 
-slow.test("each request is answered though the agent moves to another box ten times a second", () => {
+verySlow.test("each request is answered though the agent moves to another box ten times a second", () => {
   const boxes = [1, 2, 3, 4].map((port) => `127.0.0.1:${port}`);
   const clients = Array.from({ length: 12 }, (_, index) => `client${index}`);
   const agents = {
@@ -425,7 +425,7 @@ const caller = defineAgent({
   },
 });
 
-slow.test("two agents on several boxes find each other, wherever both have been meanwhile", () => {
+verySlow.test("two agents on several boxes find each other, wherever both have been meanwhile", () => {
   const boxesOf = (first: number) => [0, 1, 2].map((index) => `127.0.0.1:${first + index}`);
   const agents = {
     left: { type: "caller", boxes: boxesOf(1), routes: { other: ["right"] } },

@@ -21,7 +21,7 @@ import { rehearsalOf } from "../../sim/rehearsal/upgrade/scenario.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { shrink } from "../../sim/search/shrink.ts";
 import { written } from "../rigs/change.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
 const box = { box: boxes[0] };
@@ -114,7 +114,7 @@ function* adding(client) {
   }
 }
 
-slow.test("each request takes effect once under faults, on a box, on boxes and on shards", async () => {
+verySlow.test("each request takes effect once under faults, on a box, on boxes and on shards", async () => {
   for (const place of places) {
     const { reached } = await simulate(gridOf(adding, { place, clients: [2, 2] }), { runs: 4 });
     assertEquals([reached["scripted.user.ended"], reached["answered.add"]], [8, 64]);
@@ -176,7 +176,7 @@ Deno.test("a model judges the requests of scripted clients", async () => {
   assertMatch((await failureOf(gridOf(adding, { model: modelOf(2) }))).failure, /not linearizable/);
 });
 
-slow.test("generated clients run beside a scripted one, and use its keys", async () => {
+verySlow.test("generated clients run beside a scripted one, and use its keys", async () => {
   const type = purseOf(undefined, { fromClients: ["add", "get"] });
   function* run(client) {
     const id = client.uuid();
@@ -192,7 +192,7 @@ slow.test("generated clients run beside a scripted one, and use its keys", async
   assertStringIncludes(failure, "Generated clients ran too");
 });
 
-slow.test("a long sleep lets each of a chain of alarms fire", async () => {
+verySlow.test("a long sleep lets each of a chain of alarms fire", async () => {
   function* run(client) {
     const [id, beganAt] = [client.name, client.wallNow];
     yield* client.ask("purses", { type: "save", id, days: 10 });
@@ -379,7 +379,7 @@ const mistakes = [
   ],
 ];
 
-slow.test("each mistake in a client fails the run, and names its line", async () => {
+verySlow.test("each mistake in a client fails the run, and names its line", async () => {
   for (const [run, text, line] of mistakes) {
     const { failure } = await failureOf(gridOf(run));
     assertStringIncludes(failure, text);
@@ -440,7 +440,7 @@ const partsOf = (run) => ({
   scriptedClients: [userOf(run)],
 });
 
-slow.test("shrinking removes the clients that a failure does not need", async () => {
+verySlow.test("shrinking removes the clients that a failure does not need", async () => {
   function* run(client) {
     yield* client.ask("purses", get);
     throw new Error("always");
@@ -458,7 +458,7 @@ slow.test("shrinking removes the clients that a failure does not need", async ()
   assertMatch(result.failure, /^Scripted client user1 failed: always/);
 });
 
-slow.test("the example passes, and its client ends", async () => {
+verySlow.test("the example passes, and its client ends", async () => {
   const grid = new URL("../../examples/sign_up/grid.json", import.meta.url);
   const { reached } = await simulate(grid, { runs: 10 });
   assert(reached["scripted.visitor.ended"] >= 10 && reached["answered.confirm"] > 0);
@@ -472,7 +472,7 @@ function assertEnded(scenario) {
   }
 }
 
-slow.test("in the rehearsal of an upgrade, a new field waits for the new code", () => {
+verySlow.test("in the rehearsal of an upgrade, a new field waits for the new code", () => {
   const agents = { purses: { type: "./purse.ts", boxes } };
   const tipping = purseOf(keyed.extend({ amount: z.int(), tip: z.int().default(0) }));
   const rehearse = (expected) =>
@@ -488,7 +488,7 @@ slow.test("in the rehearsal of an upgrade, a new field waits for the new code", 
   for (const { failure } of resultsOf(rehearse(2))) assertMatch(failure, /^Scripted client/);
 });
 
-slow.test("in the rehearsal of a change, a request waits for the agent that it adds", () => {
+verySlow.test("in the rehearsal of a change, a request waits for the agent that it adds", () => {
   const before = { purses: { type: "./purse.ts", ...box } };
   const after = { purses: { type: "./purse.ts", boxes }, more: { type: "./purse.ts", ...box } };
   const parts = partsOf(function* (client) {

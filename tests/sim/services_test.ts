@@ -16,7 +16,7 @@ import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { World } from "../../sim/world/world.ts";
 import { explore } from "../rigs/explore.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const day = 86_400_000;
 
@@ -124,7 +124,7 @@ Deno.test("a charge that ignores its key is found, and its story is in words", (
   assert(!/ovid\.(ledger|request|answer)/.test(story), story);
 });
 
-slow.test("a long timer fires, unless a crash has lost it", () => {
+verySlow.test("a long timer fires, unless a crash has lost it", () => {
   const parts = partsOf(orderWith("timer"), bank, { livenessMs: 30_000 });
   assertEquals(failuresOf(runsOf(parts, 3, { without: faultNames })), []);
   assertMatch(failuresOf(runsOf(parts)).join(), /Invariant once stays false with all work done/);
@@ -134,7 +134,7 @@ Deno.test("a periodic alarm neither hides a later one nor keeps a run going", ()
   assertEquals(failuresOf(runsOf(partsOf(orderWith("periodic")), 3)), []);
 });
 
-slow.test("a run whose activity never ends says which, and why", () => {
+verySlow.test("a run whose activity never ends says which, and why", () => {
   const [failure] = failuresOf(
     runsOf(partsOf(order, bankWith("isDown"), { livenessMs: 30_000 }), 1),
   );

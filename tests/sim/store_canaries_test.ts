@@ -15,7 +15,7 @@ import { runScenario } from "../../sim/search/run.ts";
 import { canarySeeds } from "../rigs/canary_seeds.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { keyAfter } from "../../core/store.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const till = defineAgent({
   type: "till",
@@ -122,7 +122,7 @@ for (const [what, rules, failure, recorded, home] of canaries) {
   });
 }
 
-slow.test("with the rules as they are, no seed loses or doubles a bill", () => {
+verySlow.test("with the rules as they are, no seed loses or doubles a bill", () => {
   const seeds = Array.from({ length: searchSize(10, 500) }, (_, index) => BigInt(index + 1));
   assertEquals(firstCaught({}, seeds), undefined);
   for (const consensus of ["vr", "paxos"]) {

@@ -14,7 +14,7 @@ import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { World } from "../../sim/world/world.ts";
 import { a, b, c, written } from "../rigs/change.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const claim = z.object({ key: z.string(), name: z.enum(["x", "y"]).nullable() });
 const protocol = { claim, claimLater: claim, ok: z.object({}) };
@@ -153,12 +153,12 @@ function simulate(definition) {
   return { failures, refused };
 }
 
-slow.test("under faults no duplicate arises, and a refusal fails no run", () => {
+verySlow.test("under faults no duplicate arises, and a refusal fails no run", () => {
   const { failures, refused } = simulate(user);
   assertEquals(failures, []);
   assert(refused > 0);
 });
 
-slow.test("canary: without unique, the same runs make duplicates", () => {
+verySlow.test("canary: without unique, the same runs make duplicates", () => {
   assertMatch(simulate({ ...user, unique: undefined }).failures.join(), /duplicates among/);
 });

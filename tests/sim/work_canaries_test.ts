@@ -16,7 +16,7 @@ import { runScenario } from "../../sim/search/run.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 import { formatEvent } from "../../sim/world/event.ts";
 import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
-import { slow } from "../rigs/slow.ts";
+import { verySlow } from "../rigs/slow.ts";
 
 const till = defineAgent({
   type: "till",
@@ -142,7 +142,7 @@ for (const [where, place] of Object.entries(places)) {
     });
   }
 
-  slow.test(`a queue keeps its order ${where}, under all faults`, () => {
+  verySlow.test(`a queue keeps its order ${where}, under all faults`, () => {
     for (const concurrency of [1, 2]) {
       const queue = { by: (bill: string) => bill.charCodeAt(bill.length - 1) % 2, concurrency };
       const scenario = scenarioOf({ ...place, queue, throwShare: 0.05, faults: { adds } });
@@ -181,7 +181,7 @@ for (const [where, place] of Object.entries(places)) {
   }
 }
 
-slow.test("an operator retries and holds in any grid, cancels and resolves on request, and stories say so", () => {
+verySlow.test("an operator retries and holds in any grid, cancels and resolves on request, and stories say so", () => {
   const verbsWith = (faults: object) => {
     const [scenario, verbs] = [scenarioOf({ faults }), new Set<string | undefined>()];
     const observer = (event) =>

@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { Workspace } from "../../tests/e2e/support.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 import { runDeno } from "../files.ts";
 import { modulesOf, writeModules } from "./blocks.ts";
 
@@ -21,7 +21,7 @@ Deno.test("modulesOf() takes the blocks that neither Deno nor an example checks"
   assertStringIncludes(modules.get("line_11.ts"), "\nversion: 2,\n });");
 });
 
-slow.test("canary: a fragment that orders by an unknown field fails the check", async () => {
+verySlow.test("canary: a fragment that orders by an unknown field fails the check", async () => {
   using workspace = new Workspace();
   const files = writeModules(["docs/services/lists.md"], workspace.path);
   for (const file of files) {

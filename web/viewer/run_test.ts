@@ -7,12 +7,12 @@ import { parseScript } from "../../sim/faults/script.ts";
 import { eventAt, eventsWith, readRun, subjectOf } from "./run.ts";
 import { rolesOf } from "./stage.ts";
 import { type TraceHead, traceRun } from "./trace.ts";
-import { slow } from "../../tests/rigs/slow.ts";
+import { verySlow } from "../../tests/rigs/slow.ts";
 
 for (const scenario of builtInScenarios.values()) {
   const show = hints[scenario.name];
   if (show === undefined) continue;
-  slow.test(`ovid play ${scenario.name}: its answer strikes the box that leads, and is survived`, () => {
+  verySlow.test(`ovid play ${scenario.name}: its answer strikes the box that leads, and is survived`, () => {
     const script = parseScript(show.answer);
     const changes = { sizes: show.sizes, without: faultNames, script };
     const run = readRun(traceRun(scenario, 1n, changes), "");

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { plainGrid } from "../../../sim/world/plain_grid.ts";
 import { World } from "../../../sim/world/world.ts";
 import { paxosChat } from "./paxos_chat.ts";
-import { slow } from "../../../tests/rigs/slow.ts";
+import { verySlow } from "../../../tests/rigs/slow.ts";
 
 const servers = ["0", "1", "2"];
 
@@ -46,7 +46,7 @@ function chat(seed: bigint): { logs: string[]; acknowledged: Set<string> } {
   };
 }
 
-slow.test("paxos_chat: all logs are equal after crashes, and have every acknowledged message once", () => {
+verySlow.test("paxos_chat: all logs are equal after crashes, and have every acknowledged message once", () => {
   let acknowledgedAtAll = 0;
   for (let seed = 1n; seed <= 100n; seed++) {
     const { logs, acknowledged } = chat(seed);

@@ -7,7 +7,7 @@ import { type AnyMachine, defineMachine } from "../../machine/machine.ts";
 import { makePaxosMember, makeVrReplica } from "../../built_in_replicas.ts";
 import { validateRequest } from "../requests.ts";
 import { lengths } from "../../../core/data/lengths.ts";
-import { slow } from "../../../tests/rigs/slow.ts";
+import { verySlow } from "../../../tests/rigs/slow.ts";
 
 const base = {
   name: "sum",
@@ -96,7 +96,7 @@ for (const make of [makeVrReplica, makePaxosMember]) {
     assertEquals(grid.world.failures.map(({ fault }) => fault.agent), ["r3"]);
   });
 
-  slow.test(`${type}: a large state is compared under load, and checkpoints then catch up in steps`, () => {
+  verySlow.test(`${type}: a large state is compared under load, and checkpoints then catch up in steps`, () => {
     const { grid, add } = open(euros, { checkpointOperations: 10 });
     const own = () => Object(grid.world.stateOf("r2")).audit.own;
     add(1, { pad: 30_000 });

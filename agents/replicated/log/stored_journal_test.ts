@@ -6,7 +6,7 @@ import { formatRequest } from "../../../sim/workload/asker.ts";
 import { boxes } from "../../../tests/rigs/changing_code.ts";
 import { tillOf, Tills } from "../../../tests/rigs/replicated_tills.ts";
 import { searchSize } from "../../../tests/rigs/search_size.ts";
-import { slow } from "../../../tests/rigs/slow.ts";
+import { verySlow } from "../../../tests/rigs/slow.ts";
 
 const [old, next] = [tillOf(1), tillOf(2)];
 
@@ -79,7 +79,7 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(tills.entities().size, 600);
   });
 
-  slow.test(`${consensus}: two replicas that are equally far behind copy from the third, not from each other`, () => {
+  verySlow.test(`${consensus}: two replicas that are equally far behind copy from the third, not from each other`, () => {
     const five = [...boxes, "127.0.0.1:5", "127.0.0.1:6"];
     const tills = new Tills(consensus, old, 1n, five);
     const { world } = tills;
@@ -193,7 +193,7 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(tills.entities().get("t5"), { sales: 101, notes: "", count: 1 });
   });
 
-  slow.test(`${consensus}: no answer is contradicted while boxes crash, lose disks and get new code`, () => {
+  verySlow.test(`${consensus}: no answer is contradicted while boxes crash, lose disks and get new code`, () => {
     for (let seed = 1n; seed <= searchSize(4, 500); seed++) {
       try {
         runUpgrade(new Tills(consensus, old, seed), seed);

@@ -4,7 +4,7 @@ import { rig } from "ovid/sim";
 import { z } from "zod";
 import { a, b, c } from "../../../tests/rigs/change.ts";
 import { inGrids, onHost } from "../../../tests/property/lists/placements.ts";
-import { slow } from "../../../tests/rigs/slow.ts";
+import { verySlow } from "../../../tests/rigs/slow.ts";
 import { listCall } from "../../messages/list_calls.ts";
 import { seededRandom } from "../../random.ts";
 

@@ -1,7 +1,7 @@
 import { assert, assertEquals, fail } from "@std/assert";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import { slow } from "../../../tests/rigs/slow.ts";
+import { verySlow } from "../../../tests/rigs/slow.ts";
 import { runScenario } from "../../search/run.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { World } from "../../world/world.ts";
@@ -112,7 +112,7 @@ function cutPowerBeforeSync(world: World): void {
   });
 }
 
-slow.test("gobby: no client hears of what a primary executes before a power cut undoes it", () => {
+verySlow.test("gobby: no client hears of what a primary executes before a power cut undoes it", () => {
   const changes = { without: faultNames, sizes: { engine: 0, wide: 0, spares: 0 } };
   const isUndone = [1n, 2n, 3n, 4n, 5n].some((seed) => {
     const result = runScenario(gobbyScenario, seed, { changes, world: cutPowerBeforeSync });

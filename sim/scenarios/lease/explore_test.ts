@@ -7,13 +7,13 @@ import type { BoxState } from "../../explore/state.ts";
 import { choicesOf } from "../../explore/whole.ts";
 import { leaseSubject as subject } from "./explore.ts";
 import { boxId } from "../../world/plain_grid.ts";
-import { slow } from "../../../tests/rigs/slow.ts";
+import { verySlow } from "../../../tests/rigs/slow.ts";
 
 function broken(rules: Partial<LeaseRules>) {
   return withAgents(subject, makeLeaseNode({ ...leaseRules, ...rules }));
 }
 
-slow.test("explore() goes through all of lease, with a timer or with a crash, and finds nothing", () => {
+verySlow.test("explore() goes through all of lease, with a timer or with a crash, and finds nothing", () => {
   const timer = explore(subject, { timers: 1, crashes: 0 });
   const crash = explore(subject, { timers: 0, crashes: 1 });
   assertEquals([timer.complete, timer.violation], [true, undefined]);

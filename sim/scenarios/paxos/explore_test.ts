@@ -4,7 +4,7 @@ import type { PaxosRules } from "../../../agents/paxos/rules.ts";
 import { explore } from "../../../tests/rigs/explore.ts";
 import { withAgents } from "../../../tests/rigs/with_agents.ts";
 import { impatientPaxos, paxosSubject as subject } from "./explore.ts";
-import { slow } from "../../../tests/rigs/slow.ts";
+import { verySlow } from "../../../tests/rigs/slow.ts";
 
 function broken(rules: Partial<PaxosRules>) {
   return withAgents(subject, makePaxosMember({ rules: { ...impatientPaxos, ...rules } }));
@@ -30,7 +30,7 @@ Deno.test("explore() tells the shortest stories of broken rules of paxos", () =>
   }
 });
 
-slow.test("explore() finds a leader of paxos that does not wait for what is decided", () => {
+verySlow.test("explore() finds a leader of paxos that does not wait for what is decided", () => {
   const { violation } = explore(broken({ mayLead: () => true }));
   assertStringIncludes(violation?.what ?? "", "chooses []");
 });

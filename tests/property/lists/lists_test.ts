@@ -8,7 +8,7 @@ import { deriveSeed, seededRandom } from "../../../core/random.ts";
 import { a, b, c } from "../../rigs/change.ts";
 import { searchSize } from "../../rigs/search_size.ts";
 import { testSeed } from "../../rigs/seed.ts";
-import { slow } from "../../rigs/slow.ts";
+import { verySlow } from "../../rigs/slow.ts";
 import { inGrids, onHost, type Place } from "./placements.ts";
 import { Trial, type TrialOptions } from "./trial.ts";
 
@@ -90,14 +90,14 @@ const long: Record<string, Search> = {
   },
 };
 
-for (const [tier, searches] of [[Deno, quick], [slow, long]]) {
+for (const [tier, searches] of [[Deno, quick], [verySlow, long]]) {
   for (const [name, options] of Object.entries(searches)) {
     tier.test(`lists and counts equal a plain filter and sort ${name}`, () =>
       search(name, options));
   }
 }
 
-slow.test("lists and counts equal a plain filter and sort on SQLite", async () => {
+verySlow.test("lists and counts equal a plain filter and sort on SQLite", async () => {
   const folder = Deno.makeTempDirSync();
   const stores = new StoreFolder(folder);
   try {

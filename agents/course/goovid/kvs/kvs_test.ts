@@ -9,7 +9,7 @@ import { searchSize } from "../../../../tests/rigs/search_size.ts";
 import { kvsClient } from "./client.ts";
 import { kvsReplica } from "./replica.ts";
 import { kvsTty } from "./tty.ts";
-import { slow } from "../../../../tests/rigs/slow.ts";
+import { verySlow } from "../../../../tests/rigs/slow.ts";
 
 const seeds = searchSize(400, 5000);
 const canarySeeds = 60;
@@ -88,7 +88,7 @@ function findFault(world: World, before: number): string | undefined {
   return twice.length > 0 ? `executed twice: ${twice}` : undefined;
 }
 
-slow.test(`kvs: over ${seeds} seeds each put is executed once, and none is forgotten`, () => {
+verySlow.test(`kvs: over ${seeds} seeds each put is executed once, and none is forgotten`, () => {
   let crashesThatBit = 0;
   let duplicates = 0;
   for (let seed = 0; seed < seeds; seed++) {
