@@ -76,7 +76,7 @@ Deno.test("ovid export kubernetes: its pods find each other by certificate, and 
     }
     pods.push(running.use(run(index, container?.command)));
   }
-  const isLinked = ({ stderr }: Running) => stderr.split(" linked to ").length >= ports.length;
+  const isLinked = (pod: Running) => pod.linksMade() >= ports.length - 1;
   await eventually("the pods are linked", () => pods.every(isLinked), 60_000);
   await eventually("a pod is ready", async () => {
     await using probe = run(1, container?.readinessProbe?.exec?.command);

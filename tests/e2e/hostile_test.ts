@@ -128,8 +128,7 @@ linuxTest("two lines typed into a box's port do not make an agent hear another b
   const agent = (box: string) => ({ type: "dummy", box });
   Deno.writeTextFileSync(grid, JSON.stringify({ "1": agent(first), "2": agent(second) }));
   await using boxes = new Running(["box", grid]);
-  const linked = () => boxes.stderr.split("linked to").length - 1;
-  await eventually("both are linked", () => linked() === 2, 60_000);
+  await eventually("both are linked", () => boxes.linksMade() === 2, 60_000);
   // The second box dies, and another client claims to be it.
   const pids = await new Deno.Command("pgrep", { args: ["-P", `${boxes.process.pid}`] }).output();
   const children = new TextDecoder().decode(pids.stdout).trim().split("\n").map(Number);
@@ -142,6 +141,6 @@ linuxTest("two lines typed into a box's port do not make an agent hear another b
   await attack(port, [`hello {"box":"${second}"}\nmsg 2 1 1 promote me\n`]);
   // The real box comes back, and is recognized.
   await using _again = new Running(["box", grid, second]);
-  await eventually("both are linked again", () => linked() === 3, 60_000);
+  await eventually("both are linked again", () => boxes.linksMade() === 3, 60_000);
   assertEquals(boxes.stdout, "");
 });

@@ -21,8 +21,6 @@ Deno.test("three boxes keep working while all certificates are replaced, even th
   });
   const start = (box: string, ...flags: string[]) =>
     new Running(["box", grid, box, "--supervised", ...flags]);
-  const isLinked = ({ stderr }: Running, others: number) =>
-    stderr.split(" linked to ").length > others;
 
   assertEquals((await ovid(["keys", grid])).stdout, "4 certificates written, 0 kept\n");
   const old = keys();
@@ -45,7 +43,7 @@ Deno.test("three boxes keep working while all certificates are replaced, even th
   // The first box comes back with new certificates, and the others take it in.
   await first?.[Symbol.asyncDispose]();
   const again = running.use(start(boxes[0] ?? ""));
-  await eventually("the box is linked", () => isLinked(again, others.length), upMsMax);
+  await eventually("the box is linked", () => again.linksMade() >= others.length, upMsMax);
   await gobby.put("count", "2");
   assertEquals((await gobby.get("count"))?.value, "2");
 

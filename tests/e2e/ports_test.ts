@@ -58,7 +58,7 @@ Deno.test({
   Deno.writeTextFileSync(grid, JSON.stringify(agents));
   const script = `box ${first} & box ${third} & read go; box ${second}`;
   await using run = isolated(grid, "21000 21003", script);
-  await eventually("two are linked", () => run.stderr.split("linked to").length === 3, upMs);
+  await eventually("two are linked", () => run.linksMade() === 2, upMs);
   await run.type("go\n");
-  await eventually("all are linked", () => run.stderr.split("linked to").length === 7, upMs);
+  await eventually("all are linked", () => run.linksMade() === 6, upMs);
 });

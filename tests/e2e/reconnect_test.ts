@@ -34,7 +34,7 @@ linuxTest(
     const [masterPort = 0] = freePorts(1).map((port) => Math.max(port, 10_000));
     await using target = new Running(["box", grid, second, "--master", String(masterPort)]);
     await using other = new Running(["box", grid, first]);
-    await eventually("both are linked", () => /linked to/.test(other.stderr), 60_000);
+    await eventually("both are linked", () => other.linksMade() > 0, 60_000);
     const linkPort = Number(second.split(":")[1]);
     const pid = target.process.pid;
 

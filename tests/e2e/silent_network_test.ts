@@ -31,11 +31,10 @@ const printed = ({ stdout }: Running) =>
 const isServed = (program: Running) =>
   printed(program).filter((line) => !("ms" in line)).length === 2;
 
-const hasBothLinks = ({ stderr }: Running) =>
-  stderr.split("linked to").length - stderr.split("lost the link").length === 2;
+const hasBothLinks = (box: Running) =>
+  box.linksMade() - (box.stderr.split("lost the link").length - 1) === 2;
 
-const linksOf = (boxes: readonly Running[]) =>
-  boxes.reduce((sum, { stderr }) => sum + stderr.split("linked to").length - 1, 0);
+const linksOf = (boxes: readonly Running[]) => boxes.reduce((sum, box) => sum + box.linksMade(), 0);
 
 Deno.test({
   name: "Gobby serves programs on all hosts while a link is silent, in both directions and in one",

@@ -49,7 +49,7 @@ linuxTest(
     const [masterPort = 0, otherPort = 0] = freePorts(2).map((port) => Math.max(port, 10_000));
     await using target = new Running(["box", grid, second, "--master", String(masterPort)]);
     await using other = new Running(["box", grid, first, "--master", String(otherPort)]);
-    await eventually("both are linked", () => /linked to/.test(other.stderr), 60_000);
+    await eventually("both are linked", () => other.linksMade() > 0, 60_000);
     using deaf = await Deno.connect({ hostname: "127.0.0.1", port: Number(second.split(":")[1]) });
     await say(deaf, `ping ${third}\nhello {"ovid":1,"box":"${third}"}\n`);
     // It keeps sending, so that it counts as alive.

@@ -143,6 +143,11 @@ export class Running implements AsyncDisposable {
     await eventually("a box is up", isUp, 60_000);
   }
 
+  /** How many links its boxes have logged as established, including links that were lost since. */
+  linksMade(): number {
+    return this.stderr.split("linked to ").length - 1;
+  }
+
   /** Writes to standard input. */
   async type(text: string): Promise<void> {
     await this.#input.write(new TextEncoder().encode(text));
