@@ -16,6 +16,7 @@ import type { BoxId } from "../../core/id.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
+import { throwIfFailed } from "../rigs/box_failure.ts";
 import { probe, requests } from "./probe.ts";
 
 const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as BoxId[];
@@ -160,6 +161,7 @@ export class Real implements Deployed, AsyncDisposable {
         log: { debug: log, info: log, warn: log, error: log },
       })
     ));
+    await throwIfFailed(...this.#boxes);
   }
 
   ask(request: AnyMessage): Promise<AnyMessage> {

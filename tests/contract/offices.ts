@@ -39,6 +39,7 @@ import { formatRequest, makeAsker, numberIn, parseMessage } from "../../sim/work
 import { guardHandlers } from "../../sim/world/ambient.ts";
 import { World } from "../../sim/world/world.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
+import { throwIfFailed } from "../rigs/box_failure.ts";
 import { clerkOf, clerkTakes } from "./clerk.ts";
 
 /** How often the replicas of the clerk make a checkpoint. */
@@ -394,6 +395,7 @@ function real(home: object, office: Office): Ground {
         log: { debug: quiet, info: quiet, warn: quiet, error: quiet },
       });
       running.set(box, started);
+      await throwIfFailed(started);
     },
     install: () => void (program = programOf(home, 2)),
     askForSnapshots() {

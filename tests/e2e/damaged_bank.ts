@@ -11,6 +11,7 @@ import { rowsIn } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
 import { freePorts } from "../ports.ts";
 import { temporary } from "../rigs/embedded.ts";
+import { throwIfFailed } from "../rigs/box_failure.ts";
 
 const name = z.string();
 const common = {
@@ -113,9 +114,7 @@ export class Bank {
         log: { debug() {}, info: say, warn: say, error: say },
       },
     );
-    // A box that cannot build an agent reports that by its end.
-    const end = await Promise.race([box.ended, pause(0)]);
-    if (end?.why === "failed") throw end.error;
+    await throwIfFailed(box);
   }
 
   async stop(at: number): Promise<void> {

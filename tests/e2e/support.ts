@@ -102,6 +102,8 @@ export class Running implements AsyncDisposable {
   readonly process: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
   readonly #readers: Promise<void>[];
+  /** The exit status, once the program has ended and all its output has been read. */
+  #status: Deno.CommandStatus | undefined;
   stdout = "";
   stderr = "";
 
@@ -135,12 +137,24 @@ export class Running implements AsyncDisposable {
       collect(this.process.stdout, (text) => this.stdout += text),
       collect(this.process.stderr, (text) => this.stderr += text),
     ];
+    Promise.all([this.process.status, ...this.#readers]).then(([status]) => this.#status = status);
+  }
+
+  /** Waits as `eventually` does, but fails at once, with the program's output, if it ends first. */
+  until<T>(what: string, condition: () => T | undefined | false): Promise<T> {
+    return eventually(what, () => {
+      const result = condition();
+      if (this.#status === undefined || (result !== undefined && result !== false)) return result;
+      const { code, signal } = this.#status;
+      const output = this.stdout + this.stderr;
+      throw new Error(`The program ended with ${signal ?? code} before "${what}":\n${output}`);
+    });
   }
 
   /** Waits until the first box that it starts is up. */
   async up(): Promise<void> {
     const isUp = () => / up, seed \d/.test(this.stdout + this.stderr);
-    await eventually("a box is up", isUp, 60_000);
+    await this.until("a box is up", isUp);
   }
 
   /** How many links its boxes have logged as established, including links that were lost since. */

@@ -15,6 +15,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { builtInComposites } from "../../core/config/composite.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { eventually } from "../eventually.ts";
+import { throwIfFailed } from "../rigs/box_failure.ts";
 import { readArchive, writeFiles } from "./data_archive.ts";
 import { connect, gridOf, read, write } from "./data_grid.ts";
 import scribe from "./data_scribe.ts";
@@ -63,10 +64,15 @@ async function start({ grid, definitions, journalOf }: Unpacked, transport: Memo
       interactive: false,
     });
   }));
+  const close = () => Promise.all(boxes.map((box) => box.close()));
+  await throwIfFailed(...boxes).catch(async (error) => {
+    await close();
+    throw error;
+  });
   return {
     printed: () => eventually("a report", () => /report .*\n/.test(printed)).then(() => printed),
     async [Symbol.asyncDispose]() {
-      await Promise.all(boxes.map((box) => box.close()));
+      await close();
       assertEquals(errors, []);
     },
   };

@@ -27,6 +27,7 @@ import { checkData } from "../../../cli/project/check_data.ts";
 import { eventually } from "../../../tests/eventually.ts";
 import { dataFolder, gridFolder } from "../../folders.ts";
 import { makeSecret } from "../../keys/secret.ts";
+import { throwIfFailed } from "../../../tests/rigs/box_failure.ts";
 
 class Site {
   readonly folder = Deno.makeTempDirSync({ prefix: "ovid-change-" });
@@ -49,7 +50,9 @@ class Site {
     for (const box of boxes) {
       const say = (text: string) => void this.lines.push(`${box} ${text}`);
       const log = { debug() {}, info: say, warn: say, error: say };
-      this.running.set(box, await startBox(grid, box, { log, ...options }));
+      const started = await startBox(grid, box, { log, ...options });
+      this.running.set(box, started);
+      await throwIfFailed(started.box);
     }
   }
 

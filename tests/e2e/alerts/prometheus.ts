@@ -44,7 +44,7 @@ export class Prometheus implements AsyncDisposable {
   }
 
   async ready(): Promise<void> {
-    await eventually("Prometheus is ready", () => this.log.includes("ready to receive"));
+    await this.#running.until("Prometheus is ready", () => this.log.includes("ready to receive"));
   }
 
   /** The labels of the series that an expression gives now. */

@@ -1,7 +1,6 @@
 // A real PostgreSQL on a free port, which asks for a password.
 
 import { dirname, join } from "@std/path";
-import { eventually } from "../../eventually.ts";
 import { findProgram } from "../../rigs/programs.ts";
 import { freePorts, type Running } from "../support.ts";
 import { fine, start } from "./processes.ts";
@@ -31,7 +30,7 @@ export class Postgres implements AsyncDisposable {
   async start(): Promise<void> {
     const flags = ["-D", "data", "-F", "-h", "127.0.0.1", "-p", this.#port, "-k", ""];
     const process = this.#process = start([program("postgres"), ...flags], this.#place);
-    await eventually("PostgreSQL is up", () => process.stderr.includes("ready to accept"));
+    await process.until("PostgreSQL is up", () => process.stderr.includes("ready to accept"));
   }
 
   async query(sql: string): Promise<string> {

@@ -12,6 +12,7 @@ import {
 } from "../../../box/mod.ts";
 import { AgentClient } from "../../../client/mod.ts";
 import { freePorts } from "../../ports.ts";
+import { throwIfFailed } from "../../rigs/box_failure.ts";
 import { writeFiles } from "../data_archive.ts";
 import type { ServiceArchive, SiteArchive } from "./archive.ts";
 
@@ -53,7 +54,13 @@ export class Site<Archive extends SiteArchive = ServiceArchive> implements Dispo
     await restoreGrid(this.gridFile(-1), join(this.folder, "backup"));
   }
 
-  /** Starts the boxes from a grid file. They keep the addresses in their data as names, and listen on free ports. */
+  /**
+   * Starts the boxes from a grid file. They keep the addresses in their data as names, and listen
+   * on free ports. If a box fails later, open requests fail at once, and both `clientOf` and the
+   * disposal throw the box's error.
+   *
+   * @throws the error of a box that fails while it starts.
+   */
   async start(gridIndex: number): Promise<RunningSite> {
     const { grids, agents } = this.archive;
     const names = [...new Set(grids.flatMap(({ boxes }) => boxes))];
@@ -76,13 +83,24 @@ export class Site<Archive extends SiteArchive = ServiceArchive> implements Dispo
     // All at once, and with no leader handed over to a box that is about to end.
     stack.defer(async () => void await Promise.all(boxes.map(({ box }) => box.close())));
     for (const box of grids.at(-1)?.boxes ?? []) {
-      boxes.push(await startBox(grid, box, { ...reach, log }));
+      const started = await startBox(grid, box, { ...reach, log });
+      boxes.push(started);
+      await throwIfFailed(started.box);
     }
     const transport: typeof tcp = {
       ...tcp,
       dial: (box, signal) => tcp.dial(addressOf(box), signal),
     };
     const clients = new Map<string, AgentClient>();
+    const failure = new AbortController();
+    for (const { box } of boxes) {
+      box.ended.then(async (end) => {
+        if (end.why !== "failed") return;
+        failure.abort(end.error);
+        await Promise.all(clients.values().map((client) => client.close()));
+      });
+    }
+    stack.defer(() => failure.signal.throwIfAborted());
     const running = stack.move();
     const connect = (agent: string) => {
       const options = { agent, transport, deadlineMs: patienceMs };
@@ -92,7 +110,10 @@ export class Site<Archive extends SiteArchive = ServiceArchive> implements Dispo
       boxes,
       errors,
       reach,
-      clientOf: (agent) => clients.getOrInsertComputed(agent, connect),
+      clientOf(agent) {
+        failure.signal.throwIfAborted();
+        return clients.getOrInsertComputed(agent, connect);
+      },
       [Symbol.asyncDispose]: () => running.disposeAsync(),
     };
   }

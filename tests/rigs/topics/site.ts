@@ -36,6 +36,7 @@ export class Site implements AsyncDisposable {
 
   /** Waits until the agent answers through the gateway. */
   async up(): Promise<void> {
+    await Promise.all(this.boxes.map((box) => box.up()));
     const logged = () => this.boxes.map(({ stdout, stderr }) => stdout + stderr).join("");
     const port = () => /web listens at http:\S+:(\d+);/.exec(logged())?.[1];
     this.#port = Number(await eventually("the gateway listens", port));
