@@ -22,6 +22,7 @@ import { requireWhole, writeSums } from "./backup/checksums.ts";
 import { claimData, readOwner } from "./data_owner.ts";
 import { dataFolder, gridFolder } from "./folders.ts";
 import { findSecret, makeSecret, withGridSecret } from "./keys/secret.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 const [a, b] = [agentId("a"), agentId("b")];
 const version: GridVersion = { text: "{}", fingerprint: "f", file: "grid.json", boxes: [boxA] };
@@ -102,7 +103,7 @@ const files: [name: string, place: "home" | "data" | "journal", read: (site: Sit
 ];
 
 for (const [name, place, read] of files) {
-  Deno.test(`any damage to ${name} gives an error that names it`, async () => {
+  slow.test(`any damage to ${name} gives an error that names it`, async () => {
     using site = makeSite();
     await writeAll(site);
     await read(site);

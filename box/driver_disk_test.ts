@@ -12,6 +12,7 @@ import { Driver } from "./driver.ts";
 import { openJournal } from "./journal/journal.ts";
 import { LossyFiles, type Operation } from "../tests/rigs/lossy_files.ts";
 import { tally, witness } from "../tests/rigs/tally.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 const id = agentId("tally");
 const grid = makeGrid({
@@ -86,7 +87,7 @@ async function recoveredCount(files: LossyFiles): Promise<number> {
   return numbers.length;
 }
 
-Deno.test("Driver: whichever operation of its disk fails, the box ends, and what it let out is found again", async () => {
+slow.test("Driver: whichever operation of its disk fails, the box ends, and what it let out is found again", async () => {
   const whole = new LossyFiles(seededRandom(1n));
   const { acknowledged, failures, compactions } = await live(whole, "none");
   assertEquals([acknowledged, failures], [numbersMax, []]);

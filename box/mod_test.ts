@@ -4,6 +4,7 @@ import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { backupGrid, loadGrid, startBox } from "ovid/grid";
 import members from "../examples/embedded/members.ts";
 import { assertCode, onBoxes, temporary } from "../tests/rigs/embedded.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 Deno.test("startBox() leaves nothing open when it refuses, or when its box ends by itself", async () => {
   using folder = temporary();
@@ -21,7 +22,7 @@ Deno.test("startBox() leaves nothing open when it refuses, or when its box ends 
   assertEquals(await again.ended, { why: "closed" });
 });
 
-Deno.test("backupGrid() leaves no folder when it is aborted", async () => {
+slow.test("backupGrid() leaves no folder when it is aborted", async () => {
   using folder = temporary();
   const loaded = await onBoxes(folder.file("grid.json"), 1);
   const port = Number(loaded.grid.boxes[0].split(":")[1]);

@@ -6,6 +6,7 @@ import { fromFileUrl, join } from "@std/path";
 import { flagsIn } from "./shell/command.ts";
 import { commands } from "./commands.ts";
 import { main } from "./main.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 const loaded = await Promise.all(commands.map((entry) => entry.load()));
 
@@ -99,7 +100,7 @@ Deno.test("ovid completions zsh: is a script that zsh can read", async () => {
   assert(printed === undefined || printed === "read\n", printed);
 });
 
-Deno.test("ovid completions: an unknown shell suggests the nearest", async () => {
+slow.test("ovid completions: an unknown shell suggests the nearest", async () => {
   const main = fromFileUrl(new URL("main.ts", import.meta.url));
   const { code, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "-A", "--no-check", "--quiet", main, "completions", "bsh"],

@@ -2,6 +2,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { formatReport } from "../tests/rigs/grade_report.ts";
 import { diffLines } from "./diff.ts";
 import { allPass, formatResult, jsonReport, type Report } from "./report.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 const plain = { colour: false, verbose: false };
 const right = {
@@ -110,7 +111,7 @@ Deno.test("formatResult: a test that did not run has no difference to show", () 
   assertEquals(formatResult(result, plain), "b error (0.1 s)\n  There is no output");
 });
 
-Deno.test("formatResult: leaves out what is far from a difference, and the rest of a long one", () => {
+slow.test("formatResult: leaves out what is far from a difference, and the rest of a long one", () => {
   const lines = Array.from({ length: 200 }, (_, index) => `line ${index}`);
   const middle = lines.with(100, "other");
   const one = compared(lines.join("\n"), middle.join("\n"));

@@ -9,6 +9,7 @@ import { labs } from "./labs.ts";
 import { parsePoints, worthDefault } from "./points.ts";
 import { readLabScript, readScript } from "./saved_script.ts";
 import { parseLine } from "./script.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 const blank = fc.constantFrom(" ", "\t", "  ", "\u00a0");
 const habits = fc.record({
@@ -91,7 +92,7 @@ Deno.test("readExpected() keeps an answer that looks like a comment, and doubts 
   assert(isRight(compare(readExpected(conditions[0], lab, ""), "b,a", lab)));
 });
 
-Deno.test("parsePoints() gives the same points in every saved form, with comments", () => {
+slow.test("parsePoints() gives the same points in every saved form, with comments", () => {
   const name = fc.constantFrom("a", "b/c", "é", "x//y", "/*", "__proto__");
   const entries = fc.uniqueArray(fc.tuple(name, fc.nat(1000)), { selector: ([name]) => name });
   fc.assert(fc.property(entries, (entries) => {

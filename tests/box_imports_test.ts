@@ -3,6 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { fromFileUrl, relative } from "@std/path";
 import { ROOT, runDeno } from "../tools/files.ts";
+import { slow } from "./rigs/slow.ts";
 
 const onDemand = /^(agents\/(group|vr|paxos|gobby|replicated|gateway)|client|sim|web|master)\//;
 
@@ -19,13 +20,13 @@ async function loadedWith(entry) {
   return [...loaded].map((url) => relative(ROOT, fromFileUrl(url)));
 }
 
-Deno.test("a box loads no consensus, client or simulator before its grid asks for them", async () => {
+slow.test("a box loads no consensus, client or simulator before its grid asks for them", async () => {
   const loaded = await loadedWith("cli/box/box.ts");
   assert(loaded.includes("core/host/host.ts"));
   assertEquals(loaded.filter((path) => onDemand.test(path)), []);
 });
 
-Deno.test("canary: what a module imports through others is noticed", async () => {
+slow.test("canary: what a module imports through others is noticed", async () => {
   const loaded = await loadedWith("admin/restore/restore_groups.ts");
   assert(loaded.filter((path) => onDemand.test(path)).includes("agents/group/transfer.ts"));
 });

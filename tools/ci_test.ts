@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { join } from "@std/path";
 import { ROOT } from "./files.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 type Run = readonly [output: string, code: number];
 
@@ -66,12 +67,12 @@ async function verdict(runs: Runs): Promise<[code: number, line: string | undefi
   return [code, out.trimEnd().split("\n").at(-1)];
 }
 
-Deno.test(".ci/run shows everything in order, adds up the tiers, and waits for no process left behind", async () => {
+slow.test(".ci/run shows everything in order, adds up the tiers, and waits for no process left behind", async () => {
   const out = `${TESTS[0]}${CHECKS[0]}${SIM[0]}${JOURNEYS[0]}${COST[0]}129 passed, 0 failed\n`;
   assertEquals(await runCi({}), { code: 0, out });
 });
 
-Deno.test(".ci/run goes on after a tier has failed, and reads the last totals of each", async () => {
+slow.test(".ci/run goes on after a tier has failed, and reads the last totals of each", async () => {
   const tests = ["FAILED: 4 passed, 3 failed, 1 skipped, in 2 s\n", 1] as const;
   assertEquals(await verdict({ tests }), [1, "128 passed, 3 failed"]);
   assertEquals(await verdict({ journeys: tests }), [1, "113 passed, 3 failed"]);
@@ -82,14 +83,14 @@ Deno.test(".ci/run goes on after a tier has failed, and reads the last totals of
   assertEquals(await verdict({ tests: [inner, 0] }), [0, "126 passed, 0 failed"]);
 });
 
-Deno.test(".ci/run counts each failed check, or one if the checks could not run", async () => {
+slow.test(".ci/run counts each failed check, or one if the checks could not run", async () => {
   const two =
     "FAILED    0.4 s  lint\nok   1.0 s  fmt\nFAILED   12.0 s  check\nFAILED: lint, check, of 3\n";
   assertEquals(await verdict({ checks: [two, 1] }), [1, "129 passed, 2 failed"]);
   assertEquals(await verdict({ checks: ["npm error\n", 1] }), [1, "129 passed, 1 failed"]);
 });
 
-Deno.test(".ci/run never succeeds if a tier has no tests, or fails without naming one", async () => {
+slow.test(".ci/run never succeeds if a tier has no tests, or fails without naming one", async () => {
   const none = "ok: 0 passed, 0 failed, in 1 s\n";
   for (const run of [["", 0], ["error: Module not found\n", 1], [none, 0]] as const) {
     assertEquals(await verdict({ tests: run }), [1, "124 passed, 1 failed"]);
@@ -99,7 +100,7 @@ Deno.test(".ci/run never succeeds if a tier has no tests, or fails without namin
   assertEquals(await verdict({ sim: [SIM[0], 1] }), [1, "129 passed, 1 failed"]);
 });
 
-Deno.test(".ci/run ends tests that hang, behind the name of the one that does", async () => {
+slow.test(".ci/run ends tests that hang, behind the name of the one that does", async () => {
   const busy = "busy     60.0 s  tests/journeys/a_test.ts: b ...";
   const { code, out } = await runCi({ journeys: [`${busy}\n`, 0], hang: true });
   assertEquals(code, 1);

@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { dirname, join, normalize } from "@std/path";
 import { projectFiles, ROOT } from "./files.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 /** The anchors that GitHub generates for a page's headings. */
 function anchorsOf(markdown: string): string[] {
@@ -13,7 +14,7 @@ function anchorsOf(markdown: string): string[] {
   );
 }
 
-Deno.test("every relative link of a page leads somewhere", async () => {
+slow.test("every relative link of a page leads somewhere", async () => {
   const files = await projectFiles(ROOT);
   const broken: string[] = [];
   let links = 0;

@@ -1,8 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { join } from "@std/path";
 import { projectFiles, ROOT } from "./files.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
-Deno.test("docs/reference/errors.md quotes messages that the program still has", async () => {
+slow.test("docs/reference/errors.md quotes messages that the program still has", async () => {
   const page = await Deno.readTextFile(join(ROOT, "docs/reference/errors.md"));
   const messages = Array.from(page.matchAll(/^\| `([^`]+)`/gm), ([, message = ""]) => message);
   assert(messages.length > 20);

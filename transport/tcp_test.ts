@@ -1,6 +1,7 @@
 import { assertEquals, assertLess, assertRejects } from "@std/assert";
 import { tcp } from "./tcp.ts";
 import { testTransport } from "../tests/rigs/transport_contract.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 testTransport("tcp", () => ({ transport: tcp, address: "127.0.0.1:0" }));
 
@@ -93,7 +94,7 @@ Deno.test("tcp: reads from its peers while many connections wait to be accepted"
   for (const end of [...ends, listener]) end?.close();
 });
 
-Deno.test("tcp: a dial that is aborted just as it connects leaves no socket open", async () => {
+slow.test("tcp: a dial that is aborted just as it connects leaves no socket open", async () => {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const address = `127.0.0.1:${listener.addr.port}`;
   // The timer and the dial are due in the same turn. A few rounds in 100 meet the race, and the sanitizer finds the socket.

@@ -8,6 +8,7 @@ import { tcp } from "./tcp.ts";
 import { tls as hastyTls, type TlsKeys, type TlsOptions } from "./tls.ts";
 import { tlsOver } from "./tls_over.ts";
 import type { Connection } from "./transport.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 const never = new AbortController().signal;
 const authority = new Authority();
@@ -50,7 +51,7 @@ Deno.test("tls() accepts no connection if the authority's certificate is empty",
   await assertRejects(() => transport.dial("127.0.0.1:1", never), Error, "authority is missing");
 });
 
-Deno.test("tls() limits how many connections are in their handshake, and keeps the others", async () => {
+slow.test("tls() limits how many connections are in their handshake, and keeps the others", async () => {
   const transport = tls({ keys: () => keys });
   const listener = await transport.listen("127.0.0.1:0");
   const near = await transport.dial(listener.address, never);

@@ -13,6 +13,7 @@ import {
   validateForeignMail,
   validateWireVersion,
 } from "./wire.ts";
+import { slow } from "../tests/rigs/slow.ts";
 
 function mail(from: string, to: string, message: AnyMessage): Frame {
   return { kind: "mail", envelope: { from: agentId(from), to: agentId(to), message } };
@@ -47,7 +48,7 @@ const gridFrame: fc.Arbitrary<Frame> = fc.oneof(
 );
 const dialect = fc.constantFrom<Dialect>("grid", "numeric");
 
-Deno.test("wire: what is formatted is parsed to the same frame", () => {
+slow.test("wire: what is formatted is parsed to the same frame", () => {
   fc.assert(
     fc.property(gridFrame, (frame) => {
       assertEquals(parseFrame(formatFrame(frame, "grid"), "grid"), frame);
@@ -73,7 +74,7 @@ Deno.test("wire: no frame makes two lines, or one with less than two words", () 
   }));
 });
 
-Deno.test("parseFrame: never throws, whatever the line", () => {
+slow.test("parseFrame: never throws, whatever the line", () => {
   const verbs = fc.constantFrom(
     "ping ",
     "msg ",

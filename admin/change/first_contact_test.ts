@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { askStatus } from "../ask_status.ts";
 import { awaitFirstContact, nothingHeard } from "./first_contact.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** What the box has heard if it stops listening before any timer is due, or else "listens". */
 async function heardAtOnce(answers) {
@@ -18,7 +19,7 @@ async function heardAtOnce(answers) {
   return first;
 }
 
-Deno.test("a box with an empty disk listens only until an answer is enough", async () => {
+slow.test("a box with an empty disk listens only until an answer is enough", async () => {
   const [vague, sure] = [{ box: "a" }, { box: "b", expects: true }];
   assertEquals(await heardAtOnce([vague, sure]), [vague, sure]);
   assertEquals(await heardAtOnce([vague]), "listens");

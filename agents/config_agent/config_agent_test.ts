@@ -12,6 +12,7 @@ import { Host } from "../../core/host/host.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { readConfigAgent, relationOf, withConfigAgents } from "./on_box.ts";
 import { configAgent } from "./config_agent.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const old = ["a", "b", "c"];
 const next = ["b", "c", "d"];
@@ -90,7 +91,7 @@ function race(seed, { forgetsVotes = false } = {}) {
 
 const winnersOf = ({ entered }) => new Set([...entered.values()].flat().map(([id]) => id));
 
-Deno.test("config agents agree on one of two changes, finish it, and fall silent", () => {
+slow.test("config agents agree on one of two changes, finish it, and fall silent", () => {
   const winners = new Set();
   for (let seed = 1; seed <= 30; seed++) {
     const run = race(seed);
@@ -105,7 +106,7 @@ Deno.test("config agents agree on one of two changes, finish it, and fall silent
   assertEquals(winners, new Set(["x", "y"]));
 });
 
-Deno.test("canary: config agents that forget their votes let both changes begin", () => {
+slow.test("canary: config agents that forget their votes let both changes begin", () => {
   const seeds = Array.from({ length: 300 }, (_, seed) => seed);
   assert(seeds.some((seed) => winnersOf(race(seed, { forgetsVotes: true })).size > 1));
 });

@@ -13,6 +13,7 @@ import { World } from "../../sim/world/world.ts";
 import { asNew } from "../new_group.ts";
 import { builtIns } from "../registry.ts";
 import { withParts } from "../replicated/definitions.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const keyed = z.object({ name: z.union([z.string(), z.number()]) });
 const counter = defineAgent({
@@ -96,7 +97,7 @@ function site(home: object = homes["one box"], attrs: object = {}, seed = 1n) {
   return { world, http, begin, finish, post, marks };
 }
 
-Deno.test("gateway lets its agent forget the answers after one long call", () => {
+slow.test("gateway lets its agent forget the answers after one long call", () => {
   const { world, begin, finish, post } = site();
   const waiting = begin("/counter/slow", { name: "a", ms: 15_000 });
   for (let name = 0; name < 1100; name++) {
@@ -187,7 +188,7 @@ for (const [where, home] of Object.entries(homes)) {
     assertEquals(marks(), [1, 2]);
   });
 
-  Deno.test(`gateway: under faults a request counts once, and certain is true, on ${where}`, () => {
+  slow.test(`gateway: under faults a request counts once, and certain is true, on ${where}`, () => {
     const seen = new Set<string>();
     for (let seed = 1n; seed <= 5n; seed++) runUnderFaults(home, seed, seen);
     for (const each of ["200", "500 true", "503 false", "cut"]) assert(seen.has(each), each);

@@ -10,6 +10,7 @@ import { asNew } from "../new_group.ts";
 import { builtIns } from "../registry.ts";
 import { withParts } from "../replicated/definitions.ts";
 import { advanceListing, beginListing, pageLengthMax, partialAnswer } from "./listing.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const keyed = z.object({ slug: z.string() });
 const article = defineAgent({
@@ -115,7 +116,7 @@ for (const [where, home] of Object.entries(homes)) {
   });
 }
 
-Deno.test("gateway adds up a count of several steps", () => {
+slow.test("gateway adds up a count of several steps", () => {
   const { call } = site();
   for (let at = 0; at < 1100; at++) call("../put", { slug: `n${at}`, at, tags: ["all"] });
   assertEquals(call("countBy", { field: "tags", limit: 1 }).counts, [{

@@ -13,6 +13,7 @@ import type { GobbyOutcome, GobbyResult } from "./machine/result.ts";
 import { longest } from "../../tests/rigs/gobby_trial.ts";
 import { makeGobbyService, type ServiceState } from "./service.ts";
 import { type ServiceCall, serviceResult } from "./service_operation.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** A service that gets one operation after the other, as from a server. */
 class Served {
@@ -81,7 +82,7 @@ class Served {
 const tight = lengthsOf(7500);
 
 for (const [name, each] of Object.entries({ default: lengths, tight })) {
-  Deno.test(`gobby_service tells all that it has accepted, with ${name} lengths`, () => {
+  slow.test(`gobby_service tells all that it has accepted, with ${name} lengths`, () => {
     const most = each.page;
     const text = (length: number) =>
       fc.tuple(fc.constantFrom("v", "\n", "\u0001", "\u6f22", "\ud83d"), fc.nat(length))

@@ -7,6 +7,7 @@ import {
   SimulatedGroup as PaxosGroup,
 } from "../../tests/rigs/paxos_group.ts";
 import { groupOf, put, stored } from "../../tests/rigs/vr_group.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 function pairsOf(replicas: number): [string, string][] {
   const ids = Array.from({ length: replicas }, (_, index) => `br${index}`);
@@ -35,7 +36,7 @@ for (const replicas of [3, 4, 5]) {
     }
   });
 
-  Deno.test(`paxos: with any link of ${replicas} members cut, one leader stays, and all keep up`, () => {
+  slow.test(`paxos: with any link of ${replicas} members cut, one leader stays, and all keep up`, () => {
     for (const [a, b] of pairsOf(replicas)) {
       const group = new PaxosGroup({ members: replicas });
       group.ask(paxosPut("a", "1"));

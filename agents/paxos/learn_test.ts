@@ -7,7 +7,7 @@ import {
   put,
   SimulatedGroup,
 } from "../../tests/rigs/paxos_group.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 
 const large = "v".repeat(60_000);
 const count = 100;
@@ -44,7 +44,7 @@ verySlow.test("a member that is behind learns under load, from one snapshot and 
   assertEquals(group.member("r0").ballot.round, round);
 });
 
-Deno.test("a member goes on with a snapshot after its own crash, and that of the sender", () => {
+slow.test("a member goes on with a snapshot after its own crash, and that of the sender", () => {
   const { group, parts } = groupWithLaggard();
   // An audit gives both members a checkpoint at the same slot.
   group.runFor(15_000);

@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { SimulatedGroup } from "../../tests/rigs/paxos_group.ts";
 import { leader, p2b, put, request } from "../../tests/rigs/paxos_member.ts";
 import { deferredMax, gapMs, runMin } from "../group/leader/thrift.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** A leader that defers for r2 from its next request on. `ask` returns what the acceptors were sent. */
 function inRun(attrs = {}) {
@@ -46,7 +47,7 @@ Deno.test("deferred proposals leave before a long one, a ping or a handover", ()
   assertEquals(leaving.sent(), ["r2 p2a", "r1 lead"]);
 });
 
-Deno.test("no answered operation is lost if any member dies while proposals are deferred", () => {
+slow.test("no answered operation is lost if any member dies while proposals are deferred", () => {
   const load = { machine: "counter", clients: 1, operations: 150, thinkMs: 0 };
   const calm = new SimulatedGroup(load);
   calm.runUntil(() => calm.done === 1, 10_000, "all operations");

@@ -6,7 +6,7 @@ import { type AgentDefinition, defineAgent } from "../../core/definitions/define
 import { messageOf } from "../../core/error.ts";
 import { formatRequest } from "../../sim/workload/asker.ts";
 import { boxes, ChangingCode } from "../../tests/rigs/changing_code.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 
 const sale = z.object({ price: z.int(), tip: z.int().optional(), note: z.string().optional() });
 const protocol = { sell: sale, total: z.object({ total: z.int(), version: z.int() }) };
@@ -220,7 +220,7 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(sell(1), [2, 2]);
   });
 
-  Deno.test(`${consensus}: old code that is behind gets its checkpoint from old code`, () => {
+  slow.test(`${consensus}: old code that is behind gets its checkpoint from old code`, () => {
     const { grid, sell } = open();
     grid.start(first, next);
     grid.world.crash(second);

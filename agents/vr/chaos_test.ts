@@ -4,6 +4,7 @@ import { assert } from "@std/assert";
 import type { Json } from "../../core/data/data.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { type GroupOptions, SimulatedGroup } from "../../tests/rigs/vr_group.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const safetyMs = 3000;
 const livenessMs = 60_000;
@@ -303,11 +304,11 @@ class Faults {
 const runs = Number(Deno.env.get("VR_RUNS") ?? 12);
 const first = BigInt(Deno.env.get("VR_SEED") ?? 1);
 
-Deno.test("vr_replica: random faults lose nothing, and do not stop the group", () => {
+slow.test("vr_replica: random faults lose nothing, and do not stop the group", () => {
   for (let seed = first; seed < first + BigInt(runs); seed++) runSeed(seed);
 });
 
-Deno.test("vr_replica: nor do they while one quick client makes the primary thrifty", () => {
+slow.test("vr_replica: nor do they while one quick client makes the primary thrifty", () => {
   for (let seed = first; seed < first + BigInt(Math.ceil(runs / 4)); seed++) {
     runSeed(seed, {
       replicas: seed % 2n === 0n ? 5 : 3,

@@ -3,6 +3,7 @@ import { fc } from "../../tests/rigs/fast_check.ts";
 import { countedMs } from "../group/lease.ts";
 import { countMail, found, get, groupOf, put } from "../../tests/rigs/vr_group.ts";
 import type { VrRules } from "./rules.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 Deno.test("countedMs() ends before the promise does, however wrong the two clocks are", () => {
   const leases = fc.integer({ min: 0, max: 60_000 });
@@ -81,7 +82,7 @@ function tellOfDeposedPrimary(
   group.checkCounter();
 }
 
-Deno.test("lease: a primary that was deposed answers no reads", () => {
+slow.test("lease: a primary that was deposed answers no reads", () => {
   const seeds = Array.from({ length: 10 }, (_, index) => BigInt(index));
   for (const seed of seeds) tellOfDeposedPrimary(seed, {});
   // It is random whether the old primary or the others time out first.
@@ -94,7 +95,7 @@ Deno.test("lease: a primary that was deposed answers no reads", () => {
   );
 });
 
-Deno.test("lease: a primary whose machine was suspended answers no reads", () => {
+slow.test("lease: a primary whose machine was suspended answers no reads", () => {
   // The monotonic clock runs at half speed, so by that clock the lease ends too late.
   const attrs = { leaseMs: 600, viewChangeMs: 500 };
   for (let seed = 0n; seed < 10n; seed++) tellOfDeposedPrimary(seed, {}, attrs, -500_000);

@@ -5,6 +5,7 @@ import { lengths } from "../../core/data/lengths.ts";
 import { found, get, groupOf, put } from "../../tests/rigs/vr_group.ts";
 import { replica, says, stateOf } from "../../tests/rigs/vr_replica.ts";
 import { vrRules } from "./rules.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const value = "v".repeat(50_000);
 
@@ -33,7 +34,7 @@ Deno.test("after a crash of all replicas, a view begins without sending the log 
   assert(seen.sent < 20_000, `${seen.sent} characters`);
 });
 
-Deno.test("a replica that has missed a view and a long log writes it in parts, also across a crash", () => {
+slow.test("a replica that has missed a view and a long log writes it in parts, also across a crash", () => {
   const group = groupOf();
   group.ask(put("a", "1"));
   group.world.crash("br2");

@@ -9,6 +9,7 @@ import {
   type SimulatedGroup,
   stored,
 } from "../../tests/rigs/vr_group.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 function statuses(group: SimulatedGroup): string[] {
   return [...group.replicas, ...group.spares].map((id) => group.replica(id)?.status ?? "down");
@@ -222,7 +223,7 @@ Deno.test("lost disk: a replica starts with an empty disk only when it is told t
   assertEquals(statuses(group), ["spare", "spare", "spare"]);
 });
 
-Deno.test("reconfiguration: a new primary sends no PREPARE before its disk knows of the view", () => {
+slow.test("reconfiguration: a new primary sends no PREPARE before its disk knows of the view", () => {
   const group = groupOf({ spares: 1, clients: 3, operations: 200, machine: "counter", thinkMs: 0 });
   group.runFor(20);
   group.world.line("admin", "r3 r0 r1 r2");

@@ -13,6 +13,7 @@ import {
   type SimulatedGroup,
 } from "../../tests/rigs/vr_group.ts";
 import { vrReplica } from "../built_in_replicas.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const large = "v".repeat(60_000);
 
@@ -93,7 +94,7 @@ function groupUnderLoad(options: Partial<GroupOptions> = {}): SimulatedGroup {
   return group;
 }
 
-Deno.test("state transfer ends under load, with one checkpoint and the primary that there was", () => {
+slow.test("state transfer ends under load, with one checkpoint and the primary that there was", () => {
   const group = groupUnderLoad();
   const view = group.replica("r1")?.view;
   const parts = partsTo(group, "r0");
@@ -110,7 +111,7 @@ Deno.test("state transfer ends under load, with one checkpoint and the primary t
   assertEquals(group.replica("r1")?.view, view);
 });
 
-Deno.test("state transfer goes on after a crash of the replica that fetches, and of the one that sends", () => {
+slow.test("state transfer goes on after a crash of the replica that fetches, and of the one that sends", () => {
   const group = groupUnderLoad({ clients: 0 });
   const parts = partsTo(group, "r0");
   group.world.start("br0");
@@ -128,7 +129,7 @@ Deno.test("state transfer goes on after a crash of the replica that fetches, and
   assertEquals(group.ask(get("k99")), found(`${large}99`));
 });
 
-Deno.test("checkpoint() keeps no more characters than it should, however few operations they are", () => {
+slow.test("checkpoint() keeps no more characters than it should, however few operations they are", () => {
   const group = groupOf();
   putLarge(group, 200);
   const { log, checkpoint } = group.replica("r0")?.durable ?? { log: [] };

@@ -10,6 +10,7 @@ import { speaker, subscription } from "../../tests/rigs/speaker.ts";
 import { Box } from "../box.ts";
 import { silent } from "../telemetry/logger.ts";
 import { emitLimits } from "./attempt_channel.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 async function start(speak: Activities<typeof speaker>["speak"], text = "") {
   const clock = new TestClock();
@@ -34,7 +35,7 @@ async function start(speak: Activities<typeof speaker>["speak"], text = "") {
   return { clock, events, send, ended: ended.promise, [Symbol.asyncDispose]: () => box.close() };
 }
 
-Deno.test("an activity that awaits emit loses nothing", async () => {
+slow.test("an activity that awaits emit loses nothing", async () => {
   await using run = await start(async (_, { emit }) => {
     for (let at = 0; at < 3000; at++) await emit({ type: "token", text: `${at}`.padEnd(1000) });
     return "";
@@ -43,7 +44,7 @@ Deno.test("an activity that awaits emit loses nothing", async () => {
   assertEquals(run.events.map(({ text }) => Number(text)), [...Array(3000).keys()]);
 });
 
-Deno.test("an activity that does not await emit loses the oldest events, and subscribers are told", async () => {
+slow.test("an activity that does not await emit loses the oldest events, and subscribers are told", async () => {
   await using run = await start((_, { emit }) => {
     for (let at = 0; at < 10_000; at++) emit({ type: "token", text: "x".repeat(1000) });
     return "";

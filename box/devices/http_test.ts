@@ -4,6 +4,7 @@ import { FailingTransport } from "../../tests/rigs/failing_transport.ts";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { agent, bench, json, plain, readAll, send } from "../../tests/rigs/http_bench.ts";
 import { tcp } from "../../transport/tcp.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 Deno.test("HttpServers hands a request over whole, and answers it once", async () => {
   await using a = await bench();
@@ -166,7 +167,7 @@ const refused: readonly [number, string][] = [
   [431, `GET / HTTP/1.1\r\nHost: a\r\n${"x: 1\r\n".repeat(200)}\r\n`],
 ];
 
-Deno.test("HttpServers refuses what could be read in two ways, and what is too long", async () => {
+slow.test("HttpServers refuses what could be read in two ways, and what is too long", async () => {
   await using a = await bench({ lingerMs: 20 });
   for (const [status, text] of refused) {
     const connection = await a.connect();
@@ -416,7 +417,7 @@ Deno.test("HttpServers hands over any request as it was sent, and no text of an 
   );
 });
 
-Deno.test("HttpServers answers or closes, whichever bytes of a request are wrong", async () => {
+slow.test("HttpServers answers or closes, whichever bytes of a request are wrong", async () => {
   await using a = await bench({ requestMs: 100, answerMs: 100, lingerMs: 5 }, tcp, ["http://a"]);
   const whole = "PUT /a HTTP/1.1\r\nHost: a\r\nOrigin: http://a\r\nContent-Length: 2\r\n\r\n{}";
   const changes = fc.array(fc.tuple(fc.nat(whole.length - 1), fc.nat(255)), { maxLength: 3 });

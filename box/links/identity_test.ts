@@ -16,6 +16,7 @@ import { tls, type TlsKeys } from "../../transport/tls.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { eventually } from "../../tests/eventually.ts";
 import { certify } from "../../admin/keys/certificates.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** Prints whatever reaches it. */
 const diary = defineAgent({
@@ -68,7 +69,7 @@ const asClient = (name: string) =>
   `hello {"ovid":1,"client":"${name}"}\nmail ${name} diary {"type":"note","by":"${name}"}\n`;
 const request = (method: string) => `${method} / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n`;
 
-Deno.test("Box with certificates: only the right one reaches an agent, a master port, or an HTTP port", async () => {
+slow.test("Box with certificates: only the right one reaches an agent, a master port, or an HTTP port", async () => {
   const own = await authority.own;
   const foreign = new Authority();
   const keys = await authority.keysFor("box", boxA);

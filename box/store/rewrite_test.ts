@@ -6,6 +6,7 @@ import { seededRandom } from "../../core/random.ts";
 import { type Change, rowsIn, tables } from "../../core/store.ts";
 import { StoreFolder } from "./folder.ts";
 import { loadModules } from "./sqlite.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** A store of several slices, whose rows with "SECRET" are deleted. */
 async function filled() {
@@ -43,7 +44,7 @@ async function filled() {
   };
 }
 
-Deno.test("rewrite() drops deleted text, and keeps what is written meanwhile", async () => {
+slow.test("rewrite() drops deleted text, and keeps what is written meanwhile", async () => {
   await using rig = await filled();
   const { stores, store, model } = rig;
   assert(rig.hasSecret());
@@ -63,7 +64,7 @@ Deno.test("rewrite() drops deleted text, and keeps what is written meanwhile", a
   assert(!rig.hasSecret() && !rig.hasDraft());
 });
 
-Deno.test("rewrite() waits for a view and for another connection", async () => {
+slow.test("rewrite() waits for a view and for another connection", async () => {
   await using rig = await filled();
   const { stores, store } = rig;
   const [view, other] = [stores.view(store.name), rig.connect()];
@@ -82,7 +83,7 @@ Deno.test("rewrite() waits for a view and for another connection", async () => {
   assert(!rig.hasSecret());
 });
 
-Deno.test("rewrite() never makes damage look sound", async () => {
+slow.test("rewrite() never makes damage look sound", async () => {
   await using rig = await filled();
   const { stores, store } = rig;
   const damage = (sql: string) => {
@@ -102,7 +103,7 @@ Deno.test("rewrite() never makes damage look sound", async () => {
   assert(!rig.hasDraft());
 });
 
-Deno.test("rewrite() ends when its store closes, and leaves no draft", async () => {
+slow.test("rewrite() ends when its store closes, and leaves no draft", async () => {
   await using rig = await filled();
   let closed: Promise<unknown> | undefined;
   const onProgress = () => void (closed ??= rig.stores.closeAllBut(new Set()));

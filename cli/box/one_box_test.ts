@@ -1,10 +1,11 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { isOverSoon } from "./one_box.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const never = new Promise<void>(() => {});
 const now = Promise.resolve();
 
-Deno.test("a box whose disk hangs ends soon after a second signal", async () => {
+slow.test("a box whose disk hangs ends soon after a second signal", async () => {
   assertEquals(await isOverSoon(never, now, now), false);
 });
 

@@ -11,6 +11,7 @@ import type { Deployment } from "./deployment.ts";
 import { kubernetesManifest } from "./kubernetes.ts";
 import { systemdUnit } from "./systemd.ts";
 import { assignVolumes, type System } from "./volumes.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const signs = [
   ...["\n", "\r", "\u0085", "\u2028", "\u2029", "\ufffe", "\x1b", "\t", " ", "é", "😀", "a"],
@@ -57,7 +58,7 @@ Deno.test("systemdUnit() passes any path as one word, without a new line, variab
   }));
 });
 
-Deno.test("composeFile() passes any name as it is, without a new line or variable", () => {
+slow.test("composeFile() passes any name as it is, without a new line or variable", () => {
   const fileOf = (name: string) => composeFile(deploymentOf("compose", name), `x${name}`);
   fc.assert(fc.property(text, (name) => {
     const file = fileOf(name);
@@ -71,7 +72,7 @@ Deno.test("composeFile() passes any name as it is, without a new line or variabl
   }));
 });
 
-Deno.test("kubernetesManifest() passes any name through Kubernetes and the shell as it is", () => {
+slow.test("kubernetesManifest() passes any name through Kubernetes and the shell as it is", () => {
   const plain = commentCount(kubernetesManifest(deploymentOf("kubernetes", "a")));
   fc.assert(
     fc.property(text, text, (name, plugin) => {

@@ -6,6 +6,7 @@ import { agentId } from "../../core/id.ts";
 import { boldStretch, graphSvg, layOutGraph, textWidth, tooLargeToDraw } from "./svg.ts";
 import { graphMermaid } from "./mermaid.ts";
 import { graphOf, type GridGraph } from "./model.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const examples = new URL("../../examples/", import.meta.url);
 
@@ -90,7 +91,7 @@ Deno.test("textWidth: has room for wide letters, as a browser measures them in b
   }
 });
 
-Deno.test("graphSvg: equal grids give equal pictures, and names are text, whatever is in them", async () => {
+slow.test("graphSvg: equal grids give equal pictures, and names are text, whatever is in them", async () => {
   const id = `<script>&"'`;
   const hostile = () => graphOf(gridOf({ [id]: { ...at(5000), type: "]]><b>" }, b: at(5001) }));
   const svg = await graphSvg(hostile(), "<i>");
@@ -177,6 +178,6 @@ Deno.test("a graph with too many agents, boxes or arrows is refused before its l
   assertStringIncludes(tooLargeToDraw(ringOf(1001, 1)) ?? "", "1001 agents");
 });
 
-Deno.test("the quick layout of a large graph has a path for each link", async () => {
+slow.test("the quick layout of a large graph has a path for each link", async () => {
   assertEquals((await layOutGraph(ringOf(70, 3))).links.length, 70);
 });

@@ -8,11 +8,12 @@ import { readCertificate } from "../../admin/keys/certificates.ts";
 import { command } from "./keys.ts";
 import { clientHere, openTransport } from "../../admin/keys/security.ts";
 import { warnOfExpiry } from "../grid/security.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const security = { ca: "keys/ca.crt", cert: "keys/{name}.crt", key: "keys/{name}.key" };
 const agents = { 1: { type: "dummy", box: "10.0.0.1:5000" } };
 
-Deno.test("ovid keys: keeps existing files, and only their owner reads private keys", async () => {
+slow.test("ovid keys: keeps existing files, and only their owner reads private keys", async () => {
   const folder = await Deno.makeTempDir({ prefix: "ovid-keys-" });
   const file = join(folder, "grid.json");
   const keys = async (...args: string[]) => {
@@ -130,7 +131,7 @@ async function withKeys(grid: object) {
   };
 }
 
-Deno.test("ovid keys --renew renews every client, and changes no right", async () => {
+slow.test("ovid keys --renew renews every client, and changes no right", async () => {
   for (const cert of ["keys/{name}.crt", "{name}/tls.crt", "keys/a-{name}-{name}.pem"]) {
     const grid = { agents, security: { ...security, cert } };
     await using folder = await withKeys(grid);

@@ -2,6 +2,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { stripAnsiCode } from "@std/fmt/colors";
 import { join, toFileUrl } from "@std/path";
 import { linuxTest } from "../../tests/rigs/linux.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const log = toFileUrl(join(import.meta.dirname ?? "", "log.ts")).href;
 
@@ -27,7 +28,7 @@ Deno.test("openLog(): standard error has no colours in a pipe, and debug lines o
   assertEquals(await write({ debug: true }), ["debug a\ninfo b\nwarn c\nerror d\n", ""]);
 });
 
-Deno.test("openLog(): a text can neither begin a line nor reach the terminal as an escape", async () => {
+slow.test("openLog(): a text can neither begin a line nor reach the terminal as an escape", async () => {
   const act = String.raw`log.warn("x\nerror forged\r\x1b[2J\x9b");`;
   const [text] = await write({ debug: false }, act);
   assertStringIncludes(text, "warn x\n    error forged\\r\\u001b[2J\\u009b\ninfo e");
@@ -35,7 +36,7 @@ Deno.test("openLog(): a text can neither begin a line nor reach the terminal as 
   assertStringIncludes(json, String.raw`"x\nerror forged\r\u001b[2J\u009b"`);
 });
 
-Deno.test("openLog(): a file keeps what it had, and gets each line with its time", async () => {
+slow.test("openLog(): a file keeps what it had, and gets each line with its time", async () => {
   const folder = await Deno.makeTempDir();
   try {
     const file = join(folder, "new", "box.log");

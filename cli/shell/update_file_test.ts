@@ -1,6 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { join } from "@std/path";
 import { updateFile } from "./files.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 Deno.test("updateFile() keeps other processes out until the file has its new text", () => {
   const folder = Deno.makeTempDirSync({ prefix: "ovid_update_" });
@@ -41,7 +42,7 @@ Deno.test("updateFile() writes to what is not a file, and does not replace it", 
   }
 });
 
-Deno.test("updateFile() loses no change if several threads change a file at once", async () => {
+slow.test("updateFile() loses no change if several threads change a file at once", async () => {
   const folder = Deno.makeTempDirSync({ prefix: "ovid_update_" });
   const path = join(folder, "count");
   const code = `

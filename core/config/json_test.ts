@@ -3,6 +3,7 @@ import { fc } from "../../tests/rigs/fast_check.ts";
 import { readJson } from "./json.ts";
 import { type Path, showPath } from "./wording.ts";
 import type { Field, Finding } from "./field.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 type Fault = Finding & { path: Path; offset: number };
 
@@ -131,7 +132,7 @@ function twin(text: string): unknown {
   }
 }
 
-Deno.test("readJson: accepts what JSON.parse accepts, and nothing else", () => {
+slow.test("readJson: accepts what JSON.parse accepts, and nothing else", () => {
   const sign = fc.constantFrom(
     ...'{}[]:,"\\/*-+.eE0123456789 \n\r\tabtrufalsn\u00a0\u2028\ufeff\u0000',
     '"a"',

@@ -7,6 +7,7 @@ import { parseBox } from "./address.ts";
 import { checkGrid } from "./check.ts";
 import { parseGrid } from "./parse.ts";
 import { describeProblem } from "./problem.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const token = fc.oneof(
   fc.nat({ max: 40 }).map(String),
@@ -128,7 +129,7 @@ Deno.test("parseGrid: never throws on any text", () => {
   fc.assert(fc.property(text, survives), { numRuns: 1000 });
 });
 
-Deno.test("parseGrid: never throws on a grid with a change in it", () => {
+slow.test("parseGrid: never throws on a grid with a change in it", () => {
   const pieces = fc.constantFrom(
     ...[
       "",

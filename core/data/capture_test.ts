@@ -3,6 +3,7 @@ import { fc } from "../../tests/rigs/fast_check.ts";
 import { Capture, finish, slicingDefault } from "./capture.ts";
 import { copyData, decodeData, encodeData } from "./data.ts";
 import { readPieces } from "./reader.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const fine = { entriesMin: 1, length: 1 };
 
@@ -56,7 +57,7 @@ Deno.test("Capture keeps pieces short whatever has many parts, and writes small 
   assertEquals([...new Capture({ small: new Map([[1, 2]]) })].length, 1);
 });
 
-Deno.test("Capture writes the state as it was, whatever its owner does meanwhile", () => {
+slow.test("Capture writes the state as it was, whatever its owner does meanwhile", () => {
   type Entries = Map<string, { count: number; tags: string[] }>;
   const keys = ["a", "b", "c", "d", "e"];
   const started = {

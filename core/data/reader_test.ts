@@ -4,6 +4,7 @@ import { finish } from "./capture.ts";
 import { copyData, dataDepthMax, decodeData, encodeData } from "./data.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "./reader.ts";
 import { copyInSlices } from "./copy.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const texts = fc.string({ unit: fc.constantFrom(...'"\\,:[]{}$a'), maxLength: 5 });
 const names = fc.oneof(texts, fc.constantFrom("$map", "$object", "$bytes"));
@@ -52,7 +53,7 @@ function assertTwins([one, other]: readonly unknown[], text: string): void {
   assert(new Set(objectsIn(one)).isDisjointFrom(new Set(objectsIn(other))));
 }
 
-Deno.test("readOn() makes two copies of any data, wherever the pieces end", () => {
+slow.test("readOn() makes two copies of any data, wherever the pieces end", () => {
   const property = fc.property(data, fc.integer({ min: 1, max: 40 }), (value, size) => {
     const text = encodeData(value);
     assertTwins(read(text, size), text);

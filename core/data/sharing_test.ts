@@ -16,7 +16,7 @@ import { keepShared } from "./sharing.ts";
 import { isComplete, nextSlice, sliceData } from "./slices.ts";
 import { digestOf } from "./digest.ts";
 import { type Random, randomInteger, seededRandom } from "../random.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 import { searchSize } from "../../tests/rigs/search_size.ts";
 
 const pick = <T>(random: Random, all: readonly T[]) =>
@@ -129,7 +129,7 @@ function change(state: object, random: Random): void {
   else at.set("k2", value);
 }
 
-Deno.test("Capture writes shared objects as they were, by whichever way they are changed", () => {
+slow.test("Capture writes shared objects as they were, by whichever way they are changed", () => {
   const random = seededRandom(2n);
   for (let run = 0; run < 500; run++) {
     const state = drawState(random);
@@ -145,7 +145,7 @@ Deno.test("Capture writes shared objects as they were, by whichever way they are
   }
 });
 
-Deno.test("Capture cuts a state that may share objects into short pieces, and then frees its Maps", () => {
+slow.test("Capture cuts a state that may share objects into short pieces, and then frees its Maps", () => {
   const accounts = Array.from({ length: 20_000 }, (_, number) => ({ number }));
   const [byNumber, byName] = [
     new Map(accounts.entries()),

@@ -2,6 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { type Data, encodeData } from "./data.ts";
 import { isComplete, nextSlice, sliceData } from "./slices.ts";
 import { type Random, randomInteger, seededRandom } from "../random.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 function slicesOf(data: Data, length: number): string[] {
   const slices = sliceData(data);
@@ -36,7 +37,7 @@ function drawData(random: Random, depth: number): Data {
   return kind?.();
 }
 
-Deno.test("nextSlice() returns, slice by slice, what encodeData() does", () => {
+slow.test("nextSlice() returns, slice by slice, what encodeData() does", () => {
   const random = seededRandom(1n);
   let sliced = 0;
   for (let run = 0; run < 300; run++) {

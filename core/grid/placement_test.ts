@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertLessOrEqual } from "@std/assert";
 import { pick, randomInteger, seededRandom } from "../random.ts";
 import { hostOf, leadersOf, placeShards } from "./placement.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const boxesOn = (hosts, each = 1) =>
   Array.from({ length: hosts * each }, (_, n) => `10.0.0.${1 + Math.floor(n / each)}:${5000 + n}`);
@@ -53,7 +54,7 @@ Deno.test("placeShards() gives each shard all boxes in their order, if it has as
   assertEquals(leadersOf("orders", boxes, placement), [0, 1, 2, 0, 1]);
 });
 
-Deno.test("placeShards() moves hardly more than the replicas of the box that comes or goes", () => {
+slow.test("placeShards() moves hardly more than the replicas of the box that comes or goes", () => {
   const random = seededRandom(1n);
   let [moved, needed] = [0, 0];
   for (let trial = 0; trial < 40; trial++) {

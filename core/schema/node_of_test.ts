@@ -10,6 +10,7 @@ import { noFields, type Schema } from "./schema.ts";
 import { differencesOf } from "./state/differences.ts";
 import { typeOf } from "./state/type_of.ts";
 import { StateSchema } from "./updates/state_schema.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const counter = z.object({ n: z.int().default(0) });
 
@@ -56,7 +57,7 @@ Deno.test("dropUnknown() reads zod 3, also for an invalid value", () => {
   assertEquals(dropUnknown(list, [{ n: "1", role: "admin" }]), [{ n: "1" }]);
 });
 
-Deno.test("typeOf() ends for getters that make a new schema each time", () => {
+slow.test("typeOf() ends for getters that make a new schema each time", () => {
   const tree = (): z.ZodType =>
     z.object({
       get left() {

@@ -4,6 +4,7 @@ import { searchSize } from "../../tests/rigs/search_size.ts";
 import { z } from "zod";
 import { quickCheck } from "./quick_check.ts";
 import type { Schema } from "./schema.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** A schema of which all is known, and values of which many fit. */
 interface Sample {
@@ -112,7 +113,7 @@ function accepts(schema: z.ZodType, value: unknown): boolean | undefined {
   }
 }
 
-Deno.test("quickCheck() says yes only to what zod accepts", () => {
+slow.test("quickCheck() says yes only to what zod accepts", () => {
   fc.assert(
     fc.property(cases, ({ schema, value }) => {
       if (quickCheck(schema)(value)) assert(accepts(schema, value) !== false);
@@ -121,7 +122,7 @@ Deno.test("quickCheck() says yes only to what zod accepts", () => {
   );
 });
 
-Deno.test("quickCheck() says yes to nearly all that zod accepts", () => {
+slow.test("quickCheck() says yes to nearly all that zod accepts", () => {
   let accepted = 0;
   let quick = 0;
   fc.assert(

@@ -7,6 +7,7 @@ import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
 import { messageBytesMax } from "../data/lengths.ts";
 import { runLimits } from "./run.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** A workflow that waits for these tasks one after the other, and returns the last result. */
 const inTurn = (...makers) =>
@@ -99,7 +100,7 @@ const mistakes = {
 };
 
 for (const [words, mistake] of Object.entries(mistakes)) {
-  Deno.test(`a bug reaches no catch block, and is stuck until it is mended: ${words}`, () => {
+  slow.test(`a bug reaches no catch block, and is stuck until it is mended: ${words}`, () => {
     const run = flowRig(function* (flow) {
       try {
         yield* a(flow);

@@ -2,6 +2,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { printable } from "../../core/text/escape.ts";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { identityOf, parseMessage, readableBody } from "./message.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const line = (body: string) => `{"src":"n0","dest":"n1","body":${body}}`;
 
@@ -24,7 +25,7 @@ Deno.test("parseMessage() says what a node has printed in the place of a message
   ) assertThrows(() => parseMessage(printed), SyntaxError, fault);
 });
 
-Deno.test("parseMessage(): any message comes out as it went in, with integers of any size", () => {
+slow.test("parseMessage(): any message comes out as it went in, with integers of any size", () => {
   const id = fc.string({ unit: "binary" });
   const digits = fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n });
   fc.assert(fc.property(id, id, fc.jsonValue(), digits, (src, dest, value, number) => {

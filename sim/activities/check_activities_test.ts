@@ -3,7 +3,7 @@ import { type ActivityContext, NonRetryableError } from "../../core/contract/act
 import { checkActivities } from "./check_activities.ts";
 import { choices } from "./faults.ts";
 import type { CheckActivitiesOptions } from "./options.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 
 type Charge = (cents: number, context: ActivityContext) => unknown;
 type Bank = { charges: { key: string | null; cents: number }[]; limit?: number };
@@ -173,7 +173,7 @@ const sound: { [name: string]: [Charge, Partial<Options>?] } = {
 };
 
 for (const [name, [charge, options]] of Object.entries(sound)) {
-  Deno.test(`checkActivities() accepts ${name}`, async () => {
+  slow.test(`checkActivities() accepts ${name}`, async () => {
     const { trials, isComplete } = await check(charge, options);
     assert(isComplete && trials > 50, `${trials} trials`);
   });
@@ -183,7 +183,7 @@ verySlow.test("checkActivities() says when it has skipped sequences", async () =
   assertEquals((await check(right, { inputs: { charge: [5] }, faultsMax: 5 })).isComplete, false);
 });
 
-Deno.test("checkActivities() leaves fetch to the code beside it, and restores it", async () => {
+slow.test("checkActivities() leaves fetch to the code beside it, and restores it", async () => {
   const original = fetch;
   const mock = globalThis.fetch = () => Promise.resolve(new Response("beside"));
   try {

@@ -5,6 +5,7 @@ import { compareAnswers, describeWrongAnswer, findWrongAnswer } from "./expected
 import type { Call } from "./history.ts";
 import { checkLinearizable } from "./linearizable.ts";
 import { counterModel, kvModel, type Model } from "./model.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const total = (total: number) => ({ kind: "total", total });
 
@@ -45,7 +46,7 @@ Deno.test("findWrongAnswer() looks only at the key of the contradiction", () => 
   assertEquals([wrong?.expected, wrong?.seen], ['value to be "1"', "null"]);
 });
 
-Deno.test("findWrongAnswer() lists exactly the answers that the checker would accept", () => {
+slow.test("findWrongAnswer() lists exactly the answers that the checker would accept", () => {
   const random = seededRandom(1n);
   const draw = (most: number) => randomInteger(random, 0, most);
   let found = 0;

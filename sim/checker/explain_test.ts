@@ -3,6 +3,7 @@ import { randomInteger, seededRandom } from "../../core/random.ts";
 import type { Call } from "./history.ts";
 import { checkLinearizable } from "./linearizable.ts";
 import { counterModel, type Model } from "./model.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** A counter as a user writes it, which tells nothing but `apply`. */
 const ownCounter: Model<{ total: number }> = {
@@ -51,7 +52,7 @@ function additions(
 /** A tenth of what a simulated run may spend. */
 const limits = { stepsMax: 500_000, configurationsMax: 50_000, shrinkStepsMax: 0 };
 
-Deno.test("checkLinearizable() decides 35 calls of a counter, however many overlap or have no answer", () => {
+slow.test("checkLinearizable() decides 35 calls of a counter, however many overlap or have no answer", () => {
   for (const model of [counterModel, ownCounter] as Model<unknown>[]) {
     for (const [seed, lostShare] of [0, 0, 0.5, 0.5, 0.8, 0.8].entries()) {
       const right = additions(ownCounter, seed, lostShare, 9);

@@ -3,6 +3,7 @@ import type { Json } from "../../core/data/data.ts";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { historyLines, isObject, parseHistory } from "./history.ts";
 import { parseHistoryFile } from "./history_file.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const callsIn = (text: string, name = "h") => [...parseHistoryFile(text, name).lines.keys()];
 
@@ -243,14 +244,14 @@ const anyHistory = fc.array(fc.tuple(fc.nat(3), anyValue), { minLength: 1, maxLe
   },
 );
 
-Deno.test("parseHistoryFile() gives the same calls for each format of a history", () => {
+slow.test("parseHistoryFile() gives the same calls for each format of a history", () => {
   fc.assert(fc.property(anyHistory, ({ calls, texts }) => {
     for (const text of texts) assertEquals(callsIn(text), calls, text);
     assertEquals(parseHistory(texts[0] ?? "", "h"), calls);
   }));
 });
 
-Deno.test("parseHistoryFile() reads a damaged text, or names a line in printable words", () => {
+slow.test("parseHistoryFile() reads a damaged text, or names a line in printable words", () => {
   fc.assert(fc.property(anyHistory, fc.nat(), fc.nat(5), anyText, ({ texts }, place, cut, junk) => {
     for (const text of texts) {
       const at = place % text.length;

@@ -4,6 +4,7 @@ import type { Call } from "./history.ts";
 import { checkLinearizable, type Verdict, verdictLines } from "./linearizable.ts";
 import { counterModel, kvModel, type Model } from "./model.ts";
 import { isEqual } from "../../core/data/equal.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const stored = { kind: "stored" };
 
@@ -147,7 +148,7 @@ Deno.test("checkLinearizable() begins with the initial state if fewer answers th
   assertEquals([verdict.clash, verdict.premise], [reads, "initial state"]);
 });
 
-Deno.test("checkLinearizable() uses the times of the other calls if fewer answers then contradict each other", () => {
+slow.test("checkLinearizable() uses the times of the other calls if fewer answers then contradict each other", () => {
   // The last addition counts twice. To try the 39 others in any order would take too long.
   let total = 0;
   const history = Array.from({ length: 40 }, (_, index) => {

@@ -17,7 +17,7 @@ import type { BoxStep } from "./state.ts";
 import { kvsSubject } from "../scenarios/kvs/explore.ts";
 import { impatientVr, vrSubject } from "../scenarios/vr/explore.ts";
 import { plainGrid } from "../world/plain_grid.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 
 /** `subject`, with a judge that reports a violation as soon as `is` is true of a step. */
 function reaching(subject: Subject, is: (step: BoxStep) => boolean): Subject {
@@ -72,7 +72,7 @@ Deno.test("explore() tells the shortest story of a quorum that is too small", ()
   assertStringIncludes(told.join("\n"), "r2 *  vr.view_change.completed");
 });
 
-Deno.test("explore() finds a new primary that takes the shortest log, and no story is shorter", () => {
+slow.test("explore() finds a new primary that takes the shortest log, and no story is shorter", () => {
   const subject = brokenVr({
     chooseLog: (votes) => [...votes].sort(([, a], [, b]) => a.op - b.op)[0]?.[0],
   });
@@ -85,7 +85,7 @@ Deno.test("explore() finds a new primary that takes the shortest log, and no sto
   assertEquals(explore(subject, { timers: 0 }).violation, undefined);
 });
 
-Deno.test("explore() makes a violation of a fault, such as a check that fails", () => {
+slow.test("explore() makes a violation of a fault, such as a check that fails", () => {
   const { violation } = explore(brokenVr({ cutLog: (log) => [...log] }));
   assertStringIncludes(violation?.what ?? "", "faults: ");
   assertStringIncludes(violation?.story.at(-1) ?? "", "FAULT");

@@ -16,6 +16,7 @@ import {
 } from "./schedule.ts";
 import { formatStep } from "./step_words.ts";
 import { aimedFaults, faultNames } from "../../core/config/fault_kinds.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const scene: FaultScene = {
   fromUs: 1000,
@@ -122,7 +123,7 @@ Deno.test("formatStep(): says when, what, to whom and for how long", () => {
 
 const seeds = Array.from({ length: 400 }, (_, index) => BigInt(index));
 
-Deno.test("drawWeather(): each kind of fault is there in about half of the seeds, or in its own share", () => {
+slow.test("drawWeather(): each kind of fault is there in about half of the seeds, or in its own share", () => {
   for (const kind of faultNames) {
     const count = seeds.filter((seed) => drawWeather(seed).faults.includes(kind)).length;
     const expected = ["straggler", "coldStart", "wrongClock", "damagedStore"].includes(kind)

@@ -7,6 +7,7 @@ import type { Scenario } from "../search/scenario.ts";
 import { formatScript, parseScript } from "./script.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatEvent } from "../world/event.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 function scenarioOf(name: string): Scenario {
   const scenario = builtInScenarios.get(name);
@@ -30,7 +31,7 @@ Deno.test("formatScript() writes what parseScript() has read", () => {
   }
 });
 
-Deno.test("a script happens at its moments, and changes nothing before them", () => {
+slow.test("a script happens at its moments, and changes nothing before them", () => {
   const scenario = scenarioOf("vr");
   const sizes = { replicas: 3, spares: 0, clients: 1, reconfigurations: 0, line: 0 };
   const linesOf = (text: string) => {
@@ -58,7 +59,7 @@ Deno.test("a script happens at its moments, and changes nothing before them", ()
   ]);
 });
 
-Deno.test("a script makes clients call, whatever asks for them", () => {
+slow.test("a script makes clients call, whatever asks for them", () => {
   for (const [name, box] of [["kvs", "c1"], ["vr", "box_c1"]] as const) {
     const calls: number[] = [];
     runScenario(scenarioOf(name), 1n, {

@@ -16,6 +16,7 @@ import { type PlainAgent, plainGrid } from "../world/plain_grid.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import { sometimesRunsMin, Summary } from "../report/summary.ts";
 import { defineWorkload } from "../workload/workload.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 function simulationOf(simulation: unknown): Simulation {
   const verdict = validate(simulationSchema, simulation);
@@ -84,7 +85,7 @@ function failures(scenario: ReturnType<typeof gridScenario>, seeds: number): Res
     .filter(({ verdict }) => verdict !== "fine");
 }
 
-Deno.test("mail: a late answer is never taken for that of a later request, without any id", () => {
+slow.test("mail: a late answer is never taken for that of a later request, without any id", () => {
   // Impatient clients give up just before they are answered.
   const few = { clients: [1, 2], requests: [1, 6], patienceMs: 5 };
   const impatient = { ...adding, workload: { ...adding.workload, ...few } };
@@ -98,7 +99,7 @@ Deno.test("mail: a late answer is never taken for that of a later request, witho
   assert(givenUp > 50, `${givenUp} requests given up`);
 });
 
-Deno.test("mail: the model finds a counter that forgets, one that counts twice, and one that is deaf", () => {
+slow.test("mail: the model finds a counter that forgets, one that counts twice, and one that is deaf", () => {
   const forgetful = failures(scenarioOf(counterGrid, counter({ lossy: true }), adding), 30);
   assert(forgetful.length > 5 && forgetful.every(({ verdict }) => verdict === "safety"));
   const doubled = failures(scenarioOf(counterGrid, counter(), { ...adding, faults: {} }), 30);
@@ -111,7 +112,7 @@ Deno.test("mail: the model finds a counter that forgets, one that counts twice, 
   );
 });
 
-Deno.test("mail: a request that is not judged is made, and the model does not see it", () => {
+slow.test("mail: a request that is not judged is made, and the model does not see it", () => {
   const withOne = (amount: number) => {
     const messages = [...adding.workload.messages, {
       message: { type: "add", amount },
@@ -359,7 +360,7 @@ function group(replica: AgentDefinition, founders = ["r1", "r2", "r3"]) {
 }
 
 for (const [name, replica] of [["vr", makeVrReplica()], ["paxos", makePaxosMember()]] as const) {
-  Deno.test(`gridScenario: a group of ${name} replicas of a plugin begins as with --new, and only once`, () => {
+  slow.test(`gridScenario: a group of ${name} replicas of a plugin begins as with --new, and only once`, () => {
     const scenario = group(replica);
     for (let seed = 1n; seed <= 20n; seed++) {
       const { verdict, failure } = runScenario(scenario, seed);

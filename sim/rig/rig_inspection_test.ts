@@ -2,6 +2,7 @@ import { assertEquals, assertObjectMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { rig } from "./rig.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const parts = {
   type: "job",
@@ -47,7 +48,7 @@ Deno.test("rig.list() filters and pages, also after a restart, and leaves no eff
   assertThrows(() => agent.list({ where: { wrod: 1 } }), TypeError, 'no field "wrod"');
 });
 
-Deno.test("rig.list() fills a page that is too long for one message", () => {
+slow.test("rig.list() fills a page that is too long for one message", () => {
   const keys = Array.from({ length: 400 }, (_, at) => `${1000 + at}`.padEnd(2000, "€"));
   const agent = rigWith(Object.fromEntries(keys.map((key) => [key, "x"])));
   agent.restart();

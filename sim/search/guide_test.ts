@@ -4,7 +4,7 @@ import { Coverage, Guide, type Trial } from "./guide.ts";
 import { type Changes, makePlan, requireScript } from "./plan.ts";
 import { runScenario } from "./run.ts";
 import { formatScript, parseScript } from "../faults/script.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 
 /** The runs of a guided search, and whether each has failed. */
 function* search(runs: number, changes: Changes = {}): Generator<Trial & { failed: boolean }> {
@@ -28,7 +28,7 @@ verySlow.test("Guide finds a bug that takes four crashes in a row, and as many n
   }
 });
 
-Deno.test("Guide adds only faults that the scenario and the user allow, as a script can write them", () => {
+slow.test("Guide adds only faults that the scenario and the user allow, as a script can write them", () => {
   const own = parseScript("kill@100+1=b2");
   const aimed = new Set<string>();
   for (const { seed, changes } of search(300, { without: ["powerCut"], script: own })) {

@@ -6,6 +6,7 @@ import { findInevitable } from "./inevitable.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { runScenario } from "./run.ts";
 import { defineScenario } from "./scenario.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const listener = defineAgent({
   type: "listener",
@@ -50,7 +51,7 @@ const scenario = defineScenario({
   },
 });
 
-Deno.test("findInevitable() finds the moment at which chance has decided", async () => {
+slow.test("findInevitable() finds the moment at which chance has decided", async () => {
   const changes = { without: faultNames };
   const seeds = Array.from({ length: 20 }, (_, index) => BigInt(index));
   const failing = seeds.filter((seed) =>

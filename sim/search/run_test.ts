@@ -17,7 +17,7 @@ import { failRun } from "../world/failure.ts";
 import { defineScenario, type Play, type Scenario, type Stage } from "./scenario.ts";
 import { type Candidate, screenOne, shrink, type ShrinkOptions } from "./shrink.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 
 type Sizes = "words" | "listeners";
 
@@ -152,7 +152,7 @@ Deno.test("runScenario(): the story of a failure ends with the messages that wer
   );
 });
 
-Deno.test("runScenario(): once the faults are over the core is up, connected, and left alone", () => {
+slow.test("runScenario(): once the faults are over the core is up, connected, and left alone", () => {
   for (let seed = 1n; seed <= 60n; seed++) {
     let over = Infinity;
     const scenario = makeScenario(({ world }) => {
@@ -244,7 +244,7 @@ verySlow.test("shrink(): leaves what a failure needs, and nothing else", async (
   assert(shrunk > 5);
 });
 
-Deno.test("shrink(): keeps to the bug that was found, and to the place where it was thrown", async () => {
+slow.test("shrink(): keeps to the bug that was found, and to the place where it was thrown", async () => {
   const ways: ((isRare: boolean, stage: Stage<Sizes>) => never | Play)[] = [
     (isRare) => {
       const subject = isRare ? "rare" : "common";

@@ -15,7 +15,7 @@ import {
   simulate,
   SimulationError,
 } from "../mod.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 import { searchSize } from "../../tests/rigs/search_size.ts";
 
 const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
@@ -98,7 +98,7 @@ const vault = defineAgent({
   },
 });
 
-Deno.test("simulate() needs no set-up, and names the handlers that never ran", async () => {
+slow.test("simulate() needs no set-up, and names the handlers that never ran", async () => {
   for (const place of [{ box: boxes[0] }, { boxes }]) {
     const grid = { agents: { it: { type: till("answers"), ...place } } };
     const { advice = [], reached } = await simulate(grid, { runs: 4 });
@@ -132,7 +132,7 @@ verySlow.test("a request may wait for another one or an alarm, while its caller 
   assertStringIncludes((await failureOf(gridOf(gate("last")))).failure, '{"type":"wait"');
 });
 
-Deno.test("clients use earlier answers, and a throw fails the run unless mayThrow has it", async () => {
+slow.test("clients use earlier answers, and a throw fails the run unless mayThrow has it", async () => {
   for (const place of [{ box: boxes[0] }, { boxes }]) {
     const agents = { it: { type: vault, ...place } };
     const { failure, command, message, seed } = await failureOf({ agents });
@@ -144,7 +144,7 @@ Deno.test("clients use earlier answers, and a throw fails the run unless mayThro
   }
 });
 
-Deno.test("simulate() takes imported invariants and stand-ins", async () => {
+slow.test("simulate() takes imported invariants and stand-ins", async () => {
   const type = till("answers");
   const bank = defineStandIn({
     name: "bank",

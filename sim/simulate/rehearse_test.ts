@@ -3,6 +3,7 @@ import { join } from "@std/path";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { rehearseChange } from "./rehearse.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const [a, b, c, d] = [1, 2, 3, 4].map((port) => `127.0.0.1:${port}`);
 
@@ -79,13 +80,13 @@ const one = { agents: { n: on(a) }, simulation };
 const two = { agents: { n: on(a), m: on(b) }, simulation };
 const passed = { runs: 8, notices: [] };
 
-Deno.test("an empty simulation rehearses a change that adds or removes an agent", async () => {
+slow.test("an empty simulation rehearses a change that adds or removes an agent", async () => {
   const [small, large] = [one, two].map(({ agents }) => ({ agents, simulation: {} }));
   assertEquals(await rehearse(small, large), passed);
   assertEquals(await rehearse(large, small), passed);
 });
 
-Deno.test("a rehearsal passes a sound change, and tells its progress", async () => {
+slow.test("a rehearsal passes a sound change, and tells its progress", async () => {
   const told = [];
   assertEquals(await rehearse(one, two, { onProgress: ({ runs }) => told.push(runs) }), passed);
   assertEquals(told, [1, 2, 3, 4, 5, 6, 7, 8]);
@@ -100,7 +101,7 @@ Deno.test("a rehearsal has one run however short its time, and ends by its signa
   await assertRejects(() => rehearse(one, two, { signal }), Error, "enough");
 });
 
-Deno.test("a failed rehearsal has the seed, the stages, a story and a command", async () => {
+slow.test("a failed rehearsal has the seed, the stages, a story and a command", async () => {
   const next = { agents: { n: on(a, { bonus: 1 }) }, simulation };
   const { story, notices } = await rehearse(one, next);
   assertEquals(notices, []);
@@ -114,13 +115,13 @@ Deno.test("a failed rehearsal has the seed, the stages, a story and a command", 
   assert(!story.includes("ovid.steward"), story);
 });
 
-Deno.test("the story of a change follows a plain agent from one box to several", async () => {
+slow.test("the story of a change follows a plain agent from one box to several", async () => {
   const agents = { n: { type: "durable", boxes: [a, b, c], attrs: { bonus: 1 } } };
   const { story } = await rehearse(one, { agents, simulation }, { timeMsMax: 0 });
   assertMatch(story, /^What happened to n\b[^]* n (starts again on|moves from) [^]* => append /m);
 });
 
-Deno.test("clients ask an agent that is added only once it is there", async () => {
+slow.test("clients ask an agent that is added only once it is there", async () => {
   const agents = { n: on(a), m: { type: "durable", boxes: [b, c, d] } };
   assertEquals(await rehearse(one, { agents, simulation: adding("m") }), passed);
 });
@@ -148,7 +149,7 @@ Deno.test("an agent that may not be killed may forget when its attrs change", as
   assertMatch((await rehearse(grid({}), grid({ bonus: 1 }))).story, / ovid sim new.json 1 --set/);
 });
 
-Deno.test("a fault of the old grid stops only a change that leaves it in", async () => {
+slow.test("a fault of the old grid stops only a change that leaves it in", async () => {
   const broken = { agents: { n: on(a, { bonus: 1 }) }, simulation };
   const mended = await rehearse(broken, one);
   assertEquals(mended.story, undefined);

@@ -5,6 +5,7 @@ import { z } from "zod";
 import { defineAgent, defineWorkflow } from "../../mod.ts";
 import { effectMark } from "../workload/generated.ts";
 import { simulate, SimulationError } from "../mod.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
 const box = boxes[0];
@@ -50,7 +51,7 @@ function account(tell, code: z.ZodType = z.string()) {
   });
 }
 
-Deno.test("clients send back a mailed code, on one box, on three and on shards", async () => {
+slow.test("clients send back a mailed code, on one box, on three and on shards", async () => {
   const type = account((ctx, code) => ctx.run("mail", { code }));
   for (const place of places) await assertReached({ it: { type, ...place } });
 });
@@ -91,7 +92,7 @@ Deno.test("clients use what an activity has returned", async () => {
   await assertReached({ it: { type, box } });
 });
 
-Deno.test("clients take an id to another agent, with the fields that it came with", async () => {
+slow.test("clients take an id to another agent, with the fields that it came with", async () => {
   const offer = { seller: z.email(), offerId: z.string(), cents: z.int().min(1000) };
   const seller = defineAgent({
     type: "seller",
@@ -204,7 +205,7 @@ const note = defineAgent({
   },
 });
 
-Deno.test("a refusal has no effect, and nor has an update to the same value", async () => {
+slow.test("a refusal has no effect, and nor has an update to the same value", async () => {
   for (const place of places) {
     const grid = { agents: { it: { type: note, ...place } } };
     const { reached } = await simulate(grid, { runs: 3, without: "all" });
@@ -215,7 +216,7 @@ Deno.test("a refusal has no effect, and nor has an update to the same value", as
   }
 });
 
-Deno.test("what clients have learnt in one run changes no other", async () => {
+slow.test("what clients have learnt in one run changes no other", async () => {
   const grid = { agents: { it: { type: note, box } } };
   const alone = await simulate(grid, { seed: 3, runs: 1 });
   await simulate(grid, { seed: 1, runs: 2 });

@@ -2,10 +2,11 @@ import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { OvidError } from "../../core/error.ts";
 import { projectPath, Workspace } from "../../tests/e2e/support.ts";
 import { simulate, type SimulateOptions } from "../mod.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const counter = (file: string) => projectPath("examples", "guide", "03_counter", file);
 
-Deno.test("simulate() fails if its runs miss a mark that the grid wants reached", async () => {
+slow.test("simulate() fails if its runs miss a mark that the grid wants reached", async () => {
   using workspace = new Workspace().copyAsIs("examples", "guide", "03_counter");
   const file = workspace.file("repaired.json");
   const grid = JSON.parse(Deno.readTextFileSync(file));

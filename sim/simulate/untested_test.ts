@@ -9,7 +9,7 @@ import { toFileUrl } from "@std/path";
 import { OvidError } from "../../core/error.ts";
 import { projectPath } from "../../tests/e2e/support.ts";
 import { shelves, unrunOfShelves } from "../../tests/rigs/shelves.ts";
-import { verySlow } from "../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../tests/rigs/slow.ts";
 import { simulate, type SimulateOptions, SimulationError } from "../mod.ts";
 
 const quick = { runs: 3, without: "all" } as const;
@@ -18,7 +18,7 @@ async function adviceOf(grid: Parameters<typeof simulate>[0], options: SimulateO
   return (await simulate(grid, { ...quick, ...options })).advice?.join("\n") ?? "";
 }
 
-Deno.test("simulate() names the lines that never ran, and the requests that changed nothing", async () => {
+slow.test("simulate() names the lines that never ran, and the requests that changed nothing", async () => {
   using folder = shelves();
   const advice = await adviceOf(folder.file("grid.json"));
   assertMatch(
@@ -30,7 +30,7 @@ Deno.test("simulate() names the lines that never ran, and the requests that chan
   assertEquals(await adviceOf(folder.file("grid.json")), advice);
 });
 
-Deno.test("counting lines changes no run, and what the test has run does not count", async () => {
+slow.test("counting lines changes no run, and what the test has run does not count", async () => {
   using folder = shelves();
   const { default: type } = await import(toFileUrl(folder.file("shelf.ts")).href);
   (await import(toFileUrl(folder.file("rules.ts")).href)).isFull(Infinity);
@@ -44,7 +44,7 @@ Deno.test("counting lines changes no run, and what the test has run does not cou
   await assertRejects(demanding, TypeError, "The lines of shelf are not counted");
 });
 
-Deno.test("failOnUntested fails on each kind, unless it is accepted", async () => {
+slow.test("failOnUntested fails on each kind, unless it is accepted", async () => {
   using folder = shelves((text) => text.replace("return true;", "$& // ovid: untested"));
   const failure = async (options: SimulateOptions) => {
     const error = await assertRejects(() => adviceOf(folder.file("grid.json"), options), OvidError);
@@ -85,7 +85,7 @@ Deno.test("simulate() refuses a demand that it cannot check", async () => {
   );
 });
 
-Deno.test("an agent still shares its variables with the test, and its lines are not counted then", async () => {
+slow.test("an agent still shares its variables with the test, and its lines are not counted then", async () => {
   using spying = shelves((text) =>
     text.replace("export function isFull", "export const seen: number[] = [];\n$&")
       .replace("  return false", "  seen.push(count);\n$&")
@@ -104,7 +104,7 @@ Deno.test("an agent still shares its variables with the test, and its lines are 
   assertStringIncludes(advice, "never changed anything: shelves.put, shelves.remove");
 });
 
-Deno.test("the lines of modules that import each other are counted", async () => {
+slow.test("the lines of modules that import each other are counted", async () => {
   using folder = shelves((text) => text.replace("export const limits", 'import "./shelf.ts"; $&'));
   assertStringIncludes(await adviceOf(folder.file("grid.json")), unrunOfShelves);
 });

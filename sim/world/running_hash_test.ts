@@ -2,6 +2,7 @@ import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import type { Json } from "../../core/data/data.ts";
 import { HashWords, RunningHash } from "./running_hash.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 function digest(...values: (Json | undefined)[]): string {
   const hash = new RunningHash();
@@ -84,7 +85,7 @@ Deno.test("RunningHash: what it remembers changes no digest", () => {
   }
 });
 
-Deno.test("RunningHash: hardly ever collides on small inputs", () => {
+slow.test("RunningHash: hardly ever collides on small inputs", () => {
   const digests = new Set<string>();
   for (let i = 0; i < 100_000; i++) digests.add(digest(i));
   assertEquals(digests.size, 100_000);

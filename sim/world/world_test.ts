@@ -21,6 +21,7 @@ import {
   speaker,
   wordsOf,
 } from "../../tests/sim/keeper_grid.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 Deno.test("World: carries lines from the terminal to the answer", () => {
   const world = makeWorld();
@@ -34,7 +35,7 @@ Deno.test("World: carries lines from the terminal to the answer", () => {
   assertEquals(world.mail.delivered, 4);
 });
 
-Deno.test("World: equal seeds give equal runs, byte for byte; others do not", () => {
+slow.test("World: equal seeds give equal runs, byte for byte; others do not", () => {
   const run = (seed: bigint) => {
     const world = makeWorld({ seed, network: { loss: 0.2, duplicate: 0.1, reorder: 0.1 } });
     for (let i = 0; i < 50; i++) world.at(i, () => say(world, `word ${i}`));
@@ -144,7 +145,7 @@ Deno.test("World.eof(): reaches the agent, which can then stop normally", () => 
   assertStringIncludes(world.transcript.lines().join("\n"), "speaker ends");
 });
 
-Deno.test("World: a run in which time stands still is ended", () => {
+slow.test("World: a run in which time stands still is ended", () => {
   const spinner = defineAgent({
     type: "spinner",
     doc: "Sets a timer of no length again and again.",

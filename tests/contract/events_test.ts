@@ -3,9 +3,10 @@
 import { deployments } from "./deployments.ts";
 import { checkEvents } from "./events.ts";
 import { Office } from "./offices.ts";
+import { slow } from "../rigs/slow.ts";
 
 for (const [where, home] of Object.entries(deployments)) {
-  Deno.test(`contract of events, ${where}, simulated`, async () => {
+  slow.test(`contract of events, ${where}, simulated`, async () => {
     await using office = await Office.open("simulated", home);
     await checkEvents(office);
   });

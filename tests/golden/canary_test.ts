@@ -10,6 +10,7 @@ import { storyOf } from "../../sim/stories/story.ts";
 import { vrCanaries } from "../canaries/vr.ts";
 import { withAgents } from "../rigs/with_agents.ts";
 import { names, read } from "./files.ts";
+import { slow } from "../rigs/slow.ts";
 
 /** The first story that changes with `cast`, or cannot be completed. */
 function changed(cast: Cast): string | undefined {
@@ -52,7 +53,7 @@ const untold = [
 
 for (const { name, scenario } of vrCanaries) {
   if (untold.includes(name)) continue;
-  Deno.test(`golden canary: ${name} changes a story`, () => {
+  slow.test(`golden canary: ${name} changes a story`, () => {
     assert(changed(brokenCast(scenario)) !== undefined);
   });
 }
@@ -61,6 +62,6 @@ Deno.test("golden canary: a store that answers before its sync changes its story
   assert(changed({ ...kvsCast, sendBeforeSync: true }) !== undefined);
 });
 
-Deno.test("golden canary: nothing changes where nothing is broken", () => {
+slow.test("golden canary: nothing changes where nothing is broken", () => {
   assertEquals(changed(kvsCast) ?? changed(vrCast), undefined);
 });

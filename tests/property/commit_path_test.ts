@@ -10,6 +10,7 @@ import { defineAgent } from "../../core/definitions/define.ts";
 import type { Append, Batch } from "../../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
 import { boxB, mail, makeHost } from "../rigs/hosts.ts";
+import { slow } from "../rigs/slow.ts";
 
 /** How many records of each agent the sender knows of, and how many words were said before. */
 const words = z.object({ known: z.record(z.string(), z.int()), number: z.int() });
@@ -138,6 +139,6 @@ function live(happens: readonly Event[]): void {
   assert(path.held === 0, "everything has left");
 }
 
-Deno.test("CommitPath lets out what follows from records on disk, and keeps the order of each agent", () => {
+slow.test("CommitPath lets out what follows from records on disk, and keeps the order of each agent", () => {
   fc.assert(fc.property(events, live), { numRuns: 2000 });
 });

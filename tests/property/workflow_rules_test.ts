@@ -6,6 +6,7 @@ import { agentOf } from "../../core/workflow/define.ts";
 import { FlowHost } from "../rigs/flow_host.ts";
 import { drawProgram, interpreter, play, type Scenario } from "../rigs/flow_programs.ts";
 import { searchSize } from "../rigs/search_size.ts";
+import { slow } from "../rigs/slow.ts";
 
 const isFork = (part) => ["all", "race", "shield"].includes(part?.kind);
 
@@ -102,7 +103,7 @@ function search(definition, seeds: bigint): Set<string> {
   return seen;
 }
 
-Deno.test("no step, error, cancel or signal of a drawn workflow vanishes", () => {
+slow.test("no step, error, cancel or signal of a drawn workflow vanishes", () => {
   const seen = search(agentOf(interpreter()), searchSize(50n, 600n));
   const expected = [
     "end done",

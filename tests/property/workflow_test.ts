@@ -4,6 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { flowRig } from "../rigs/flows.ts";
+import { slow } from "../rigs/slow.ts";
 
 const leaves = ["run", "run", "sleep", "yes", "no", "none", "throw"];
 const forks = ["all", "race", "shield", "then", "catch", "finally"];
@@ -44,7 +45,7 @@ function* traced(flow, task) {
   }
 }
 
-Deno.test("any workflow fits its replay, and leaves no task and no work behind", () => {
+slow.test("any workflow fits its replay, and leaves no task and no work behind", () => {
   const ends = new Set();
   for (let seed = 1n; seed <= 200n; seed++) {
     const random = seededRandom(seed);

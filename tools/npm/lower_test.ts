@@ -2,6 +2,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import ts from "typescript";
 import { ROOT } from "../files.ts";
 import { Lowering } from "./lower.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 /** Each gives the same with and without ponyfills. */
 const expressions = [
@@ -42,7 +43,7 @@ const lowering = new Lowering(
   ts.createProgram(texts.map((_, index) => pathOf(index)), options, host),
 );
 
-Deno.test("a source that is lowered for Node 20 gives the same values", async () => {
+slow.test("a source that is lowered for Node 20 gives the same values", async () => {
   const ponyfills = await import("./node/ponyfills.ts");
   for (const [index, expression] of expressions.entries()) {
     const [line = ""] = lowering.lower(pathOf(index)).split("\n");

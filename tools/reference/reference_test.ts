@@ -1,8 +1,9 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { fillBlocks, staleReferences } from "./main.ts";
 import { schemaTable } from "./schema_table.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
-Deno.test("the references in docs/ say what the code says", async () => {
+slow.test("the references in docs/ say what the code says", async () => {
   assertEquals([...(await staleReferences()).keys()], [], "Out of date; run deno task docs");
 });
 

@@ -5,6 +5,7 @@ import { LineDecoder } from "../lines.ts";
 import { Link, type LinkLimits } from "./link.ts";
 import { MemoryNetwork } from "../memory.ts";
 import type { Connection } from "../transport.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const limits: LinkLimits = { lineBytesMax: 1 << 20, queueCharactersMax: 1 << 20 };
 
@@ -96,7 +97,7 @@ Deno.test("Link.send(): refuses the newest lines while the queue is full, and lo
   });
 });
 
-Deno.test("Link: gives up its newest lines where a shorter queue needs the room, and keeps the order", async () => {
+slow.test("Link: gives up its newest lines where a shorter queue needs the room, and keeps the order", async () => {
   const backlog = new Backlog(400_000);
   await wired({ backlog, pipeBytesMax: 10 }, async ({ link, far }) => {
     await wired({ backlog, pipeBytesMax: 10 }, async (other) => {

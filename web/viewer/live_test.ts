@@ -3,6 +3,7 @@ import { LiveTrace, type Told } from "./live.ts";
 import { runningAt } from "./own.ts";
 import { bandAt } from "./stage.ts";
 import { causesOf } from "./run.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
 const [a, b] = ["127.0.0.1:1", "127.0.0.1:2"];
 
@@ -24,7 +25,7 @@ function rig() {
   return { live, tell, mail, state };
 }
 
-Deno.test("LiveTrace: a day of messages takes no more room than its last ones, and what led to them is known", () => {
+slow.test("LiveTrace: a day of messages takes no more room than its last ones, and what led to them is known", () => {
   const { live, tell, mail, state } = rig();
   for (const box of [a, b]) tell({ kind: "up", box });
   state(a, "ann", { view: 7, log: ["x"] });

@@ -7,8 +7,9 @@ import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { defineScenario } from "../../sim/search/scenario.ts";
 import { traceRun } from "./trace.ts";
+import { slow } from "../../tests/rigs/slow.ts";
 
-Deno.test("traceRun() has all events of the run, its calls, and what led to each answer", () => {
+slow.test("traceRun() has all events of the run, its calls, and what led to each answer", () => {
   const scenario = builtInScenarios.get("kvs");
   assert(scenario !== undefined);
   const { events } = runScenario(scenario, 1n);

@@ -4,6 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { plainGrid } from "../../../sim/world/plain_grid.ts";
 import { World } from "../../../sim/world/world.ts";
 import { threePhaseCommit } from "./three_phase_commit.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const servers = ["0", "1", "2"];
 const changes = 8;
@@ -51,7 +52,7 @@ function run(seed: bigint): { told: (string | undefined)[]; songs: string[][] } 
   return { told, songs };
 }
 
-Deno.test("three_phase_commit: all servers decide alike, and as the master was told", () => {
+slow.test("three_phase_commit: all servers decide alike, and as the master was told", () => {
   const counts = { commit: 0, abort: 0, unknown: 0 };
   for (let seed = 1n; seed <= 60n; seed++) {
     const { told, songs: [songs = [], ...others] } = run(seed);

@@ -15,6 +15,7 @@ import { mail } from "../../../tests/rigs/hosts.ts";
 import { asNew } from "../../new_group.ts";
 import { builtIns } from "../../registry.ts";
 import { withParts } from "../definitions.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const [a, b, c, d] = [1, 2, 3, 4].map((port) => `127.0.0.1:${port}` as BoxId) as BoxId[];
 
@@ -217,7 +218,7 @@ for (const { from, to, old, next } of moves) {
   });
 }
 
-Deno.test("a record that is longer than any message follows the state", () => {
+slow.test("a record that is longer than any message follows the state", () => {
   const boxes = new Boxes({ box: a }, { boxes: [b, c, d] });
   boxes.finish(0, 1);
   boxes.put(a, 1, long(1).repeat(30));
@@ -238,7 +239,7 @@ Deno.test("the new place does not open while the old one has not closed", () => 
   assertEquals(boxes.texts, ["note 1", "note 2"]);
 });
 
-Deno.test("boxes that run the new file too early do not open a group whose data are still to come", () => {
+slow.test("boxes that run the new file too early do not open a group whose data are still to come", () => {
   const boxes = new Boxes({ box: a }, { boxes: [b, c, d] });
   boxes.put(a, 1);
   boxes.finish(0, 1);
@@ -266,7 +267,7 @@ Deno.test("a box that lags behind cannot make a closed group write, and its mail
   assertEquals([boxes.answers, boxes.texts], [[1, 2], ["note 1", "note 2"]]);
 });
 
-Deno.test("a single box reads an arrival from its disk at every point, from records and snapshots", () => {
+slow.test("a single box reads an arrival from its disk at every point, from records and snapshots", () => {
   for (let parts = 1; parts <= 5; parts++) {
     const boxes = new Boxes({ box: a }, { box: b });
     for (const number of [1, 2, 3]) boxes.put(a, number, long(number));

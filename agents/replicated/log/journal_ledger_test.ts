@@ -16,6 +16,7 @@ import { survivorOf } from "../../stored_replica.ts";
 import { withParts } from "../definitions.ts";
 import { latestDonor } from "../restore/refounded.ts";
 import { DraftStores } from "../restore/draft_stores.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const counterOf = (version = 1, more = {}) =>
   defineAgent({
@@ -76,7 +77,7 @@ function open(consensus: string, code = counterOf(), snapshots: "often" | "never
 }
 
 for (const consensus of ["vr", "paxos"]) {
-  Deno.test(`${consensus}: a replica has no store on disk before the first record of a ledger`, () => {
+  slow.test(`${consensus}: a replica has no store on disk before the first record of a ledger`, () => {
     const { grid, replicas, add, sum } = open(consensus);
     const named = () => {
       for (let count = 0; count < 30; count++) sum();
@@ -90,7 +91,7 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(named(), [...boxes]);
   });
 
-  Deno.test(`${consensus}: a takeover neither copies nor reads the remembered answers`, () => {
+  slow.test(`${consensus}: a takeover neither copies nor reads the remembered answers`, () => {
     const [few, many] = [5, 200].map((keys) => {
       const { grid, add, leading, dataOf, journalOf } = open(consensus);
       for (let key = 0; key < keys; key++) add(`${key}`);

@@ -7,6 +7,7 @@ import { validateShape } from "../../../core/host/records/stored_state.ts";
 import { formatRequest } from "../../../sim/workload/asker.ts";
 import { boxes, ChangingCode } from "../../../tests/rigs/changing_code.ts";
 import { journalOf } from "./journal.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const diaryWith = (more: object = {}) =>
   defineAgent({
@@ -53,7 +54,7 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals([write(4), journal().term], [4, 1]);
   });
 
-  Deno.test(`${consensus}: a group with members of 0.1.0 takes long steps, in format 4`, () => {
+  slow.test(`${consensus}: a group with members of 0.1.0 takes long steps, in format 4`, () => {
     const { grid, code, write, journal } = open();
     for (const each of replicas) grid.ofFormat4.add(each);
     grid.ask("diary", { type: "write", key: "a", pages: 1, again: 3 });
@@ -63,7 +64,7 @@ for (const consensus of ["vr", "paxos"]) {
   });
 
   for (const [kind, more] of Object.entries({ plain: {}, keyed: { keyedBy: "key" } })) {
-    Deno.test(`${consensus}: a failover within a bundle leaves nothing of the step of a ${kind} agent`, () => {
+    slow.test(`${consensus}: a failover within a bundle leaves nothing of the step of a ${kind} agent`, () => {
       const { grid, code, write, tell, journal } = open(diaryWith(more));
       assertEquals(write(1), 1);
       const leader = replicas.indexOf(String(grid.leader()?.["leader"]));

@@ -3,6 +3,7 @@ import { fc } from "../../../tests/rigs/fast_check.ts";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { advanceList, beginList } from "../../messages/list_steps.ts";
 import { keysIn, rowKeyOf } from "../../store.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const indexes = [
   ({ notes }) => ({ last: notes.at(-1), count: notes.length % 3 }),
@@ -57,7 +58,7 @@ const move = fc.oneof(
   },
 );
 
-Deno.test("a list has what a filter of all entities has, through flushes, throws, restarts and other code", () => {
+slow.test("a list has what a filter of all entities has, through flushes, throws, restarts and other code", () => {
   const limits = fc.constantFrom(null, {}, { entities: 1 });
   fc.assert(
     fc.property(limits, fc.array(move, { minLength: 40, maxLength: 80 }), (limits, moves) => {
@@ -216,7 +217,7 @@ Deno.test("an ordered page, and a narrow range in another order, read few rows",
   }
 });
 
-Deno.test("a page reads few rows, and a step ends though two filters hardly meet", () => {
+slow.test("a page reads few rows, and a step ends though two filters hardly meet", () => {
   const agent = filled(
     10_000,
     ({ notes }) => ({ first: notes[0], last: notes.at(-1), count: notes.length }),

@@ -14,6 +14,7 @@ import {
   imagesOf,
   type JournalContent,
 } from "./journal_format.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const text = new TextEncoder();
 const latin = new TextDecoder("latin1");
@@ -175,7 +176,7 @@ Deno.test("decodeJournal: takes an old block behind the last group for a torn ta
   });
 });
 
-Deno.test("decodeJournal: puts any single flipped bit right, and says where", () => {
+slow.test("decodeJournal: puts any single flipped bit right, and says where", () => {
   const [header = 0] = sample.ends;
   for (let offset = 0; offset < sample.bytes.length; offset++) {
     for (let bit = 0; bit < 8; bit++) {

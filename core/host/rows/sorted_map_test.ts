@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { fc } from "../../../tests/rigs/fast_check.ts";
 import { SortedMap } from "./sorted_map.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 Deno.test("SortedMap.keys() lists a range in both directions while blocks split and empty", () => {
   const keyOf = (number) => String(10_000 + number);
@@ -25,7 +26,7 @@ Deno.test("SortedMap.keys() lists a range in both directions while blocks split 
   );
 });
 
-Deno.test("SortedMap.keysInRuns() gives each key of a large Map once, while they are deleted", () => {
+slow.test("SortedMap.keysInRuns() gives each key of a large Map once, while they are deleted", () => {
   const map = new SortedMap();
   for (let number = 40_000; number > 0; number--) map.set(`${number}`, 0);
   for (const key of map.keysInRuns()) assertEquals(map.delete(key), true);

@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { requestField } from "../../contract/tags.ts";
 import { agentId } from "../../id.ts";
 import { callerLimits, CallerQueues } from "./caller_queues.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 function start() {
   const refused: number[] = [];
@@ -41,7 +42,7 @@ Deno.test("CallerQueues refuses requests while too many bytes wait", () => {
   assertEquals([refused, queues.size], [[129], 128]);
 });
 
-Deno.test("CallerQueues holds a limited number of messages", () => {
+slow.test("CallerQueues holds a limited number of messages", () => {
   const { refused, add } = start();
   for (let count = 1; count < callerLimits.count; count++) add(4 + count, {});
   assertEquals([add(2, {}), add(3, {}), add(4, { leftMs: 1 }), refused], [true, false, true, [4]]);

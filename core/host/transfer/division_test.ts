@@ -8,6 +8,7 @@ import { shardOf } from "../../grid/shard.ts";
 import { concerns, joinShares, shareOf, sourcesOf } from "./division.ts";
 import { workRules } from "../work_rules.ts";
 import { requestLimits } from "../requests/retention.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const job = z.object({ key: z.string(), job: z.int() });
 const ways = ["now", "alarm", "activity", "self", "other"];
@@ -171,7 +172,7 @@ const acts = fc.oneof(
   act("change", 3, { name: names, into: counts, skewMs: fc.constantFrom(0, -2000, 2000) }),
 );
 
-Deno.test("through any changes of the shards, each request, question, alarm and activity takes effect once", () => {
+slow.test("through any changes of the shards, each request, question, alarm and activity takes effect once", () => {
   const script = fc.array(acts, { minLength: 40, maxLength: 120 });
   const property = fc.property(counts, counts, script, (a, b, script) => {
     const plant = new Plant(a, b);
@@ -270,7 +271,7 @@ Deno.test("a later answer finds the shard that has taken its question over, whic
   assertEquals(plant.open, []);
 });
 
-Deno.test("a question that has moved is not held back, though no shard acknowledges its session", () => {
+slow.test("a question that has moved is not held back, though no shard acknowledges its session", () => {
   const plant = new Plant(undefined, undefined);
   const ask = (number, acked, session) => {
     const tag = [number, 0, acked, { durable: true, ...session !== undefined && { session } }];
@@ -363,7 +364,7 @@ Deno.test("a joined session refuses what an old shard may have forgotten, and no
   assertEquals(latest, [90, 80, 50]);
 });
 
-Deno.test("joined sessions do not end their generation at once, unless they are too many", () => {
+slow.test("joined sessions do not end their generation at once, unless they are too many", () => {
   const heavy = (name, share, older = new Map()) => {
     const recent = new Map([[name, sessionOf(share * requestLimits.weight)]]);
     return storedWith({ recent, older, latest: [90, 80, 10] });

@@ -8,6 +8,7 @@ import type { ActivityStart } from "../../contract/activity.ts";
 import { formatNeededBy } from "../../contract/stored_format.ts";
 import { keysIn } from "../../store.ts";
 import { defineWorkflow } from "../../workflow/define.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const byLetter = (input: string) => input[0];
 const schemas = { input: z.string(), output: z.null() };
@@ -133,7 +134,7 @@ Deno.test("queue: a deploy that adds, changes or removes it applies to pending w
   assertEquals(jobs.deploy(codeOf(undefined)), ["a2", "b1", "b2", "b3"]);
 });
 
-Deno.test("queue: a backlog is sorted over many steps, and a crash in between loses no order", () => {
+slow.test("queue: a backlog is sorted over many steps, and a crash in between loses no order", () => {
   const jobs = new Jobs(codeOf(undefined));
   const inputs = Array.from({ length: 2400 }, (_, index) => `${index}`);
   jobs.run(...inputs);
@@ -202,7 +203,7 @@ Deno.test("queue: values that are long, or look like parts of row keys, stay apa
   assertEquals(jobs.drain(jobs.deploy()), [...first, ...second]);
 });
 
-Deno.test("queue: a start and a result read little of a backlog, of one value or of many", () => {
+slow.test("queue: a start and a result read little of a backlog, of one value or of many", () => {
   for (const by of [() => "one", (input) => input >> 1]) {
     const jobs = new Jobs(codeOf({ by }, { concurrency: 1 }));
     for (let from = 0; from < 3000; from += 500) {
@@ -274,7 +275,7 @@ const queues = [
   ...[1, 2, Infinity].map((concurrency) => ({ by: byLetter, concurrency })),
 ];
 
-Deno.test("queue: a host starts what a plain list allows, and leaves no room unused", () => {
+slow.test("queue: a host starts what a plain list allows, and leaves no room unused", () => {
   const steps = fc.array(fc.tuple(fc.constantFrom(...acts), fc.nat(59)), {
     minLength: 60,
     maxLength: 80,

@@ -3,8 +3,9 @@ import { z } from "zod";
 import { differencesOf } from "./differences.ts";
 import { quickFitOf } from "./quick_fit.ts";
 import { typeOf } from "./type_of.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
-Deno.test("quickFitOf() passes no value with a difference, and each other one that is in order", () => {
+slow.test("quickFitOf() passes no value with a difference, and each other one that is in order", () => {
   const type = typeOf(z.object({
     a: z.string().optional(),
     b: z.array(z.object({ n: z.int().default(1) })),

@@ -5,6 +5,7 @@ import { z } from "zod";
 import { Accounts } from "../../../tests/rigs/stored.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 const [text, texts] = [z.string().default(""), z.array(z.string()).default([])];
 
@@ -54,7 +55,7 @@ const changes = {
 };
 
 for (const [what, next] of Object.entries(changes)) {
-  Deno.test(`upgrade() converts an agent that has apply: ${what}`, () => {
+  slow.test(`upgrade() converts an agent that has apply: ${what}`, () => {
     for (let seed = 1n; seed <= 180n; seed++) {
       const random = seededRandom(seed);
       const limits = [null, {}, { rows: 1 }][Number(seed % 3n)];

@@ -7,6 +7,7 @@ import type { Call } from "../../../sim/checker/history.ts";
 import { txnListAppend, txnRwRegister } from "../workloads/txn.ts";
 import { txnDefaults, type TxnOptions, type Workload } from "../workload.ts";
 import { models } from "./models.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
 type Step = [verb: string, key: number, value: Json];
 
@@ -194,7 +195,7 @@ function simulate(workload: Workload, seed: number, count: number, isSnapshot: b
 }
 
 for (const workload of canaries.keys()) {
-  Deno.test(`${workload.doc}: no model blames a serial database`, () => {
+  slow.test(`${workload.doc}: no model blames a serial database`, () => {
     const names = [...models.keys()];
     for (let seed = 0; seed < 100; seed++) {
       const calls = simulate(workload, seed, 100, false);
@@ -204,7 +205,7 @@ for (const workload of canaries.keys()) {
     }
   });
 
-  Deno.test(`${workload.doc}: snapshots pass as what they are, and show only write skew`, () => {
+  slow.test(`${workload.doc}: snapshots pass as what they are, and show only write skew`, () => {
     const found = new Set<string | undefined>();
     for (let seed = 0; seed < 100; seed++) {
       const calls = simulate(workload, seed, 100, true);

@@ -2,8 +2,9 @@ import { assertEquals, assertGreater } from "@std/assert";
 import { comparable } from "../registry.ts";
 import { measure } from "../../search/measure.ts";
 import { comparedScenario, stepsOf } from "./compare.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 
-Deno.test("stepsOf() shows that an operation takes both protocols as many steps as their papers say", () => {
+slow.test("stepsOf() shows that an operation takes both protocols as many steps as their papers say", () => {
   for (const [name, definition] of comparable) {
     const { verdict, waits, messages } = measure(comparedScenario(name, definition), [5n]);
     const { delays, syncs } = stepsOf(definition);
@@ -14,7 +15,7 @@ Deno.test("stepsOf() shows that an operation takes both protocols as many steps 
   }
 });
 
-Deno.test("comparedScenario() gives the same for the same seed", () => {
+slow.test("comparedScenario() gives the same for the same seed", () => {
   const answered = [...comparable].map(([name, definition]) =>
     measure(comparedScenario(name, definition), [9n])
   );

@@ -7,7 +7,7 @@ import type { BoxState } from "../../explore/state.ts";
 import { choicesOf } from "../../explore/whole.ts";
 import { leaseSubject as subject } from "./explore.ts";
 import { boxId } from "../../world/plain_grid.ts";
-import { verySlow } from "../../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../../tests/rigs/slow.ts";
 
 function broken(rules: Partial<LeaseRules>) {
   return withAgents(subject, makeLeaseNode({ ...leaseRules, ...rules }));
@@ -23,7 +23,7 @@ verySlow.test("explore() goes through all of lease, with a timer or with a crash
   assertGreater(crash.states, 10_000);
 });
 
-Deno.test("explore() reaches an owner in lease, and a second one after the first", () => {
+slow.test("explore() reaches an owner in lease, and a second one after the first", () => {
   const owners = new Set<string>();
   const watched: typeof subject = {
     ...subject,
@@ -37,13 +37,13 @@ Deno.test("explore() reaches an owner in lease, and a second one after the first
   assertEquals([...owners].sort(), ["n1", "n2"]);
 });
 
-Deno.test("explore() finds an acceptor of a lease that votes as soon as it has started", () => {
+slow.test("explore() finds an acceptor of a lease that votes as soon as it has started", () => {
   const { violation } = explore(broken({ firstVoteAt: (startedAt) => startedAt }), { timers: 0 });
   assertStringIncludes(violation?.what ?? "", "owns the lease while");
   assertEquals(violation?.story.some((line) => line.includes("crashes")), true);
 });
 
-Deno.test("explore() finds an owner of a lease that takes slow and fast clocks for right", () => {
+slow.test("explore() finds an owner of a lease that takes slow and fast clocks for right", () => {
   const bounds = { timers: 1, crashes: 0 };
   const { violation } = explore(broken({ countedMs: (leaseMs) => leaseMs }), bounds);
   assertEquals(violation?.what, "n2 owns the lease while n1 does");

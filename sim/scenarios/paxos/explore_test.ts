@@ -4,7 +4,7 @@ import type { PaxosRules } from "../../../agents/paxos/rules.ts";
 import { explore } from "../../../tests/rigs/explore.ts";
 import { withAgents } from "../../../tests/rigs/with_agents.ts";
 import { impatientPaxos, paxosSubject as subject } from "./explore.ts";
-import { verySlow } from "../../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../../tests/rigs/slow.ts";
 
 function broken(rules: Partial<PaxosRules>) {
   return withAgents(subject, makePaxosMember({ rules: { ...impatientPaxos, ...rules } }));
@@ -16,7 +16,7 @@ Deno.test("explore() goes through all of paxos in which no timer fires, and find
   assertGreater(states, 300);
 });
 
-Deno.test("explore() tells the shortest stories of broken rules of paxos", () => {
+slow.test("explore() tells the shortest stories of broken rules of paxos", () => {
   const stories: readonly [Partial<PaxosRules>, steps: number, what: string][] = [
     [{ pollSize: ({ asked }) => asked.size }, 1, "r1 takes slot 1 for decided"],
     [{ promiseRecord: () => undefined }, 0, "which its disk does not know"],

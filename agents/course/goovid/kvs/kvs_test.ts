@@ -9,7 +9,7 @@ import { searchSize } from "../../../../tests/rigs/search_size.ts";
 import { kvsClient } from "./client.ts";
 import { kvsReplica } from "./replica.ts";
 import { kvsTty } from "./tty.ts";
-import { verySlow } from "../../../../tests/rigs/slow.ts";
+import { slow, verySlow } from "../../../../tests/rigs/slow.ts";
 
 const seeds = searchSize(400, 5000);
 const canarySeeds = 60;
@@ -110,7 +110,7 @@ function caught(replica: AgentDefinition, options?: Partial<WorldOptions>): stri
   return faults;
 }
 
-Deno.test("kvs: a replica that forgets what it has executed is found out", () => {
+slow.test("kvs: a replica that forgets what it has executed is found out", () => {
   const forgetful: AgentDefinition = {
     ...kvsReplica,
     apply: (durable, record) => kvsReplica.apply?.(durable, { ...Object(record), mark: undefined }),
@@ -118,11 +118,11 @@ Deno.test("kvs: a replica that forgets what it has executed is found out", () =>
   assertStringIncludes(caught(forgetful).join("\n"), "executed twice");
 });
 
-Deno.test("kvs: a disk whose syncs lie is found out", () => {
+slow.test("kvs: a disk whose syncs lie is found out", () => {
   assert(caught(kvsReplica, { disk: { syncs: false } }).length > 0);
 });
 
-Deno.test("kvs: with a replica that takes text alone, answers that come late are not mixed up", () => {
+slow.test("kvs: with a replica that takes text alone, answers that come late are not mixed up", () => {
   const { text = () => undefined } = kvsReplica.on;
   const textual: AgentDefinition = { ...kvsReplica, on: { text } };
   let sent = 0;

@@ -4,6 +4,7 @@ import type { Json } from "../../../../core/data/data.ts";
 import { type Rig, rig } from "../../../../sim/rig/rig.ts";
 import { keyLengthMax, valueLengthMax } from "./command.ts";
 import { kvsReplica, originsMax, storeLengthMax } from "./replica.ts";
+import { slow } from "../../../../tests/rigs/slow.ts";
 
 function replica(attrs: { [name: string]: Json } = {}): Rig {
   return rig(kvsReplica, { id: "300", attrs, routes: { "200": { "200": 2 } }, peers: ["201"] });
@@ -164,7 +165,7 @@ Deno.test("kvs_replica refuses keys and values beyond their limits, with a reaso
   ]);
 });
 
-Deno.test("kvs_replica: the store has a size limit, and an overwrite counts the difference", () => {
+slow.test("kvs_replica: the store has a size limit, and an overwrite counts the difference", () => {
   const agent = replica();
   const value = "v".repeat(valueLengthMax - 8);
   const count = storeLengthMax / valueLengthMax;
@@ -185,7 +186,7 @@ Deno.test("kvs_replica: the store has a size limit, and an overwrite counts the 
   assertEquals(kinds.map((text) => text.includes("stored")), [false, true, true, false]);
 });
 
-Deno.test("kvs_replica remembers a limited number of origins", () => {
+slow.test("kvs_replica remembers a limited number of origins", () => {
   const agent = replica();
   for (let i = 0; i < originsMax; i++) agent.deliver("200", put(1, "v", { origin: `o${i}` }));
   agent.take();
