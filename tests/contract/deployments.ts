@@ -17,6 +17,7 @@ import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker
 import { World } from "../../sim/world/world.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { throwIfFailed } from "../rigs/box_failure.ts";
+import { searchSize } from "../rigs/search_size.ts";
 import { probe, requests } from "./probe.ts";
 
 const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as BoxId[];
@@ -30,6 +31,16 @@ export const deployments = {
   "shards": { boxes, shard: { by: "key", into: 4 } },
   "shards with copies": { boxes: fiveBoxes, shard: { by: "key", into: 6, copies: 3 } },
 };
+
+/**
+ * The deployments that run on real boxes. Three of them cover a single box, both consensus
+ * protocols and shards. The simulator and the nightly run take all five.
+ */
+export const realDeployments = searchSize<Record<string, object>>({
+  "one box": deployments["one box"],
+  "three boxes by Paxos": deployments["three boxes by Paxos"],
+  "shards with copies": deployments["shards with copies"],
+}, deployments);
 
 /** What a row of the contract does with a grid, wherever that runs. */
 export interface Deployed {

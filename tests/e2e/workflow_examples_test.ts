@@ -1,12 +1,15 @@
 // `ovid sim` of each workflow in examples/.
 
 import { assertEquals } from "@std/assert";
+import { searchSize } from "../rigs/search_size.ts";
 import { ovid, projectPath } from "./support.ts";
+
+const runs = searchSize("5", "20");
 
 for (const name of ["saga", "approval", "fan_out", "daily"]) {
   Deno.test(`ovid sim passes examples/workflows/${name}, and reaches all its steps`, async () => {
     const grid = projectPath("examples", "workflows", name, "grid.json");
-    const { code, stdout } = await ovid(["sim", grid, "1", "--runs", "20", "--jobs", "1"]);
+    const { code, stdout } = await ovid(["sim", grid, "1", "--runs", runs, "--jobs", "1"]);
     assertEquals([code, stdout.includes("never reached")], [0, false], stdout);
   });
 }

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { OperationError } from "../../../core/messages/operation_error.ts";
 import { faultsMax } from "../../../core/host/host.ts";
-import { deployments, Real } from "../deployments.ts";
+import { Real, realDeployments } from "../deployments.ts";
 import { add, everywhere, keep, look, type Rows, sumOf } from "../promises.ts";
 
 const real: Rows<Real> = {
@@ -69,7 +69,7 @@ const real: Rows<Real> = {
   },
 };
 
-for (const [where, home] of Object.entries(deployments)) {
+for (const [where, home] of Object.entries(realDeployments)) {
   const isReplicated = "boxes" in home;
   for (const [promise, row] of Object.entries({ ...everywhere, ...real })) {
     Deno.test(`contract, ${where}, real: ${promise}`, async () => {
