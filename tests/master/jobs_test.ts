@@ -3,6 +3,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { ovid, projectPath, Running } from "../e2e/support.ts";
 import { eventually } from "../eventually.ts";
+import { pluginText } from "../rigs/boxes.ts";
 import { Folder, freePorts } from "./support.ts";
 
 const dummies = (...ports) =>
@@ -59,6 +60,31 @@ Deno.test("ovid grade --jobs: a grid whose agents may have ports or files of the
   const { code, stdout, stderr } = await ovid(["grade", folder.path, "--jobs=2"]);
   assertEquals(code, 0, stdout + stderr);
   assertEquals(stderr.match(/cannot run beside other tests/g)?.length, 2, stderr);
+  assertMatch(stdout, /^a correct .*^b correct .*2 of 2 correct/ms);
+});
+
+Deno.test("ovid grade --jobs: scripts that run alone never compete for an agent's own port", async () => {
+  using folder = new Folder();
+  const port = freePorts(3);
+  const box = `127.0.0.1:${port + 1}`;
+  // The sleep would make two scripts overlap, if they ran side by side.
+  const script = `${box} start ${port}\nsleep 1000\n${box} alive`;
+  folder.write({
+    "grid.json": JSON.stringify({ own: { type: "./own.ts", box } }),
+    "own.ts": `${pluginText("own")}
+      if (Deno.args[0] === "box") {
+        const log = ${JSON.stringify(folder.file("log"))};
+        Deno.writeTextFileSync(log, "starts\\n", { append: true });
+        Deno.listen({ hostname: "127.0.0.1", port: ${port + 2} });
+        Deno.writeTextFileSync(log, "listens\\n", { append: true });
+      }`,
+    ...{ "a.input": script, "a.output": `alive ${box}` },
+    ...{ "b.input": script, "b.output": `alive ${box}` },
+  });
+  const { code, stdout, stderr } = await ovid(["grade", folder.path, "--jobs=2"]);
+  assertEquals(code, 0, stdout + stderr);
+  // On a busy machine a script may need its second run.
+  assertMatch(Deno.readTextFileSync(folder.file("log")), /^(starts\nlistens\n){2,4}$/);
 });
 
 Deno.test("ovid grade --jobs: with --process, a script begins after the ./stopall of the last one", async () => {

@@ -37,15 +37,22 @@ Deno.test("gobby_server begins its term and reads what it must time before it se
 Deno.test("gobby_server that starts again waits for the longest lease, and numbers its questions anew", () => {
   const setting = new Setting();
   const first = setting.asked?.["id"];
+  assertEquals(typeof first, "number");
+  const result = gobbyService.apply(setting.state, { ...setting.operation });
   const { server } = setting;
   const questions = () => server.take().sent.filter(({ to }) => to === "group");
   server.restart();
   server.advance(times.maxLeaseMs - 1);
   assertEquals(questions(), []);
   server.advance(100);
-  // An answer to the first one may still be on its way.
-  const [second] = questions();
-  assert(second !== undefined && second.message["id"] !== first);
+  const second = setting.asked?.["id"];
+  assertEquals([typeof second, setting.operation["kind"]], ["number", "beginTerm"]);
+  assertNotEquals(second, first);
+  // A late answer to the first question must not pass for an answer to the second.
+  server.deliver("group", { type: "result", id: first, outcome: { kind: "applied", result } });
+  assertEquals(questions(), []);
+  setting.carryOut();
+  assertEquals(setting.operation, { kind: "deadlines", term: 2, skip: 0 });
 });
 
 Deno.test("gobby_server refuses a lease that is longer than the longest", () => {

@@ -235,11 +235,25 @@ test(
   },
 );
 
-test("an activity that has succeeded cannot be cancelled", "call:x", ({ agent, act, end }) => {
-  agent.act("a", "note:broken");
-  end(done);
-  assertMatch(act("cancel").why, /^it has succeeded/);
-});
+test(
+  "an activity that has succeeded cannot be cancelled",
+  "call:x",
+  ({ agent, view, act, end, within, notes }) => {
+    agent.act("a", "note:broken");
+    end(done);
+    // The handler has thrown, which stops any other attempt.
+    assertEquals(within(1), ["cancel"]);
+    const before = view();
+    assertMatch(act("cancel").why, /^it has succeeded/);
+    assertEquals(view(), before);
+    // The mended handler gets the success once, and the activity does not run again.
+    agent.restart(accountOf({
+      onResult: { call: (_, { ok }, ctx) => ctx.append(`mended ${ok}`), other() {} },
+    }));
+    act("retry");
+    assertEquals([within(100_000), notes(), view()], [[], ["broken", "mended true"], undefined]);
+  },
+);
 
 Deno.test("a request fails if its question is cancelled, and no handler takes that", () => {
   const agent = new Accounts();
