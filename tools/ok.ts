@@ -8,11 +8,12 @@ import { testTier } from "./run_tests.ts";
 import { runSteps, type Step, withStepRunner } from "./steps.ts";
 import { GATE_TIERS } from "./tiers.ts";
 
-const CHECKS: readonly Step[] = [
+/** The static checks other than the type check. */
+export const CHECKS: readonly Step[] = [
   { name: "lint", args: ["lint"] },
   { name: "fmt", args: ["fmt", "--check"] },
   { name: "layers", args: ["run", "-A", "tools/layers.ts"] },
-  { name: "tidy", args: ["run", "-A", "tools/tidy.ts"] },
+  { name: "tidy", args: ["run", "-A", "tools/tidy.ts"], showsOutput: true },
   // Everything that users can import has a comment, and refers to no type that they cannot import.
   { name: "api", args: ["doc", "--lint", ...Object.values(config.exports)] },
 ];

@@ -11,6 +11,8 @@ import { ROOT } from "./files.ts";
 export interface Step {
   readonly name: string;
   readonly args: readonly string[];
+  /** Prints the step's output even if it passes, for a check that gives warnings. */
+  readonly showsOutput?: boolean;
 }
 
 export interface Outcome {
@@ -48,7 +50,8 @@ function formatLine(status: string, start: number, text: string): string {
 }
 
 /**
- * Runs the steps in order, a few at a time. Prints each one as it ends, with its output if it failed.
+ * Runs the steps in order, a few at a time. Prints each one as it ends, with its output if it failed
+ * or has `showsOutput`.
  *
  * @returns the names of the steps that failed.
  */
@@ -66,8 +69,8 @@ export async function runSteps<S extends Step>(
       const { success, output, summary } = await run(step);
       const text = summary === undefined ? step.name : `${step.name}: ${summary}`;
       print(formatLine(success ? "ok" : "FAILED", start, text));
-      if (success) continue;
-      failed.push(step.name);
+      if (!success) failed.push(step.name);
+      else if (!step.showsOutput || output === "") continue;
       print(output.replaceAll(PASSED, "").trimEnd().replaceAll(/^/gm, "    "));
     }
   }

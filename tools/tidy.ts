@@ -1,11 +1,16 @@
-// Rejects what must never be committed: notes of unfinished work, overlong files, merge conflicts, and the names of a
-// developer's own machine or registry.
+// Rejects what must never be committed: notes of unfinished work, large files, merge conflicts, and
+// the names of a developer's own machine or registry. A long source file only gets a warning, so
+// that a small change does not force an unrelated split.
 
 import { join } from "@std/path";
 import { conclude, projectFiles, ROOT } from "./files.ts";
 
 const SOURCE_LINES_MAX = 600;
 const README_LINES_MAX = 140;
+const FILE_BYTES_MAX = 1_000_000;
+
+/** Outputs in the project's folder that git ignores, and that may have any size. */
+const BUILT = /^(ovid|run\.svg|[^/]*\.tgz)$/;
 
 const TEXT = /\.(ts|md|json|txt|lock)$|^\.ci\/run$|^LICENSE$/;
 
@@ -49,13 +54,16 @@ const REFUSALS: readonly Refusal[] = [
   },
 ];
 
+function linesOf(text: string): string[] {
+  return text.replace(/\n$/, "").split("\n");
+}
+
 /** The problems in the file `path`, each as `README.md:7: ...`. */
 export function findUntidy(path: string, text: string): string[] {
-  const lines = text.replace(/\n$/, "").split("\n");
+  const lines = linesOf(text);
   const problems: string[] = [];
-  const linesMax = path === "README.md" ? README_LINES_MAX : SOURCE_LINES_MAX;
-  if ((path.endsWith(".ts") || path === "README.md") && lines.length > linesMax) {
-    problems.push(`${path}: has ${lines.length} lines, expected at most ${linesMax}`);
+  if (path === "README.md" && lines.length > README_LINES_MAX) {
+    problems.push(`${path}: has ${lines.length} lines, expected at most ${README_LINES_MAX}`);
   }
   for (const { files, pattern, reason } of REFUSALS) {
     if (!files.test(path)) continue;
@@ -67,12 +75,33 @@ export function findUntidy(path: string, text: string): string[] {
   return problems;
 }
 
-if (import.meta.main) {
+/** Checks all files below `root`. Problems fail the gate, and warnings do not. */
+export async function checkFiles(
+  root: string,
+): Promise<{ problems: string[]; warnings: string[] }> {
   const problems: string[] = [];
-  for (const path of await projectFiles(ROOT)) {
+  const warnings: string[] = [];
+  for (const path of await projectFiles(root)) {
+    const { size } = await Deno.stat(join(root, path));
+    if (size > FILE_BYTES_MAX && !BUILT.test(path)) {
+      const advice = "shrink or generate it, since git keeps it for ever";
+      problems.push(`${path}: has ${size} bytes, expected at most ${FILE_BYTES_MAX}: ${advice}`);
+    }
     // This file and its test contain the forbidden text themselves.
     if (!TEXT.test(path) || path.startsWith("tools/tidy")) continue;
-    problems.push(...findUntidy(path, await Deno.readTextFile(join(ROOT, path))));
+    const text = await Deno.readTextFile(join(root, path));
+    problems.push(...findUntidy(path, text));
+    const { length } = linesOf(text);
+    if (path.endsWith(".ts") && length > SOURCE_LINES_MAX) {
+      const advice = "split it if it has more than one job";
+      warnings.push(`${path}: has ${length} lines, more than ${SOURCE_LINES_MAX}: ${advice}`);
+    }
   }
+  return { problems, warnings };
+}
+
+if (import.meta.main) {
+  const { problems, warnings } = await checkFiles(ROOT);
+  for (const warning of warnings) console.error(`warning: ${warning}`);
   conclude(problems);
 }

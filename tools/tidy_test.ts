@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { findUntidy } from "./tidy.ts";
+import { dirname, join } from "@std/path";
+import { checkFiles, findUntidy } from "./tidy.ts";
 
 // Assembled here, so that this file itself passes the check.
 const workFolder = ["", "work", "main"].join("/");
@@ -39,15 +40,46 @@ Deno.test("findUntidy() lets tests name paths of a machine", () => {
   assertEquals(findUntidy("tests/e2e/a.ts", 'open("/tmp/a")'), []);
 });
 
-Deno.test("findUntidy() limits the lines of sources and of the README, from both sides", () => {
-  const lines = (count: number) => "x\n".repeat(count);
-  assertEquals(findUntidy("core/a.ts", lines(600)), []);
-  assertEquals(findUntidy("core/a.ts", lines(601)), [
-    "core/a.ts: has 601 lines, expected at most 600",
-  ]);
+const lines = (count: number) => "x\n".repeat(count);
+
+Deno.test("findUntidy() limits the lines of the README, from both sides", () => {
   assertEquals(findUntidy("README.md", lines(140)), []);
   assertEquals(findUntidy("README.md", lines(141)), [
     "README.md: has 141 lines, expected at most 140",
   ]);
   assertEquals(findUntidy("docs/a.md", lines(1000)), []);
+});
+
+/** Checks a temporary project with these files. */
+async function check(files: Record<string, string>) {
+  const root = Deno.makeTempDirSync({ prefix: "ovid-tidy-" });
+  try {
+    for (const [path, text] of Object.entries(files)) {
+      Deno.mkdirSync(dirname(join(root, path)), { recursive: true });
+      Deno.writeTextFileSync(join(root, path), text);
+    }
+    return await checkFiles(root);
+  } finally {
+    Deno.removeSync(root, { recursive: true });
+  }
+}
+
+Deno.test("checkFiles() only warns of a source file above 600 lines", async () => {
+  assertEquals(await check({ "a.ts": lines(600), "b.ts": lines(601), "c.md": lines(601) }), {
+    problems: [],
+    warnings: ["b.ts: has 601 lines, more than 600: split it if it has more than one job"],
+  });
+});
+
+Deno.test("checkFiles() refuses any file above 1 MB, unless it is the output of a build", async () => {
+  const full = "é".repeat(500_000);
+  const refused = ["a.json", "tests/a.json.br", "tests/a.tgz"];
+  const large = [...refused, "dist/ovid", "ovid", "ovid-0.3.0.tgz"].map((
+    path,
+  ) => [path, `${full}x`]);
+  const { problems } = await check({ "full.br": full, ...Object.fromEntries(large) });
+  assertEquals(
+    problems.map((problem) => problem.split(": ", 2)),
+    refused.map((path) => [path, "has 1000001 bytes, expected at most 1000000"]),
+  );
 });
