@@ -56,8 +56,8 @@ export class Site<Archive extends SiteArchive = ServiceArchive> implements Dispo
 
   /**
    * Starts the boxes from a grid file. They keep the addresses in their data as names, and listen
-   * on free ports. If a box fails later, open requests fail at once, and both `clientOf` and the
-   * disposal throw the box's error.
+   * on free ports. If a box fails later, open requests fail at once, and `clientOf` throws the
+   * box's error.
    *
    * @throws the error of a box that fails while it starts.
    */
@@ -96,11 +96,13 @@ export class Site<Archive extends SiteArchive = ServiceArchive> implements Dispo
     for (const { box } of boxes) {
       box.ended.then(async (end) => {
         if (end.why !== "failed") return;
+        // The open requests will only say that their client was closed.
+        console.error("A box has failed:", end.error);
+        log.error(String(end.error));
         failure.abort(end.error);
         await Promise.all(clients.values().map((client) => client.close()));
       });
     }
-    stack.defer(() => failure.signal.throwIfAborted());
     const running = stack.move();
     const connect = (agent: string) => {
       const options = { agent, transport, deadlineMs: patienceMs };
