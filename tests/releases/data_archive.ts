@@ -1,6 +1,6 @@
 // The files in data/: what a release stored, and what it said of that, as compressed JSON.
 
-import { dirname, fromFileUrl, join, relative } from "@std/path";
+import { basename, dirname, fromFileUrl, join, relative } from "@std/path";
 import { Buffer, isUtf8 } from "node:buffer";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 
@@ -39,7 +39,7 @@ export type Files = Record<
 >;
 
 export function readFiles(root: string, path = root): Files {
-  const { isDirectory, isSymlink } = Deno.lstatSync(path);
+  const { isDirectory, isSymlink, size } = Deno.lstatSync(path);
   if (isSymlink) {
     return { [relative(root, path)]: { text: Deno.readLinkSync(path), bytes: 0, isLink: true } };
   }
@@ -50,6 +50,8 @@ export function readFiles(root: string, path = root): Files {
     );
     return Object.assign({}, ...below);
   }
+  // A box never reads its reserve of disk space, whose random bytes do not compress.
+  if (basename(path) === "reserve") return { [relative(root, path)]: { text: "", bytes: size } };
   const all = Deno.readFileSync(path);
   const used = all.subarray(0, all.findLastIndex((byte) => byte !== 0) + 1);
   const isBinary = !isUtf8(used);
