@@ -13,7 +13,7 @@ import { hasCommit, unpackCommit } from "../e2e/older.ts";
 import { projectPath } from "../e2e/support.ts";
 import { median } from "./support.ts";
 
-const release = "b633f0ce";
+const release = "0.1.0";
 
 const call = readArguments("[--seeds N] [--rounds N] [--jobs N] [--compile]");
 const seeds = call.integer("seeds", 2, 1_000_000) ?? 200;
@@ -88,7 +88,7 @@ async function measure(program: Program, first: number): Promise<Record<string, 
 }
 
 if (!hasCommit(release)) {
-  console.error(`Cannot find the commit ${release}: fetch the whole history of the repository`);
+  console.error(`Cannot find release ${release}: fetch the whole history of the repository`);
   Deno.exit(2);
 }
 const folder = await Deno.makeTempDir({ prefix: "ovid-shop-seeds-" });

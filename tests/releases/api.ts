@@ -1,6 +1,6 @@
 // Describes what a source tree offers to programs. For a new release, add its listing to api/ and never change it again:
 //
-//   deno run -A tests/releases/api.ts | gzip -9n > tests/releases/api/COMMIT.txt.gz
+//   deno run -A tests/releases/api.ts | gzip -9n > tests/releases/api/VERSION.txt.gz
 
 import { join, toFileUrl } from "@std/path";
 import { z } from "zod";

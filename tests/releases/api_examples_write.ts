@@ -1,6 +1,6 @@
 // Stores the examples of a release that are grids with their code. For a new release:
 //
-//   deno run -A tests/releases/api_examples_write.ts SOURCE | gzip -9n > tests/releases/api/COMMIT_examples.json.gz
+//   deno run -A tests/releases/api_examples_write.ts SOURCE | gzip -9n > tests/releases/api/VERSION_examples.json.gz
 
 import { join } from "@std/path";
 import { readFiles } from "./data_archive.ts";

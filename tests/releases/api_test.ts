@@ -49,8 +49,8 @@ const accepted: Record<string, readonly RegExp[]> = {
     newInView,
   ],
   "8cd9f530": [newInContext, withinJournal],
-  "b633f0ce": [withinJournal],
-  "43c2b4a4": [withinJournal],
+  "0.1.0": [withinJournal],
+  "0.2.0": [withinJournal],
 };
 
 /** It answers only requests with `more`, which the first two releases do not send. */

@@ -1,7 +1,7 @@
 // Lets the releases write the files in data/, with their own boxes, clients and machines:
 //
 //   deno run -A tests/releases/data_write.ts SOURCE_OF_dc2de9db SOURCE_OF_3777d019
-//   deno run -A tests/releases/data_write.ts --release COMMIT SOURCE_OF_COMMIT          (any later release)
+//   deno run -A tests/releases/data_write.ts --release VERSION SOURCE          (any later release)
 //
 // `git archive` gives the sources. Run it only to add data: what is there stands for what users have.
 

@@ -93,7 +93,7 @@ for (const name of whole.filter((name) => readArchive(name).site.hasVotes)) {
   });
 }
 
-for (const name of ["b633f0ce_workflows_one_snapshot", "b633f0ce_workflows_three_snapshot"]) {
+for (const name of ["0.1.0_workflows_one_snapshot", "0.1.0_workflows_three_snapshot"]) {
   Deno.test(`a dump of ${name} names the entity whose upgrade throws, and has the others`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
     const { lines, problems } = await dumpOf(
@@ -114,7 +114,7 @@ for (const name of ["b633f0ce_workflows_one_snapshot", "b633f0ce_workflows_three
 }
 
 Deno.test("a dump needs the folders of a majority, and no more", async () => {
-  using site = new Site<SiteArchive>(readArchive("b633f0ce_workflows_three_snapshot"));
+  using site = new Site<SiteArchive>(readArchive("0.1.0_workflows_three_snapshot"));
   const grid = await loadGrid(site.gridFile(-1));
   const dump = () => dumpOf(grid, "carts", dataOf(site));
   const [first, second, third] = foldersIn(dataOf(site)).sort();
@@ -135,7 +135,7 @@ for (
   ]]] as const
 ) {
   Deno.test(`a dump with a row damaged on ${damagedBoxes} of ${name} boxes lacks ${missing.length} entities`, async () => {
-    using site = new Site<SiteArchive>(readArchive(`b633f0ce_workflows_${name}_snapshot`));
+    using site = new Site<SiteArchive>(readArchive(`0.1.0_workflows_${name}_snapshot`));
     for (const journal of journalsIn(dataOf(site)).sort().slice(0, damagedBoxes)) {
       for (
         const file of [...Deno.readDirSync(journal)].filter(({ name }) => name.endsWith(".sqlite"))

@@ -1,6 +1,6 @@
 // Lets a release write its files in exports/:
 //
-//   deno run -A tests/releases/exports_write.ts COMMIT SOURCE_OF_COMMIT
+//   deno run -A tests/releases/exports_write.ts VERSION SOURCE
 //
 // The grid gets a box after its first export, so that the order of the volumes is not that of the boxes.
 

@@ -10,7 +10,7 @@ import { releasesSince } from "./releases.ts";
 import { Site } from "./service/site.ts";
 
 for (const name of archiveNames("").filter((name) => name.includes("_service_"))) {
-  const isLegacy = !releasesSince("43c2b4a4").some((release) => name.startsWith(release));
+  const isLegacy = !releasesSince("0.2.0").some((release) => name.startsWith(release));
 
   Deno.test(`${isLegacy ? "all" : "no"} agents of ${name} keep the rules of 0.1`, async () => {
     const archive = readArchive(name);

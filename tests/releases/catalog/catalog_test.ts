@@ -63,13 +63,13 @@ const canaries = [
 
 for (const [what, line, message] of canaries) {
   Deno.test(`canary: the check fails for ${what}`, async () => {
-    using site = new Site<CatalogArchive>(readArchive("43c2b4a4_catalog_one"));
+    using site = new Site<CatalogArchive>(readArchive("0.2.0_catalog_one"));
     edit(site.folder, "products.ts", line, "");
     await assertRejects(() => goOn(site), Error, message);
   });
 }
 
 Deno.test("canary: the check fails for a point that lacks a round", async () => {
-  using site = new Site<CatalogArchive>(readArchive("43c2b4a4_catalog_one"));
+  using site = new Site<CatalogArchive>(readArchive("0.2.0_catalog_one"));
   await assertRejects(() => checkPoint(site, site.archive.points[0], 2), Error, "the list");
 });

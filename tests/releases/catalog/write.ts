@@ -1,7 +1,7 @@
-// Lets a release write the archives data/COMMIT_catalog_*, with sorted indexes, unique values, queues, the ledger of an
+// Lets a release write the archives data/VERSION_catalog_*, with sorted indexes, unique values, queues, the ledger of an
 // agent without `keyedBy`, `copies`, and a chain of backups:
 //
-//   deno run -A tests/releases/catalog/write.ts COMMIT SOURCE_OF_COMMIT [one|four|grown ...]
+//   deno run -A tests/releases/catalog/write.ts VERSION SOURCE [one|four|grown ...]
 //
 // An archive is kept only if the release itself passes the checks on it. Run this only to add data: what is there stands
 // for what users have.

@@ -48,7 +48,7 @@ for (const release of rollingReleases) {
     await t.step(
       "the release restores what today's command has copied from its boxes",
       async () => {
-        if (release === "b633f0ce") {
+        if (release === "0.1.0") {
           const refusal = await run("new", 1, "backup", "grid.json", "points", "--every", "1s");
           assertStringIncludes(refusal, "earlier release");
         }

@@ -26,7 +26,7 @@ export default defineAgent({
   },
 });`;
 
-const release = "b633f0ce";
+const release = "0.1.0";
 
 Deno.test("the agents of 0.1.0 keep its rules", { ignore: !hasCommit(release) }, async (t) => {
   const sources = await sourcesOf(release);

@@ -6,7 +6,7 @@ import { freePorts, ovidCommand, Workspace } from "../../e2e/support.ts";
 import { RealBoxes } from "../../e2e/real_boxes.ts";
 import { eventually } from "../../eventually.ts";
 
-const release = "b633f0ce";
+const release = "0.1.0";
 
 const workflow = `import { defineWorkflow } from "ovid";
 import { z } from "zod";
@@ -21,7 +21,7 @@ export default defineWorkflow({
 
 for (const place of ["box", "boxes"]) {
   Deno.test({
-    name: `b633f0ce refuses a workflow of format 5 with "${place}"`,
+    name: `0.1.0 refuses a workflow of format 5 with "${place}"`,
     ignore: !hasCommit(release),
     async fn() {
       const sources = await sourcesOf(release);

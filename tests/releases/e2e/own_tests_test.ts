@@ -7,7 +7,7 @@ import { Workspace } from "../../e2e/support.ts";
 import { runOwnTests } from "../own_tests.ts";
 
 interface Release {
-  readonly commit: string;
+  readonly version: string;
   readonly compatibility: string;
   readonly testCount: number;
   /** A part of the name of its test of a second cancel. */
@@ -18,14 +18,14 @@ interface Release {
 
 const releases: readonly Release[] = [
   {
-    commit: "b633f0ce",
+    version: "0.1.0",
     compatibility: "0.1",
     testCount: 163,
     secondCancel: "is cancelled once",
     exceptions: {},
   },
   {
-    commit: "43c2b4a4",
+    version: "0.2.0",
     compatibility: "0.2",
     testCount: 233,
     secondCancel: "a further one throws again",
@@ -33,15 +33,15 @@ const releases: readonly Release[] = [
   },
 ];
 
-for (const { commit, compatibility, testCount, secondCancel, exceptions } of releases) {
+for (const { version, compatibility, testCount, secondCancel, exceptions } of releases) {
   const excepted = (name: string) => Object.keys(exceptions).some((part) => name.includes(part));
 
   Deno.test(
-    `the tests of ${commit} pass with today's code`,
-    { ignore: !hasCommit(commit) },
+    `the tests of ${version} pass with today's code`,
+    { ignore: !hasCommit(version) },
     async (t) => {
       using sources = new Workspace();
-      await unpackCommit(commit, sources.path);
+      await unpackCommit(version, sources.path);
       const { passed, failed, output } = await runOwnTests(sources.path, { compatibility });
       assertEquals(failed.filter((name) => !excepted(name)), [], output);
       assertEquals(passed.filter(excepted), [], "these need no exception");

@@ -1,6 +1,6 @@
-// Lets a release write the archives data/COMMIT_service_*, with its own boxes, commands and clients:
+// Lets a release write the archives data/VERSION_service_*, with its own boxes, commands and clients:
 //
-//   deno run -A tests/releases/service/write.ts COMMIT SOURCE_OF_COMMIT [one|three|changed ...]
+//   deno run -A tests/releases/service/write.ts VERSION SOURCE [one|three|changed ...]
 //
 // `git archive` gives the source. Run it only to add data: what is there stands for what users have.
 

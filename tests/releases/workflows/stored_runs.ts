@@ -259,5 +259,5 @@ const changedInFormat5: StoredRuns = {
 
 /** The runs of a release, given its commit or the name of one of its archives. */
 export function runsOf(name: string): StoredRuns {
-  return name.startsWith("b633f0ce") ? storedRuns : { ...storedRuns, ...changedInFormat5 };
+  return name.startsWith("0.1.0") ? storedRuns : { ...storedRuns, ...changedInFormat5 };
 }

@@ -66,7 +66,7 @@ for (const name of names) {
 }
 
 slow.test("the open runs of 0.1.0 also end under the rules of 0.2", async () => {
-  const name = "b633f0ce_workflows_one_journal";
+  const name = "0.1.0_workflows_one_journal";
   using site = unpackMended(name);
   const text = Deno.readTextFileSync(site.gridFile(-1));
   Deno.writeTextFileSync(site.gridFile(-1), text.replaceAll('"box":', '"compatibility":"0.2",$&'));
@@ -116,7 +116,7 @@ const canaries = [
 
 for (const [what, file, old, text, message] of canaries) {
   Deno.test(`canary: the check fails for ${what}`, async () => {
-    const name = "b633f0ce_workflows_one_snapshot";
+    const name = "0.1.0_workflows_one_snapshot";
     using site = unpackMended(name);
     edit(site.folder, file, old, text);
     await assertRejects(() => run(site, name, checkEntities, checkRunsEnd), Error, message);

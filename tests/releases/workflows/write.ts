@@ -1,6 +1,6 @@
-// Lets a release write the archives data/COMMIT_workflows_*, with open runs and with entities that have a schema:
+// Lets a release write the archives data/VERSION_workflows_*, with open runs and with entities that have a schema:
 //
-//   deno run -A tests/releases/workflows/write.ts COMMIT SOURCE_OF_COMMIT [one_journal|one_snapshot|three_snapshot ...]
+//   deno run -A tests/releases/workflows/write.ts VERSION SOURCE [one_journal|one_snapshot|three_snapshot ...]
 //
 // An archive is kept only if the release itself passes check.ts on it. Run this only to add data: what is there stands
 // for what users have.
@@ -91,7 +91,7 @@ async function write(name: string): Promise<void> {
   }
   await released.kill();
   setDeploy(folder, 2);
-  // b633f0ce cannot start if `upgrade` throws for a record that only the journal has.
+  // 0.1.0 cannot start if `upgrade` throws for a record that only the journal has.
   if (!hasSnapshot) edit(folder, "wallets.ts", /.*Cannot convert a debt.*\n/, "");
   released.start(file, boxes);
   await send(service, 2);

@@ -1,4 +1,4 @@
-// Entities with `apply` beside their schema. Version 2 only adds a field, which is all that b633f0ce allows them.
+// Entities with `apply` beside their schema. Version 2 only adds a field, which is all that 0.1.0 allows them.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";

@@ -207,7 +207,7 @@ const buggy: Record<string, Program> = {
     return [booked, yield* note(flow), yield* note(flow)];
   },
   neverMended: bug,
-  /** Mended as the manual of b633f0ce says: the new code repeats the step that `finally` has taken. */
+  /** Mended as the manual of 0.1.0 says: the new code repeats the step that `finally` has taken. */
   *stuckAfterFinally(flow) {
     try {
       yield* act(flow, "lock");
