@@ -47,11 +47,10 @@ export const messageDepthMax: number = dataDepthMax - 16;
 
 /** What a value is, for an error message. */
 export function kindName(value: unknown): string {
-  return typeof value === "object" && value !== null
-    ? `a ${value.constructor?.name ?? "strange object"}`
-    : typeof value === "number"
-    ? String(value)
-    : `a ${typeof value}`;
+  if (value === undefined || value === null || typeof value === "number") return String(value);
+  const kind = typeof value === "object" ? value.constructor?.name || "object" : typeof value;
+  // Most names with a U, such as URL and Uint8Array, take "a".
+  return `${/^[aeio]/i.test(kind) ? "an" : "a"} ${kind}`;
 }
 
 function refuse(value: unknown, wanted: string): never {

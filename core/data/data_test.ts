@@ -114,8 +114,9 @@ Deno.test("copyJson() refuses what JSON cannot say", () => {
   const refused: [unknown, string][] = [
     [NaN, "NaN"],
     [Infinity, "Infinity"],
-    [undefined, "a undefined"],
+    [undefined, "undefined"],
     [1n, "a bigint"],
+    [new Error("a"), "an Error"],
     [() => 1, "a function"],
     [Symbol("a"), "a symbol"],
     [new Date(0), "a Date"],
@@ -123,14 +124,14 @@ Deno.test("copyJson() refuses what JSON cannot say", () => {
     [new Set(), "a Set"],
     [new Uint8Array(), "a Uint8Array"],
     [new Point(), "a Point"],
-    [JSON.parse(`{"__proto__": 1}`), "a Object"],
+    [JSON.parse(`{"__proto__": 1}`), "an Object"],
   ];
   for (const [value, found] of refused) {
     assertThrows(() => copyJson(value), TypeError, `Cannot use ${found} as data`);
     if (value !== undefined) assertThrows(() => copyJson({ a: [value] }), TypeError);
   }
-  assertThrows(() => copyJson([undefined]), TypeError, "Cannot use a undefined as data");
-  assertThrows(() => copyJson(new Array(1)), TypeError, "Cannot use a undefined as data");
+  assertThrows(() => copyJson([undefined]), TypeError, "Cannot use undefined as data");
+  assertThrows(() => copyJson(new Array(1)), TypeError, "Cannot use undefined as data");
 });
 
 Deno.test("copyJson() and encodeData() refuse deep data, and so cyclic data", () => {
