@@ -1,6 +1,6 @@
 // What a release offered to programs may only grow, and what boxes tell its clients may not.
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { wantedOf } from "../../agents/gobby/gateway/routes.ts";
 import { gobbyResult } from "../../agents/gobby/machine/result.ts";
 import { clientVersion, gobbyClientProtocol } from "../../agents/gobby/protocol.ts";
@@ -9,15 +9,15 @@ import { readKvResult } from "../../agents/machine/kv.ts";
 import { ROOT } from "../../tools/files.ts";
 import { describeApi } from "./api.ts";
 import { readApiFile } from "./api_files.ts";
-import { lost, newNode, parseGraph, refused, strict } from "./api_graph.ts";
-import { releases } from "./releases.ts";
+import { lost, newNode, type Node, parseGraph, refused, strict } from "./api_graph.ts";
+import { latestRelease, releases } from "./releases.ts";
 
-/** Only the simulator makes the view that an invariant gets. */
-const newInView = /Invariant\.always\(0\): needs (wallNow|entities|standIn)$/;
-
-/** Only a host makes the context of a handler, so it may grow, as it did between the two first releases. */
+/**
+ * Only Ovid makes the context of a handler, a workflow, an invariant or a scripted client, so a new
+ * member breaks no program. An activity's context is not listed, because users' tests make one.
+ */
 const newInContext =
-  /Agent\.start\(1\): needs (key|request|setAlarm|clearAlarm|run|cancel|delete|publish|update)$/;
+  / (Agent\.start\(1\)|(Workflow\.run|Invariant\.always|ScriptedClient\.run)\(0\)): needs \w+$/;
 
 /** Each release marks `JournalVersions` as internal. Only Ovid makes and reads one, and it leads to a replica's store. */
 const withinJournal = /(AnyMachine|machineModel\(0\))\.journal[.:]/;
@@ -37,20 +37,13 @@ const accepted: Record<string, readonly RegExp[]> = {
     /\.ifArray\[0\]<(createRevision|modifyRevision|version)>/,
     // New fields of values that Ovid makes, and programs only pass on.
     /: (<not linearizable>)?needs (premise|wallNow|ask|askTo|answer|roundTripMs)$/,
-    newInContext,
-    newInView,
   ],
   // The same for fields that the first release had.
   "3777d019": [
     /<sync>needs compacted$/,
     /needs explainedAnswers$/,
     /(sandboxed|typesMap\[1\]): needs version$/,
-    newInContext,
-    newInView,
   ],
-  "8cd9f530": [newInContext, withinJournal],
-  "0.1.0": [withinJournal],
-  "0.2.0": [withinJournal],
 };
 
 /** It answers only requests with `more`, which the first two releases do not send. */
@@ -74,6 +67,12 @@ const handled: Record<string, readonly RegExp[]> = {
 const except = (lines: string[], patterns: readonly RegExp[] = []) =>
   lines.filter((line) => !patterns.some((pattern) => pattern.test(line)));
 
+/** The differences from a release's API that would break one of its programs. */
+function breaks(release: string, api: Node): string[] {
+  const differences = lost(parseGraph(readApiFile(`${release}.txt`)), api);
+  return except(differences, [newInContext, withinJournal, ...accepted[release] ?? []]);
+}
+
 let described: ReturnType<typeof describeApi> | undefined;
 const today = () => described ??= describeApi(ROOT);
 
@@ -81,7 +80,7 @@ for (const release of releases) {
   const listing = () => parseGraph(readApiFile(`${release}.txt`));
 
   Deno.test(`Ovid has the names, signatures, flags, attrs and messages of ${release}`, async () => {
-    assertEquals(except(lost(listing(), await today()), accepted[release]), []);
+    assertEquals(breaks(release, await today()), []);
   });
 
   Deno.test(`no answer has a field or a kind that a client of ${release} would refuse`, async () => {
@@ -99,6 +98,19 @@ Deno.test("the comparisons notice what is gone, newly required, or unknown to a 
   assertEquals(lost(then, now), [".a", ": needs c"]);
   assertEquals(refused(now, then), [".c", '.b: "y"']);
   assertEquals(lost(newNode(["--seed="]), newNode(["--seed"])), [": --seed="]);
+});
+
+Deno.test("a context may gain a member unless programs make it, and may lose none", () => {
+  const listing = readApiFile(`${latestRelease}.txt`);
+  const breaksAfter = (old: string, text: string) => {
+    assert(listing.includes(old), old);
+    return breaks(latestRelease, parseGraph(listing.replaceAll(old, text))).join("\n");
+  };
+  for (const member of ["setTimer", "sleep", "standIn"]) {
+    assertEquals(breaksAfter(`needs ${member}`, "needs added|$&"), "");
+  }
+  assertStringIncludes(breaksAfter("needs attempt", "needs added|$&"), "(1): needs added");
+  assertStringIncludes(breaksAfter('".setTimer"', '".renamed"'), "Agent.start(1).setTimer");
 });
 
 Deno.test("a client without a version gets a result in the form of each release", () => {
