@@ -3,11 +3,14 @@
 import { assert } from "@std/assert";
 import { join } from "@std/path";
 import { loadGrid } from "../../box/mod.ts";
+import { slow } from "../rigs/slow.ts";
 import { writeExamples } from "./api_examples.ts";
-import { releases } from "./releases.ts";
+import { latestRelease, releases } from "./releases.ts";
 
 for (const release of releases) {
-  Deno.test(`the example grids of ${release} load with their plugins`, async () => {
+  const tier = release === latestRelease ? Deno : slow;
+
+  tier.test(`the example grids of ${release} load with their plugins`, async () => {
     const folder = Deno.makeTempDirSync({ prefix: "ovid-releases-" });
     try {
       const { grids } = writeExamples(release, folder);

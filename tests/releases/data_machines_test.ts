@@ -4,6 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { commandLog } from "../../agents/course/goovid/paxos_chatroom/command_log.ts";
 import { builtInMachines } from "../../agents/machines.ts";
+import { slow } from "../rigs/slow.ts";
 import { archiveNames, readArchive } from "./data_archive.ts";
 import { execute } from "./data_machine_logs.ts";
 
@@ -13,7 +14,8 @@ const covered = new Set<string>();
 for (const name of archiveNames("_machines")) {
   for (const { machine, version, operations, results, state } of readArchive(name)) {
     covered.add(`${machine} ${version}`);
-    Deno.test(`machine ${machine}, version ${version}, executes the log of ${name} as it did then`, () => {
+    const tier = version < (machines.get(machine)?.version ?? 1) ? slow : Deno;
+    tier.test(`machine ${machine}, version ${version}, executes the log of ${name} as it did then`, () => {
       const found = execute(machines.get(machine), version, () => operations);
       const first = found.results.findIndex((result, index) => result !== results[index]);
       assertEquals(first, -1, `the result of operation ${first} has changed`);

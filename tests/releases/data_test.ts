@@ -6,14 +6,17 @@ import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { finish } from "../../core/data/capture.ts";
 import { AgentInstance } from "../../core/host/handlers/instance.ts";
+import { slow } from "../rigs/slow.ts";
 import { readArchive } from "./data_archive.ts";
 import { digestOfDurable } from "./data_grid.ts";
 import { checkOpensWhole, faultsOf, ofOneRelease, unpack, whole } from "./data_open.ts";
-import { startsInGate } from "./releases.ts";
+import { latestRelease } from "./releases.ts";
+import { startsInGate } from "./tiers.ts";
 
 // e2e/data_test.ts also restores the backups of older releases.
 for (const name of whole.filter((name) => !name.endsWith("_backup") || startsInGate(name))) {
-  Deno.test(`the data of ${name} open whole`, () => checkOpensWhole(name, { goesOn: false }));
+  const tier = name === `${latestRelease}_snapshot` ? Deno : slow;
+  tier.test(`the data of ${name} open whole`, () => checkOpensWhole(name, { goesOn: false }));
 }
 
 Deno.test("both_only_read has writes that 3777d019 had lost", () => {

@@ -12,14 +12,12 @@ import { archiveNames, readArchive } from "./data_archive.ts";
 import { unpack, whole } from "./data_open.ts";
 import { serviceArchiveNames, type SiteArchive } from "./service/archive.ts";
 import { Site } from "./service/site.ts";
+import { tierOf } from "./tiers.ts";
 import { edit, setDeploy } from "./workflows/check.ts";
 import { storedEntities } from "./workflows/stored_entities.ts";
 
 const dataOf = (site: Site<SiteArchive>, name = ""): string =>
   name.endsWith("_backup") ? join(site.folder, "backup") : gridFolder(site.gridFile(-1));
-
-/** Groups take seconds to agree on their long logs. */
-const tierOf = (name: string): typeof slow => name.includes("_one_") ? Deno : slow;
 
 /** An account as its agent answers with it. */
 function asAnswered(state: { visits?: Map<string, { at: Date; tags: Set<string> }> }): object {
@@ -94,7 +92,7 @@ for (const name of whole.filter((name) => readArchive(name).site.hasVotes)) {
 }
 
 for (const name of ["0.1.0_workflows_one_snapshot", "0.1.0_workflows_three_snapshot"]) {
-  Deno.test(`a dump of ${name} names the entity whose upgrade throws, and has the others`, async () => {
+  slow.test(`a dump of ${name} names the entity whose upgrade throws, and has the others`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
     const { lines, problems } = await dumpOf(
       await loadGrid(site.gridFile(-1)),
@@ -105,7 +103,7 @@ for (const name of ["0.1.0_workflows_one_snapshot", "0.1.0_workflows_three_snaps
     assertMatch(problems.join("\n"), /^Cannot read entity "not converted": Cannot upgrade.*$/);
   });
 
-  Deno.test(`a dump of ${name} refuses the code of another type`, async () => {
+  slow.test(`a dump of ${name} refuses the code of another type`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
     edit(site.folder, "carts.ts", /type: "carts?"/g, 'type: "other"');
     const grid = await loadGrid(site.gridFile(-1));
@@ -113,7 +111,7 @@ for (const name of ["0.1.0_workflows_one_snapshot", "0.1.0_workflows_three_snaps
   });
 }
 
-Deno.test("a dump needs the folders of a majority, and no more", async () => {
+slow.test("a dump needs the folders of a majority, and no more", async () => {
   using site = new Site<SiteArchive>(readArchive("0.1.0_workflows_three_snapshot"));
   const grid = await loadGrid(site.gridFile(-1));
   const dump = () => dumpOf(grid, "carts", dataOf(site));
@@ -134,7 +132,7 @@ for (
     "appended",
   ]]] as const
 ) {
-  Deno.test(`a dump with a row damaged on ${damagedBoxes} of ${name} boxes lacks ${missing.length} entities`, async () => {
+  slow.test(`a dump with a row damaged on ${damagedBoxes} of ${name} boxes lacks ${missing.length} entities`, async () => {
     using site = new Site<SiteArchive>(readArchive(`0.1.0_workflows_${name}_snapshot`));
     for (const journal of journalsIn(dataOf(site)).sort().slice(0, damagedBoxes)) {
       for (

@@ -5,14 +5,16 @@ import { join } from "@std/path";
 import { legacyAgentsIn } from "../../admin/legacy/format4_agents.ts";
 import { exists } from "../../box/if_there.ts";
 import { parseGrid } from "../../core/config/parse.ts";
+import { slow } from "../rigs/slow.ts";
 import { archiveNames, readArchive } from "./data_archive.ts";
 import { releasesSince } from "./releases.ts";
 import { Site } from "./service/site.ts";
 
 for (const name of archiveNames("").filter((name) => name.includes("_service_"))) {
   const isLegacy = !releasesSince("0.2.0").some((release) => name.startsWith(release));
+  const tier = name.includes("_one_") ? Deno : slow;
 
-  Deno.test(`${isLegacy ? "all" : "no"} agents of ${name} keep the rules of 0.1`, async () => {
+  tier.test(`${isLegacy ? "all" : "no"} agents of ${name} keep the rules of 0.1`, async () => {
     const archive = readArchive(name);
     const files = Object.entries(archive.files).filter(([path]) => !/reserve$|\.sqlite/.test(path));
     using site = new Site({ ...archive, files: Object.fromEntries(files) });

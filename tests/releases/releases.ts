@@ -6,9 +6,10 @@ import { assert } from "@std/assert";
 const commits: Readonly<Record<string, string>> = {
   "0.1.0": "b633f0ce",
   "0.2.0": "43c2b4a4",
+  "0.3.0": "7843249f",
 };
 
-export const latestRelease = "0.2.0";
+export const latestRelease = "0.3.0";
 
 /** The releases from which a rolling upgrade must work: 0.1.0 and later. */
 export const rollingReleases: readonly string[] = Object.keys(commits);
@@ -24,7 +25,3 @@ export function releasesSince(first: string): readonly string[] {
   assert(releases.includes(first), `There is no release "${first}"`);
   return releases.slice(releases.indexOf(first));
 }
-
-/** Whether the gate starts the boxes of an archive. Several boxes take seconds, so `test:e2e` has those of older releases. */
-export const startsInGate = (archive: string): boolean =>
-  archive.includes("_one_") || archive.startsWith(latestRelease);

@@ -8,6 +8,7 @@ import { backupGrid, restoreGrid } from "../../../box/mod.ts";
 import { slow } from "../../rigs/slow.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
 import { Site } from "../service/site.ts";
+import { tierOf } from "../tiers.ts";
 import { edit } from "../workflows/check.ts";
 import { addPoint, type CatalogArchive, checkQueues, checkRound, writeRound } from "./catalog.ts";
 import type { Round } from "./rounds.ts";
@@ -43,7 +44,7 @@ async function checkPoint(site: Site<CatalogArchive>, time: number, round: Round
 }
 
 for (const name of archiveNames("").filter((name) => name.includes("_catalog_"))) {
-  const tier = name.endsWith("_one") ? Deno : slow;
+  const tier = tierOf(name);
 
   tier.test(`${name} and its chain of backups go on, and its points can be restored`, async () => {
     using site = new Site<CatalogArchive>(readArchive(name));
@@ -62,14 +63,14 @@ const canaries = [
 ] as const;
 
 for (const [what, line, message] of canaries) {
-  Deno.test(`canary: the check fails for ${what}`, async () => {
+  slow.test(`canary: the check fails for ${what}`, async () => {
     using site = new Site<CatalogArchive>(readArchive("0.2.0_catalog_one"));
     edit(site.folder, "products.ts", line, "");
     await assertRejects(() => goOn(site), Error, message);
   });
 }
 
-Deno.test("canary: the check fails for a point that lacks a round", async () => {
+slow.test("canary: the check fails for a point that lacks a round", async () => {
   using site = new Site<CatalogArchive>(readArchive("0.2.0_catalog_one"));
   await assertRejects(() => checkPoint(site, site.archive.points[0], 2), Error, "the list");
 });

@@ -5,26 +5,7 @@ import { AgentClient } from "../../../client/mod.ts";
 import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { freePorts, ovid, ovidCommand, Running, Workspace } from "../../e2e/support.ts";
 
-/** An agent whose answer shows whether `ctx.update` transforms a value that equals the stored one. */
-const probe = `
-import { defineAgent } from "ovid";
-import { z } from "zod";
-
-export default defineAgent({
-  type: "probe",
-  keyedBy: "key",
-  protocol: { ask: z.object({ key: z.string() }), has: z.object({ rules: z.string() }) },
-  requests: { ask: "has" },
-  durable: z.object({ it: z.object({ n: z.int().transform((n) => n * 2) }).optional() }),
-  on: {
-    ask({ durable }, { key }, ctx) {
-      if (key === "bug") throw new Error("a bug");
-      ctx.update({ it: { n: 1 } });
-      ctx.update({ it: { n: 2 } });
-      ctx.answer({ type: "has", rules: durable.it.n === 4 ? "0.1" : "0.2" });
-    },
-  },
-});`;
+const probe = Deno.readTextFileSync(new URL("../compatibility/probe.ts", import.meta.url));
 
 const release = "0.1.0";
 

@@ -1,5 +1,5 @@
-// The last two releases' own tests pass with today's code. If one fails, a user's program may fail too: keep the old
-// behaviour. Add an exception only if the test has expected a wrong result.
+// The tests of each release since 0.1.0 pass with today's code. If one fails, a user's program may
+// fail too: keep the old behaviour. Add an exception only if the test has expected a wrong result.
 
 import { assert, assertEquals } from "@std/assert";
 import { hasCommit, unpackCommit } from "../../e2e/older.ts";
@@ -26,6 +26,13 @@ const releases: readonly Release[] = [
   },
   {
     version: "0.2.0",
+    compatibility: "0.2",
+    testCount: 233,
+    secondCancel: "a further one throws again",
+    exceptions: {},
+  },
+  {
+    version: "0.3.0",
     compatibility: "0.2",
     testCount: 233,
     secondCancel: "a further one throws again",

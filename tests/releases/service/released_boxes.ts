@@ -17,11 +17,11 @@ export class ReleasedBoxes implements AsyncDisposable {
   readonly folder: string = join(this.#root, "project");
   readonly #shiftFile = join(this.#root, "shift");
   readonly #running = new Map<string, Deno.ChildProcess>();
-  readonly #source: string;
+  /** The folder with the sources of the release that new processes run. */
+  source: string;
 
-  /** @param source The folder with the sources of the release. */
   constructor(source: string, date: number) {
-    this.#source = source;
+    this.source = source;
     Deno.mkdirSync(this.folder);
     this.setDate(date);
   }
@@ -36,7 +36,7 @@ export class ReleasedBoxes implements AsyncDisposable {
 
   #spawn(...args: string[]): Deno.ChildProcess {
     const flags = ["-A", "--no-check", "--preload", shiftedDate];
-    const program = ["-c", join(this.#source, "deno.json"), join(this.#source, "cli/main.ts")];
+    const program = ["-c", join(this.source, "deno.json"), join(this.source, "cli/main.ts")];
     return new Deno.Command(Deno.execPath(), {
       args: ["run", ...flags, ...program, ...args],
       cwd: this.folder,

@@ -4,22 +4,26 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { crc32c } from "../../../core/data/crc.ts";
+import { slow } from "../../rigs/slow.ts";
 import { readArchive } from "../data_archive.ts";
-import { startsInGate } from "../releases.ts";
+import { startsInGate, tierOf } from "../tiers.ts";
 import { type ServiceArchive, serviceArchiveNames } from "./archive.ts";
 import { checkOpensWhole } from "./check.ts";
 import { Site } from "./site.ts";
 
 for (const name of serviceArchiveNames().filter(startsInGate)) {
-  Deno.test(`${name} has its entities and its answers, and its pending work ends once`, async () => {
-    using site = new Site(readArchive(name));
-    await site.restoreIfBackup();
-    // Several boxes take seconds for each start. ../e2e/service_test.ts gives them both.
-    await checkOpensWhole(site, name.includes("_one_") ? {} : { starts: [1] });
-  });
+  tierOf(name).test(
+    `${name} has its entities and its answers, and its pending work ends once`,
+    async () => {
+      using site = new Site(readArchive(name));
+      await site.restoreIfBackup();
+      // Several boxes take seconds for each start. ../e2e/service_test.ts gives them both.
+      await checkOpensWhole(site, name.includes("_one_") ? {} : { starts: [1] });
+    },
+  );
 }
 
-Deno.test("new code of an agent upgrades an entity in a snapshot of 8cd9f530 once", async () => {
+slow.test("new code of an agent upgrades an entity in a snapshot of 8cd9f530 once", async () => {
   using site = new Site(readArchive("8cd9f530_service_one_snapshot"));
   const path = join(site.folder, "diary.ts");
   const code = Deno.readTextFileSync(path);

@@ -8,9 +8,9 @@ import { checkData } from "../../../cli/project/check_data.ts";
 import { eventually } from "../../eventually.ts";
 import { slow } from "../../rigs/slow.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
-import { startsInGate } from "../releases.ts";
 import type { SiteArchive } from "../service/archive.ts";
 import { Site } from "../service/site.ts";
+import { tierOf } from "../tiers.ts";
 import {
   checkChangedEntities,
   checkEntities,
@@ -45,7 +45,7 @@ async function run(
 const names = archiveNames("").filter((name) => name.includes("_workflows_"));
 
 for (const name of names) {
-  const tier = startsInGate(name) ? Deno : slow;
+  const tier = tierOf(name);
 
   tier.test(`${name} has its entities, and each run ends as it would have`, async () => {
     using site = unpackMended(name);
@@ -90,7 +90,7 @@ async function checkNewestFirst(service: Service): Promise<void> {
 }
 
 for (const name of names.filter((name) => /_one_(journal|snapshot)$/.test(name))) {
-  Deno.test(`the runs of ${name} keep their status under unchanged code`, async () => {
+  slow.test(`the runs of ${name} keep their status under unchanged code`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
     await run(site, name, checkRunsAsStored, checkNewestFirst);
   });
@@ -115,7 +115,7 @@ const canaries = [
 ] as const;
 
 for (const [what, file, old, text, message] of canaries) {
-  Deno.test(`canary: the check fails for ${what}`, async () => {
+  slow.test(`canary: the check fails for ${what}`, async () => {
     const name = "0.1.0_workflows_one_snapshot";
     using site = unpackMended(name);
     edit(site.folder, file, old, text);
