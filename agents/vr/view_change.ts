@@ -2,6 +2,7 @@
 // with a log that has every committed operation.
 
 import type { DeepReadonly } from "../../core/data/data.ts";
+import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
 import { coldStamp, noteCold, noteElection } from "../group/delay.ts";
 import { executeFrom } from "../group/execute.ts";
@@ -51,6 +52,8 @@ interface Replacement {
 /** Section 4.2, step 1: votes for a view, and asks the others to do so. */
 export function startViewChange(step: Step, view: number): void {
   const { state, ctx } = step;
+  assert(view >= state.view, "a replica never votes for an earlier view");
+  assert(view > state.durable.lastNormal, "a replica never votes for a view that it has been in");
   voteFor(step, view);
   leaveView(step, "viewChange");
   state.attempts++;
@@ -150,6 +153,7 @@ function helpLatecomer(step: Step, agent: AgentId): boolean {
 export function sendVote(step: Step): void {
   const { state, ctx } = step;
   const { durable, startViewChanges } = state;
+  assert(state.status === "viewChange", "a replica has left its old view before it sends its log");
   const primary = primaryOf(step);
   if (startViewChanges.size < quorumOf(step) - 1 && !startViewChanges.has(primary)) return;
   const vote = {
@@ -215,6 +219,10 @@ function sharedWith({ state }: Step, { viewstamps }: Pick<Vr<"startView">, "view
 function startView(step: Step, replacement: Replacement): void {
   const { state, ctx } = step;
   const votes = [...state.doViewChanges];
+  assert(state.status === "viewChange", "a view starts only from a view change");
+  assert(primaryOf(step) === ctx.self, "only its primary starts a view");
+  assert(votes.length >= quorumOf(step), "a view starts with the votes of a quorum");
+  assert(state.doViewChanges.has(ctx.self), "the new primary's own log is among the votes");
   replaceLog(step, replacement);
   enterNormal(step);
   ctx.note("vr.view_change.completed", { epoch: state.durable.epoch, view: state.view });
@@ -276,6 +284,8 @@ function replaceLog(step: Step, replacement: Replacement): void {
     entries: entries.slice(overlap),
   };
   install(step, overlap < 0 ? replacement : fresh);
+  assert(state.durable.lastNormal === state.view, "the new log is recorded with its view");
+  assert(state.commit <= opNumber(state.durable), "the new log has every committed operation");
   const application = applicationOf(step);
   const sessions = rules.sessionsAfterViewChange(application.sessions);
   state.application = { ...application, sessions };

@@ -8,6 +8,7 @@
 
 import type { Append, Batch, Fault, Note, Outgoing, Output } from "../messages/envelope.ts";
 import { roughLength } from "../data/lengths.ts";
+import { assert } from "../error.ts";
 import type { AgentId } from "../id.ts";
 import { unsyncedLengthMax } from "./backpressure.ts";
 import { flushDefaults, type FlushDuties, Flushes, type FlushOptions } from "./store/flushes.ts";
@@ -186,8 +187,14 @@ export class CommitPath {
   /** The running sync is done. */
   synced(): void {
     if (this.#closed) return;
+    assert(this.#syncing > this.#synced, "a sync ends once, and only after it has begun");
+    assert(this.#written >= this.#syncing, "a sync covers only writes that the journal has");
     this.#synced = this.#syncing;
     this.#unsyncedLength -= this.#syncingLength;
+    assert(
+      this.#written === this.#synced ? this.#unsyncedLength === 0 : this.#unsyncedLength > 0,
+      "the unsynced length counts exactly the unsynced writes",
+    );
     const held = this.#held;
     const leaving: Held[] = [];
     this.#held = [];
@@ -208,6 +215,7 @@ export class CommitPath {
 
   /** A snapshot has replaced the journal before it, or has failed. */
   compacted(isDone: boolean): void {
+    assert(this.#compacting || this.#closed, "a snapshot ends once, and only after it has begun");
     this.#compacting = false;
     for (const { snapshot } of this.#stored) snapshot.end(isDone);
     for (const note of this.#upgrades.running.splice(0)) {
@@ -329,6 +337,8 @@ export class CommitPath {
     }
     if (!this.#closed) this.#flushes?.advance();
     if (this.#isSnapshotDue()) {
+      assert(this.#written === this.#syncing, "a snapshot begins at the boundary of a sync");
+      assert(this.#faulted.size === 0, "a snapshot holds no state of a faulted agent");
       this.#compacting = true;
       this.#mustCompact = false;
       for (const { snapshot } of this.#stored) snapshot.begin();

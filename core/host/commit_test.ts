@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { type CommitDuties, type CommitOptions, CommitPath, heldMax } from "./commit.ts";
 import type { Batch } from "../messages/envelope.ts";
 import { agentId, type BoxId } from "../id.ts";
@@ -257,4 +257,12 @@ Deno.test("CommitPath with a broken rule lets out what is not on disk", () => {
   const mail = { from: agent, to: agentId("a"), message: { type: "m" }, box: "b" as BoxId };
   path.take({ ...step("x", 1), sends: [{ ...mail, early: true }] });
   assertEquals(asked(), ["out a", "append 1", "out x", "sync"]);
+});
+
+Deno.test("CommitPath refuses the end of a sync or a snapshot that is not running", () => {
+  const { path } = begin();
+  path.take(step("x", 1));
+  path.synced();
+  assertThrows(() => path.synced(), Error, "a sync ends once");
+  assertThrows(() => path.compacted(true), Error, "a snapshot ends once");
 });

@@ -11,6 +11,7 @@
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import { countBefore } from "../../data/binary_search.ts";
+import { assert } from "../../error.ts";
 import type { OpenReport } from "../../messages/open_report.ts";
 
 /** The answer to a request that has taken effect; null until it is given. */
@@ -263,6 +264,9 @@ function rotate(table: AnswerTable, kind: "sessions" | "keys", now: number): voi
   const [recent, older, horizon] = table.sessions.latest;
   table.sessions.latest = [0, recent, Math.max(older, horizon)];
   table.sessions.weight = 0;
+  const [, , nextHorizon] = table.sessions.latest;
+  assert(nextHorizon >= horizon, "a rotation never lowers the horizon");
+  assert(nextHorizon >= older, "the horizon covers every request of a dropped generation");
 }
 
 function trimSession(table: AnswerTable, name: string, refuses: boolean): void {
@@ -275,5 +279,9 @@ function trimSession(table: AnswerTable, name: string, refuses: boolean): void {
   const oldest = 2 * answered.length >= older.length ? answered : older;
   for (const number of oldest) answers.delete(number);
   if (refuses) session.floor = oldest.reduce((a, b) => Math.max(a, b), session.floor);
+  assert(
+    !refuses || oldest.every((number) => isFinished(session, number)),
+    "a request whose answer was trimmed cannot run again",
+  );
   table.sessions.weight -= size - answers.size;
 }

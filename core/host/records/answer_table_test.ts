@@ -1,5 +1,11 @@
 import { assertEquals } from "@std/assert";
-import { findSession, sameSession } from "./answer_table.ts";
+import {
+  applyToAnswers,
+  findSession,
+  isFinished,
+  newAnswerTable,
+  sameSession,
+} from "./answer_table.ts";
 import { applyToLedger, formatLedgerRecord, newLedger, parseLedgerRecord } from "./ledger.ts";
 
 const ok = (number) => ({ type: "ok", number });
@@ -30,4 +36,32 @@ Deno.test("a session that is trimmed keeps a request that waits for its answer, 
     const find = tableOf([...records, ["trim", "ann", true]]);
     assertEquals([find("ann", 1), find("ann", 4)], [first, undefined]);
   }
+});
+
+Deno.test("the horizon is the latest stamp of all dropped generations, and new sessions get it", () => {
+  const table = newAnswerTable();
+  const horizons = [[100, 70], [50], [], [200], [], []].map((stamps, now) => {
+    for (const at of stamps) applyToAnswers(table, ["served", "sessions", `${at}`, 1, at, 0, null]);
+    applyToAnswers(table, ["rotate", "sessions", now]);
+    applyToAnswers(table, ["rotate", "keys", now]);
+    return table.sessions.latest.at(-1);
+  });
+  assertEquals(horizons, [0, 100, 100, 100, 200, 200]);
+  applyToAnswers(table, served("ann", 1));
+  assertEquals(findSession(table, ["sessions", "ann", 1]).horizon, 200);
+});
+
+Deno.test("no late acknowledgement, report or trim reopens a finished request", () => {
+  const table = newAnswerTable();
+  const openAfter = (record) => {
+    applyToAnswers(table, record);
+    const session = findSession(table, ["sessions", "ann", 0]);
+    return [1, 2, 3, 4, 5, 6, 7].filter((number) => !isFinished(session, number));
+  };
+  assertEquals(openAfter(["served", "sessions", "ann", 3, 0, 2, ok(3)]), [3, 4, 5, 6, 7]);
+  assertEquals(openAfter(["trim", "ann", true]), [3, 4, 5, 6, 7]);
+  assertEquals(openAfter(["served", "sessions", "ann", 4, 0, 1, ok(4)]), [3, 4, 5, 6, 7]);
+  assertEquals(openAfter(["reported", "sessions", "ann", [2, 6, [3, 5]], true]), [3, 5, 7]);
+  assertEquals(openAfter(["reported", "sessions", "ann", [2, 4, [3, 4]], true]), [3, 5, 7]);
+  assertEquals(openAfter(["served", "sessions", "ann", 7, 0, 3, ok(7)]), [5, 7]);
 });

@@ -15,6 +15,7 @@ import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { entityKeyOf } from "../../definitions/entities.ts";
+import { assert } from "../../error.ts";
 import { type Failure, failureOf, failureType } from "../../messages/failure.ts";
 import {
   optionsOf,
@@ -176,7 +177,13 @@ function isNew(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefin
     if (holdsBack(step, slot, session, tag)) return false;
   }
   const refusal = tag && refusalOf(step, table, slot, tag, isNewKey);
-  if (refusal === undefined) return true;
+  if (refusal === undefined) {
+    if (session === undefined) return true;
+    const [, , number] = slot;
+    assert(session.answers.get(number) === undefined, "a remembered request does not run again");
+    assert(!tag || number > session.floor, "an acknowledged request does not run again");
+    return true;
+  }
   const [code, why] = refusal;
   step.note("request.refused", { from: caller.agent, code });
   step.sendUnchecked(caller.agent, failureTo(caller, why, { code }));

@@ -9,7 +9,7 @@
 //   3. The agent appends two other records as 9 and 10. The next start skips them, since the store seems to have them.
 
 import type { Note } from "../../messages/envelope.ts";
-import { messageOf } from "../../error.ts";
+import { assert, messageOf } from "../../error.ts";
 import type { AgentId } from "../../id.ts";
 import { type Change, isStoreError, type Store } from "../../store.ts";
 import type { KeyedData } from "./keyed_data.ts";
@@ -253,10 +253,11 @@ export class Flushes {
     this.#duties.after(salvagePollMs, again);
   }
 
-  #end(data: KeyedData, { length }: Flush): void {
+  #end(data: KeyedData, flush: Flush): void {
+    assert(this.#flushes.get(data) === flush, "only the running flush of a store ends");
     data.endFlush();
     this.#flushes.delete(data);
-    this.#lengths.set(data, length);
+    this.#lengths.set(data, flush.length);
     const isMet = ({ needs }: Waiter) => needs.every(([each, , count]) => each.flushed >= count);
     const { met = [], unmet = [] } = Object.groupBy(
       this.#waiters,

@@ -164,3 +164,19 @@ Deno.test("a snapshot is due early while a store has no name, and at once if it 
   path.compacted(false);
   assertEquals(isDue(), false);
 });
+
+Deno.test("flushAll() waits for the last of several stores", () => {
+  const { path, stored, change, pass, endWrite } = bench();
+  const other = new Accounts(accountOf(), { rows: 3 });
+  stored.set(other.data, "other");
+  other.act("b", "note:1");
+  change("a");
+  path.synced();
+  let count = 0;
+  path.flushAll(() => count++);
+  assertEquals(pass(), ["write a", "write b"]);
+  endWrite();
+  assertEquals(count, 0);
+  endWrite();
+  assertEquals(count, 1);
+});
