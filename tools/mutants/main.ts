@@ -1,10 +1,11 @@
 // Changes the code one place at a time, and lists the changes that no test and no simulation notices.
 //
-//   deno task mutants [--sample N] [--draw SEED] [--seeds N] [--unit] [--harmless] [PATH ...]
+//   deno task mutants [--sample N] [--draw SEED] [--seeds N] [--unit] [--harmless] [--again FILE]
+//                     [PATH ...]
 //
 // With `--seeds 0` it runs no seeds of the built-in scenarios, and with `--unit` only the tests in the folder of the
 // changed file. So it tries some hundred changes in a minute. Begin with that. A path may end with a line:
-// `core/host/commit.ts:176`.
+// `core/host/commit.ts:176`. `--again` reads the saved output of a run, and tries only its survivors.
 //
 // A survivor shows a rule that nothing defends. Write a story, a harder fault or a stricter judge that notices it, take
 // the rule out, or say in harmless.txt why the change does no harm. `--harmless` tries just the changes that are
@@ -97,14 +98,17 @@ function shuffled(all: readonly Mutant[], seed: bigint): Mutant[] {
 }
 
 const call = readArguments(
-  "[--sample N] [--draw SEED] [--seeds N] [--unit] [--harmless] [PATH ...]",
+  "[--sample N] [--draw SEED] [--seeds N] [--unit] [--harmless] [--again FILE] [PATH ...]",
 );
 const sample = call.integer("sample", 1, 1_000_000_000);
 const draw = parseSeed(call.value("draw") ?? "1");
 const seeds = call.has("unit") ? 0 : call.integer("seeds", 0, 1_000_000_000) ?? 100;
 const places = call.operands.length > 0 ? call.operands : pathsDefault;
 const paths = places.map((place) => place.replace(/:\d+$/, ""));
-const isAsked = ({ file, line }: Mutant) =>
+const again = call.value("again");
+const survivors = again === undefined ? undefined : Deno.readTextFileSync(again).split("\n");
+const isAsked = ({ file, line, name }: Mutant) =>
+  (survivors?.includes(name) ?? true) &&
   places.some((place) => isIn(place, file) || place === `${file}:${line}`);
 // The copy is removed after a Ctrl-C, too.
 const interruption = new Interruption();

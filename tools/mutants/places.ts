@@ -24,7 +24,16 @@ export const runtimePaths: readonly string[] = [
   "admin/change",
 ];
 
-export const pathsDefault: readonly string[] = [...protocolPaths, ...runtimePaths];
+/** The journal, the store, backup and restore. */
+const storagePaths: readonly string[] = [
+  "box/journal",
+  "box/store",
+  "box/operator/backup",
+  "admin/backup",
+  "admin/restore",
+];
+
+export const pathsDefault: readonly string[] = [...protocolPaths, ...runtimePaths, ...storagePaths];
 
 const inSim = (...names: string[]): string[] => names.map((name) => `tests/sim/${name}_test.ts`);
 
@@ -58,6 +67,11 @@ export const testsElsewhere: { readonly [folder: string]: readonly string[] } = 
   "core/config/change": [...inSim("members", "change", "move", "change_shards"), ...realChanges],
   "admin/apply": realChanges,
   "admin/change": realChanges,
+  "box/journal": ["admin/syncs_test.ts", "admin/small_files_test.ts", "admin/restore"],
+  "box/store": ["box/operator/backup", "admin/backup", "admin/restore"],
+  "box/operator/backup": ["admin/backup"],
+  "admin/backup": ["admin/syncs_test.ts", "admin/restore", "cli/operate/restore_test.ts"],
+  "admin/restore": ["cli/operate/restore_test.ts"],
 };
 
 export function isIn(path: string, file: string): boolean {

@@ -9,6 +9,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { assert } from "../../core/error.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
+import { resolveSwitches } from "./switches.ts";
 
 /** Stryker's switchboard, which the instrumented code reads. */
 interface Switchboard {
@@ -60,6 +61,17 @@ interface Rehearsal {
 const [root = "", seedsMax = "100"] = Deno.args;
 const board: Switchboard = Reflect.get(globalThis, "__stryker__") ?? {};
 Reflect.set(globalThis, "__stryker__", board);
+
+// A thread reports no coverage, so every mutant in a function that is sent to one counts as reached.
+const { toString } = Function.prototype;
+Function.prototype.toString = function (): string {
+  const { text, ids } = resolveSwitches(toString.call(this), board.activeMutant);
+  if (board.currentTestId === undefined) return text;
+  board.mutantCoverage ??= { static: {}, perTest: {} };
+  const hits = board.mutantCoverage.perTest[board.currentTestId] ??= {};
+  for (const id of ids) hits[id] ??= 1;
+  return text;
+};
 
 // Only reports go to standard output, whatever tests print.
 const { log, error } = console;
