@@ -3,7 +3,7 @@
 import { basename, join } from "@std/path";
 import { OvidError } from "../../core/error.ts";
 import { exists, namesIn } from "../../box/if_there.ts";
-import { makeFolderDurably } from "../../box/journal/replace_file.ts";
+import { makeFolderDurably, syncFolderOf } from "../../box/journal/replace_file.ts";
 import { markerName, requireWhole } from "./checksums.ts";
 import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
@@ -77,6 +77,7 @@ export async function removeChain(chain: Chain, onProgress: OnProgress | undefin
   const { name, path } = chain;
   if (!exists(path)) return;
   await Deno.rename(path, `${path}.tmp`);
+  syncFolderOf(path);
   const last = lastPointOf([chain]);
   const content = last ? `the points up to ${new Date(last.time).toISOString()}` : "no point";
   onProgress?.(`deleted ${name}, which had ${content}`);

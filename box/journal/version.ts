@@ -5,9 +5,10 @@
 import { join } from "@std/path";
 import type { Progress } from "../../core/grid/change.ts";
 import type { AgentId } from "../../core/id.ts";
-import { ifThere } from "../if_there.ts";
+import { exists } from "../if_there.ts";
 import { readCheckedJson, type Unchecked, writeCheckedJson } from "./checked_file.ts";
 import { isUncheckedVersion } from "./legacy/format3_files.ts";
+import { syncFolderOf } from "./replace_file.ts";
 
 const fileName = "version";
 
@@ -36,5 +37,8 @@ export function writeEntered(folder: string, entered: Entered): void {
 }
 
 export function forgetEntered(folder: string): void {
-  ifThere(() => Deno.removeSync(join(folder, fileName)));
+  const path = join(folder, fileName);
+  if (!exists(path)) return;
+  Deno.removeSync(path);
+  syncFolderOf(path);
 }
