@@ -95,6 +95,17 @@ for (const [what, journal, own = snapshot] of cases) {
   });
 }
 
+Deno.test("long files are never read whole, and only a discard record discards", async () => {
+  using workspace = new Workspace();
+  const agent = agentId("other");
+  const records = ["1", "2".repeat(discardRecord.length), "3"];
+  const more = records.map((record, index) => encodeGroup(65 + index, [{ agent, record }]));
+  Deno.writeFileSync(workspace.file("journal-2"), concat([journal, ...more]));
+  Deno.writeFileSync(workspace.file("snapshot-2"), snapshot);
+  const files = { ...realFiles, read: () => Promise.reject(new Error("it is read whole")) };
+  assertEquals((await readData(files, workspace.path)).get(agent)?.records, records);
+});
+
 Deno.test("a long image stays in its files, and can be read after they are replaced if they are kept open", async () => {
   using workspace = new Workspace();
   Deno.writeFileSync(workspace.file("journal-2"), journal);

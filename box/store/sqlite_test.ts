@@ -3,7 +3,7 @@ import { OvidError } from "../../core/error.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { isStoreError, tables } from "../../core/store.ts";
 import { testSeed } from "../../tests/rigs/seed.ts";
-import { commitTo, loadModules, openToWrite, SqliteReader } from "./sqlite.ts";
+import { commitTo, loadModules, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
 
 const modules = loadModules();
 const sumOf = (key, value) => modules.crc32(value, modules.crc32(key));
@@ -29,6 +29,29 @@ function storeWith(changes) {
     [Symbol.dispose]: () => Deno.removeSync(folder, { recursive: true }),
   };
 }
+
+Deno.test("openToWrite() syncs the write-ahead log at each commit, in a new store and an old one", () => {
+  using store = storeWith([]);
+  for (const path of [store.path, `${store.path}.new`]) {
+    using database = openToWrite(modules, path, tables);
+    const setting = (name) => database.prepare(`pragma ${name}`).get()[name];
+    const full = 2;
+    assertEquals([setting("journal_mode"), setting("synchronous")], ["wal", full]);
+    commitTo(modules, database, [["entity", "a", "1"]]);
+    restartLog(database);
+    assertEquals([setting("journal_mode"), setting("synchronous")], ["wal", full]);
+  }
+});
+
+Deno.test("commitTo() writes nothing of a transaction that fails, and takes the next one", () => {
+  using store = storeWith([["entity", "a", "old"]]);
+  using database = openToWrite(modules, store.path, tables);
+  const failing = [["entity", "a", "new"], ["missing", "a", "new"]];
+  assertThrows(() => commitTo(modules, database, failing), Error, "no such table");
+  commitTo(modules, database, [["entity", "b", "next"]]);
+  const rows = store.read((reader) => ["a", "b"].map((key) => reader.get("entity", key)));
+  assertEquals(rows, ["old", "next"]);
+});
 
 Deno.test("a row that is lost, reverted or back from its deletion is an error, and its neighbours are not", () => {
   const names = tables.filter((table) => table !== "meta");
