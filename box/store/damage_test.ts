@@ -28,7 +28,10 @@ function damagedBy(sql: string) {
   database.exec(sql);
   return {
     store,
-    stores,
+    async salvage() {
+      await stores.salvage(name, { signal: new AbortController().signal, onProgress() {} });
+      stores.endSalvage(name);
+    },
     async scrub() {
       for (let at = { tables, from: "" }; at !== null;) at = await stores.scrub(name, at);
     },
@@ -51,11 +54,17 @@ Deno.test("a scrub finds damage to SQLite's list of free pages", async () => {
 
 Deno.test("a salvage that loses a session keeps the entities, and raises the horizon", async () => {
   await using rig = damagedBy("update session set value = 'x'");
-  const { store, stores, scrub } = rig;
+  const { store, salvage, scrub } = rig;
   await assertRejects(scrub, Error, "wrong checksum");
-  await stores.salvage(store.name, { signal: new AbortController().signal, onProgress() {} });
-  stores.endSalvage(store.name);
+  await salvage();
   await scrub();
   assertEquals(store.get("entity", "a"), "1");
   assertEquals(readMeta(store, store.name).ledger.answers.sessions.latest, [900, 0, 900]);
+});
+
+Deno.test("a store can be salvaged a second time", async () => {
+  await using rig = damagedBy("update session set value = 'x'");
+  await rig.salvage();
+  await rig.salvage();
+  assertEquals(rig.store.get("entity", "a"), "1");
 });
