@@ -123,3 +123,12 @@ linuxTest("what a box learns of its group and its grid survives a power cut", ()
   writeEntered(folder, { box: "a", founded: replicas });
   assertEquals(readEntered(left()).founded, replicas);
 });
+
+linuxTest("a probe of the disk syncs a journal that has no new records", async () => {
+  using disk = new WatchedDisk();
+  const { journal } = await openJournal(disk.file());
+  disk.steps.length = 0;
+  await journal.stores.probe();
+  assertEquals(disk.steps, ["sync journal-1"]);
+  await journal.close();
+});
