@@ -7,7 +7,7 @@ import { clientVersion, gobbyClientProtocol } from "../../agents/gobby/protocol.
 import { resultsFor } from "../../agents/gobby/legacy/older_clients.ts";
 import { readKvResult } from "../../agents/machine/kv.ts";
 import { ROOT } from "../../tools/files.ts";
-import { describeApi } from "./api.ts";
+import { slow } from "../rigs/slow.ts";
 import { readApiFile } from "./api_files.ts";
 import { lost, newNode, type Node, parseGraph, refused, strict } from "./api_graph.ts";
 import { latestRelease, releases } from "./releases.ts";
@@ -73,17 +73,19 @@ function breaks(release: string, api: Node): string[] {
   return except(differences, [newInContext, withinJournal, ...accepted[release] ?? []]);
 }
 
-let described: ReturnType<typeof describeApi> | undefined;
-const today = () => described ??= describeApi(ROOT);
+let described: Promise<Node> | undefined;
+
+/** Imports api.ts on demand, because it loads the compiler, which the quick tests do not need. */
+const today = () => described ??= import("./api.ts").then((api) => api.describeApi(ROOT));
 
 for (const release of releases) {
   const listing = () => parseGraph(readApiFile(`${release}.txt`));
 
-  Deno.test(`Ovid has the names, signatures, flags, attrs and messages of ${release}`, async () => {
+  slow.test(`Ovid has the names, signatures, flags, attrs and messages of ${release}`, async () => {
     assertEquals(breaks(release, await today()), []);
   });
 
-  Deno.test(`no answer has a field or a kind that a client of ${release} would refuse`, async () => {
+  slow.test(`no answer has a field or a kind that a client of ${release} would refuse`, async () => {
     const [now, then] = [await today(), listing()].map(({ parts }) => parts.get("answer "));
     assert(now !== undefined && then !== undefined);
     assertEquals(except(refused(now, then), handled[release]), []);
@@ -129,7 +131,7 @@ Deno.test("a client without a version gets a result in the form of each release"
   assertEquals(resultsFor(undefined, long), [long, { ...long, limit: "answerLength" }]);
 });
 
-Deno.test("today's clients ignore fields that they do not know", async () => {
+slow.test("today's clients ignore fields that they do not know", async () => {
   const nodes = new Set([(await today()).parts.get("answer ") ?? newNode([strict])]);
   for (const { words, parts } of nodes) {
     assertEquals([...words].filter((word) => word.endsWith(strict)), []);
