@@ -11,6 +11,17 @@ export const GATE_TIERS: readonly Tier[] = ["test", "test:sim"];
 /** Folders of tests that compute for long, start many processes, or need a browser, a NATS server or a built package. */
 const E2E = /(^|\/)e2e\/|^tests\/(binary|long|master|maelstrom)\//;
 
+/** The beginnings of the paths in `test:sim`: simulations, and files whose tests are all slow. */
+const SIM = [
+  "tests/sim/",
+  "tests/property/fuzz_",
+  "examples/",
+  "agents/replicated/log/stored_journal_test.ts",
+  "agents/replicated/upgrade_test.ts",
+  "box/backpressure_test.ts",
+  "box/store/damage_test.ts",
+];
+
 /** Folders of searches, mutants and soaks, which take too long to wait for. */
 const NIGHTLY = /(^|\/)nightly\//;
 
@@ -28,7 +39,7 @@ export function tierOf(path: string): Tier {
   if (path.startsWith("tests/journeys/")) return "test:journeys";
   if (NIGHTLY.test(path)) return "test:nightly";
   if (E2E.test(path)) return "test:e2e";
-  return path.startsWith("tests/sim/") ? "test:sim" : "test";
+  return SIM.some((start) => path.startsWith(start)) ? "test:sim" : "test";
 }
 
 /**

@@ -12,7 +12,7 @@ import { archiveNames, readArchive } from "./data_archive.ts";
 import { unpack, whole } from "./data_open.ts";
 import { serviceArchiveNames, type SiteArchive } from "./service/archive.ts";
 import { Site } from "./service/site.ts";
-import { tierOf } from "./tiers.ts";
+import { isQuick } from "./tiers.ts";
 import { edit, setDeploy } from "./workflows/check.ts";
 import { storedEntities } from "./workflows/stored_entities.ts";
 
@@ -29,7 +29,8 @@ function asAnswered(state: { visits?: Map<string, { at: Date; tags: Set<string> 
 }
 
 for (const name of serviceArchiveNames()) {
-  tierOf(name).test(`a dump of ${name} has each diary`, async () => {
+  const tier = isQuick(name) ? Deno : slow;
+  tier.test(`a dump of ${name} has each diary`, async () => {
     using site = new Site(readArchive(name));
     const grid = await loadGrid(site.gridFile(-1));
     for (const [agent, { diaries }] of Object.entries(site.archive.agents)) {
@@ -51,7 +52,8 @@ for (const name of serviceArchiveNames()) {
 }
 
 for (const name of archiveNames("").filter((name) => name.includes("_workflows_"))) {
-  tierOf(name).test(
+  const tier = isQuick(name) ? Deno : slow;
+  tier.test(
     `a dump of ${name} has its runs, and upgraded states with their defaults`,
     async () => {
       using site = new Site<SiteArchive>(readArchive(name));

@@ -95,7 +95,7 @@ const json = [
 
 const places = {
   "on a host": [Deno, onHost],
-  "on shards": [slow, inGrids({ boxes: [a, b, c], shard: { by: "key", into: 3 } }, { box: a })],
+  "on shards": [verySlow, inGrids({ boxes: [a, b, c], shard: { by: "key", into: 3 } }, { box: a })],
 };
 
 for (const [name, [tier, place]] of Object.entries(places)) {

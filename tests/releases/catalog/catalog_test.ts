@@ -8,7 +8,7 @@ import { backupGrid, restoreGrid } from "../../../box/mod.ts";
 import { slow } from "../../rigs/slow.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
 import { Site } from "../service/site.ts";
-import { tierOf } from "../tiers.ts";
+import { isQuick } from "../tiers.ts";
 import { edit } from "../workflows/check.ts";
 import { addPoint, type CatalogArchive, checkQueues, checkRound, writeRound } from "./catalog.ts";
 import type { Round } from "./rounds.ts";
@@ -44,7 +44,7 @@ async function checkPoint(site: Site<CatalogArchive>, time: number, round: Round
 }
 
 for (const name of archiveNames("").filter((name) => name.includes("_catalog_"))) {
-  const tier = tierOf(name);
+  const tier = isQuick(name) ? Deno : slow;
 
   tier.test(`${name} and its chain of backups go on, and its points can be restored`, async () => {
     using site = new Site<CatalogArchive>(readArchive(name));

@@ -5,12 +5,14 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { archiveNames, readArchive } from "../data_archive.ts";
 import type { SiteArchive } from "../service/archive.ts";
 import { Site } from "../service/site.ts";
-import { tierOf } from "../tiers.ts";
+import { isQuick } from "../tiers.ts";
+import { slow } from "../../rigs/slow.ts";
 import { edit } from "../workflows/check.ts";
 import { checkRules } from "./check.ts";
 
 for (const name of archiveNames("").filter((name) => name.includes("_compatibility_"))) {
-  tierOf(name).test(`the agents of ${name} keep their rules and their entities`, async () => {
+  const tier = isQuick(name) ? Deno : slow;
+  tier.test(`the agents of ${name} keep their rules and their entities`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
     await site.restoreIfBackup();
     for (const round of [2, 3]) {

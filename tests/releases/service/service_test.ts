@@ -6,13 +6,14 @@ import { join } from "@std/path";
 import { crc32c } from "../../../core/data/crc.ts";
 import { slow } from "../../rigs/slow.ts";
 import { readArchive } from "../data_archive.ts";
-import { startsInGate, tierOf } from "../tiers.ts";
+import { isQuick, startsInGate } from "../tiers.ts";
 import { type ServiceArchive, serviceArchiveNames } from "./archive.ts";
 import { checkOpensWhole } from "./check.ts";
 import { Site } from "./site.ts";
 
 for (const name of serviceArchiveNames().filter(startsInGate)) {
-  tierOf(name).test(
+  const tier = isQuick(name) ? Deno : slow;
+  tier.test(
     `${name} has its entities and its answers, and its pending work ends once`,
     async () => {
       using site = new Site(readArchive(name));

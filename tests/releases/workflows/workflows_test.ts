@@ -10,7 +10,7 @@ import { slow } from "../../rigs/slow.ts";
 import { archiveNames, readArchive } from "../data_archive.ts";
 import type { SiteArchive } from "../service/archive.ts";
 import { Site } from "../service/site.ts";
-import { tierOf } from "../tiers.ts";
+import { isQuick } from "../tiers.ts";
 import {
   checkChangedEntities,
   checkEntities,
@@ -45,7 +45,7 @@ async function run(
 const names = archiveNames("").filter((name) => name.includes("_workflows_"));
 
 for (const name of names) {
-  const tier = tierOf(name);
+  const tier = isQuick(name) ? Deno : slow;
 
   tier.test(`${name} has its entities, and each run ends as it would have`, async () => {
     using site = unpackMended(name);
