@@ -1,9 +1,9 @@
 // What the invariants of a run have seen, without the steps that a crash or a lost term has undone since. An invariant's
 // memory can be built again from it. A copy of the memory would not do: other agents go on, and their steps still count.
 
-import { isPlainObject } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
+import { sharingCopy } from "./sharing_copy.ts";
 
 /** An agent or a shard at one moment. */
 export interface Sighting {
@@ -71,7 +71,7 @@ export class PastViews<W> {
     this.#checks.push([when, {
       now,
       wallNow,
-      standIns: this.#standIns = copyOf(standIns, this.#standIns),
+      standIns: this.#standIns = sharingCopy(standIns, this.#standIns),
       agents: () =>
         seen.map((each, index) => ({ ...each, state: (versions[index] ?? each).state })),
       printed: (agent) => printed(agent).slice(0, lines.get(agent) ?? 0),
@@ -88,7 +88,7 @@ export class PastViews<W> {
     let version = open.at(-1);
     if (hasStarted) this.#undo(open, fieldsOf(agent.state).durable);
     if (version === undefined || hasStarted || hasActed) {
-      const state = copyOf({ ...ownState(agent.state) }, version?.state);
+      const state = sharingCopy({ ...ownState(agent.state) }, version?.state);
       if (state !== version?.state) open.push(version = { state });
     }
     track.life = life;
@@ -99,42 +99,11 @@ export class PastViews<W> {
   #undo(open: readonly Version[], recovered: unknown): void {
     const survived = open.findLastIndex(({ state }) => {
       const { durable } = fieldsOf(state);
-      return copyOf(recovered, durable) === durable;
+      return sharingCopy(recovered, durable) === durable;
     });
     const [last, ...undone] = open.slice(Math.max(0, survived));
     if (last === undefined || undone.length === 0) return;
     for (const version of undone) version.state = last.state;
     this.revision++;
   }
-}
-
-/** A copy that shares all equal parts with an earlier one. Circles, and objects of other classes, stay as they are. */
-function copyOf<T>(value: T, earlier: unknown, path?: unknown[]): T;
-function copyOf(value: unknown, earlier: unknown, path: unknown[] = []): unknown {
-  if (typeof value !== "object" || value === null || path.includes(value)) return value;
-  const entries = entriesOf(value);
-  if (entries === undefined) return value;
-  const isAlike = earlier instanceof Object && kindOf(earlier) === kindOf(value);
-  const before = new Map(isAlike ? entriesOf(earlier) : []);
-  path.push(value);
-  const parts = entries.map(([key, part]) => [key, copyOf(part, before.get(key), path)] as const);
-  path.pop();
-  const isEqual = isAlike && parts.length === before.size &&
-    parts.every(([key, part]) => before.has(key) && Object.is(part, before.get(key)));
-  if (isEqual) return earlier;
-  if (value instanceof Map) return new Map(parts);
-  if (value instanceof Set) return new Set(parts.map(([, part]) => part));
-  if (value instanceof Date || value instanceof Uint8Array) return structuredClone(value);
-  return Array.isArray(value) ? parts.map(([, part]) => part) : Object.fromEntries(parts);
-}
-
-const kindOf = (value: object): string => Object.prototype.toString.call(value);
-
-function entriesOf(value: object): (readonly [unknown, unknown])[] | undefined {
-  if (value instanceof Map) return [...value];
-  if (value instanceof Date) return [[0, value.getTime()]];
-  if (Array.isArray(value) || value instanceof Set || value instanceof Uint8Array) {
-    return [...[...value].entries()];
-  }
-  return isPlainObject(value) ? Object.entries(value) : undefined;
 }

@@ -1,0 +1,78 @@
+// Deep copies with structural sharing. A state is copied after each handler, which changes little
+// of it, so an unchanged array or object costs only a comparison.
+
+import { type Fields, isPlainObject } from "../../core/data/data.ts";
+import { isObject } from "../../core/data/record.ts";
+
+/**
+ * A copy that shares all equal parts with an earlier copy, or that copy itself if nothing differs.
+ * Circular references, and instances of classes that are not data, stay as they are.
+ *
+ * @param path The objects that contain `value`.
+ */
+export function sharingCopy<T>(value: T, earlier: unknown, path?: object[]): T;
+export function sharingCopy(value: unknown, earlier: unknown, path: object[] = []): unknown {
+  if (!isObject(value) || path.includes(value)) return value;
+  path.push(value);
+  const copy = copyObject(value, earlier, path);
+  path.pop();
+  return copy;
+}
+
+function copyObject(value: object, earlier: unknown, path: object[]): unknown {
+  if (Array.isArray(value)) return copyArray(value, Array.isArray(earlier) ? earlier : [], path);
+  if (isPlainObject(value)) {
+    return copyFields(value, isObject(earlier) && isPlainObject(earlier) ? earlier : {}, path);
+  }
+  if (value instanceof Map) {
+    return copyMap(value, earlier instanceof Map ? earlier : new Map(), path);
+  }
+  if (value instanceof Set) {
+    const before = earlier instanceof Set ? [...earlier] : undefined;
+    const members = copyArray([...value], before ?? [], path);
+    return members === before ? earlier : new Set(members);
+  }
+  if (value instanceof Date) {
+    const isEqual = earlier instanceof Date && Object.is(value.getTime(), earlier.getTime());
+    return isEqual ? earlier : structuredClone(value);
+  }
+  if (!(value instanceof Uint8Array)) return value;
+  const isEqual = earlier instanceof Uint8Array && value.length === earlier.length &&
+    value.every((byte, index) => byte === earlier[index]);
+  return isEqual ? earlier : new Uint8Array(value);
+}
+
+function copyArray(value: unknown[], earlier: unknown[], path: object[]): unknown[] {
+  let copy = value.length === earlier.length ? undefined : earlier.slice(0, value.length);
+  for (let index = 0; index < value.length; index++) {
+    const part = sharingCopy(value[index], earlier[index], path);
+    if (copy || !Object.is(part, earlier[index])) (copy ??= earlier.slice())[index] = part;
+  }
+  return copy ?? earlier;
+}
+
+function copyFields(value: Fields, earlier: Fields, path: object[]): Fields {
+  let copy: Fields | undefined;
+  let isEqual = true;
+  const keys = Object.keys(earlier);
+  let count = 0;
+  for (const key in value) {
+    const isKnown = keys[count++] === key || Object.hasOwn(earlier, key);
+    const before = isKnown ? earlier[key] : undefined;
+    let part = value[key];
+    if (isObject(part)) part = (copy ??= { ...value })[key] = sharingCopy(part, before, path);
+    isEqual &&= isKnown && Object.is(part, before);
+  }
+  return isEqual && count === keys.length ? earlier : copy ?? { ...value };
+}
+
+function copyMap<K>(value: Map<K, unknown>, earlier: Map<K, unknown>, path: object[]): unknown {
+  const changed = new Map<K, unknown>();
+  for (const [key, part] of value) {
+    const before = earlier.get(key);
+    const copy = sharingCopy(part, before, path);
+    if (!Object.is(copy, before) || !earlier.has(key)) changed.set(key, copy);
+  }
+  if (changed.size === 0 && value.size === earlier.size) return earlier;
+  return new Map(value.keys().map((key) => [key, (changed.has(key) ? changed : earlier).get(key)]));
+}
