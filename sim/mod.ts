@@ -108,6 +108,8 @@ export type { Code, OldCode } from "./world/upgrade.ts";
 export type { Clock } from "./world/clock.ts";
 export type { StackOf } from "./world/thrown.ts";
 export {
+  type Callback,
+  type CalledAgents,
   defineStandIn,
   type StandIn,
   type StandInContext,

@@ -33,6 +33,7 @@ const agent = z.string().max(idLengthMax).refine(isToken, "expected the id of an
 const modulePath = z.string().min(1).max(gridLimits.nameLengthMax)
   // Aborting: only so does a union of this and something else tell what else is wanted.
   .regex(/\.[jt]s$/, { error: "expected the path of a .ts or .js file", abort: true });
+const isoDate = z.union([z.iso.date(), z.iso.datetime({ offset: true })]);
 const millis = z.int().min(1).max(60_000);
 
 function range(most: number, what: string, least = 1) {
@@ -92,6 +93,9 @@ const mayWait = types.describe("The types of declared requests and queries that 
 const generated = z.strictObject({
   type: z.literal("generated"),
   to: receivers.optional().describe("The agent that receives requests, or a list; default: all"),
+  except: types.describe(
+    "The requests and queries that generated clients do not send, each as TYPE or AGENT.TYPE",
+  ),
   mayThrow: types.describe("The types of requests and queries whose handlers may throw"),
   mayWait,
   clients: range(
@@ -156,6 +160,13 @@ export const simulationSchema = z.strictObject({
     .describe(
       "For each agent with activities, a module with defineStandIn that plays them; default: random results",
     ),
+  date: z.string().refine(
+    (text) =>
+      text === "any" || isoDate.safeParse(text).success && Date.parse(text) >= Date.UTC(2000),
+    'expected "any", or a date from the year 2000 on, such as "2028-02-29" or "2028-02-29T23:59:00Z"',
+  ).optional().describe(
+    'When each run begins: a date in ISO 8601, or "any" to let the seed pick; default 2025-06-02T09:00:00Z',
+  ),
   livenessMs: z.int().min(1).max(3_600_000).optional()
     .describe(
       "How long all may take after the faults, without the time that is skipped; default 60000",

@@ -35,6 +35,14 @@ export type Declared<P> = typeof answerTypes extends keyof P ? NonNullable<P[typ
   : Nothing;
 
 /**
+ * The types of the requests and queries of an agent.
+ *
+ * @internal
+ */
+export type RequestOf<A> = string extends keyof ProtocolOf<A> ? string
+  : keyof Declared<ProtocolOf<A>> & string;
+
+/**
  * The types of messages that a client can ask.
  *
  * @internal

@@ -72,6 +72,8 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
   const refuse = (why: string): never => {
     throw new TypeError(`Cannot explore grid ${name}: ${why}`);
   };
+  const caller = Object.values(parts.standIns ?? {}).find(({ callsBack }) => callsBack);
+  if (caller) refuse(`stand-in ${caller.name} calls back, which only ovid sim plays`);
   const sizes = { clients, requests, keys: 1 };
   if (workload.asks === undefined) {
     refuse(

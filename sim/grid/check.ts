@@ -20,7 +20,7 @@ import {
   type TerminalSettings,
 } from "../../core/config/simulation.ts";
 import { oneOf, type Path, perhaps, quote } from "../../core/config/wording.ts";
-import { offeredBy } from "../workload/generated/offers.ts";
+import { namesOf, offeredBy } from "../workload/generated/offers.ts";
 import { requestsOf } from "../workload/operations.ts";
 import { answersOf } from "../workload/template.ts";
 import { isList } from "../world/plain_grid.ts";
@@ -43,7 +43,7 @@ export function checkSimulation(draft: Draft, source: Source, lookUp: LookUp): C
     problems.add(source.locate([root, ...path], part), finding);
   const checking = { draft, lookUp, report };
   const read = readBy(simulationSchema, draft.simulation, "a simulation", [], report);
-  const simulation = read && withOptionalClients(withDeclaredAnswers(read, checking), draft);
+  const simulation = read && withDeclaredAnswers(read, checking);
   if (simulation !== undefined) {
     checkScripted(simulation, checking);
     checkWorkload(simulation, checking);
@@ -108,15 +108,6 @@ function withDeclaredAnswers(simulation: Simulation, checking: Checking): Simula
   return { ...simulation, workload: { ...workload, messages } };
 }
 
-/** By default some runs have only the scripted clients, and shrinking can remove all others. */
-function withOptionalClients(simulation: Simulation, draft: Draft): Simulation {
-  const { workload, scriptedClients = [] } = simulation;
-  if (typeof workload === "string" || workload.type !== "generated") return simulation;
-  const { clients: written } = fieldsOf(fieldsOf(draft.simulation).workload);
-  if (scriptedClients.length === 0 || written !== undefined) return simulation;
-  return { ...simulation, workload: { ...workload, clients: [0, workload.clients[1]] } };
-}
-
 function checkScripted({ workload, scriptedClients = [] }: Simulation, { report }: Checking): void {
   const isGenerated = typeof workload !== "string" && workload.type === "generated";
   if (scriptedClients.length > 0 && !isGenerated) {
@@ -132,8 +123,8 @@ function checkScripted({ workload, scriptedClients = [] }: Simulation, { report 
 }
 
 function checkGenerated(
-  { model, scriptedClients = [] }: Simulation,
-  { to, mayThrow, mayWait }: GeneratedSettings,
+  { model, scriptedClients = [], activities }: Simulation,
+  { to, except, mayThrow, mayWait }: GeneratedSettings,
   checking: Checking,
 ): void {
   if (modelNames.some((name) => name === model)) {
@@ -141,7 +132,8 @@ function checkGenerated(
     checking.report(["model"], { found, wanted: 'a module, or a "workload" with operations' });
   }
   const everyone = [...checking.draft.agents.keys()];
-  const offered = [to ?? everyone].flat().map((id) => {
+  const asked = [to ?? everyone].flat();
+  const offered = asked.map((id) => {
     const shape = checkAgent(id, ["workload", "to"], checking);
     // A plugin that was not loaded may offer anything.
     const types = shape?.on && offeredBy(shape);
@@ -151,8 +143,17 @@ function checkGenerated(
     }
     return types;
   });
-  // Scripted clients may ask any agent.
-  for (const id of to !== undefined && scriptedClients.length > 0 ? everyone : []) {
+  if (except !== undefined && !offered.includes(undefined)) {
+    const names = asked.flatMap((id, at) => offered[at]?.map((type) => namesOf(id, type)) ?? []);
+    checkTypes("except", except, names.flat(), checking);
+    const isLeftOut = (own: string[]) => own.some((name) => except.includes(name));
+    if (names.length > 0 && names.every(isLeftOut) && scriptedClients.length === 0) {
+      const wanted = "at least one left for clients to send";
+      checking.report(["workload", "except"], { found: "has every request and query", wanted });
+    }
+  }
+  // Scripted clients and stand-ins may ask any agent.
+  for (const id of to !== undefined && (scriptedClients.length > 0 || activities) ? everyone : []) {
     const shape = shapeOf(id, checking);
     offered.push(shape?.on && offeredBy(shape));
   }

@@ -139,9 +139,13 @@ export class WorkFaults {
     const standIn = this.#standIns[runner.agent];
     const start = this.#starts.get(id);
     if (start === undefined || !standIn?.activities[start.name] || work.result) return undefined;
-    const state = this.#stage.world.activities.states.get(standIn.name);
+    const { world } = this.#stage;
+    const state = world.activities.states.get(standIn.name);
     const end = playAttempt(standIn, state, start, this.#random, {
       agent: runner.definition,
+      clock: world,
+      callBack: (callback) =>
+        world.activities.callbacks.add(callback, { from: standIn.name, cause: start.key }),
       read: () => ({ error: "an operator runs it" }),
     });
     if (end.type !== "done" || end.unstorable !== undefined) return undefined;

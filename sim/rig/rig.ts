@@ -44,7 +44,13 @@ import {
   withAnswerTag,
   withoutTags,
 } from "../../core/contract/tags.ts";
-import { endOf, playAttempt, type StandIn, unplayed } from "../world/devices/stand_in.ts";
+import {
+  type Callback,
+  endOf,
+  playAttempt,
+  type StandIn,
+  unplayed,
+} from "../world/devices/stand_in.ts";
 import { inHandlers } from "../world/ambient.ts";
 import { boxId } from "../world/plain_grid.ts";
 import { Inspector, operatorName } from "../world/inspections.ts";
@@ -137,6 +143,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   readonly #random: Random;
   /** The state of the stand-in, if the rig has one. It survives restarts. */
   readonly standInState: S;
+  /** The callbacks of the stand-in, oldest first. The test delivers them with {@linkcode request}. */
+  readonly callbacks: Callback[] = [];
 
   /** Use {@linkcode rig}, which reads better. */
   constructor(definition: AgentDefinition, options: RigOptions<S>) {
@@ -285,6 +293,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     const instance = this.#host.instanceOf(this.#id);
     const end = playAttempt(standIn, this.standInState, start, this.#random, {
       agent: this.#definition,
+      clock: this,
+      callBack: (callback) => this.callbacks.push(callback),
       emit: (event) => inputs.push(this.#attempts.emitting(start, event)),
       read: () => ({ ...instance && { state: encodeState(instance, start.key) } }),
     });

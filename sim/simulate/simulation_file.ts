@@ -109,15 +109,17 @@ async function loadParts(simulation: Simulation, loading: Loading) {
     const invariant = await load(loading, "invariant", name, ["invariants", index]);
     if (invariant !== undefined) invariants.push({ name, invariant });
   }
+  const types = new Map(file.draft.agents.keys().map((id) => [id, shapeOf(id, file)?.type]));
   const standIns: [string, StandIn][] = [];
   for (const [agent, path] of Object.entries(simulation.activities ?? {})) {
     const standIn = await load(loading, "stand-in", path, ["activities", agent], (standIn) => {
       const missing = unplayed(standIn, shapeOf(agent, file)?.activities);
-      return missing.length === 0 ? undefined : `its activities lack ${missing.join(", ")}`;
+      return missing.length === 0
+        ? validateAgents({ agents: standIn.callsBack }, types)
+        : `its activities lack ${missing.join(", ")}`;
     });
     if (standIn !== undefined) standIns.push([agent, standIn]);
   }
-  const types = new Map(file.draft.agents.keys().map((id) => [id, shapeOf(id, file)?.type]));
   const scriptedClients: ScriptedClient[] = [];
   const validateUse = (client: ScriptedClient) =>
     scriptedClients.some(({ name }) => name === client.name)

@@ -4,7 +4,7 @@
 import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import type { Program } from "../world/definitions.ts";
-import { type Offer, offersOf } from "./generated/offers.ts";
+import { namesOf, type Offer, offersOf } from "./generated/offers.ts";
 import { GeneratedRequests } from "./generated/requests.ts";
 import type { Play } from "../search/scenario.ts";
 import { ownAgentsOf, ownAgentsOfAll } from "../world/devices/activities.ts";
@@ -32,10 +32,14 @@ interface Version extends Program {
 export const effectMark = (agent: string, type: string): string => `effect.${agent}.${type}`;
 
 /** What clients may send to all of these versions of a grid. */
-export function offersIn({ to }: GeneratedSettings, versions: readonly Version[]): Offer[] {
+export function offersIn(
+  { to, except = [] }: GeneratedSettings,
+  versions: readonly Version[],
+): Offer[] {
   const agents = ownAgentsOfAll(versions).filter(([name]) => [to ?? name].flat().includes(name));
   return [...Map.groupBy(agents, ([name]) => name)]
-    .flatMap(([name, all]) => offersOf(name, all.map(([, definition]) => definition)));
+    .flatMap(([name, all]) => offersOf(name, all.map(([, definition]) => definition)))
+    .filter(({ agent, type }) => !namesOf(agent, type).some((name) => except.includes(name)));
 }
 
 /**

@@ -40,14 +40,14 @@ function activityOf(outputs: readonly Schema<unknown>[]) {
   const forAll = drawerOf(outputs);
   const forNewest = drawerOf(outputs.slice(0, 1));
   const keyFields = new Set<string>();
-  function drawOutcome(random: Random): Outcome {
+  function drawOutcome(random: Random, wallNow: number): Outcome {
     if (random() < refusedShare) return { error: "the other system refused" };
     const key = () => randomInteger(random, 1, 1_000_000);
     const supply = {
       random,
       key,
       keyFields,
-      wallNow: firstWallMs,
+      wallNow,
       boundaryShare: 0.1,
       wideShare: 0.3,
     };
@@ -60,8 +60,11 @@ function activityOf(outputs: readonly Schema<unknown>[]) {
     return { error: "Ovid found no value that its output accepts; write a stand-in" };
   }
   return (outcomes: Map<string, Outcome>, _input: unknown, context: StandInContext) => {
-    const { idempotencyKey, random } = context;
-    const outcome = outcomes.getOrInsertComputed(idempotencyKey, () => drawOutcome(random));
+    const { idempotencyKey, random, startedAt = firstWallMs } = context;
+    const outcome = outcomes.getOrInsertComputed(
+      idempotencyKey,
+      () => drawOutcome(random, startedAt),
+    );
     if ("error" in outcome) throw new NonRetryableError(outcome.error);
     return outcome.value;
   };

@@ -113,12 +113,16 @@ export class OpenRequests {
     });
   }
 
-  /** The oldest request that has neither an answer nor a reason to wait. */
+  /** Whether a request has neither an answer nor a reason to wait. */
+  isOwed(request: OpenRequest): boolean {
+    const name = nameOf(request);
+    return this.#open.has(name) && !this.#mayWait.includes(request.message.type) &&
+      !(this.#kept ??= keptCallers(this.#stage.world)).has(name);
+  }
+
+  /** The oldest request that is owed an answer. */
   #owed(): OpenRequest | undefined {
-    for (const [name, request] of this.#open) {
-      if (this.#mayWait.includes(request.message.type)) continue;
-      if (!(this.#kept ??= keptCallers(this.#stage.world)).has(name)) return request;
-    }
+    for (const request of this.#open.values()) if (this.isOwed(request)) return request;
   }
 }
 

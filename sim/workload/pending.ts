@@ -78,6 +78,9 @@ export class PendingWatch {
   /** Until when clients may ask without a skip. */
   #askingUntil = 0;
 
+  /** The run waits for each callback that is made before this moment. Later ones may recur for ever. */
+  #callbacksUntilUs: number | undefined;
+
   /** When it next looks for a workflow that loops, and the time of day at which it has found one. */
   #loopCheckAt: number | undefined;
   #loopsSince = Infinity;
@@ -101,7 +104,7 @@ export class PendingWatch {
       workOf(runner).filter(({ kind }) => kind === "alarm").map(({ at }) =>
         at - this.#wallOf(runner)
       )
-    ).filter((ms) => ms >= nearMs.work);
+    ).concat(this.#world.activities.callbacks.waitsMs).filter((ms) => ms >= nearMs.work);
     if (waits.length > 0) this.#world.skip(least(waits) - beforeMs);
     return waits.length > 0;
   }
@@ -131,6 +134,7 @@ export class PendingWatch {
     this.#skips = 0;
     this.#movedAt = now;
     this.#drain = undefined;
+    this.#callbacksUntilUs = undefined;
     this.#idle = undefined;
     if (idleMs === 0) return;
     // Ended runs of workflows must stay, also through the next round: see `isRetention`.
@@ -161,7 +165,7 @@ export class PendingWatch {
   /** Whether nothing is left that a run must wait for. Call it once all is answered. */
   isSettled(): boolean {
     const runners = this.runners();
-    if (this.#isElecting(runners)) return false;
+    if (this.#awaitsCallback() || this.#isElecting(runners)) return false;
     if (this.#services.size === 0) return true;
     const loops = this.#loops(runners);
     const isBusy = !loops && this.#world.activities.isBusy;
@@ -184,6 +188,13 @@ export class PendingWatch {
     // A workflow's next sleep is a further step, and no repetition.
     return hasWaited || this.#skips >= draining.skips ||
       awaited.every(({ runner, work }) => work.at > until && !isWorkflow(runner.definition));
+  }
+
+  #awaitsCallback(): boolean {
+    const { nowUs, activities: { callbacks } } = this.#world;
+    const untilUs = this.#callbacksUntilUs ??= nowUs +
+      1000 * Math.min(draining.ms, this.#livenessMs / 4);
+    return callbacks.pending.some(({ madeAtUs }) => madeAtUs < untilUs);
   }
 
   /** Whether a group has a quorum, but no box has taken over its agent yet. Invariants would see nothing of it. */
@@ -225,7 +236,13 @@ export class PendingWatch {
   /** The work that must end and has not, and why; undefined if all has. */
   waitsFor(): string | undefined {
     const all = this.#awaitedOf(this.runners()).filter(({ work }) => mustEnd(work));
-    if (all[0] === undefined) return undefined;
+    if (all[0] === undefined) {
+      const { nowUs, activities: { callbacks } } = this.#world;
+      const late = callbacks.pending.find(({ madeAtUs }) =>
+        madeAtUs < (this.#callbacksUntilUs ?? nowUs)
+      );
+      return late && `${late.agent} has not answered the callback ${JSON.stringify(late.message)}`;
+    }
     const { runner, work } = all[0];
     const age = formatSpan(this.#wallOf(runner) - work.since);
     const more = all.length > 1 ? `, and ${all.length - 1} more` : "";
@@ -242,7 +259,7 @@ export class PendingWatch {
     const roomMs = this.#retries?.check(runners) ?? Infinity;
     // The operator is about to retry held work.
     if (roomMs <= 0 || runners.flatMap(workOf).some(({ isHeld }) => isHeld)) return;
-    const far: number[] = [];
+    const far = world.activities.callbacks.waitsMs;
     const near: number[] = [];
     const add = (ms: number, limit: number) => (ms >= limit ? far : near).push(ms);
     for (const runner of runners) {

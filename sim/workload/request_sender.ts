@@ -152,7 +152,11 @@ export function sendDrawn(sender: RequestSender, drawn: Drawn, run: Sending): vo
 }
 
 /** Any client can send what a schema accepts, so a throw is a mistake unless the grid says otherwise. */
-function judgeFailure({ agent, message }: Drawn, { code, why }: AnyMessage, run: Sending): void {
+export function judgeFailure(
+  { agent, message }: Pick<Drawn, "agent" | "message">,
+  { code, why }: AnyMessage,
+  run: Pick<Sending, "stage" | "stackOf"> & { settings: Pick<GeneratedSettings, "mayThrow"> },
+): void {
   const { stage: { world, violated, count }, settings: { mayThrow = [] }, stackOf } = run;
   const hasThrown = code === undefined || code === "later";
   if (hasThrown ? mayThrow.includes(message.type) : blameless.includes(code)) {

@@ -9,8 +9,8 @@ import { isAgentDefinition } from "../../core/definitions/define.ts";
 import type {
   AgentAnswer,
   AgentQuestion,
-  Declared,
   ProtocolOf,
+  RequestOf,
 } from "../../core/messages/client_types.ts";
 import type { CountOptions, PageOf, PageOptions, QueryOf } from "../../core/messages/list_types.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
@@ -35,14 +35,6 @@ export interface ScriptedStep<T> {
 export type ScriptedAgents = {
   readonly [name: string]: { readonly type: string; readonly protocol: Protocol };
 };
-
-/**
- * The types of the requests and queries of an agent.
- *
- * @internal
- */
-type RequestOf<A> = string extends keyof ProtocolOf<A> ? string
-  : keyof Declared<ProtocolOf<A>> & string;
 
 /** All that the code of a scripted client can do and know. */
 export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {

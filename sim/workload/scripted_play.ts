@@ -71,6 +71,7 @@ export function withScripted(others: Play, scripted: Scripted, sending: Sending)
   const sleepers: Sleepers = new Sleepers(world, {
     livenessMs,
     skipsEarly: !simulation?.faults.spares.includes("idle"),
+    areOthersAsking: () => sending.rivals.clients.length > 0 && !others.done(),
     isAnyBusy: () => players.some(({ isBusy }) => isBusy),
   });
   const thinkMsMax = pick(random, thinkMsMaxes) ?? 0;

@@ -10,7 +10,7 @@ import { bodyFor, dropFromMessage } from "../../core/schema/fields/message.ts";
 import { describeMismatch } from "../../core/schema/schema.ts";
 import { differenceOf } from "../world/difference.ts";
 import { offeredBy } from "./generated/offers.ts";
-import type { ScriptedClient } from "./scripted_client.ts";
+import type { ScriptedAgents } from "./scripted_client.ts";
 
 type Agents = ReadonlyMap<string, AgentDefinition>;
 
@@ -93,9 +93,9 @@ export class ScriptedTargets {
   }
 }
 
-/** Why the `agents` of a scripted client are not those of a grid; undefined if they are. */
+/** Why the agents of a scripted client or a stand-in are not those of a grid; undefined if they are. */
 export function validateAgents(
-  { agents = {} }: ScriptedClient,
+  { agents = {} }: { readonly agents?: ScriptedAgents | undefined },
   types: ReadonlyMap<string, string | undefined>,
 ): string | undefined {
   for (const [name, { type }] of Object.entries(agents)) {

@@ -20,6 +20,8 @@ export interface SleepersOptions {
   readonly skipsEarly: boolean;
   /** Whether a scripted client is awake, and about to go on. */
   isAnyBusy(): boolean;
+  /** Whether generated clients have requests left. */
+  areOthersAsking(): boolean;
 }
 
 /** How often it looks at the agents. */
@@ -88,7 +90,7 @@ export class Sleepers {
 
   #advance(): void {
     const world = this.#world;
-    const { skipsEarly, isAnyBusy } = this.#options;
+    const { skipsEarly, isAnyBusy, areOthersAsking } = this.#options;
     const idleMs = this.#hasWaited(this.#movedAt) ? Infinity : this.#idleMs();
     if (idleMs === undefined || this.#wake(({ wakesAt }) => wakesAt <= world.wallNow)) return;
     if (this.pending?.maySkip === false || (!skipsEarly && world.now < this.#healedAt)) return;
@@ -96,6 +98,10 @@ export class Sleepers {
     const restMs = Math.min(...Array.from(this.#all, ({ wakesAt }) => wakesAt)) - world.wallNow;
     const ms = this.#skips < stepwiseSkipsMax ? Math.min(restMs, idleMs) : restMs;
     if (ms === Infinity) return;
+    // A generated client may still bring about what an `until` waits for.
+    const timesOut = ({ endsEarly, wakesAt }: Sleeper) =>
+      endsEarly && wakesAt <= world.wallNow + ms;
+    if (areOthersAsking() && this.#all.values().some(timesOut)) return;
     world.skip(Math.ceil(ms));
     this.#movedAt = world.now;
     this.#skips++;
@@ -115,7 +121,7 @@ export class Sleepers {
     const pending = this.pending;
     if (pending?.isWhole === false || world.activities.isBusy) return undefined;
     const isHealed = world.now >= this.#healedAt;
-    let idleMs = Infinity;
+    let [idleMs = Infinity] = world.activities.callbacks.waitsMs;
     for (const runner of pending?.runners() ?? []) {
       const wallNow = world.timeOfDay(runner.box).agreed;
       for (const [, work] of pendingIn(runner)) {

@@ -6,7 +6,7 @@ import { type Random, randomInteger } from "../../core/random.ts";
 const originUsMax = 1_000_000_000;
 
 /**
- * The time of day at which every world begins: 2025-06-02, 09:00 UTC. A Gobby store that is made before 2026 counts its
+ * The time of day at which a world begins by default: 2025-06-02, 09:00 UTC. A Gobby store that is made before 2026 counts its
  * revisions from 0, which its judge expects.
  */
 export const firstWallMs = 1_748_854_800_000;

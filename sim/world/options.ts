@@ -36,6 +36,8 @@ export interface WorldOptions {
   readonly course?: Course;
   /** From 0 to 2^64 - 1: all randomness comes from it, and equal seeds give equal runs. */
   readonly seed: bigint;
+  /** The time of day at which it begins, in milliseconds; default: 2025-06-02, 09:00 UTC. */
+  readonly startedAt?: number;
   /** How the links behave; default: a message takes 0.1 to 1 ms, and none is lost. */
   readonly network?: NetworkOptions;
   /** How fast disks are, and what a crash leaves of unsynced data. */

@@ -97,3 +97,9 @@ export function boxId(name: string): BoxId {
 
 /** The type of the agents that a simulation adds to a grid, through which its clients ask. */
 export const askerType = "simulation/asker";
+
+/** The type of the agents through which stand-ins call back. */
+export const callbackAskerType = "simulation/callback";
+
+export const isAskerType = (type: string | undefined): boolean =>
+  type === askerType || type === callbackAskerType;

@@ -76,6 +76,8 @@ export class World {
   readonly types: ReadonlySet<string>;
   /** The seed of all its randomness. */
   readonly seed: bigint;
+  /** The time of day at which it began. */
+  readonly startedAt: number;
   /** Randomness for the test itself: independent of what the world draws. */
   readonly random: Random;
   /** What has happened, and a hash of it. */
@@ -83,7 +85,10 @@ export class World {
   /** Every agent that faulted, and when. */
   readonly failures: Failure[] = [];
   /** The stand-ins of activities, with their states and faults. */
-  readonly activities: Pick<SimulatedActivities, "faults" | "states" | "isBusy" | "troubleOf">;
+  readonly activities: Pick<
+    SimulatedActivities,
+    "faults" | "states" | "isBusy" | "troubleOf" | "callbacks"
+  >;
   /** Lists entities, and acts on pending work. */
   readonly operator: Operator = new Operator(
     this,
@@ -111,6 +116,7 @@ export class World {
     const { grid, seed } = options;
     requireRanges(options);
     this.seed = seed;
+    this.startedAt = options.startedAt ?? firstWallMs;
     this.random = seededRandom(deriveSeed(seed, "test"));
     this.transcript = new Transcript(options.transcriptLines);
     this.#options = { ...options };
@@ -170,7 +176,7 @@ export class World {
 
   /** The true time of day in whole milliseconds, with all that was skipped. The clock of each box is a little off. */
   get wallNow(): number {
-    return firstWallMs + Math.floor((this.#timeline.nowUs + this.#skippedUs) / 1000);
+    return this.startedAt + Math.floor((this.#timeline.nowUs + this.#skippedUs) / 1000);
   }
 
   /** How much time {@linkcode skip} has let pass. */

@@ -30,6 +30,9 @@ export function offeredBy(
     .filter((type) => fromClients?.includes(type) ?? true);
 }
 
+/** The names by which the `except` of a workload can leave out a request to an agent. */
+export const namesOf = (agent: string, type: string): string[] => [type, `${agent}.${type}`];
+
 /** What all versions of an agent offer, in the form of the first. */
 export function offersOf(agent: string, versions: readonly AgentDefinition[]): Offer[] {
   const [first] = versions;

@@ -149,7 +149,7 @@ export class SimulatedBox {
     this.disk = new Disk(random, options.disk ?? {});
     const skewRandom = seededRandom(deriveSeed(options.seed, `${options.box} skew`));
     const skewUs = randomInteger(skewRandom, -skewUsMax, skewUsMax);
-    this.#clock = new Clock(random, 0, 0, firstWallMs + skewUs / 1000);
+    this.#clock = new Clock(random, 0, 0, (options.startedAt ?? firstWallMs) + skewUs / 1000);
     const catchUp = (atUs: number) => this.#at(atUs, () => this.inbox.catchUp(), "ready");
     this.inbox = new Inbox(options.timeline, catchUp, (inputs) => this.#step(inputs));
   }

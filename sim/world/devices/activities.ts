@@ -30,6 +30,7 @@ import {
   statesOf,
   unplayed,
 } from "./stand_in.ts";
+import { Callbacks } from "./callbacks.ts";
 import type { HttpWorld } from "./http.ts";
 import { endedIn } from "../event.ts";
 import type { Transcript } from "../transcript.ts";
@@ -52,6 +53,10 @@ export interface ActivityWorld extends HttpWorld {
   readonly seed: bigint;
   /** See `World.nowUs`. */
   readonly nowUs: number;
+  /** See `World.wallNow`. */
+  readonly wallNow: number;
+  /** See `World.startedAt`. */
+  readonly startedAt: number;
   /** See `World.transcript`. */
   readonly transcript: Transcript;
   /** See `World.hostOf`. @internal */
@@ -131,6 +136,8 @@ export class SimulatedActivities {
   troubleOf: ((attempt: Attempt, hasFault: boolean) => Trouble | undefined) | undefined;
   /** The state of each stand-in, by its name. */
   readonly states: ReadonlyMap<string, unknown>;
+  /** The callbacks that have not arrived yet. @internal */
+  readonly callbacks: Callbacks;
   readonly #world: ActivityWorld;
   readonly #standIns: StandIns;
   readonly #random: Random;
@@ -150,6 +157,7 @@ export class SimulatedActivities {
   constructor(world: ActivityWorld, standIns: StandIns) {
     this.#world = world;
     this.#standIns = standIns;
+    this.callbacks = new Callbacks(world);
     this.states = statesOf(standIns);
     this.#random = seededRandom(deriveSeed(world.seed, "activities"));
     if (this.states.size === 0) return;
@@ -165,9 +173,9 @@ export class SimulatedActivities {
     });
   }
 
-  /** Whether an attempt is on its way to a stand-in, or back. One that hangs is not. */
+  /** Whether an attempt or a callback is on its way. An attempt that hangs is not. */
   get isBusy(): boolean {
-    return this.#underWay > 0;
+    return this.#underWay > 0 || this.callbacks.isBusy;
   }
 
   /** Until a box goes down, only these of its agents can start attempts. @internal */
@@ -297,6 +305,12 @@ export class SimulatedActivities {
     const begunAt = this.#world.nowUs;
     const end = playAttempt(standIn, this.states.get(standIn.name), start, this.#random, {
       agent: attempt.emitter,
+      clock: this.#world,
+      callBack: (callback) => {
+        if (!attempt.isInterrupted) {
+          this.callbacks.add(callback, { from: standIn.name, cause: start.key });
+        }
+      },
       emit: (event) => events.push(markEmitted(event, start, { begunAt, index: events.length })),
       read: () => {
         this.#readers.add(standIn.activities[start.name]);

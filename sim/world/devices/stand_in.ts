@@ -8,7 +8,7 @@ import {
   stateIn,
 } from "../../../core/contract/activity.ts";
 import type { DurableOf, EventOf } from "../../../core/contract/activity_types.ts";
-import type { AnyMessage } from "../../../core/contract/agent.ts";
+import type { AnyMessage, Protocol } from "../../../core/contract/agent.ts";
 import { type Emitter, readEmitted } from "../../../core/activities/emitted.ts";
 import {
   type Outcome,
@@ -16,11 +16,33 @@ import {
   outcomeWith,
 } from "../../../core/activities/attempt_outcome.ts";
 import { copyJson } from "../../../core/data/data.ts";
-import { fieldsOf } from "../../../core/data/record.ts";
+import { fieldsOf, isObject } from "../../../core/data/record.ts";
+import { show } from "../../../core/config/wording.ts";
+import { isAgentDefinition } from "../../../core/definitions/define.ts";
 import { OvidError } from "../../../core/error.ts";
+import type { AgentQuestion, ProtocolOf, RequestOf } from "../../../core/messages/client_types.ts";
 import type { Random } from "../../../core/random.ts";
 import type { Infer } from "../../../core/schema/schema.ts";
 import { AmbientError, inHandlers } from "../ambient.ts";
+import { firstWallMs } from "../clock.ts";
+
+/** The definitions of the agents that a stand-in calls back, by their names in the grid. */
+export type CalledAgents = {
+  readonly [name: string]: { readonly type: string; readonly protocol: Protocol };
+};
+
+/** A request that a stand-in sends to an agent, as a provider sends a webhook. */
+export interface Callback {
+  /** The agent's name in the grid. */
+  readonly agent: string;
+  /** The request. */
+  readonly message: AnyMessage;
+  /** How long after the activity it is sent, at the earliest. */
+  readonly afterMs: number;
+}
+
+/** A longer wait is most likely a time of day in place of a duration. */
+const afterMsMax = 3653 * 86_400_000;
 
 /** What the function of a stand-in gets beside its state and its input. */
 export interface StandInContext {
@@ -32,16 +54,29 @@ export interface StandInContext {
   readonly key: string | undefined;
   /** A number from 0 to below 1, which the seed decides. */
   readonly random: Random;
+  /** See `World.startedAt`. @internal */
+  readonly startedAt?: number;
 }
 
-/** The same with `emit` and `state`, which have their types from the agent. Both finish at once. */
-export interface StandInContextOf<G = unknown> extends StandInContext {
+/** A `StandInContext` with the functions that have their types from agents. All finish at once. */
+export interface StandInContextOf<G = unknown, B = CalledAgents> extends StandInContext {
   /** The key of the entity that has asked for it, if the agent has `keyedBy`. */
   readonly key: "~keyed" extends keyof G ? string : string | undefined;
   /** Sends an event to the subscribers of the entity. */
   emit(event: EventOf<G>): void;
   /** A copy of the entity's committed durable state. Call it first: a simulation may repeat the code before it. */
   state(): DurableOf<G>;
+  /** The true time of day, in whole milliseconds. */
+  readonly wallNow: number;
+  /**
+   * Sends a request to an agent of `callsBack`, after `afterMs` (default 0). The simulator delays,
+   * doubles and reorders such requests.
+   */
+  callBack<N extends keyof B & string, K extends RequestOf<B[N]>>(
+    agent: N,
+    message: { readonly type: K } & NoInfer<AgentQuestion<ProtocolOf<B[N]>, K>>,
+    options?: { readonly afterMs?: number },
+  ): void;
 }
 
 /** Another system, such as a bank, as a state and functions that change it. Give it to {@linkcode defineStandIn}. */
@@ -54,6 +89,8 @@ export interface StandIn<
   readonly name: string;
   /** The agent whose activities it plays. This gives inputs and results their types. */
   readonly agent?: { readonly activities?: A };
+  /** The agents to which it sends requests with `callBack`. This gives those their types. */
+  readonly callsBack?: CalledAgents;
   /** Its state at the start of a run: plain data. */
   state(): S;
   /** A function for each activity. It finishes at once, and may throw. */
@@ -93,8 +130,12 @@ export function defineStandIn<
   S,
   A extends ActivityDeclarations = ActivityDeclarations,
   G = unknown,
+  B extends CalledAgents = CalledAgents,
 >(
-  standIn: StandIn<S, A, StandInContextOf<NoInfer<G>>> & { readonly agent?: G },
+  standIn: StandIn<S, A, StandInContextOf<NoInfer<G>, NoInfer<B>>> & {
+    readonly agent?: G;
+    readonly callsBack?: B;
+  },
 ): StandIn<S> {
   const problem = validateStandIn(standIn);
   if (problem !== undefined) throw new TypeError(`Cannot define a stand-in: ${problem}`);
@@ -103,10 +144,16 @@ export function defineStandIn<
 
 export function validateStandIn(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) return "it is not an object";
-  const { name, state, activities } = fieldsOf(value);
+  const { name, state, activities, callsBack = {} } = fieldsOf(value);
   if (typeof name !== "string" || name === "") return "name is empty, expected one such as bank";
   if (typeof state !== "function") return "state is not a function";
   if (typeof activities !== "object" || activities === null) return "activities is not an object";
+  if (
+    !isObject(callsBack) || Array.isArray(callsBack) ||
+    !Object.values(callsBack).every(isAgentDefinition)
+  ) {
+    return "callsBack is not an object of definitions, expected one such as { orders: order }";
+  }
   const [wrong] = Object.entries(activities).find(([, act]) => typeof act !== "function") ?? [];
   return wrong === undefined ? undefined : `activities.${wrong} is not a function`;
 }
@@ -136,13 +183,17 @@ export interface AttemptPorts {
   readonly agent: Emitter | undefined;
   /** Takes an event that was checked; default: there are no subscribers. */
   emit?(event: AnyMessage): void;
+  /** Takes each callback once the stand-in has acted, even if it then threw. */
+  callBack?(callback: Callback): void;
+  /** Default: the time at which worlds begin. */
+  readonly clock?: { readonly wallNow: number; readonly startedAt?: number };
   read(): Pick<ActivityReply, "state" | "error">;
 }
 
 /**
  * Lets a stand-in act on its state for an attempt, and returns how the attempt ends.
  *
- * @throws {Error} if it does what no seed decides.
+ * @throws {Error} if it does what no seed decides, or makes a wrong callback.
  */
 export function playAttempt(
   standIn: StandIn,
@@ -151,7 +202,9 @@ export function playAttempt(
   random: Random,
   ports: AttemptPorts,
 ): ActivityEnd {
-  const { id, name, input, attempt, key } = start;
+  const { id, attempt, key } = start;
+  const { wallNow = firstWallMs, startedAt = wallNow } = ports.clock ?? {};
+  const callbacks: Callback[] = [];
   const context: StandInContextOf = {
     idempotencyKey: id,
     attempt,
@@ -162,7 +215,45 @@ export function playAttempt(
       ports.emit?.(event);
     },
     state: () => stateIn(ports.read()),
+    wallNow,
+    startedAt,
+    callBack(agent, message, options = {}) {
+      const { afterMs = 0 } = typeof options === "object" ? options : { afterMs: NaN };
+      callbacks.push({ agent, message: copyInput(message) as AnyMessage, afterMs });
+    },
   };
+  const end = act(standIn, state, start, context, ports);
+  // A mistake is thrown only now, so that it does not pass for a failure of the other system.
+  for (const callback of callbacks) {
+    requireCallback(standIn, callback);
+    ports.callBack?.(callback);
+  }
+  return end;
+}
+
+function requireCallback({ name, callsBack = {} }: StandIn, { agent, afterMs }: Callback): void {
+  const refuse = (why: string) =>
+    new OvidError("sim.safety", `Stand-in ${name} cannot call back: ${why}`);
+  if (!Object.hasOwn(callsBack, agent)) {
+    throw refuse(
+      `the agent is ${
+        show(agent)
+      }, expected a name in its callsBack, as in callsBack: { orders: order }`,
+    );
+  }
+  if (!Number.isFinite(afterMs) || afterMs < 0 || afterMs > afterMsMax) {
+    throw refuse(`afterMs is ${afterMs}, expected { afterMs } from 0 to 10 years`);
+  }
+}
+
+function act(
+  standIn: StandIn,
+  state: unknown,
+  start: ActivityStart,
+  context: StandInContext,
+  ports: AttemptPorts,
+): ActivityEnd {
+  const { name, input } = start;
   try {
     const value = inHandlers(() => standIn.activities[name]?.(state, copyInput(input), context));
     if (!(value instanceof Promise)) return endOf(start, outcomeWith(value, ports.agent, name));
