@@ -21,6 +21,7 @@ import { livenessMsDefault } from "../search/run.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
 import type { StandIns } from "../world/devices/stand_in.ts";
 import { adviceFor, Coverage } from "./coverage.ts";
+import { withCallbacks } from "../workload/callback_sender.ts";
 import { generatedWorkload } from "../workload/generated.ts";
 import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../workload/mail.ts";
@@ -84,6 +85,7 @@ export function gridScenario(given: GridSimulation): Scenario {
     laterGrid: (sizes) => withAskers(grid, workload, sizes),
     definitions: types,
     ...standIns && { standIns },
+    ...simulation.date && { date: simulation.date },
     hasAlarms: agents.some(([, definition]) => maySetAlarms(definition)),
     workFaults: workFaultsOf(agents, simulation.faults),
     ...wrongClocksOf(parts),
@@ -143,6 +145,10 @@ function hasLeases({ grid, definitions }: GridSimulation): boolean {
 
 /** @param versions All grids of a change. Clients ask an agent only while it is there. */
 export function workloadOf(parts: GridSimulation, versions = [parts]): Workload {
+  return withCallbacks(clientsOf(parts, versions), { ...parts, versions });
+}
+
+function clientsOf(parts: GridSimulation, versions: GridSimulation[]): Workload {
   const { simulation: { workload }, grid, workload: own } = parts;
   if (own !== undefined) return own;
   if (typeof workload === "string") throw new TypeError(`Cannot simulate: no ${workload} is given`);

@@ -9,7 +9,7 @@ import { isLedgerRecord, parseLedgerRecord } from "../../core/host/records/ledge
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { describeGroup, groupOf, nameOfProxy, roleOf } from "../../core/grid/parts.ts";
-import { askerType } from "../world/plain_grid.ts";
+import { isAskerType } from "../world/plain_grid.ts";
 import { answerField, requestField } from "../../core/contract/tags.ts";
 import { agentOf, type BoxEvent, type Mail, type WorldEvent } from "../world/event.ts";
 import { enteredNote, remarkNote } from "../world/service_words.ts";
@@ -165,7 +165,7 @@ export class OwnEvents {
   }
 
   #isAsker(agent: AgentId): boolean {
-    return this.#world.grid.agents.get(agent)?.type === askerType;
+    return isAskerType(this.#world.grid.agents.get(agent)?.type);
   }
 
   /** The records of an agent are first seen when its executor asks the group to commit them. */

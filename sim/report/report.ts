@@ -162,6 +162,8 @@ export function tellFailure(
   const { scenario, name, showsParts } = named;
   const { seed, verdict, failure = "", virtualMs, events } = result;
   const what = [describeVerdict[verdict], ...failure.split("\n").map((line) => `  ${line}`)];
+  const [began, ended] = result.dates?.map((ms) => new Date(ms).toISOString()) ?? [];
+  if (began) what.push(`  The run began on ${began}, and failed on ${ended}`);
   const service = showsParts ? undefined : serviceStoryOf(scenario, result, changes);
   if (service?.standsAlone) {
     const head = [...what, ...mismatchLines(result, serviceReport.statesMax, service)];

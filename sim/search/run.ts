@@ -32,6 +32,7 @@ import type { Model } from "../checker/model.ts";
 import { describeStandingBy, unansweredIn } from "./liveness.ts";
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
+import { startDate } from "../world/start_date.ts";
 import type { Observer } from "../world/transcript.ts";
 import { lacksUpgrade } from "../../core/schema/updates/upgrade_errors.ts";
 import { sameVersionAdvice } from "../world/upgrade.ts";
@@ -62,6 +63,8 @@ export interface Result {
   readonly verdict: Verdict;
   readonly events: number;
   readonly virtualMs: number;
+  /** Only if the scenario has a `date`: the times of day at which the run began and ended. */
+  readonly dates?: readonly [began: number, ended: number];
   /** Hash of all events: equal runs have equal hashes. */
   readonly hash: string;
   /**
@@ -244,6 +247,7 @@ class Run {
       ...scenario.old === undefined ? {} : { old: scenario.old(sizes) },
       ...scenario.course && { course: scenario.course(sizes) },
       ...scenario.standIns && { standIns: scenario.standIns },
+      ...scenario.date && { startedAt: startDate(scenario.date, seed) },
       seed,
       network,
       disk: scenario.storeRules === undefined ? disk : { ...disk, storeRules: scenario.storeRules },
@@ -254,6 +258,7 @@ class Run {
       transcriptLines: eventsOfLine * storyLines,
     });
     this.world.activities.faults = plan.weather.activities ?? {};
+    this.world.activities.callbacks.faults = plan.weather.faults;
     this.world.observe((event) => this.#countEvent(event));
   }
 
@@ -287,6 +292,7 @@ class Run {
       verdict,
       events: world.transcript.events,
       virtualMs: world.now,
+      ...this.#scenario.date && { dates: [world.startedAt, world.wallNow] },
       hash: world.transcript.hash,
       counters: Object.fromEntries([...this.#counters].sort(([a], [b]) => a < b ? -1 : 1)),
       ...failure !== undefined && { failure, finding, ...this.#details(verdict), story: story() },

@@ -200,6 +200,8 @@ export interface Scenario<S extends string = string> extends Climate {
   definitionsFor?(sizes: Sizes<S>): Definitions;
   /** What plays the activities of each agent that has any. */
   readonly standIns?: StandIns;
+  /** When its runs begin, as `date` in the "simulation" of a grid. */
+  readonly date?: string;
   /** Whether its agents may set alarms, so that runs have the fault `idle`: see `Play.skipToAlarm`. */
   readonly hasAlarms?: boolean;
   /**

@@ -8,6 +8,7 @@ import { type AgentEntry, agentsOf, type Grid } from "../../../core/grid/grid.ts
 import { agentId } from "../../../core/id.ts";
 import { partType, proxyOn, roleOf, wholeType } from "../../../core/grid/parts.ts";
 import { type Schema, validate } from "../../../core/schema/schema.ts";
+import { withCallbacks } from "../../workload/callback_sender.ts";
 import { generatedWorkload } from "../../workload/generated.ts";
 import { withGeneratedStandIns } from "../../workload/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../../workload/mail.ts";
@@ -68,7 +69,12 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
       "A rehearsal changes code, attrs and routes: both grids need the same agents on the same boxes";
     throw new RangeError([...mismatches, rule].join("\n"));
   }
-  const { workload, notices } = workloadFor(next, old);
+  const { workload: clients, notices } = workloadFor(next, old);
+  const workload = withCallbacks(clients, {
+    ...next,
+    versions: [old, next],
+    isUpgraded: upgradeTest(next),
+  });
   const standIns = withGeneratedStandIns(ownAgentsOfAll([next, old]), next.standIns);
   const plain = gridScenario({
     ...next,
@@ -139,7 +145,9 @@ function workloadFor(
   old: Release,
 ): { workload: Workload; notices: readonly string[] } {
   const { workload: settings } = next.simulation;
-  if (typeof settings === "string") return { workload: workloadOf(next), notices: [] };
+  if (typeof settings === "string") {
+    return { workload: next.workload ?? workloadOf(next), notices: [] };
+  }
   const isOver = upgradeTest(next);
   if (settings.type === "generated") {
     return { workload: generatedWorkload(settings, [old, next], isOver), notices: [] };

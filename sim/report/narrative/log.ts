@@ -2,7 +2,7 @@
 
 import type { WholeAgents } from "../../../core/host/whole_agents.ts";
 import type { AgentId } from "../../../core/id.ts";
-import { askerType } from "../../world/plain_grid.ts";
+import { isAskerType } from "../../world/plain_grid.ts";
 import type { World } from "../../world/world.ts";
 import type { Entity, Entry } from "./entry.ts";
 
@@ -34,6 +34,6 @@ export class Log {
   /** A simulated client asks through agents of its own, and has the name of their box. */
   clientOf(agent: AgentId): string | undefined {
     const entry = this.world.grid.agents.get(agent);
-    return entry?.type === askerType ? entry.box : undefined;
+    return isAskerType(entry?.type) ? entry?.box : undefined;
   }
 }
