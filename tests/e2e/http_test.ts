@@ -22,16 +22,16 @@ async function tryCommands(page: string, port: string) {
   }
 }
 
-Deno.test("docs/reference/http.md: the webhook passes ovid check, and stores a delivery once", async () => {
+Deno.test("docs/reference/http.md: the example passes ovid check, and serves again after a kill", async () => {
   const page =
-    Deno.readTextFileSync(projectPath("docs/reference/http.md")).split(" A webhook\n")[1] ?? "";
+    Deno.readTextFileSync(projectPath("docs/reference/http.md")).split(" Serve a port\n")[1] ?? "";
   using workspace = new Workspace();
   const cwd = workspace.path;
   const [real = 0] = freePorts(1);
   const grid = blockOf(page, "json").replace("8080", "0");
-  Deno.writeTextFileSync(join(cwd, "webhook.ts"), blockOf(page, "ts"));
+  Deno.writeTextFileSync(join(cwd, "echo.ts"), blockOf(page, "ts"));
   Deno.writeTextFileSync(join(cwd, "grid.json"), grid);
-  Deno.writeTextFileSync(join(cwd, "wrong.json"), grid.replace("change-this-secret", "short"));
+  Deno.writeTextFileSync(join(cwd, "wrong.json"), grid.replace('"port": 0', '"port": "any"'));
   Deno.writeTextFileSync(join(cwd, "own.json"), grid.replace('"box"', '"sandbox": true, "box"'));
   const check = (...args: string[]) => ovid(["check", ...args], { cwd });
   const [fine, wrong, ...sandboxed] = await Promise.all(
@@ -40,7 +40,7 @@ Deno.test("docs/reference/http.md: the webhook passes ovid check, and stores a d
     ),
   );
   assertEquals([fine?.code, fine?.stderr, fine?.stdout.includes("not checked")], [0, "", false]);
-  assertStringIncludes(wrong?.stderr ?? "", "attrs.secret");
+  assertStringIncludes(wrong?.stderr ?? "", "attrs.port");
   for (const { stderr } of sandboxed) assertStringIncludes(stderr, 'it has the device "http"');
 
   for (const _life of [1, 2]) {

@@ -108,8 +108,8 @@ export class Running implements AsyncDisposable {
   stderr = "";
 
   /** Runs a test's own program. */
-  static program(file: string, args: readonly string[]): Running {
-    return new Running([], { line: programCommand(file, args).args });
+  static program(file: string, args: readonly string[], { env = {} } = {}): Running {
+    return new Running([], { env, line: programCommand(file, args).args });
   }
 
   constructor(
