@@ -40,7 +40,7 @@ export function serviceStoryOf(
 ): ServiceStory | undefined {
   const repeated = repeat(scenario, BigInt(result.seed), changes);
   if (repeated === undefined) return undefined;
-  const { again, entries: all, runEnds, clash, wasRead, standsAlone } = repeated;
+  const { again, entries: all, runEnds, clash, wasRead, typeOf, standsAlone } = repeated;
 
   // If the second run differs, the story is still about the entities that the report names.
   const { failure = "", finding, seen } = result;
@@ -56,6 +56,8 @@ export function serviceStoryOf(
   if (last !== undefined) entries.length = entries.indexOf(last) + 1;
   const focus = focusOf(entries, {
     text: steps.length > 0 ? "" : seen ?? finding?.text ?? failure,
+    expected: result.expected ?? "",
+    typeOf,
     steps,
     wasRead: (entity) => isOfInvariant && again.seen === seen && wasRead(entity),
   });
@@ -119,10 +121,11 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
     history: (_all, calls) =>
       [clash, recording, recorder] = [calls, recorder?.conclude() ?? recording, undefined],
   });
+  const typeOf = (agent: string): string => agents.get(agent)?.type ?? agent;
   const wasRead = ({ agent, key }: Entity) =>
-    reads.entities.some((read) => read.key === key && read.type === agents.get(agent)?.type);
+    reads.entities.some((read) => read.key === key && read.type === typeOf(agent));
   const isTold = recording.entries.some(({ kind }) => standsAlone || kind === "step");
-  return isTold ? { again, ...recording, clash, wasRead, standsAlone } : undefined;
+  return isTold ? { again, ...recording, clash, wasRead, typeOf, standsAlone } : undefined;
 }
 
 /** Runs it a third time, to see when its `eventually` has become false. */

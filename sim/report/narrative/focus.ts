@@ -29,30 +29,69 @@ export interface Clues {
   readonly steps: readonly Entry[];
   /** Whether its invariant was looking at an entity when it failed. */
   readonly wasRead: (entity: Entity) => boolean;
+  /** What should have happened, such as the `doc` of its invariant. */
+  readonly expected: string;
+  /** The `type` of an agent's definition. */
+  readonly typeOf: (agent: string) => string;
 }
 
 /** Empty if nothing points to any. */
-export function focusOf(entries: readonly Entry[], { text, steps, wasRead }: Clues): Entity[] {
+export function focusOf(entries: readonly Entry[], clues: Clues): Entity[] {
+  const { text, steps, wasRead } = clues;
   const all = [...new Set(entries.flatMap(({ entity }) => entity ?? []))];
   const words = wordsOf(text.replaceAll(/\.(?=\s|$)/g, ""));
   const named = all.filter(({ key }) =>
     key !== undefined && ((key !== "" && words.has(key)) || text.includes(JSON.stringify(key)))
   );
-  const known = [...steps.flatMap(({ entity }) => entity ?? []), ...all.filter(wasRead)];
+  // A read names only a type and a key, and several agents may have that type.
+  const read = Map.groupBy(all.filter(wasRead), ({ agent, key }) => `${clues.typeOf(agent)} ${key}`)
+    .values().flatMap((twins) => narrow(twins, mentionsIn(clues)));
+  const known = [...steps.flatMap(({ entity }) => entity ?? []), ...read];
   // An invariant may also read all entities by their keys, and only then find something wrong.
   const isMisleading = steps.length === 0 && named.length > 0 && !named.some(wasRead);
   const found = isMisleading ? [] : known;
-  // Entities of several agents may have the same key.
   const others = named.filter(({ key }) => !found.some((each) => each.key === key));
-  const ofNamedAgent = others.filter(({ agent }) => words.has(agent));
-  const linked = others.filter((other) =>
+  const isLinked = (other: Entity): boolean =>
     entries.some(({ entity, cause }) =>
       found.some((each) =>
         (entity === each && cause?.entity === other) || (entity === other && cause?.entity === each)
       )
-    )
-  );
+    );
+  // Entities of several agents may have the same key.
+  const labelled = named.filter((entity) => isLabelled(entity, clues));
+  const unlabelled = others.filter(({ key }) => !labelled.some((each) => each.key === key));
   return [
-    ...new Set([...found, ...[ofNamedAgent, linked].find(({ length }) => length > 0) ?? others]),
+    ...new Set([
+      ...found,
+      ...labelled.filter((entity) => !wasRead(entity)),
+      ...narrow(unlabelled, mentionsIn(clues).toSpliced(1, 0, isLinked)),
+    ]),
   ];
+}
+
+type Test = (entity: Entity) => boolean;
+
+/** Applies each test in turn, unless no entity would be left. */
+function narrow(entities: Entity[], tests: readonly Test[]): Entity[] {
+  return tests.reduce((left, test) => left.some(test) ? left.filter(test) : left, entities);
+}
+
+/** A text in lower case, with spaces around its words, and without their plural endings. */
+const normalize = (text: string): string =>
+  ` ${text} `.toLowerCase().replaceAll(/s?\.?[\s,;:"'()[\]{}]+/g, " ");
+
+const mentions = (text: string, words: string): boolean =>
+  normalize(text).includes(normalize(words));
+
+/** Tests of whether a failure mentions the agent of an entity, the most reliable one first. */
+function mentionsIn({ text, expected, typeOf }: Clues): Test[] {
+  return [text, expected].flatMap((where): Test[] => [
+    ({ agent }) => mentions(where, agent),
+    ({ agent }) => mentions(where, typeOf(agent)),
+  ]);
+}
+
+/** Whether a failure has the key of an entity right after its agent or type: `invoice key1`. */
+function isLabelled({ agent, key }: Entity, { text, typeOf }: Clues): boolean {
+  return [agent, typeOf(agent)].some((name) => mentions(text, `${name} ${key}`));
 }
