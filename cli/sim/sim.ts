@@ -42,6 +42,7 @@ import {
   formatRun,
   formatSummary,
   formatUnjudged,
+  tellFailure,
 } from "../../sim/report/report.ts";
 import { Progress } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
@@ -283,7 +284,11 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   await draw(call, batch, shrunk ?? trial);
   const report = call.value("report");
   if (report !== undefined) {
-    await writeReport(report, batch, shrunk ?? trial, { finds: true, against });
+    await writeReport(report, batch, shrunk ?? trial, {
+      finds: true,
+      against,
+      isShrunk: shrunk !== undefined,
+    });
     if (!mermaid && !call.has("json")) say(`wrote ${report}`);
   }
   return verdictCodes[result.verdict];
@@ -346,7 +351,7 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
     // Several runs of a guided search may have the same seed.
     const file = each.script === undefined ? `${each.seed}.html` : `${each.seed}_${index}.html`;
     await Deno.mkdir(`${folder}`, { recursive: true });
-    await writeReport(join(`${folder}`, file), batch, trial);
+    await writeReport(join(`${folder}`, file), batch, trial, { isShrunk: trial === shrunk });
   }
   if (folder !== undefined && !json) print(`wrote reports to ${folder}`);
   return verdictCodes[failure.verdict];
@@ -437,7 +442,9 @@ async function writeReport(
   path: string,
   batch: Batch,
   { seed, changes }: Trial,
-  { finds = false, against }: {
+  { finds = false, against, isShrunk = false }: {
+    /** Whether the run is a shrunk one, whose story may be longer. */
+    readonly isShrunk?: boolean;
     /** Whether to find out when a failure became inevitable, which takes a few dozen runs. */
     readonly finds?: boolean;
     /** The file of a run to show beside it. By default it is one that went well although it began in the same way. */
@@ -469,7 +476,15 @@ async function writeReport(
       };
     }
   }
-  const options = { other, isBeside: against !== undefined, showsInternals: drawsParts(batch) };
+  const repeat = (): Result =>
+    runScenario(scenario, seed, { changes, ...isShrunk && { storyLines: shrunkStoryLines } });
+  const story = trace.head.verdict === "fine" ? [] : tellFailure(batch, repeat(), changes).story;
+  const options = {
+    story,
+    other,
+    isBeside: against !== undefined,
+    showsInternals: drawsParts(batch),
+  };
   await writeOutput(path, await reportPage({ trace, command }, options));
 }
 

@@ -5,6 +5,7 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Pending } from "../../core/host/own_view.ts";
 import { groupOf, isPartOf } from "../../core/grid/parts.ts";
+import { isObject } from "../../sim/checker/history.ts";
 import { peopleOf, personOf, type Run } from "./run.ts";
 import type { StateChanges, Trace, TraceCall, TraceEvent, TraceHead } from "./trace.ts";
 
@@ -125,6 +126,17 @@ export function runningAt(run: Run, agent: string, cursor: number): Running[] {
   return [...latest.values()].sort((a, b) =>
     a.group.localeCompare(b.group, "en", { numeric: true })
   );
+}
+
+/** The shard that has an entity, with the state of that entity alone; undefined if none has it. */
+export function entityIn(running: readonly Running[], key: string): Running | undefined {
+  for (const shard of running) {
+    const durable = isObject(shard.state) ? shard.state.durable ?? null : null;
+    if (isObject(durable) && Object.hasOwn(durable, key)) {
+      return { ...shard, state: { durable: { [key]: durable[key] ?? null } } };
+    }
+  }
+  return undefined;
 }
 
 /** How many shards an agent with `boxes` has; 1 if it is not divided, and 0 for other agents. */

@@ -23,18 +23,20 @@ export interface ReportOptions {
   readonly isBeside?: boolean;
   /** Whether it opens with the parts of agents with `boxes` shown; default false. */
   readonly showsInternals?: boolean;
+  /** The story of the failure, as the terminal prints it; default: none. */
+  readonly story?: readonly string[];
 }
 
 /** The report of a run, as an HTML document. */
 export async function reportPage(
   reported: Reported,
-  { other, isBeside = false, showsInternals = false }: ReportOptions = {},
+  { other, isBeside = false, showsInternals = false, story = [] }: ReportOptions = {},
 ): Promise<string> {
   const { trace: { head: { scenario, seed } }, command } = reported;
   viewer ??= bundleForBrowser(`import ${JSON.stringify(programs.report.href)}`);
   const runs = [reported, ...other === undefined ? [] : [other]];
   const commands = runs.map(({ command }) => command);
-  const settings = JSON.stringify({ commands, isBeside, showsInternals });
+  const settings = JSON.stringify({ commands, isBeside, showsInternals, story });
   return htmlPage({
     title: `${scenario} ${seed}`,
     without: `\`${command}\` prints the run as text.`,

@@ -4,7 +4,7 @@ import { type ComponentChild, h } from "preact";
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { count } from "../../core/config/wording.ts";
-import { runningAt, shardCountOf } from "./own.ts";
+import { entityIn, runningAt, shardCountOf } from "./own.ts";
 import { isObject } from "../../sim/checker/history.ts";
 import { isLost, named, nameOf, timeOf, unsyncedOf } from "./run.ts";
 import { bandAt, chosenBoxOf } from "./stage.ts";
@@ -80,21 +80,24 @@ export function statePanel(view: View): ComponentChild {
     { "aria-label": "State" },
     view.hands !== undefined && home !== undefined && actButtons(view, home),
     h("label", null, "State of ", select(view.agent ?? "", choices, choose)),
+    // One entity is short, and matters more than the records of its whole box.
+    view.key !== undefined && stateOf(view, agent),
     waiting.length > 0 && h(
       "div",
       { class: "unsynced" },
       "A crash now would take back:",
       h("ul", null, waiting.map((text) => h("li", null, text))),
     ),
-    stateOf(view, agent),
+    view.key === undefined && stateOf(view, agent),
   );
 }
 
 const dateOf = (ms: number) => new Date(ms).toJSON()?.replace(/T(.*)\..*/, " $1 UTC") ?? "never";
 
 /** The state of an agent, or of each of its shards. */
-function stateOf({ run, cursor }: View, agent: string): ComponentChild {
+function stateOf({ run, cursor, key, choose }: View, agent: string): ComponentChild {
   const running = runningAt(run, agent, cursor);
+  const entity = key === undefined ? undefined : entityIn(running, key);
   const shards = run.head.hidesInternals ? shardCountOf(run.head, agent) : 0;
   const missing = Math.max(1, shards) - running.length;
   const absent = shards === 0
@@ -102,7 +105,8 @@ function stateOf({ run, cursor }: View, agent: string): ComponentChild {
     : `No box runs ${running.length === 0 ? "it" : count(missing, "shard")} at this moment.`;
   return [
     missing > 0 && h("p", null, absent),
-    running.map(({ group, box, state, changed, pending }) => [
+    entity && button("Show all entities", () => choose(agent), { class: "all" }),
+    (entity ? [entity] : running).map(({ group, box, state, changed, pending }) => [
       box !== undefined && h(
         "p",
         { class: "where" },

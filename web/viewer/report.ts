@@ -5,9 +5,12 @@
 import { type ComponentChild, h } from "preact";
 import { inevitableButton, oddsChart } from "./odds.ts";
 import { failureText } from "./failure.ts";
+import { withAgentLanes } from "./lanes.ts";
 import { hasInternals, ownTrace } from "./own.ts";
 import { readTrace } from "./replay.ts";
-import { differenceOf, ms, readRun, type Run } from "./run.ts";
+import { differenceOf, eventsBehindFailure, ms, readRun, type Run } from "./run.ts";
+import { entityEventsOf, failingStepOf, readStory, type StoryLine, unquoted } from "./story.ts";
+import { storyPanel } from "./story_panel.ts";
 import { button, formatInternals, type Other, readInternals, type View } from "./view.ts";
 import { readPlace, Viewer } from "./viewer.ts";
 
@@ -18,6 +21,7 @@ declare const ovidReport: {
   /** Whether both are shown at first. */
   readonly isBeside: boolean;
   readonly showsInternals: boolean;
+  readonly story: readonly string[];
 };
 
 /** The trace of each run. */
@@ -30,23 +34,57 @@ const canHide = traces.some(hasInternals);
 const { isBeside, showsInternals: byDefault } = ovidReport;
 let showsInternals = readInternals(location.hash) ?? byDefault;
 
-/** The run and the one to compare it with, as the reader wants to see them. */
-function readRuns(): { readonly run: Run; readonly other: Other | undefined } {
+/** The run, its story, and the run to compare it with, as the reader wants to see them. */
+function readRuns(): {
+  readonly run: Run;
+  readonly story: StoryLine[];
+  readonly other: Other | undefined;
+} {
   const runs = traces.map((trace) =>
     readRun(showsInternals || !canHide ? trace : ownTrace(trace), trace.command)
   );
   // The columns of both are equally wide.
   const step = Math.min(...runs.map(({ step }) => step));
-  const [run, beside] = runs.map((run) => ({ ...run, step }));
+  const [run, beside] = runs.map((run) => ({
+    ...showsInternals ? run : withAgentLanes(run),
+    step,
+  }));
   if (run === undefined) throw new TypeError("Cannot show a report without a run");
-  return { run, other: beside && { run: beside, difference: differenceOf(run, beside) } };
+  const story = readStory(run, ovidReport.story);
+  const told = entityEventsOf(run, story);
+  return {
+    run: told.length === 0 ? run : { ...run, head: { ...run.head, story: told } },
+    story,
+    other: beside && { run: beside, difference: differenceOf(run, beside) },
+  };
 }
 
-let { run, other } = readRuns();
+let { run, story, other } = readRuns();
+let chosen: StoryLine | undefined;
+
+/** Selects a line of the story, and the state of its entity. */
+function select(line: StoryLine): void {
+  chosen = line;
+  const isAgent = Object.values(run.head.boxes).flat().includes(line.agent ?? "");
+  viewer.agent = isAgent ? line.agent : undefined;
+  viewer.box = undefined;
+  viewer.key = line.key && unquoted(line.key);
+  viewer.cursor = line.event ?? viewer.cursor;
+}
+
+function tell(): ComponentChild {
+  // Several steps may belong to one event.
+  const current = [...story, chosen].findLast((line) => line?.event === viewer.cursor);
+  return story.length > 1 && storyPanel(story, current, (line) => {
+    select(line);
+    viewer.goTo(viewer.cursor, eventsBehindFailure(run));
+  });
+}
 
 function toggleInternals(): void {
   showsInternals = !showsInternals;
-  ({ run, other } = readRuns());
+  ({ run, story, other } = readRuns());
+  chosen = undefined;
   viewer.other &&= other;
   viewer.exchange(run);
 }
@@ -55,6 +93,7 @@ const viewer: Viewer = new Viewer(run, {
   address: (event) =>
     `#${[...formatInternals(showsInternals, byDefault), `event=${event}`].join("&")}`,
   internals: () => canHide ? { areShown: showsInternals, toggle: toggleInternals } : undefined,
+  story: tell,
   header: (view) =>
     h(
       "header",
@@ -66,6 +105,8 @@ const viewer: Viewer = new Viewer(run, {
     ),
 });
 const place = readPlace(run);
+const failing = failingStepOf(story);
+if (place === undefined && failing !== undefined) select(failing);
 viewer.open();
 if (other !== undefined && isBeside) compare(place ?? other.difference);
 addEventListener("hashchange", ({ newURL }) => {

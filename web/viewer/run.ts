@@ -29,7 +29,7 @@ export interface Run extends Trace {
   /** The boxes of a running grid of which nothing is known yet. */
   readonly unheard?: ReadonlySet<string>;
   /** What the timeline draws in place of the boxes: the same events, between the lanes of their agents. */
-  readonly byAgents?: Pick<Run, "boxes" | "events">;
+  readonly byAgents?: Pick<Run, "boxes" | "events"> & Partial<Pick<Run, "head">>;
 }
 
 /** The width of an event's column in a long run, with room for the labels of messages. */

@@ -17,6 +17,8 @@ export interface View {
   agent: string | undefined;
   /** The box that was chosen; undefined for the one that runs that agent. */
   box: string | undefined;
+  /** The entity of that agent whose state is shown; undefined for all. */
+  key?: string | undefined;
   isPlaying: boolean;
   /** Events a second. */
   pace: number;

@@ -35,6 +35,8 @@ import {
 /** What differs between a report, a run that is played, and a running grid. */
 export interface ViewerOptions {
   readonly header: (view: View) => ComponentChild;
+  /** The story of a failure, which is hidden while two runs are compared. */
+  readonly story?: () => ComponentChild;
   /** The address of a moment, from its `#` on. Default: moments have none. */
   readonly address?: (event: number) => string;
   readonly hands?: Hands;
@@ -67,6 +69,7 @@ export class Viewer implements View {
   traced: readonly number[];
   agent: string | undefined;
   box: string | undefined;
+  key: string | undefined;
   isPlaying = false;
   pace = 8;
   query = "";
@@ -150,6 +153,7 @@ export class Viewer implements View {
   readonly choose = (agent: string | undefined, box?: string): void => {
     this.agent = agent;
     this.box = box;
+    this.key = undefined;
     this.show();
   };
 
@@ -232,9 +236,15 @@ export class Viewer implements View {
   show(): void {
     const causes = this.#chosen();
     const other = this.other && { ...this, run: this.other.run };
-    const drawn = { ...this, run: { ...this.run, ...this.run.byAgents } };
+    const inLanes = (run: Run): Run => ({ ...run, ...run.byAgents });
+    const drawn = {
+      ...this,
+      run: inLanes(this.run),
+      other: this.other && { ...this.other, run: inLanes(this.other.run) },
+    };
     const page = [
       this.#options.header(this),
+      other === undefined && this.#options.story?.(),
       other === undefined && (!this.#isReport || this.run.boxes.length > 1) && stage(this),
       statePanel(this),
       this.#controls(),

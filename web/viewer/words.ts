@@ -11,6 +11,13 @@ const mailPattern = /^\S+ (?:->|x ) \S+ {2}(\S+) (\{.*\})?/;
 export const typeOf = ({ kind, text }: TraceEvent): string =>
   kind === "mail" || kind === "note" ? mailPattern.exec(text)?.[1] ?? "" : "";
 
+/** The agent that the text of an event is about, and the sender of a message. Either may be a box. */
+export function agentsOf(text: string): { agent: string | undefined; sender?: string } {
+  const [, sender, agent] = /^(\S+) (?:->|x ) (\S+) {2}(?!is [a-z])/.exec(text) ?? [];
+  if (sender !== undefined) return { agent, sender };
+  return { agent: /^\S+ wakes: .* of (\S+)$/.exec(text)?.[1] ?? text.split(" ", 1)[0] };
+}
+
 /** More values than this, or two numbers, say nothing without the names of their fields. */
 const valuesMax = 3;
 
