@@ -161,9 +161,8 @@ export const simulationSchema = z.strictObject({
       "For each agent with activities, a module with defineStandIn that plays them; default: random results",
     ),
   date: z.string().refine(
-    (text) =>
-      text === "any" || isoDate.safeParse(text).success && Date.parse(text) >= Date.UTC(2000),
-    'expected "any", or a date from the year 2000 on, such as "2028-02-29" or "2028-02-29T23:59:00Z"',
+    (text) => text === "any" || (isoDate.safeParse(text).success && /^2[01]/.test(text)),
+    'expected "any", or a date in the years 2000 to 2199, such as "2028-02-29" or "2028-02-29T23:59:00Z"',
   ).optional().describe(
     'When each run begins: a date in ISO 8601, or "any" to let the seed pick; default 2025-06-02T09:00:00Z',
   ),

@@ -3,6 +3,7 @@
 import { type Changes, makePlan } from "../search/plan.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { applyNote, enteredNote } from "../world/service_words.ts";
+import { formatDate } from "../world/start_date.ts";
 import { closerLook, type Origin, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
@@ -162,7 +163,7 @@ export function tellFailure(
   const { scenario, name, showsParts } = named;
   const { seed, verdict, failure = "", virtualMs, events } = result;
   const what = [describeVerdict[verdict], ...failure.split("\n").map((line) => `  ${line}`)];
-  const [began, ended] = result.dates?.map((ms) => new Date(ms).toISOString()) ?? [];
+  const [began, ended] = result.dates?.map(formatDate) ?? [];
   if (began) what.push(`  The run began on ${began}, and failed on ${ended}`);
   const service = showsParts ? undefined : serviceStoryOf(scenario, result, changes);
   if (service?.standsAlone) {

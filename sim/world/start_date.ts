@@ -1,6 +1,8 @@
 // The date on which a run begins. A uniform draw would seldom meet the days on which calendar code
 // goes wrong, so most seeds begin shortly before a boundary of the calendar.
 
+// deno-lint-ignore-file ovid/virtual -- Date only converts here, and never reads the clock.
+
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 
 const hourMs = 3_600_000;
@@ -25,6 +27,9 @@ function drawBoundary(random: Random): number {
   const boundaries = [monthEnd, januaryEnd, yearEnd, leapDayEnd, spring, autumn, midnight];
   return pick(random, boundaries) ?? midnight;
 }
+
+/** A time of day in the form that `date` takes. */
+export const formatDate = (ms: number): string => new Date(ms).toISOString();
 
 /**
  * The time of day at which the run of a seed begins.

@@ -7,7 +7,7 @@
 import type { FaultKind } from "../../../core/config/fault_kinds.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../../core/random.ts";
 import { skipNote } from "../service_words.ts";
-import type { ActivityWorld } from "./activities.ts";
+import type { HttpWorld } from "./http.ts";
 import type { Callback } from "./stand_in.ts";
 
 /** The longest time until a callback is sent: usually, if reordered, and if delayed. */
@@ -18,6 +18,13 @@ const faultShare = 0.3;
 
 /** Time is not skipped while a callback is due sooner than this. */
 const nearMs = 1000;
+
+/** What callbacks need of their `World`. */
+interface CallbackWorld extends Pick<HttpWorld, "at" | "observe"> {
+  readonly seed: bigint;
+  readonly nowUs: number;
+  readonly wallNow: number;
+}
 
 /** One copy of a callback. */
 export interface Delivery extends Callback {
@@ -38,7 +45,7 @@ export class Callbacks {
   send = ({ from }: Delivery, _arrived: () => void): void => {
     throw new TypeError(`Stand-in ${from} cannot call back here: use simulate() or ovid sim`);
   };
-  readonly #world: ActivityWorld;
+  readonly #world: CallbackWorld;
   readonly #random: Random;
   /** In the order in which they are due. */
   readonly #waiting: Delivery[] = [];
@@ -46,7 +53,7 @@ export class Callbacks {
   /** Counts the plans to send: those before the last one are ignored. */
   #plans = 0;
 
-  constructor(world: ActivityWorld) {
+  constructor(world: CallbackWorld) {
     this.#world = world;
     this.#random = seededRandom(deriveSeed(world.seed, "callbacks"));
   }
