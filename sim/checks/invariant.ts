@@ -9,6 +9,7 @@ import { messageOf } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
+import { isCodeError, ViewError } from "./code_errors.ts";
 import { ignoredMark, looksLikeFailure } from "./ignored_results.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
 import { ReadOnly } from "./read_only.ts";
@@ -226,14 +227,14 @@ export class InvariantWatch {
     invariants: readonly NamedInvariant[],
     violated: (finding: Finding) => never,
     grid: Grid = world.grid,
-    memories: readonly unknown[] = invariants.map(({ invariant }) => invariant.memory?.()),
+    memories?: readonly unknown[],
   ) {
     this.#world = world;
     this.#grid = grid;
     this.#violated = violated;
     this.#kept = invariants.map((each, index) => ({
       ...each,
-      memory: memories[index],
+      memory: memories ? memories[index] : this.#run(each, () => each.invariant.memory?.()),
       revision: 0,
       answers: { always: undefined, eventually: undefined, atEnd: undefined },
     }));
@@ -396,22 +397,33 @@ export class InvariantWatch {
   #run({ name, invariant }: NamedInvariant, look: () => unknown): unknown {
     let broken: string;
     let place: string | undefined;
+    let isBug = true;
     try {
-      const answer = look();
+      const answer = this.#readOnly.withCloning(look);
       if (!(answer instanceof Promise)) return answer;
       answer.catch(() => {});
       broken = "it returned a promise; it must finish at once";
     } catch (error) {
-      // An error of another kind is probably a bug in the invariant itself; one of the language's surely is.
-      const isBug = [TypeError, RangeError, ReferenceError].some((kind) => error instanceof kind);
-      if (isBug) place = placeOfThrow(error);
+      isBug = isCodeError(error);
+      // `isCodeError` does not know every message of the runtime.
+      const mayBeBug = isBug || error instanceof TypeError || error instanceof RangeError;
+      if (mayBeBug) place = placeOfThrow(error);
       broken = error instanceof Error && error.name !== "Error"
-        ? `${error.name}: ${isBug ? describeThrown(error) : error.message}`
+        ? `${error.name}: ${mayBeBug ? describeThrown(error) : error.message}`
         : messageOf(error);
     }
-    const text = `Invariant ${name} is broken: ${broken}`;
+    const text = `Invariant ${name} ${
+      isBug ? "has an error in its own code" : "is broken"
+    }: ${broken}`;
     const mismatch = { expected: invariant.doc, seen: broken };
-    this.broken = { kind: "invariant", subject: name, text, place, mismatch };
+    this.broken = {
+      kind: "invariant",
+      subject: name,
+      text,
+      place,
+      mismatch,
+      ...isBug && { isCodeError: true },
+    };
     return this.#violated(this.broken);
   }
 
@@ -443,7 +455,7 @@ export class InvariantWatch {
       const found = scene.agents().filter((each) => each.type === type).map(show);
       // Its box may be down. But an invariant that looks at nothing in all runs would always hold.
       if (found.length === 0 && !world.types.has(type)) {
-        throw new TypeError(`the grid has no agent whose definition has the type "${type}"`);
+        throw new ViewError(`the grid has no agent whose definition has the type "${type}"`);
       }
       const areOwn = found.every(({ id }) => this.#isOwn(id as AgentId));
       // A definition's type names its states.
@@ -463,7 +475,7 @@ export class InvariantWatch {
       of: (definition) => ofType(definition, reading.synced),
       entities<D>(definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>) {
         if (definition.keyedBy === undefined) {
-          throw new TypeError(`the type "${definition.type}" has no keyedBy`);
+          throw new ViewError(`the type "${definition.type}" has no keyedBy`);
         }
         const entities = new Map<string, unknown>();
         for (const { state } of ofType(definition, reading.states)) {
@@ -473,7 +485,7 @@ export class InvariantWatch {
       },
       standIn: <S>({ name }: StandIn<S>) => {
         const states = scene.standIns;
-        if (!states.has(name)) throw new TypeError(`the grid names no stand-in "${name}"`);
+        if (!states.has(name)) throw new ViewError(`the grid names no stand-in "${name}"`);
         return this.#reads(reading.states, this.#readOnly.show(states.get(name) as S));
       },
       printed: (agent) => unwatched([...scene.printed(agent)]),

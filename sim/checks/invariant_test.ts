@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertStrictEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { encodeData } from "../../core/data/data.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
@@ -84,7 +84,7 @@ Deno.test("an invariant cannot change what it looks at, whatever it tries", () =
   assertThrows(
     () => changing.checkAlways(),
     Error,
-    "./it.ts is broken: TypeError: Cannot change the state",
+    "./it.ts has an error in its own code: TypeError: Cannot change the state",
   );
   assertEquals(seen(world, (view) => view.of(keeper).map(({ state }) => state.typed)), [0, 0]);
 });
@@ -259,7 +259,8 @@ Deno.test("ReadOnly.show() refuses every way to change the state", () => {
 Deno.test("an invariant cannot look at agents that the grid does not have", () => {
   const world = makeWorld();
   const other = defineAgent({ type: "kepper", doc: "Is no keeper.", protocol: {}, on: {} });
-  const why = "Invariant ./it.ts is broken: TypeError: the grid has no agent whose definition has";
+  const why =
+    "Invariant ./it.ts has an error in its own code: TypeError: the grid has no agent whose definition has";
   assertThrows(() => seen(world, (view) => view.of(other)), Error, why);
   assertEquals(seen(world, (view) => view.of(keeper)), []);
 });
@@ -283,4 +284,55 @@ Deno.test("an invariant is checked again only if what it has read may have chang
   assertEquals(checksWhileIdle((view) => [view.of(keeper), view.wallNow]), 5);
   assertEquals(checksWhileIdle((view) => view.agents), 5);
   assertEquals(checksWhileIdle(() => {}), 5);
+});
+
+Deno.test("structuredClone() copies views, also inside other objects, while cloning is on", () => {
+  const nested = (state: object) => {
+    const parts = Object.values(state);
+    const own = { state, parts, map: new Map([[1, state]]), set: new Set([state]), self: {} };
+    return own.self = own;
+  };
+  const data = sample();
+  const readOnly = new ReadOnly();
+  const native = structuredClone;
+  const copy = readOnly.withCloning(() => structuredClone(nested(readOnly.show(data))));
+  assertEquals(copy, nested(sample()));
+  assertStrictEquals(copy.self, copy);
+  copy.parts[0].push(4);
+  assertEquals(data, sample());
+  assertThrows(() => readOnly.withCloning(() => structuredClone(() => {})), DOMException);
+  assertStrictEquals(structuredClone, native);
+});
+
+Deno.test("an invariant may clone what it sees", () => {
+  const world = makeWorld();
+  world.start();
+  const [first] = seen(world, (view) => structuredClone(view.of(keeper)));
+  assertEquals(first?.state, { typed: 0, durable: { lines: [] } });
+});
+
+Deno.test("a bug in an invariant is reported with its line, and a deliberate error is no bug", () => {
+  const world = makeWorld();
+  world.start();
+  const failureOf = (parts: Partial<Invariant>) =>
+    assertThrows(() => watch(world, { doc: "Fails.", ...parts }).checkAlways(), Error).message;
+  const bugs: Partial<Invariant>[] = [
+    { always: (view) => Object(view).missing.field },
+    { always: (view) => Object(view).missing() },
+    { always: () => void new Array(-1) },
+    { always: () => JSON.parse("{") },
+    { always: (view) => void structuredClone(view.of) },
+    { always: (view) => void view.entities(Object(keeper)) },
+    { always: (view) => Object(view.agents[0]).state.durable.lines.push("x") },
+    { memory: () => Object(1).missing() },
+  ];
+  for (const bug of bugs) {
+    assertMatch(failureOf(bug), /error in its own code: \w+Error: .*invariant_test\.ts:\d+:\d+$/s);
+  }
+  for (const kind of [Error, TypeError, RangeError]) {
+    const always = () => {
+      throw new kind("a is not a leader");
+    };
+    assertMatch(failureOf({ always }), /is broken: .*a is not a leader/);
+  }
 });

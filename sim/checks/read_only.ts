@@ -3,6 +3,7 @@
 
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { isObject } from "../../core/data/record.ts";
+import { ViewError } from "./code_errors.ts";
 
 /** The read-only methods of Maps and Sets, which return parts of them. */
 const readers: ReadonlySet<PropertyKey> = new Set([
@@ -23,13 +24,18 @@ function thawed(data: object): object {
   return Array.isArray(data) ? [...data] : { ...data };
 }
 
+// deno-lint-ignore ovid/virtual -- only structuredClone is used, which is deterministic
+const globals: { structuredClone(value: unknown, options?: object): unknown } = globalThis;
+
 function refuse(): never {
-  throw new TypeError("Cannot change the state of an agent: it is here to be looked at");
+  throw new ViewError("Cannot change the state of an agent: it is here to be looked at");
 }
 
 /** Shows plain data, and refuses changes. One for each run: it remembers what it has shown. */
 export class ReadOnly {
   readonly #shown = new WeakMap<object, object>();
+  /** The data behind each view. */
+  readonly #originals = new WeakMap<object, object>();
   readonly #traps: ProxyHandler<object> = {
     get: (target, key) => this.#get(target, key),
     set: refuse,
@@ -43,7 +49,45 @@ export class ReadOnly {
   show<T>(data: T): DeepReadonly<T>;
   show(data: unknown): unknown {
     if (!isObject(data)) return data;
-    return this.#shown.getOrInsertComputed(data, () => new Proxy(thawed(data), this.#traps));
+    return this.#shown.getOrInsertComputed(data, () => {
+      const view = new Proxy(thawed(data), this.#traps);
+      this.#originals.set(view, data);
+      return view;
+    });
+  }
+
+  /** Calls `act`, during which `structuredClone` accepts views. By itself it refuses any proxy. */
+  withCloning<T>(act: () => T): T {
+    const clone = globals.structuredClone;
+    globals.structuredClone = (value, options) => clone(this.#unwrap(value, new Map()), options);
+    try {
+      return act();
+    } finally {
+      globals.structuredClone = clone;
+    }
+  }
+
+  /** `value` with the data in place of each view in it. `copies` preserves circular references. */
+  #unwrap<T>(value: T, copies: Map<object, object>): T;
+  #unwrap(value: unknown, copies: Map<object, object>): unknown {
+    if (!isObject(value)) return value;
+    const known = this.#originals.get(value) ?? copies.get(value);
+    if (known !== undefined) return known;
+    const unwrap = (part: unknown) => this.#unwrap(part, copies);
+    const register = <C extends object>(copy: C): C => (copies.set(value, copy), copy);
+    if (value instanceof Map) {
+      const copy = register(new Map());
+      for (const [key, part] of value) copy.set(unwrap(key), unwrap(part));
+    } else if (value instanceof Set) {
+      const copy = register(new Set());
+      for (const part of value) copy.add(unwrap(part));
+    } else if (
+      Array.isArray(value) || Object.prototype.toString.call(value) === "[object Object]"
+    ) {
+      const copy = register(Array.isArray(value) ? value.slice() : { ...value });
+      for (const [key, part] of Object.entries(copy)) Reflect.set(copy, key, unwrap(part));
+    }
+    return copies.get(value) ?? value;
   }
 
   #get(target: object, key: PropertyKey): unknown {

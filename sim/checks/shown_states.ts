@@ -1,14 +1,17 @@
 // The states that a failure shows: those of the user's agents and stand-ins, each entity on its own, and short.
 
-import type { Json } from "../../core/data/data.ts";
-import { outline } from "../../core/data/outline.ts";
-import { fieldsOf, mapValues } from "../../core/data/record.ts";
+import { isPlainObject, type Json } from "../../core/data/data.ts";
+import { isShown, outline } from "../../core/data/outline.ts";
+import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
 import { isInfrastructure, wordsOf } from "../world/service_words.ts";
 import type { Sighting } from "./past_views.ts";
 
 /** How many entities of an agent are shown, unless the failure names some. */
 const entitiesMax = 5;
+
+/** An object with more fields is shortened as a whole, like a Map. */
+const fieldsMax = 32;
 
 /**
  * The states by name: `counter`, or `orders key1` for an entity.
@@ -24,16 +27,22 @@ export function statesToShow(
     agents.filter(({ type }) => !isInfrastructure(type)),
     ({ id }) => id,
   );
-  const states = [...own].flatMap(([id, shards]): [string, unknown][] => {
-    if (shards[0]?.isKeyed) return entitiesOf(id, shards, seen);
-    return shards.map(({ state }, index) => [
-      shards.length === 1 ? id : `${id} (${index + 1} of ${shards.length} running shards)`,
-      withoutWrapping(ownState(fieldsOf(state))),
-    ]);
+  const states = [...own].flatMap(([id, shards]): (readonly [string, Json])[] => {
+    if (shards[0]?.isKeyed) return outlines(entitiesOf(id, shards, seen));
+    return shards.flatMap(({ state }, index) => {
+      const name = shards.length === 1
+        ? id
+        : `${id} (${index + 1} of ${shards.length} running shards)`;
+      const shown = outlineAgent(ownState(fieldsOf(state)));
+      return shown === undefined ? [] : [[name, shown]];
+    });
   });
-  const shorten = (state: unknown) => outline(state, { depthMax: 5, entriesMax: 12, parts: 60 });
-  const present = [...states, ...standIns].filter(([, state]) => state !== undefined);
-  return mapValues(Object.fromEntries(present), shorten);
+  return Object.fromEntries([...states, ...outlines([...standIns])]);
+}
+
+function outlines(states: readonly [string, unknown][]): [string, Json][] {
+  return states.filter(([, state]) => state !== undefined)
+    .map(([name, state]) => [name, outline(state, { depthMax: 5, entriesMax: 12, parts: 60 })]);
 }
 
 function entitiesOf(id: string, shards: readonly Sighting[], seen: string): [string, unknown][] {
@@ -48,7 +57,19 @@ function entitiesOf(id: string, shards: readonly Sighting[], seen: string): [str
 }
 
 /** Most agents have only a durable state. Undefined for an agent without any. */
-function withoutWrapping(state: object): unknown {
+function outlineAgent(state: object): Json | undefined {
   const { durable, ...others } = fieldsOf(state);
-  return Object.keys(others).length === 0 ? durable : state;
+  const shown = durable === undefined ? undefined : outlineFields(durable);
+  if (Object.keys(others).length === 0) return shown;
+  return Object.assign(shown === undefined ? {} : { durable: shown }, outlineFields(others));
+}
+
+/** Each field has room of its own, so that a large one hides no other. */
+function outlineFields(state: unknown): Json {
+  const shorten = (part: unknown) => outline(part, { depthMax: 5, entriesMax: 12, parts: 150 });
+  if (!isObject(state) || !isPlainObject(state)) return shorten(state);
+  const fields = Object.entries(state).filter(([, part]) => isShown(part));
+  return fields.length > fieldsMax
+    ? shorten(state)
+    : mapValues(Object.fromEntries(fields), shorten);
 }

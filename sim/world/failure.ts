@@ -29,6 +29,8 @@ export interface Finding {
   readonly place?: string | undefined;
   /** The handler that acts differently when it is repeated, as `on.add`, with its entity. */
   readonly culprit?: { readonly handler: string; readonly agent: string; readonly key: unknown };
+  /** For an invariant: whether its own code has failed, so that it says nothing about the agents. */
+  readonly isCodeError?: boolean;
   /** For an invariant: what it expects, and what it has seen. */
   readonly mismatch?: { readonly expected: string; readonly seen: string };
 }

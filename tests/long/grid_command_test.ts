@@ -417,7 +417,7 @@ export default model;
     folder.ovid("sim", "own.json", "1", "--runs", "20"),
   ]);
   assertEquals(broken.code, 10, broken.out + broken.err);
-  assertStringIncludes(broken.out, "Invariant broken.ts is broken: TypeError: ");
+  assertStringIncludes(broken.out, "Invariant broken.ts has an error in its own code: TypeError: ");
   assertEquals(own.code, 0, own.out + own.err);
 });
 

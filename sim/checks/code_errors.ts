@@ -1,0 +1,25 @@
+// Distinguishes a bug in an invariant's code from an error that it throws on purpose. The class
+// alone does not tell: an invariant may well throw a RangeError for a negative balance.
+
+import { fieldsOf } from "../../core/data/record.ts";
+
+/** An invariant has misused its view. */
+export class ViewError extends TypeError {}
+
+/** Matches the TypeErrors, RangeErrors and SyntaxErrors that V8 itself commonly throws. */
+const engineMessages = new RegExp([
+  "^Cannot (read|set|destructure|convert|mix|use|assign to|\\w+ property) ",
+  " is not (a function|a constructor|an (entry )?object|iterable|callable|valid JSON)",
+  "^Invalid (\\w+ length|time value|count value|value used|regular expression)",
+  "^(Assignment to constant|Reduce of empty|Maximum call stack|Division by zero)",
+  "^(Converting circular|Do not know how|The comparison function)",
+  " (incompatible receiver|called on null|argument must be|a BigInt|JSON input|in JSON at|'new')",
+].join("|"));
+
+/** Whether the runtime or the view has thrown this error, and not the invariant. */
+export function isCodeError(error: unknown): boolean {
+  if (error instanceof ViewError) return true;
+  const { name, message } = fieldsOf(error);
+  if (name === "ReferenceError" || name === "DataCloneError") return true;
+  return /^(Type|Range|Syntax)Error$/.test(String(name)) && engineMessages.test(String(message));
+}
