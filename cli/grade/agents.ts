@@ -20,7 +20,7 @@ import {
 import { type FoundTest, jsonOf } from "../../master/suite.ts";
 import { exitCodes } from "../shell/command.ts";
 import { selfCommand } from "../shell/self.ts";
-import { describeVerdict } from "../../sim/report/report.ts";
+import { headingOf } from "../../sim/report/report.ts";
 import { readLines } from "../shell/terminal.ts";
 
 export interface AgentOptions extends ScheduleOptions {
@@ -118,12 +118,12 @@ async function simulate(
 
 /** What went wrong, as the shortest run shows it that was found in time. */
 async function explain(
-  { verdict, seed, failure }: Result,
+  { verdict, seed, failure, finding }: Result,
   grid: string,
   folder: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const heading = describeVerdict[verdict];
+  const heading = headingOf({ verdict, finding });
   const stop = AbortSignal.any([signal, AbortSignal.timeout(shrinkMs)]);
   const lines: string[] = [];
   await run(["sim", grid, seed, "--shrink"], folder, stop, (line) => {

@@ -10,12 +10,15 @@ import { formatCount, inColumns, plural } from "../../core/config/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
 import { formatStep } from "../faults/step_words.ts";
-import { abbreviatorOf, type Cut, nameCut, shortenerOf } from "./narrative/abbreviations.ts";
+import { type Cut, nameCut, shortenerOf } from "./narrative/abbreviations.ts";
 import type { Entity } from "./narrative/entry.ts";
 import { withoutInternals } from "./narrative/workflow_ends.ts";
 import { ownEventsOf } from "./own_story.ts";
 import { type ServiceStory, serviceStoryOf } from "./service_story.ts";
-import { lastLines, type Result } from "../search/run.ts";
+import { lastLines } from "./event_lines.ts";
+import { protocolStoryOf } from "./protocol_story.ts";
+import { stateLines } from "./state_lines.ts";
+import type { Result } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 import type { Summary } from "./summary.ts";
 
@@ -39,10 +42,17 @@ const serviceReport = { lines: 30, otherLines: 5, storyLinesMin: 12, statesMax: 
 /** The size of a screen, less the line with the first seed. */
 const screen = { lines: 23, columns: 100 };
 
+/** How many fault steps a failure lists. A run that is not shrunk may have hundreds. */
+const stepsMax = 30;
+
 /** The options that the scenario derived from the seed. */
-function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): string {
+function formatOptions({ scenario, showsParts }: Named, seed: bigint, changes: Changes): string {
   const { sizes, weather, schedule, upgrades, safetyMs } = makePlan(scenario, seed, changes);
   const { network: { latency, loss, duplicate, reorder }, disk, driftPpm } = weather;
+  const listed = showsParts || schedule.length <= stepsMax
+    ? schedule
+    : schedule.filter(({ act }) => String(act.kind) !== "churn").slice(0, stepsMax);
+  const unlisted = schedule.length - listed.length;
   const rest = latency?.heavyTail ? ", heavy-tailed" : "";
   const lines = [
     `sizes    ${Object.entries(sizes).map(([name, size]) => `${name}=${size}`).join(" ")}`,
@@ -53,7 +63,8 @@ function formatOptions(scenario: Scenario, seed: bigint, changes: Changes): stri
     `torn tails ${disk.tornTails ? "yes" : "no"}, compaction at ${disk.compactBytes} bytes`,
     `clocks   within ${driftPpm} ppm`,
     `steps    ${schedule.length} up to ${safetyMs} ms`,
-    ...schedule.map((step) => `  ${formatStep(step)}`),
+    ...listed.map((step) => `  ${formatStep(step)}`),
+    ...unlisted === 0 ? [] : [`         ${unlisted} not listed; a shrunk run has fewer`],
     ...upgrades.length === 0
       ? []
       : [`upgrades ${upgrades.length}, each once the box before is back`],
@@ -70,6 +81,13 @@ export const describeVerdict = {
   unknown: "UNKNOWN: the history is too hard to judge",
   determinism: "NOT DETERMINISTIC: this seed does not always give the same run",
 } as const;
+
+/** The heading of a failure. An error in the code of an invariant is no verdict on the agents. */
+export function headingOf({ verdict, finding }: Pick<Result, "verdict" | "finding">): string {
+  return finding?.isCodeError
+    ? "ERROR IN AN INVARIANT: its own code failed, so the run could not be judged"
+    : describeVerdict[verdict];
+}
 
 /** A failure in one line, and the command that reproduces it. */
 export function formatHeadline(
@@ -97,12 +115,14 @@ function sparing({ counters }: Result): string[] {
 function mismatchLines(result: Result, statesMax: number, service?: ServiceStory): string[] {
   const { expected, seen, call } = result;
   if (expected === undefined || call?.returnUs !== undefined) return [];
-  const rows = stateRows(result, service);
+  const states = statesOf(result, service);
+  const lines = service === undefined
+    ? stateLines(states.slice(0, statesMax))
+    : inColumns(stateRows(states, service).slice(0, statesMax));
   return [
-    `  expected: ${expected}`,
-    `  seen:     ${seen}`,
-    ...rows.length === 0 ? [] : ["  in this state:", ...inColumns(rows.slice(0, statesMax))],
-    ...rows.length > statesMax ? [`    and ${rows.length - statesMax} more`] : [],
+    ...result.finding?.isCodeError ? [] : [`  expected: ${expected}`, `  seen:     ${seen}`],
+    ...states.length === 0 ? [] : ["  in this state:", ...lines],
+    ...states.length > statesMax ? [`    and ${states.length - statesMax} more`] : [],
   ];
 }
 
@@ -154,7 +174,7 @@ export function formatFailure(
   ].join("\n");
 }
 
-/** For a service or an agent with `boxes`, this repeats the run. */
+/** This repeats the run of a grid, unless its parts are shown. */
 export function tellFailure(
   named: Named,
   result: Result,
@@ -162,7 +182,7 @@ export function tellFailure(
 ): ToldFailure {
   const { scenario, name, showsParts } = named;
   const { seed, verdict, failure = "", virtualMs, events } = result;
-  const what = [describeVerdict[verdict], ...failure.split("\n").map((line) => `  ${line}`)];
+  const what = [headingOf(result), ...failure.split("\n").map((line) => `  ${line}`)];
   const [began, ended] = result.dates?.map(formatDate) ?? [];
   if (began) what.push(`  The run began on ${began}, and failed on ${ended}`);
   const service = showsParts ? undefined : serviceStoryOf(scenario, result, changes);
@@ -171,28 +191,35 @@ export function tellFailure(
     const room = serviceReport.lines - serviceReport.otherLines - head.length;
     return { head, story: service.tell(Math.max(serviceReport.storyLinesMin, room)) };
   }
+  const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
+  const protocol = showsParts || service || own
+    ? undefined
+    : protocolStoryOf(scenario, result, changes);
   // The long list of faults comes first, so that a terminal shows the rest.
   const head = [
     `seed     ${seed}, after ${virtualMs} virtual ms and ${plural(events, "event")}`,
-    formatOptions(scenario, BigInt(seed), changes),
+    formatOptions(named, BigInt(seed), changes),
     "",
     ...what,
     ...mismatchLines(result, statesMax, service),
     ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
   ];
-  const own = showsParts ? undefined : ownEventsOf(scenario, result, changes);
+  if (protocol) return { head: head.map(protocol.nameBoxes), story: protocol.lines };
   const story = service?.tell(serviceReport.lines) ?? tellEvents(result, own);
   return { head, story: [...tellChange(own), ...story] };
 }
 
-/** The name and the text of each state. */
-function stateRows({ states = {} }: Result, service: ServiceStory | undefined): string[][] {
+/** The states to show, each with its name. */
+function statesOf({ states = {} }: Result, service: ServiceStory | undefined): [string, unknown][] {
   const ends = new Map(Array.from(service?.runEnds ?? [], ([run, end]) => [stateNameOf(run), end]));
-  const names = namesToShow(Object.keys(states), service?.focus ?? []);
-  const whole = names.map((name) =>
-    JSON.stringify(withoutInternals(states[name] ?? null, ends.get(name)))
-  );
-  const texts = whole.map(service?.abbreviate ?? abbreviatorOf([...names, ...whole]));
+  return namesToShow(Object.keys(states), service?.focus ?? [])
+    .map((name) => [name, withoutInternals(states[name] ?? null, ends.get(name))]);
+}
+
+/** The name and the text of each state of a service. */
+function stateRows(states: readonly [string, unknown][], service: ServiceStory): string[][] {
+  const names = states.map(([name]) => name);
+  const texts = states.map(([, state]) => service.abbreviate(JSON.stringify(state)));
   const shortNames = names.map(shortenerOf(names, nameCut));
   return texts.map(shortenerOf(texts, stateCut))
     .map((text, index) => [`    ${printable(shortNames[index] ?? "")}`, text]);

@@ -13,14 +13,12 @@ import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core
 import { rollOut } from "../faults/rollout.ts";
 import { AmbientError } from "../world/ambient.ts";
 import { causesOf } from "../report/causes.ts";
-import { strokeAt } from "../report/diagram/layout.ts";
+import { lastLines, storyLine } from "../report/event_lines.ts";
 import { describeWrongAnswer, findWrongAnswer, type Mismatch } from "../checker/expected.ts";
 import { type Call, History } from "../checker/history.ts";
 import { aimCrashes, isAimed } from "../faults/aimed.ts";
 import { ColdStart } from "../faults/cold_start.ts";
 import { drawCore, Injector } from "../faults/injector.ts";
-import { linksText, shorten } from "../report/diagram/mermaid.ts";
-import { clipped } from "../world/difference.ts";
 import { type Changes, exposureOf, makePlan, type Plan, programOf } from "./plan.ts";
 import {
   type CheckLimits,
@@ -37,7 +35,7 @@ import type { Observer } from "../world/transcript.ts";
 import { lacksUpgrade } from "../../core/schema/updates/upgrade_errors.ts";
 import { sameVersionAdvice } from "../world/upgrade.ts";
 import { type RunUntilOptions, World } from "../world/world.ts";
-import { formatEvent, formatMs, isLink, type Mail, type WorldEvent } from "../world/event.ts";
+import type { Mail, WorldEvent } from "../world/event.ts";
 import { StepChecks } from "../checks/purity/step_checks.ts";
 import { failRun, type Finding, RunFailure, timedOut } from "../world/failure.ts";
 
@@ -90,12 +88,6 @@ export interface Result {
   /** The events that led to a failure: the last ones, or those behind contradictory answers. */
   readonly story?: readonly string[];
 }
-
-/** The longest line of a story: a message may carry a whole store. */
-const storyLineLengthMax = 500;
-
-/** The longest list of links in a story. */
-const linksColumnsMax = 160;
 
 /** How many events are kept for each line of a story: many links may change at once. */
 const eventsOfLine = 8;
@@ -194,20 +186,6 @@ function explainClash(clash: readonly Call[], others: readonly Call[], run: Run)
   const boxOf = (agent: string) => run.world.grid.agents.get(agentId(agent))?.box;
   return causesOf(clash, others, events, boxOf);
 }
-
-/** The last events, a line each. What happened to several links at once is one line. */
-export function lastLines(events: readonly WorldEvent[], linesMax: number): string[] {
-  const lines = events.flatMap((event, index) => {
-    if (!isLink(event)) return storyLine(event);
-    const stroke = strokeAt(events, index);
-    if (stroke.length < 2) return stroke.map(storyLine);
-    const text = shorten(linksText(stroke), linksColumnsMax);
-    return `${formatMs(event.atUs).padStart(12)}  links ${text}`;
-  });
-  return lines.slice(-linesMax);
-}
-
-const storyLine = (event: WorldEvent): string => clipped(formatEvent(event), storyLineLengthMax);
 
 class Run {
   readonly world: World;

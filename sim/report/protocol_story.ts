@@ -1,0 +1,67 @@
+// The story of a failure in a user's protocol, whose agents each stay on one box. It repeats the
+// run, since a result has only the last events, and no changes of states.
+
+import type { Call } from "../checker/history.ts";
+import { type Changes, makePlan, programOf } from "../search/plan.ts";
+import { type Result, runScenario } from "../search/run.ts";
+import type { Scenario } from "../search/scenario.ts";
+import type { WorldEvent } from "../world/event.ts";
+import { boxNamerOf, isAddress } from "./box_names.ts";
+import { watchFields } from "./field_changes.ts";
+import { protocolLines, type StoryEvent } from "./protocol_lines.ts";
+
+/** A story of up to this many lines is told whole. */
+const wholeLinesMax = 150;
+
+/** How many lines are told of a longer story. */
+const lastLinesMax = 40;
+
+export interface ProtocolStory {
+  /** The title and the lines. */
+  readonly lines: readonly string[];
+  /** Replaces the addresses in a text, as the lines do. */
+  readonly nameBoxes: (text: string) => string;
+}
+
+/** Undefined if the boxes have no addresses, as in built-in scenarios, or if the run differs. */
+export function protocolStoryOf(
+  scenario: Scenario,
+  { seed, hash, verdict }: Result,
+  changes: Changes,
+): ProtocolStory | undefined {
+  const { grid } = programOf(scenario, makePlan(scenario, BigInt(seed), changes).sizes);
+  if (verdict === "determinism" || !grid.boxes.some(isAddress)) return undefined;
+  const all: StoryEvent[] = [];
+  const add = (event: StoryEvent) => void all.push(event);
+  let clash: readonly Call[] = [];
+  let causes: readonly WorldEvent[] = [];
+  const again = runScenario(scenario, BigInt(seed), {
+    changes,
+    observer: add,
+    flying: add,
+    world: (world) => watchFields(world, add),
+    history: (_calls, found) => clash = found,
+    story: (found) => causes = found,
+  });
+  if (again.hash !== hash) return undefined;
+
+  const nameBoxes = boxNamerOf(grid);
+  const story = (title: string, lines: readonly string[]) => (
+    { nameBoxes, lines: [`${title}:`, ...lines.map(nameBoxes)] }
+  );
+  // What follows the last of the contradictory answers has not caused them.
+  const events = all.filter(({ atUs }) =>
+    clash.length === 0 || clash.some(({ returnUs = Infinity }) => atUs <= returnUs)
+  );
+  const lines = protocolLines(events, grid);
+  // The causes of an answer omit what timers have set off, such as an election.
+  const hasTimers = events.some((event) => event.kind === "wake" && isAddress(event.box));
+  const isShort = lines.length <= wholeLinesMax;
+  if (again.storyTitle !== undefined && !(isShort && hasTimers)) {
+    return story(again.storyTitle, protocolLines(causes, grid, { isExcerpt: true }));
+  }
+  if (isShort) return story("What happened", lines);
+  const last = lines.slice(-lastLinesMax);
+  const upgrades = protocolLines(events.filter(({ kind }) => kind === "upgrade"), grid);
+  return story("What happened last", [...upgrades.filter((line) => !last.includes(line)), ...last]);
+}

@@ -1,0 +1,46 @@
+// The states of a protocol's agents at a failure. A long state is wrapped between its fields: cut
+// as a whole, it would lose those in its middle.
+
+import { inColumns } from "../../core/config/wording.ts";
+import { isObject } from "../../core/data/record.ts";
+import { printable } from "../../core/text/escape.ts";
+import { abbreviatorOf, type Cut, shortenerOf } from "./narrative/abbreviations.ts";
+
+const columnsMax = 90;
+const fieldCut: Cut = { lengthMax: 500, start: 200, end: 280, gap: " … " };
+
+/** The lines of these states, which are JSON. The first line of each has its name. */
+export function stateLines(states: readonly (readonly [string, unknown])[]): string[] {
+  const abbreviate = abbreviatorOf(states.map((each) => JSON.stringify(each)));
+  const isShort = states.every(([, state]) => JSON.stringify(state).length <= columnsMax);
+  const texts = states.map(([, state]) =>
+    (isShort ? [JSON.stringify(state)] : fieldTexts(state)).map(abbreviate)
+  );
+  const shorten = shortenerOf(texts.flat(), fieldCut);
+  return inColumns(states.flatMap(([name], index) =>
+    wrapped(texts[index]?.map(shorten) ?? [])
+      .map((text, row) => [`    ${row === 0 ? printable(name) : ""}`, printable(text)])
+  ));
+}
+
+const hasFields = (value: unknown): value is object =>
+  isObject(value) && !Array.isArray(value) && Object.keys(value).length > 0;
+
+/** Each field as `role="leader"` or `durable.term=2`. */
+function fieldTexts(state: unknown, prefix = ""): string[] {
+  if (!hasFields(state)) return [JSON.stringify(state)];
+  return Object.entries(state).flatMap(([name, value]) =>
+    prefix + name === "durable" && hasFields(value)
+      ? fieldTexts(value, "durable.")
+      : `${prefix}${name}=${JSON.stringify(value)}`
+  );
+}
+
+function wrapped(texts: readonly string[]): string[] {
+  const lines: string[] = [];
+  for (const text of texts) {
+    const fits = (lines.at(-1)?.length ?? Infinity) + text.length < columnsMax;
+    lines.push(fits ? `${lines.pop()} ${text}` : text);
+  }
+  return lines;
+}
