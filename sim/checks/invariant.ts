@@ -416,14 +416,9 @@ export class InvariantWatch {
       isBug ? "has an error in its own code" : "is broken"
     }: ${broken}`;
     const mismatch = { expected: invariant.doc, seen: broken };
-    this.broken = {
-      kind: "invariant",
-      subject: name,
-      text,
-      place,
-      mismatch,
-      ...isBug && { isCodeError: true },
-    };
+    // Without a subject, shrinking keeps to this place, and cannot turn a violation into a bug.
+    const which = isBug ? { isCodeError: true } : { subject: name };
+    this.broken = { kind: "invariant", ...which, text, place, mismatch };
     return this.#violated(this.broken);
   }
 

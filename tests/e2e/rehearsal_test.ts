@@ -51,9 +51,9 @@ Deno.test("ovid sim --from shrinks, draws and reports a failure, and its command
   ];
   const { code, stdout } = await rehearse(workspace, "1", "--jobs", "1", ...flags);
   assertEquals(code, 10, stdout);
-  const upgraded = "127.0.0.1:5196 is upgraded: the new code gets a snapshot";
-  assertStringIncludes(stdout, upgraded);
-  assertMatch(stdout, /\nupgrades 1, .*\n.* ms {2}127.0.0.1:5196 .*, and has the new code/);
+  const upgraded = "is upgraded: the new code gets a snapshot";
+  assertStringIncludes(stdout, `till ${upgraded}`);
+  assertMatch(stdout, /\nupgrades 1, .*\n.* ms {2}till .*, and has the new code/);
   assertStringIncludes(Deno.readTextFileSync(workspace.file("run.svg")), "is upgraded");
   const [page] = Deno.readDirSync(workspace.file("pages"));
   assertStringIncludes(
@@ -64,7 +64,10 @@ Deno.test("ovid sim --from shrinks, draws and reports a failure, and its command
     /\n {2}ovid sim new\/grid.json (\d+) --from 'old code\/grid.json' (.*)\n/
       .exec(stdout);
   const again = await rehearse(workspace, seed, ...changes.split(" "), "--trace=run.jsonl");
-  assertStringIncludes(Deno.readTextFileSync(workspace.file("run.jsonl")), upgraded);
+  assertStringIncludes(
+    Deno.readTextFileSync(workspace.file("run.jsonl")),
+    `127.0.0.1:5196 ${upgraded}`,
+  );
   assertEquals(again.code, 10);
   const failureOf = (text) =>
     text.slice(text.lastIndexOf("SAFETY"), text.lastIndexOf("Again with"));
