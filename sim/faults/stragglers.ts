@@ -1,106 +1,58 @@
-// Mail within a group that arrives several leaders late. After a random delay nearly all of it would find a replica that
-// awaits nothing of its kind. So a message arrives just ahead of a later one of its type, for which it may be taken.
+// Messages that churn delays, so that they arrive several leaders late. After a random delay, most
+// would reach a server that awaits nothing of their kind. So they arrive at chosen moments.
 
-import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { pick, type Random } from "../../core/random.ts";
+import { drawSome } from "../world/chance.ts";
 import type { Mail } from "../world/event.ts";
-import type { World } from "../world/world.ts";
-import type { FaultAct, Groups } from "./schedule.ts";
 
-type Stall = Extract<FaultAct, { kind: "straggler" }>;
-
-interface Held {
+interface Delayed {
+  readonly mail: Mail;
+  /** The type of the message that it replies to, if it is a reply. */
+  readonly cause: string | undefined;
   readonly release: () => void;
-  /** It may arrive once there have been this many elections in the run. */
-  readonly elections: number;
 }
 
-/** How many elections a message waits for, at most. */
-const electionsMax = 3;
+const typeOf = (mail: Mail): string => mail.envelope.message.type;
 
-/** How long a leader lasts while mail is held back, if the play can move it. */
-const turnMs = [5, 80] as const;
-
-/** The mail that is held back in a run. */
+/** The delayed messages of a run. */
 export class Stragglers {
-  readonly #world: World;
-  readonly #boxes: ReadonlySet<string>;
-  readonly #count: (mark: string) => void;
-  readonly #lead: ((box: string) => void) | undefined;
-  readonly #random: Random;
-  readonly #stalls = new Set<Stall>();
-  /** By receiver and type. */
-  readonly #held = new Map<string, Held[]>();
-  #elections = 0;
-  #endIntercept: (() => void) | undefined;
-  #movesLeader = false;
+  /** The delayed messages by their receiver's box, the oldest first. */
+  readonly #delayed = new Map<string, Set<Delayed>>();
+  readonly #onRelease: () => void;
 
-  /** @param lead See `Play.lead`. */
-  constructor(
-    world: World,
-    { boxes, elected }: Groups,
-    count: (mark: string) => void,
-    lead: ((box: string) => void) | undefined,
-  ) {
-    this.#lead = lead;
-    this.#world = world;
-    this.#boxes = new Set(boxes);
-    this.#count = count;
-    this.#random = seededRandom(deriveSeed(world.seed, "stragglers"));
-    world.observe((event) => {
-      if (event.kind === "note" && elected.includes(event.note.event)) this.#elections++;
-    });
+  /** @param onRelease Called for each message that arrives while the faults last. */
+  constructor(onRelease: () => void) {
+    this.#onRelease = onRelease;
   }
 
-  /** Holds back mail until {@linkcode end}. */
-  begin(stall: Stall): void {
-    this.#stalls.add(stall);
-    this.#endIntercept ??= this.#world.intercept((mail, release) => this.#intercept(mail, release));
-    if (!this.#movesLeader) this.#moveLeader();
+  /** @param received The last message that the sender has received. */
+  hold(mail: Mail, received: Mail | undefined, release: () => void): void {
+    const cause = received?.from === mail.to ? typeOf(received) : undefined;
+    this.#delayed.getOrInsertComputed(mail.to, () => new Set()).add({ mail, cause, release });
   }
 
-  /** By themselves leaders change about twice in a run, which is too seldom. */
-  #moveLeader(): void {
-    this.#movesLeader = this.#stalls.size > 0 && this.#lead !== undefined;
-    if (!this.#movesLeader) return;
-    this.#lead?.(pick(this.#random, [...this.#boxes]) ?? "");
-    const atMs = this.#world.now + randomInteger(this.#random, ...turnMs);
-    this.#world.at(atMs, () => this.#moveLeader());
-  }
-
-  /** What is held back by now stays so. */
-  end(stall: Stall): void {
-    this.#stalls.delete(stall);
-  }
-
-  /** All that is still held back arrives now. */
-  heal(): void {
-    this.#stalls.clear();
-    this.#endIntercept?.();
-    for (const held of this.#held.values()) for (const { release } of held) release();
-    this.#held.clear();
-  }
-
-  #intercept(mail: Mail, release: () => void): boolean {
-    if (!this.#boxes.has(mail.from) || !this.#boxes.has(mail.to)) return false;
-    const { to, message } = mail.envelope;
-    const held = this.#held.getOrInsertComputed(`${to} ${message.type}`, () => []);
-    const isHeld = this.#isStalled(mail);
-    const due = held.findIndex(({ elections }) => elections <= this.#elections);
-    if (due >= 0) {
-      this.#count("fault.straggler");
-      held.splice(due, 1)[0]?.release();
+  /** Delivers old replies to the sender of a message, which may take them for replies to it. */
+  releaseRepliesTo(sent: Mail): void {
+    for (const delayed of this.#delayed.get(sent.from) ?? []) {
+      if (delayed.mail.from === sent.to && delayed.cause === typeOf(sent)) this.#release(delayed);
     }
-    if (!isHeld) return false;
-    const elections = this.#elections + randomInteger(this.#random, 1, electionsMax);
-    held.push({ release, elections });
-    return true;
   }
 
-  #isStalled({ from, to }: Mail): boolean {
-    for (const { box, way, percent } of this.#stalls) {
-      const isIts = (way !== "out" && to === box) || (way !== "in" && from === box);
-      if (isIts && 100 * this.#random() < percent) return true;
-    }
-    return false;
+  /** Delivers the messages of one type to a box. Those of another might warn it of what comes. */
+  releaseTo(box: string, random: Random): void {
+    const byType = Map.groupBy(this.#delayed.get(box) ?? [], ({ mail }) => typeOf(mail));
+    const alike = pick(random, [...byType.values()]) ?? [];
+    for (const delayed of drawSome(random, alike, alike.length)) this.#release(delayed);
+  }
+
+  releaseAll(): void {
+    for (const all of this.#delayed.values()) for (const { release } of all) release();
+    this.#delayed.clear();
+  }
+
+  #release(delayed: Delayed): void {
+    this.#delayed.get(delayed.mail.to)?.delete(delayed);
+    this.#onRelease();
+    delayed.release();
   }
 }

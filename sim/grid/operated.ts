@@ -132,7 +132,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     rounds,
     actOnWork: (kind, forMs) => faults.strike(kind, forMs),
     done: () => (look(), play.done()),
-    call: (box) => play.call?.(box),
+    call: (box, servers) => play.call?.(box, servers),
     committed: () => play.committed(),
     waitsFor: () => play.waitsFor?.() ?? watch.waitsFor(),
     broken: () => watch.broken,

@@ -89,6 +89,7 @@ export function gridScenario(given: GridSimulation): Scenario {
     hasAlarms: agents.some(([, definition]) => maySetAlarms(definition)),
     workFaults: workFaultsOf(agents, simulation.faults),
     ...wrongClocksOf(parts),
+    ...churnOf(parts),
     livenessMs,
     // No lease survives a clock that jumps forward.
     spares: [...simulation.faults.spares, ...hasLeases(parts) ? ["jump"] as const : []],
@@ -118,6 +119,14 @@ export function gridScenario(given: GridSimulation): Scenario {
 /** A rehearsal brings a workload in the place of that of its file. What is typed at a terminal is lost in a crash. */
 function hasOwnClients({ simulation: { workload }, workload: given }: GridSimulation): boolean {
   return given === undefined && typeof workload !== "string" && workload.type !== "terminal";
+}
+
+/** A protocol of the user's own gets most churn. In a service, most bugs need the other faults. */
+function churnOf(parts: GridSimulation): Pick<Scenario, "churnShare" | "churnMs"> {
+  if (groupsIn(parts.grid) !== undefined) return {};
+  // Other clients spread their pauses over the time of the faults, and would end too late.
+  const isMail = hasOwnClients(parts) && fieldsOf(parts.simulation.workload).type === "mail";
+  return { churnShare: 2 / 3, ...isMail && { churnMs: 10_000 } };
 }
 
 /** The checks of the host are about activities. */
@@ -195,7 +204,7 @@ export function exposureOf(
     ? quorumIn(grid)
     : { boxes: boxesOf(quorum.agents), size: quorum.size };
   return {
-    ...victims && { ownBoxes: grid.boxes },
+    ...(victims ?? quorum) && { ownBoxes: grid.boxes },
     victims: victims === undefined ? grid.boxes : boxesOf(victims),
     disks: disks === undefined
       ? { boxes: spare, max: spare.length }

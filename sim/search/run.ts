@@ -287,7 +287,7 @@ class Run {
 
   #perform(): void {
     const { world } = this;
-    const { sizes, schedule, upgrades, safetyMs } = this.#plan;
+    const { sizes, schedule, upgrades, safetyMs, churn, endsWithChurn } = this.#plan;
     const { boxes } = world.grid;
     const exposure = exposureOf(this.#scenario, sizes, boxes);
     this.#setClocks();
@@ -304,6 +304,7 @@ class Run {
       world,
       sizes,
       safetyMs,
+      hasChurn: churn !== undefined,
       random: () => random(),
       history: this.history,
       count: this.#count,
@@ -312,16 +313,15 @@ class Run {
       observeSteps: (observer) => void this.#steps.observers.push(observer),
     });
     const injector = new Injector(world, exposure, this.#count, play);
-    injector.plan(schedule.filter((step) => !isAimed(step)));
+    injector.plan(schedule.filter((step) => !isAimed(step)), churn);
     const { change } = play;
     const endCrashes = change && aimCrashes(world, schedule, this.#count, change.momentsOf);
     rollOut(world, upgrades, this.#count);
     world.start();
     const isUpgraded = () => upgrades.length === 0 || world.oldBoxes.length === 0;
     const isChanged = () => isUpgraded() && (change?.isOver() ?? true);
-    world.runUntil(() => (play.done() && isChanged()) || world.now >= safetyMs, {
-      withinMs: safetyMs,
-    });
+    const areFaultsOver = () => world.now >= safetyMs || (endsWithChurn && injector.isChurnOver);
+    world.runUntil(() => (play.done() && isChanged()) || areFaultsOver(), { withinMs: safetyMs });
     // An upgrade is over only when it has reached every box.
     const core = change?.core ??
       (this.#plan.isCalm || upgrades.length > 0

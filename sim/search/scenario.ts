@@ -68,6 +68,12 @@ export interface Stage<S extends string> {
   readonly sizes: Sizes<S>;
   /** How long the faults last, from the start of the run, in virtual milliseconds. */
   readonly safetyMs: number;
+  /**
+   * Whether the run has the fault `churn`.
+   *
+   * @internal
+   */
+  readonly hasChurn?: boolean;
   /** Randomness for the play alone. */
   readonly random: Random;
   /** Where the play records what the clients saw. */
@@ -150,11 +156,14 @@ export interface Play {
   healed?(core: readonly string[]): void;
   /** Whether a box may lose its disk now without losing data that the grid promises to keep; default: always. */
   mayLose?(box: string): boolean;
-  /** Makes the client on this box ask something now, unless it is down or awaits an answer. */
-  call?(box: string): void;
+  /**
+   * Makes the client on this box ask something now, unless it is down or awaits an answer. The
+   * fault `churn` also names the boxes of the servers to ask.
+   */
+  call?(box: string, servers?: readonly string[]): void;
   /** Makes the clients ask an entity before, at and after its alarm; undefined if those of this run do not. */
   readonly visit?: ((entity: Entity, inMs: number) => void) | undefined;
-  /** Asks the replica on this box to lead its group. The fault `straggler` does so often. */
+  /** Asks the replica on this box to lead its group. The fault `churn` does so often. */
   lead?(box: string): void;
   /** For the fault `idle`: skips to this long before the next alarm, and returns whether there was one. */
   skipToAlarm?(beforeMs: number): boolean;
@@ -237,6 +246,12 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly calmMs?: number;
   /** How long the faults last, minimum and maximum; default 500 to 3000. */
   readonly safetyMs?: readonly [least: number, most: number];
+  /**
+   * Replaces `safetyMs` in a run with churn, whose faults then end with its last step.
+   *
+   * @internal
+   */
+  readonly churnMs?: number;
   /** How long everything may take after the faults; default 60,000. */
   readonly livenessMs?: number;
   /** Begins the workload of one run. The world has started, and no time has passed. */

@@ -104,6 +104,12 @@ interface Failing extends Omit<Shrunk, "runs"> {
 const faultWeight = 50;
 const boxWeight = 20;
 
+/** A step of churn weighs little, since its events tell what it does. */
+const churnStepWeight = 5;
+
+/** Most steps of churn can be left out, so a run may be this much longer and still end shorter. */
+const churnShrinkage = 8;
+
 class Shrinker {
   now: Failing;
   runs = 0;
@@ -145,11 +151,11 @@ class Shrinker {
   /** Tries the next seeds in order, until one of them gives a lighter run. */
   async #findLighter(seedsMax: number): Promise<boolean> {
     const best = this.now;
-    const { sizes } = this.#plan;
+    const { sizes, churn } = this.#plan;
     const { screen } = this.#options;
     // The weight of a candidate still includes faults that it does not need, so compare events only.
     const bug = bugOf(best.result);
-    const eventsMax = best.result.events - 1;
+    const eventsMax = (churn === undefined ? 1 : churnShrinkage) * best.result.events - 1;
     for (let index = 0; index < seedsMax && this.#mayRun;) {
       const drawAts: number[] = [];
       const length = Math.min(screen?.width ?? 1, seedsMax - index);
@@ -280,7 +286,9 @@ class Shrinker {
   #weigh(seed: bigint, changes: Changes): number {
     const { sizes, weather, schedule } = makePlan(this.#scenario, seed, changes);
     const { boxes } = this.#scenario.grid(sizes);
-    return faultWeight * (weather.faults.length + schedule.length) + boxWeight * boxes.length;
+    const steps = schedule.map(({ act }) => act.kind === "churn" ? churnStepWeight : faultWeight);
+    const others = faultWeight * weather.faults.length + boxWeight * boxes.length;
+    return steps.reduce((sum, weight) => sum + weight, others);
   }
 
   #run(seed: bigint, changes: Changes, eventsMax: number): Result {

@@ -100,6 +100,13 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
     this.#repeat(sent, 0);
   }
 
+  /** Sends the open request, if there is one, to this agent. */
+  sendCopy(target: string): void {
+    if (this.sent === undefined) return;
+    const { asker, message, number } = this.sent;
+    this.stage.world.line(asker, formatRequest(target, message, number));
+  }
+
   free(): void {
     this.sent = undefined;
     this.onFree();
@@ -109,8 +116,8 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
     const target = sent === this.sent ? sent.nextTarget(copies) : undefined;
     if (target === undefined) return;
     const { world } = this.stage;
-    const { asker, message, number, retryMs } = sent;
-    world.line(asker, formatRequest(target, message, number));
+    const { retryMs } = sent;
+    this.sendCopy(target);
     if (retryMs !== undefined) world.at(world.now + retryMs, () => this.#repeat(sent, copies + 1));
   }
 }

@@ -93,8 +93,8 @@ export interface Client {
   /** What it waits for, in words; undefined if for nothing. */
   readonly waitsFor: string | undefined;
   readonly box: string;
-  /** Asks once more, now, unless it awaits an answer. */
-  askNow(): void;
+  /** Asks once more, now, unless it awaits an answer. See `Play.call` for `servers`. */
+  askNow(servers?: readonly string[]): void;
   /** The faults are over for the boxes of `core`. */
   heal(core: readonly string[]): void;
 }
@@ -106,7 +106,8 @@ export function playOf(clients: readonly Client[]): Play {
     committed: () => clients.reduce((sum, { committed }) => sum + committed, 0),
     done: () => over && clients.every(({ done }) => done),
     waitsFor: () => clients.map(({ waitsFor }) => waitsFor).find((each) => each !== undefined),
-    call: (box) => clients.filter((client) => client.box === box).forEach((each) => each.askNow()),
+    call: (box, servers) =>
+      clients.filter((client) => client.box === box).forEach((each) => each.askNow(servers)),
     healed(core) {
       over = true;
       for (const client of clients) client.heal(core);

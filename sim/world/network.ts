@@ -62,9 +62,9 @@ export const cloggedMax = 1000;
 
 /**
  * Sees each message that is about to travel. If it returns true, the message travels only once `release` is called,
- * even if its sender has crashed since.
+ * even if its sender has crashed since. With "cut" it is dropped, as on a link that is cut.
  */
-export type Interceptor = (mail: Mail, release: () => void) => boolean;
+export type Interceptor = (mail: Mail, release: () => void) => boolean | "cut";
 
 /** A box, as the network sees it. */
 export interface Addressee {
@@ -249,7 +249,11 @@ export class Network {
     if (link.cut) return this.#meet(nowUs, packet, "cut");
     const clogged = (link.takenUntilUs - nowUs) > cloggedMax * link.intervalUs;
     if (lost || (clogged && link.intervalUs > 0)) return this.#meet(nowUs, packet, "lost");
-    for (const holds of this.#interceptors) if (holds(packet, () => this.#release(packet))) return;
+    for (const intercept of this.#interceptors) {
+      const isTaken = intercept(packet, () => this.#release(packet));
+      if (isTaken === "cut") this.#meet(nowUs, packet, "cut");
+      if (isTaken) return;
+    }
     const leftUs = this.load === undefined ? nowUs : transmit(nowUs, link, envelope, this.load);
     if (leftUs === undefined) return this.#meet(nowUs, packet, "lost");
     packet.atUs = this.#arrival(leftUs, link);
