@@ -26,6 +26,7 @@ import { generatedWorkload } from "../workload/generated.ts";
 import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../workload/mail.ts";
 import { operated, workFaultsOf } from "./operated.ts";
+import { countPeerMail, peersIn, quorumAdvice } from "./quorum_advice.ts";
 import { revivalsIn } from "../checks/revivals.ts";
 import type { ScriptedClient } from "../workload/scripted_client.ts";
 import { unendedAdvice } from "../workload/scripted_play.ts";
@@ -75,6 +76,8 @@ export function gridScenario(given: GridSimulation): Scenario {
   const checks = { ...parts, agents, model: modelOf(parts), hasOwnClients: hasOwnClients(parts) };
   const types = new Map(definitions);
   for (const definition of workload.definitions ?? []) types.set(definition.type, definition);
+  const hasQuorum = (simulation.faults.quorum ?? groupsIn(grid)) !== undefined;
+  const peers = hasQuorum ? new Map<string, string[]>() : peersIn(grid);
   const firstGrid = asNew(grid, definitions);
   return defineScenario({
     name,
@@ -97,6 +100,7 @@ export function gridScenario(given: GridSimulation): Scenario {
     sometimes: [...simulation.sometimes, ...workload.sometimes ?? []],
     advice: (isReached) => [
       ...unendedAdvice(parts.scriptedClients ?? [], isReached),
+      ...quorumAdvice(peers, isReached),
       ...revivalsIn(agents, isReached),
       ...ignoredResults(parts.invariants, isReached),
       ...isGenerated ? adviceFor(parts, settings, isReached, coverage?.unreached(isReached)) : [],
@@ -106,6 +110,7 @@ export function gridScenario(given: GridSimulation): Scenario {
     ...stackOf === undefined ? {} : { stackOf },
     play(stage) {
       coverage?.begin(stage.count);
+      countPeerMail(peers, stage);
       const play = workload.play(stage);
       const groups = new Replicated(stage.world, grid, stage.violated);
       const checked = operated(play, stage, { ...checks, groups });

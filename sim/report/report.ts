@@ -20,6 +20,7 @@ import { protocolStoryOf } from "./protocol_story.ts";
 import { stateLines } from "./state_lines.ts";
 import type { Result } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
+import { describeSeverity } from "./severity.ts";
 import type { Summary } from "./summary.ts";
 
 /** A scenario, and how the command that repeats a run names it. */
@@ -332,6 +333,7 @@ export function formatSummary(
   moments?: number,
 ): string {
   const { runs, events, virtualMs, verdicts, tallies, unreached, missed } = summary;
+  const severity = summary.failed > 0 ? [] : describeSeverity(tallies, runs, screen.columns - 2);
   const lines = [
     `${plural(runs, moments === undefined ? "seed" : "run")} in ${seconds.toFixed(1)} s: ${
       formatCount(events)
@@ -343,6 +345,7 @@ export function formatSummary(
     (verdicts.unknown > 0 ? `, unknown ${verdicts.unknown}` : "") +
     (verdicts.determinism > 0 ? `, not deterministic ${verdicts.determinism}` : "") +
     (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`),
+    ...severity.map((line) => `  ${line}`),
     "",
   ];
   // The failure stands above, and should stay on the screen.

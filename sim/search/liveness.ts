@@ -5,7 +5,29 @@ import { plural } from "../../core/config/wording.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Call } from "../checker/history.ts";
 import { formatMs } from "../world/event.ts";
+import { RunFailure } from "../world/failure.ts";
 import type { World } from "../world/world.ts";
+import type { Play } from "./scenario.ts";
+
+/** How many messages a protocol may send after the faults, while no client gets an answer. */
+const unansweredMessagesMax = 100_000;
+
+/**
+ * Wraps `play.done`, so that it fails the run when messages multiply without an answer. Servers
+ * that reject and repeat each other's messages for ever would take hours to reach the time limit.
+ */
+export function unlessLivelocked(
+  { mail }: Pick<World, "mail">,
+  play: Pick<Play, "committed" | "done" | "waitsFor">,
+): () => boolean {
+  let last = { answers: play.committed(), sent: mail.sent };
+  return () => {
+    if (play.committed() > last.answers) last = { answers: play.committed(), sent: mail.sent };
+    if (mail.sent - last.sent <= unansweredMessagesMax) return play.done();
+    const text = `Livelock: ${unansweredMessagesMax} messages after the last fault, and no answer`;
+    throw new RunFailure("liveness", { kind: "standstill", text: `${text}: ${play.waitsFor?.()}` });
+  };
+}
 
 /**
  * The oldest call since which a client has had no answer; undefined if the last call of each has one. A client that

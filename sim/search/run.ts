@@ -27,7 +27,7 @@ import {
   verdictLines,
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
-import { describeStandingBy, unansweredIn } from "./liveness.ts";
+import { describeStandingBy, unansweredIn, unlessLivelocked } from "./liveness.ts";
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import { startDate } from "../world/start_date.ts";
@@ -431,7 +431,10 @@ class Run {
       expected: `an answer to each call ${inTime}`,
       ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
     });
-    this.#await(play, () => play.done(), { withinMs, explain: () => over("all answers") });
+    const isDone = this.#plan.endsWithChurn
+      ? unlessLivelocked(this.world, play)
+      : () => play.done();
+    this.#await(play, isDone, { withinMs, explain: () => over("all answers") });
     if (play.committed() === 0) {
       throw new RunFailure("liveness", { kind: "history", text: "Nothing was ever answered" });
     }

@@ -1,0 +1,42 @@
+// Suggests `faults.quorum` for agents of one type that talk to each other. They probably run a
+// protocol, and without a quorum it does not meet the fault `churn`.
+
+import type { Grid } from "../../core/grid/grid.ts";
+import { roleOf } from "../../core/grid/parts.ts";
+import type { Stage } from "../search/scenario.ts";
+
+const markOf = (type: string): string => `mail.peers.${type}`;
+
+/** The agents that share their type with one on another box, by that type. */
+export function peersIn({ agents }: Grid): Map<string, string[]> {
+  const peers = new Map<string, string[]>();
+  for (const [type, alike] of Map.groupBy(agents.values(), ({ type }) => type)) {
+    const isSpread = new Set(alike.map(({ box }) => box)).size > 1;
+    if (isSpread && roleOf(type) === undefined) peers.set(type, alike.map(({ id }) => id));
+  }
+  return peers;
+}
+
+/** Counts the messages between peers in a run. */
+export function countPeerMail(peers: Map<string, string[]>, { world, count }: Stage<never>): void {
+  for (const [type, ids] of peers) {
+    world.observe((event) => {
+      if (event.kind !== "mail") return;
+      if (ids.includes(event.envelope.from) && ids.includes(event.envelope.to)) count(markOf(type));
+    });
+  }
+}
+
+/** The lines that suggest a quorum for the first peers that have talked, if any have. */
+export function quorumAdvice(
+  peers: Map<string, string[]>,
+  isReached: (mark: string) => boolean,
+): string[] {
+  const [, ids] = peers.entries().find(([type]) => isReached(markOf(type))) ?? [];
+  if (ids === undefined) return [];
+  const size = Math.floor(ids.length / 2) + 1;
+  return [
+    `${ids.join(", ")} talk to each other. To test them with many leaders, add to "simulation":`,
+    `"faults": { "quorum": { "agents": ${JSON.stringify(ids)}, "size": ${size} } }`,
+  ];
+}
