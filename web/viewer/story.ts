@@ -17,6 +17,8 @@ export interface StoryLine {
   readonly key?: string | undefined;
   /** The agent or client whose message has caused the step. */
   readonly sender?: string | undefined;
+  /** The agent of the step, or all receivers of a broadcast. */
+  readonly receivers?: readonly string[];
 }
 
 const keyPattern = String.raw`\w[\w.@-]*|"(?:[^"\\]|\\.)*"`;
@@ -42,15 +44,15 @@ export function readStory(run: Run, printed: readonly string[]): StoryLine[] {
     if (ms === undefined) return { text };
     const atUs = Math.round(1000 * Number(ms));
     const [, key, asker] = stepPattern.exec(text) ?? [];
-    const { agent, sender = asker } = agentsOf(text);
-    const isMail = sender !== asker;
+    const { agent, sender = asker, receivers } = agentsOf(text);
     return {
       text,
       atUs,
       event: eventOf(run, atUs, text),
       agent: lanes.get(agent),
-      key: isMail ? undefined : key,
+      key: receivers ? undefined : key,
       sender: lanes.get(sender),
+      receivers: (receivers ?? [agent]).flatMap((name) => lanes.get(name) ?? []),
     };
   });
 }

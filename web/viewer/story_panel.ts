@@ -15,7 +15,7 @@ export function storyPanel(
   current: StoryLine | undefined,
   choose: (line: StoryLine) => void,
 ): ComponentChild {
-  const lanes = [...new Set(story.flatMap(({ sender, agent }) => [sender, agent]))]
+  const lanes = [...new Set(story.flatMap(({ sender, receivers = [] }) => [sender, ...receivers]))]
     .filter((lane) => lane !== undefined);
   const names = lanes.map((lane) => shorten(lane, laneColumnsMax));
   const laneWidth = Math.max(0, ...names.map(widthOf));
@@ -23,11 +23,12 @@ export function storyPanel(
   const drawing = (...shapes: ComponentChild[]): ComponentChild =>
     h("svg", { width: lanes.length * laneWidth, "aria-hidden": "true" }, shapes);
   const row = (line: StoryLine): ComponentChild => {
-    const { atUs, text, agent, sender = agent } = line;
+    const { atUs, text, key, sender, receivers = [] } = line;
+    const isLost = key === undefined && /^\S+ x {2}/.test(text);
     const cells = [
       drawing(
         lanes.map((lane) => h("line", { class: "life", x1: x(lane), x2: x(lane), y2: "100%" })),
-        agent && sender && stepShape(x(sender), x(agent), /^\S+ x {2}/.test(text)),
+        receivers.map((lane) => stepShape(x(sender ?? lane), x(lane), isLost)),
       ),
       h("time", null, atUs !== undefined && ms(atUs)),
       h("span", null, text),

@@ -39,6 +39,11 @@ Deno.test("readStory() finds the sender, agent, key and event of each line", () 
   ]);
 });
 
+Deno.test("readStory() finds all receivers of a lost broadcast", () => {
+  const [line] = readStory(run, ["  1.000  ann/1 x  orders, bills  pay {} (lost)"]);
+  assertEquals([line?.sender, line?.receivers, line?.key], ["ann", ["orders", "bills"], undefined]);
+});
+
 Deno.test("a story matches its entity by agent and key", () => {
   const story = readStory(run, [
     "What happened to orders x:",

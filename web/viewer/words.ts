@@ -11,10 +11,13 @@ const mailPattern = /^\S+ (?:->|x ) \S+ {2}(\S+) (\{.*\})?/;
 export const typeOf = ({ kind, text }: TraceEvent): string =>
   kind === "mail" || kind === "note" ? mailPattern.exec(text)?.[1] ?? "" : "";
 
-/** The agent that the text of an event is about, and the sender of a message. Either may be a box. */
-export function agentsOf(text: string): { agent: string | undefined; sender?: string } {
-  const [, sender, agent] = /^(\S+) (?:->|x ) (\S+) {2}(?!is [a-z])/.exec(text) ?? [];
-  if (sender !== undefined) return { agent, sender };
+/** The agent that the text of an event is about, or else its box, and the ends of a message. */
+export function agentsOf(
+  text: string,
+): { agent: string | undefined; sender?: string; receivers?: string[] } {
+  const [, sender, to = ""] = /^(\S+) (?:->|x ) (\S+(?:, \S+)*) {2}(?!is [a-z])/.exec(text) ?? [];
+  const receivers = to.split(", ");
+  if (sender !== undefined) return { agent: receivers[0], sender, receivers };
   return { agent: /^\S+ wakes: .* of (\S+)$/.exec(text)?.[1] ?? text.split(" ", 1)[0] };
 }
 
