@@ -52,7 +52,7 @@ function formatOptions({ scenario, showsParts }: Named, seed: bigint, changes: C
   const { network: { latency, loss, duplicate, reorder }, disk, driftPpm } = weather;
   const listed = showsParts || schedule.length <= stepsMax
     ? schedule
-    : schedule.filter(({ act }) => String(act.kind) !== "churn").slice(0, stepsMax);
+    : schedule.filter(({ act }) => act.kind !== "churn").slice(0, stepsMax);
   const unlisted = schedule.length - listed.length;
   const rest = latency?.heavyTail ? ", heavy-tailed" : "";
   const lines = [
