@@ -7,10 +7,10 @@ import { eventually } from "../eventually.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { ovid, Running, Workspace } from "./support.ts";
 
-const recipe = () => new Workspace().copy("examples", "recipes", "webhooks");
+const recipe = ["examples", "recipes", "webhooks"];
 
 Deno.test("examples/recipes/webhooks passes its simulation, unless it trusts their order", async () => {
-  using workspace = recipe();
+  using workspace = new Workspace().copyAsIs(...recipe);
   const search = (runs, ...more) =>
     ovid(["sim", workspace.file("grid.json"), "1", "--runs", `${runs}`, "--jobs", "1", ...more]);
   const right = await search(searchSize(10, 100));
@@ -26,7 +26,7 @@ Deno.test("examples/recipes/webhooks passes its simulation, unless it trusts the
 });
 
 Deno.test("examples/recipes/webhooks stores signed events in any order, and refuses others", async () => {
-  using workspace = recipe();
+  using workspace = new Workspace().copy(...recipe);
   const grid = workspace.file("grid.json");
   let asked;
   await using provider = Deno.serve(
@@ -46,7 +46,7 @@ Deno.test("examples/recipes/webhooks stores signed events in any order, and refu
   await using invoices = new AgentClient({ agent: "invoices", boxes, deadlineMs: 120_000 });
   await invoices.ask({ type: "issue", invoice: "i1", cents: 5 });
   assertEquals(await eventually("the provider is asked", () => asked), { invoice: "i1", cents: 5 });
-  const port = await eventually("it listens", () => /:(\d+)\//.exec(server.stderr)?.[1]);
+  const port = await eventually("it listens", () => /:(\d+)\//.exec(server.stdout)?.[1]);
   async function post(sequence, status, secret = env.WEBHOOK_SECRET) {
     const body = JSON.stringify({ invoice: "i1", sequence, status });
     const headers = { "X-Signature": createHmac("sha256", secret).update(body).digest("hex") };

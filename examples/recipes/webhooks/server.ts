@@ -33,4 +33,8 @@ app.post("/webhook", bodyLimit({ maxSize: 65_536 }), async (c) => {
 });
 
 // On Node, pass app to serve() of @hono/node-server.
-Deno.serve({ hostname: "127.0.0.1", port: Number(process.argv[2] ?? 8000) }, app.fetch);
+Deno.serve({
+  hostname: "127.0.0.1",
+  port: Number(process.argv[2] ?? 8000),
+  onListen: ({ port }) => console.log(`Serving http://127.0.0.1:${port}/webhook`),
+}, app.fetch);
