@@ -38,6 +38,7 @@ export interface Delivery extends Callback {
   dueAt: number;
 }
 
+/** @internal */
 export class Callbacks {
   /** The kinds of faults of the run. They last to its end, since many callbacks follow alarms. */
   faults: readonly FaultKind[] = [];
