@@ -131,7 +131,7 @@ function churnOf(parts: GridSimulation): Pick<Scenario, "churnShare" | "churnMs"
   if (groupsIn(parts.grid) !== undefined) return {};
   // Other clients spread their pauses over the time of the faults, and would end too late.
   const isMail = hasOwnClients(parts) && fieldsOf(parts.simulation.workload).type === "mail";
-  return { churnShare: 2 / 3, ...isMail && { churnMs: 10_000 } };
+  return { churnShare: 2 / 3, ...isMail && { churnMs: 15_000 } };
 }
 
 /** The checks of the host are about activities. */

@@ -24,7 +24,7 @@ export interface Shrunk {
 export interface ShrinkOptions {
   /** Default 4000. */
   readonly runsMax?: number;
-  /** How many other seeds to try in a row without finding a better one; default 1000. */
+  /** How many other seeds to try in a row without finding a better one; default 1000, or 50 with churn. */
   readonly seedsMax?: number;
   /** Called before each run, and awaited. */
   readonly tried?: (runs: number) => Promise<void> | void;
@@ -135,8 +135,10 @@ class Shrinker {
   /** The lightest run that fails in the same way, of this seed and the ones after it. */
   async lightest(): Promise<Shrunk> {
     await this.#leaveOut();
+    // With churn each candidate runs longer, and the first seed already shrinks well.
+    const seeds = this.#plan.churn === undefined ? 1000 : 50;
     // A script is made for its seed.
-    const { seedsMax = this.now.changes.script === undefined ? 1000 : 0, found } = this.#options;
+    const { seedsMax = this.now.changes.script === undefined ? seeds : 0, found } = this.#options;
     do found?.(this.#shrunk); while (await this.#findLighter(seedsMax));
     return this.#shrunk;
   }
