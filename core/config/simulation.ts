@@ -190,7 +190,9 @@ export const simulationSchema = z.strictObject({
       agents: z.array(agent).min(1).describe("The agents that form a group"),
       size: z.int().min(1).describe("How many of them are healed, at least"),
     }).optional()
-      .describe("Heals only a part of a group at the end; all requests must still be answered"),
+      .describe(
+        "The voters of a protocol: they get many leaders, and only a quorum is healed at the end",
+      ),
   }).default({ spares: [] }).describe("Where faults may strike"),
   sometimes: z.array(z.string().min(1)).default([])
     .describe(

@@ -209,7 +209,7 @@ class Rounds {
     );
   }
 
-  /** One of these boxes, or of all servers if there are none. */
+  /** One of these boxes, or of all servers if the list is empty. */
   #pick(boxes: readonly string[] = []): string {
     const box = pick(this.#random, boxes.length > 0 ? boxes : this.#cluster.servers);
     assert(box !== undefined, "a cluster has servers");
