@@ -48,7 +48,7 @@ export interface ChurnAct {
   readonly blocked?: "requests" | "answers";
   /** Whether blocked messages are delayed, and not dropped. */
   readonly delays: boolean;
-  /** Whether a blocked message is answered by the delayed replies to earlier ones of its type. */
+  /** Whether a blocked message is answered by a delayed reply to an earlier one of its type. */
   readonly hasLateReplies: boolean;
   /** Whether the next step begins while the box's last messages are still in flight. */
   readonly overlaps: boolean;

@@ -31,11 +31,16 @@ export class Stragglers {
     this.#delayed.getOrInsertComputed(mail.to, () => new Set()).add({ mail, cause, release });
   }
 
-  /** Delivers old replies to the sender of a message, which may take them for replies to it. */
-  releaseRepliesTo(sent: Mail): void {
-    for (const delayed of this.#delayed.get(sent.from) ?? []) {
-      if (delayed.mail.from === sent.to && delayed.cause === typeOf(sent)) this.#release(delayed);
-    }
+  /**
+   * Delivers an old reply to the sender of a message, which may take it for the reply to that one.
+   *
+   * @param beforeUs Only replies that were sent before this moment count as old.
+   */
+  releaseReplyTo(sent: Mail, beforeUs: number): void {
+    const reply = [...this.#delayed.get(sent.from) ?? []].findLast(({ mail, cause }) =>
+      mail.from === sent.to && mail.sentAtUs < beforeUs && cause === typeOf(sent)
+    );
+    if (reply !== undefined) this.#release(reply);
   }
 
   /** Delivers the messages of one type to a box. Those of another might warn it of what comes. */

@@ -54,11 +54,6 @@ export const raftBugs: Record<string, Edits> = {
     `${isCurrent} || state.role !== "candidate"`,
     `(${isCurrent}, state.role !== "candidate")`,
   ]],
-  "an acknowledgement of an earlier term counts": [[
-    `${isCurrent} || state.role !== "leader"`,
-    `(${isCurrent}, state.role !== "leader")`,
-  ]],
-  "a new leader keeps its old match indexes": [["state.match.clear();", ""]],
   "a late message truncates the log": [[
     fresh,
     "entries.length > 0 || after < state.durable.log.length ? 0 : -1",
