@@ -595,3 +595,37 @@ Deno.test("lease_node: a node that has just given up its attempt still lets a ri
   for (const line of ["release", "acquire"]) node.line(line);
   assertEquals(leaseOf(node).proposer.attempt, undefined);
 });
+
+/** A node whose first attempt has timed out before n2's answer, which took 30 ms. */
+function distantNode(): Rig {
+  const node = nodeOf();
+  node.line("acquire");
+  const first = ballotOf(node);
+  node.advance(30);
+  assertNotEquals(ballotOf(node), first);
+  node.deliver("n2", open(first));
+  return node;
+}
+
+Deno.test("lease_node: gets and keeps a lease that lasts little more than three round trips", () => {
+  const node = distantNode();
+  const answerLate = (answer: (ballot: Ballot) => AnyMessage) => {
+    while (leaseOf(node).proposer.attempt === undefined) node.advance(1);
+    const ballot = ballotOf(node);
+    node.advance((leaseOf(node).proposer.attempt?.sentAt ?? 0) + 30 - node.now);
+    node.deliver("n2", answer(ballot));
+  };
+  for (const answer of [open, accepted, accepted, accepted]) answerLate(answer);
+  assertEquals(noted(node), ["lease.accepted", "lease.acquired", "lease.renewed", "lease.renewed"]);
+});
+
+Deno.test("lease_node: forgets a long round trip after one lease, and old requests too", () => {
+  const node = distantNode();
+  // The timer of the last attempt within that lease has to fire first.
+  node.advance(times.leaseMs + 45);
+  for (let ms = 0; ms < 1000; ms++) {
+    node.advance(1);
+    assert((node.nextTimerMs ?? Infinity) <= times.roundMs);
+  }
+  assertEquals(leaseOf(node).proposer.requests.length, 16);
+});

@@ -6,6 +6,7 @@ import type { AgentId } from "../../core/id.ts";
 import { acceptedLease } from "./acceptor.ts";
 import type { Ballot, Lease, LeaseProtocol } from "./protocol.ts";
 import { advanceRollCall } from "./roll_call.ts";
+import { phaseMs, roundTripMs, timeAnswer, timeRequest } from "./round_trip.ts";
 import {
   type AcceptedLease,
   type Attempt,
@@ -13,7 +14,7 @@ import {
   type LeaseState,
   type OwnedLease,
 } from "./state.ts";
-import { type LeaseContext, type LeaseStep, renewMsOf } from "./step.ts";
+import { type LeaseContext, type LeaseStep, missingBeside, renewMsOf } from "./step.ts";
 
 // Whole numbers up to this are exact as JSON.
 const lifeCount = 2 ** 52;
@@ -65,17 +66,6 @@ export function followNodes(step: LeaseStep): void {
   acquire(step);
 }
 
-/** How many more acceptors a lease needs beside these; 0 or less if they are enough. */
-function missingBeside({ options, rules }: LeaseStep, acceptors: readonly AgentId[]): number {
-  const { nodes, electorates = [nodes] } = options;
-  return Math.max(
-    ...electorates.map((electorate) =>
-      rules.majority(electorate.length) -
-      acceptors.filter((node) => electorate.includes(node)).length
-    ),
-  );
-}
-
 /** Section 7: stops trying to get the lease, and releases it if the node owns it. */
 export function release(step: LeaseStep): void {
   const { state: { proposer }, ctx, rules } = step;
@@ -116,7 +106,8 @@ export function advance(step: LeaseStep): void {
     proposer.owned = undefined;
     ctx.note("lease.expired", { ballot: owned.ballot });
   }
-  if (attempt !== undefined && ctx.now >= attempt.endsAt) giveUp(step, attempt);
+  if (attempt !== undefined && ctx.now >= deadlineOf(step, attempt)) giveUp(step, attempt);
+  else if (attempt?.phase === "prepare" && isUrgent(step)) propose(step, attempt);
   if (!proposer.wants || proposer.attempt !== undefined) return;
   // Once one rival has won, the others no longer preempt each other: from then on the nodes take turns again.
   const isDue = ctx.now >= proposer.nextAt;
@@ -132,9 +123,24 @@ export function advance(step: LeaseStep): void {
   if (!isDue) return;
   // Another node has just asked: let it finish instead of preempting it with a higher ballot.
   const { retryMs } = options;
-  const rivalUntil = (acceptor.rivalAt ?? -Infinity) + retryMs;
+  const rivalUntil = (acceptor.rivalAt ?? -Infinity) + Math.max(retryMs, phaseMs(step));
   if (ctx.now >= rivalUntil) prepare(step);
   else proposer.nextAt = rivalUntil + Math.floor(ctx.random() * retryMs);
+}
+
+/** When an attempt is given up: not before distant acceptors can have answered. */
+function deadlineOf(step: LeaseStep, { endsAt, sentAt }: Attempt): number {
+  return Math.max(endsAt, sentAt + phaseMs(step));
+}
+
+/**
+ * Whether the node's lease may end before a renewal has passed both phases of section 6. The owner
+ * then proposes without waiting for the answers to its prepare requests. That is safe, since no
+ * acceptor replaces another node's lease: the proof in rules.ts does not rely on the first phase.
+ */
+function isUrgent(step: LeaseStep): boolean {
+  const owned = ownedLease(step.state, step.ctx);
+  return owned !== undefined && owned.until - step.ctx.now < 4 * roundTripMs(step);
 }
 
 function heldByAnother(step: LeaseStep): AcceptedLease | undefined {
@@ -146,12 +152,13 @@ function heldByAnother(step: LeaseStep): AcceptedLease | undefined {
 }
 
 /** Sets the timer `lease` for when {@linkcode advance} has something to do again. */
-export function setLeaseTimer({ state: { proposer, rollCall }, ctx }: LeaseStep): void {
+export function setLeaseTimer(step: LeaseStep): void {
+  const { state: { proposer, rollCall }, ctx } = step;
   const { owned, attempt, wants, nextAt, leavesAt } = proposer;
   const moments: number[] = leavesAt === undefined ? [] : [leavesAt];
   if (owned !== undefined) moments.push(owned.until);
   if (rollCall !== undefined) moments.push(rollCall.callsAt);
-  else if (attempt !== undefined) moments.push(attempt.endsAt);
+  else if (attempt !== undefined) moments.push(deadlineOf(step, attempt));
   else if (wants) moments.push(nextAt);
   if (moments.length === 0) ctx.clearTimer("lease");
   else ctx.setTimer("lease", Math.max(0, Math.min(...moments) - ctx.now));
@@ -173,17 +180,28 @@ function prepare(step: LeaseStep): void {
     endsAt: ctx.now + roundMs,
     renews: ownedLease(step.state, ctx) !== undefined,
     phase: "prepare",
+    sentAt: ctx.now,
     open: [],
     accepted: [],
     held: new Map(),
     refused: new Set(),
   };
-  ask(step, "prepareRequest", ballot);
+  ask(step, proposer.attempt);
+  if (isUrgent(step)) propose(step, proposer.attempt);
 }
 
-function ask(step: LeaseStep, type: "prepareRequest" | "proposeRequest", ballot: Ballot): void {
+function propose(step: LeaseStep, attempt: Attempt): void {
+  attempt.phase = "propose";
+  attempt.sentAt = step.ctx.now;
+  attempt.refused.clear();
+  ask(step, attempt);
+}
+
+function ask(step: LeaseStep, attempt: Attempt): void {
   const { leaseMs, era } = step.options;
-  sendToAll(step, { type, ballot, leaseMs, ...era !== undefined && { era } });
+  const { phase, ballot } = attempt;
+  timeRequest(step, attempt);
+  sendToAll(step, { type: `${phase}Request`, ballot, leaseMs, ...era !== undefined && { era } });
 }
 
 /** Section 3, step 3. */
@@ -191,6 +209,7 @@ export function onPrepareResponse(
   step: LeaseStep,
   { ballot, answer }: Lease<"prepareResponse">,
 ): void {
+  timeAnswer(step, ballot, "prepare");
   const attempt = attemptOf(step, ballot, "prepare");
   if (attempt === undefined) return;
   const { rules, state: { proposer }, ctx: { from } } = step;
@@ -201,10 +220,7 @@ export function onPrepareResponse(
     return giveUpIfHopeless(step, attempt);
   }
   attempt.open = rules.countAnswer(attempt.open, from);
-  if (missingBeside(step, attempt.open) > 0) return;
-  attempt.phase = "propose";
-  attempt.refused.clear();
-  ask(step, "proposeRequest", ballot);
+  if (missingBeside(step, attempt.open) <= 0) propose(step, attempt);
 }
 
 /** Section 3, step 5. */
@@ -212,6 +228,7 @@ export function onProposeResponse(
   step: LeaseStep,
   { ballot, accepted, number }: Lease<"proposeResponse">,
 ): void {
+  timeAnswer(step, ballot, "propose");
   const attempt = attemptOf(step, ballot, "propose");
   if (attempt === undefined) return;
   const { rules, state: { proposer }, ctx: { from } } = step;

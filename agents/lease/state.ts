@@ -30,17 +30,24 @@ export interface Attempt {
   readonly askedAt: number;
   /** The same moment by the wall clock. */
   readonly askedAtWall: number;
-  /** When the attempt is given up if it has not succeeded. */
+  /** When the attempt is given up if it has not succeeded, unless the acceptors are far away. */
   endsAt: number;
   /** Whether the lease was owned already when it began. */
   readonly renews: boolean;
   phase: "prepare" | "propose";
+  /** When the requests of this phase were sent. */
+  sentAt: number;
   /** The acceptors that have answered that they are open, and those that have accepted. Each at most once. */
   open: readonly AgentId[];
   accepted: readonly AgentId[];
   /** The acceptors that hold another node's lease, and for how many more milliseconds. */
   readonly held: Map<AgentId, number>;
   readonly refused: Set<AgentId>;
+}
+
+/** A request whose round trip is being measured: see round_trip.ts. */
+export interface TimedRequest extends Readonly<Pick<Attempt, "ballot" | "phase" | "sentAt">> {
+  answered: readonly AgentId[];
 }
 
 /** A lease that the node owns; it ends at `until`, by the node's clock. */
@@ -71,6 +78,10 @@ export interface Proposer {
   /** Preempted attempts since a node last got the lease or found another node's lease. */
   thwarted: number;
   attempt: Attempt | undefined;
+  /** Its latest requests that no majority has answered, the oldest first. */
+  readonly requests: TimedRequest[];
+  /** How long a majority last took to answer, and until when that measurement counts. */
+  roundTrip: { readonly ms: number; readonly until: number } | undefined;
   /** When it ends at the latest, if its box stops. */
   leavesAt: number | undefined;
   /** The lease that it owns in this life. One that is over counts as none. */
@@ -106,6 +117,8 @@ export function newLeaseState(): LeaseState {
       won: false,
       thwarted: 0,
       attempt: undefined,
+      requests: [],
+      roundTrip: undefined,
       leavesAt: undefined,
       owned: undefined,
     },

@@ -33,10 +33,12 @@ export const leaseAttrs = {
   renewMs: duration.optional()
     .describe("How often the owner renews; by default, three times per lease"),
   roundMs: duration.default(200)
-    .describe("How long to wait for a majority before trying again"),
+    .describe(
+      "How long to wait for a majority before trying again; longer if the nodes are far apart",
+    ),
   retryMs: duration.default(50)
     .describe(
-      "How long to wait after a rival's attempt or lease before trying again; longer than two round trips",
+      "How long to wait after a rival's attempt or lease before trying again; best above two round trips",
     ),
   clockDriftPpm: z.int().min(0).max(500_000).default(10_000)
     .describe("The largest error of any node's clock, in millionths"),
@@ -80,4 +82,18 @@ export interface LeaseStep {
   readonly ctx: LeaseContext;
   readonly options: LeaseOptions;
   readonly rules: LeaseRules;
+}
+
+/** How many more acceptors a lease needs beside these; 0 or less if they are enough. */
+export function missingBeside(
+  { options, rules }: LeaseStep,
+  acceptors: readonly AgentId[],
+): number {
+  const { nodes, electorates = [nodes] } = options;
+  return Math.max(
+    ...electorates.map((electorate) =>
+      rules.majority(electorate.length) -
+      acceptors.filter((node) => electorate.includes(node)).length
+    ),
+  );
 }

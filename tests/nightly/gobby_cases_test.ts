@@ -18,6 +18,7 @@ Deno.test("caseScenarios has every case of Gobby", () => {
     "gobby-3s3c-drop",
     "gobby-5s10c-normal",
     "gobby-5s10c-drop",
+    "gobby-far",
   ]);
 });
 

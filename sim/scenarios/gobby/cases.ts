@@ -9,6 +9,7 @@ import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { defineScenario, type Play, type Scenario } from "../../search/scenario.ts";
 import { type Asking, type News, resultOf, type Script, ScriptRunner } from "./script_runner.ts";
 import { boxOf } from "../suite.ts";
+import { farCase } from "./far.ts";
 import { gobbyAgents, gobbyGrid } from "./grid.ts";
 import { GobbyJudge } from "./judge.ts";
 import { GobbyLog } from "./log.ts";
@@ -168,4 +169,4 @@ function gobbyCaseOf([name, { servers, clients, doc, loss, late }]: [string, Cas
   });
 }
 
-export const gobbyCases: readonly Scenario[] = Object.entries(cases).map(gobbyCaseOf);
+export const gobbyCases: readonly Scenario[] = [...Object.entries(cases).map(gobbyCaseOf), farCase];
