@@ -144,7 +144,8 @@ class Rounds {
   #troubledRound(leader: string, cutOff: string | undefined): void {
     this.#step("campaign", leader, this.#majority(leader, cutOff), this.#trouble(2));
     for (let share = 0.7; this.#random() < share; share = 0.3) {
-      const [side, trouble] = [this.#anySide(leader, cutOff), this.#trouble(1)];
+      const side = this.#anySide(leader, cutOff);
+      const trouble = this.#trouble(1);
       do this.#step(this.#requestMove(), leader, side, trouble); while (this.#happens("burst"));
       if (this.#happens("heartbeat")) this.#troubledStep("timeout", leader);
       if (this.#happens("release")) this.#troubledStep("release", this.#pick());

@@ -1,6 +1,6 @@
 // The safety properties of figure 3 of the Raft paper, for examples/own_agent/raft.ts.
 
-import { type AgentDefinition } from "ovid";
+import type { AgentDefinition } from "ovid";
 import { defineInvariant } from "ovid/sim";
 
 export const raftInvariant = (raft: AgentDefinition) =>
