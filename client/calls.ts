@@ -124,7 +124,8 @@ const timeout = /^(?:no answer within \S+ ms|there was no answer in time)$/;
 
 /**
  * Gives a failed outcome of `vr_client` or `gobby_client` its code, if it has one. These outcomes are also messages within a
- * grid, whose form the releases have fixed, so they carry a reason and no code. No other code may read that reason.
+ * grid, whose form the releases have fixed, so they carry a reason and no code. Only this function and
+ * `isInterruption` may read that reason.
  */
 export function failureCodeOf(why: string): OperationError["code"] {
   return timeout.test(why) ? "timeout" : undefined;

@@ -21,6 +21,7 @@ import {
   type AgedEntry,
   conditionOf,
   type GobbyOptions,
+  isStale,
   pageMax,
   type PutOptions,
   type RangeOptions,
@@ -147,13 +148,16 @@ export class GobbyClient implements AsyncDisposable {
    */
   get(key: string, options: StaleOptions): Promise<AgedEntry>;
   /** The current entry of a key, from the master. */
-  get(key: string, options?: GobbyOptions): Promise<KeyEntry | undefined>;
+  get(
+    key: string,
+    options?: GobbyOptions & { readonly stale?: false },
+  ): Promise<KeyEntry | undefined>;
   async get(
     key: string,
     options: GobbyOptions | StaleOptions = {},
   ): Promise<AgedEntry | KeyEntry | undefined> {
     const operation = { kind: "get", key };
-    if (!("stale" in options)) {
+    if (!isStale(options)) {
       return (await this.#channel.ask(operation, ["entry"], options)).entry ?? undefined;
     }
     const { entry, revision, ageMs } = await this.#channel.askStale(operation, ["entry"], options);
@@ -202,14 +206,17 @@ export class GobbyClient implements AsyncDisposable {
     options: RangeOptions & StaleOptions,
   ): Promise<GobbyOutcome<"entries"> & Aged>;
   /** One page of the entries in a range, from the master. */
-  range(range: KeyRange, options?: RangeOptions): Promise<GobbyOutcome<"entries">>;
+  range(
+    range: KeyRange,
+    options?: RangeOptions & { readonly stale?: false },
+  ): Promise<GobbyOutcome<"entries">>;
   async range(
     range: KeyRange,
     options: RangeOptions | RangeOptions & StaleOptions = {},
   ): Promise<GobbyOutcome<"entries">> {
     const { limit = pageMax, after } = options;
     const operation = { kind: "range", range, limit, after };
-    return "stale" in options
+    return isStale(options)
       ? await this.#channel.askStale(operation, ["entries"], options)
       : await this.#channel.ask(operation, ["entries"], options);
   }
@@ -276,7 +283,8 @@ export class GobbyClient implements AsyncDisposable {
   }
 
   /**
-   * Waits for a lock.
+   * Waits for a lock. Calls of this client for the same lock take turns, in the order in which they
+   * were made, so a holder that asks for its lock again waits for itself.
    *
    * @example
    * ```ts ignore
@@ -316,7 +324,7 @@ export class GobbyClient implements AsyncDisposable {
     job: (lock: GobbyLock) => T | Promise<T>,
     options: LockOptions = {},
   ): Promise<ExclusiveRun<T>> {
-    const lock = await this.#locks.acquire(name, { ...options, inTurn: true }).catch((error) => {
+    const lock = await this.#locks.acquire(name, options).catch((error) => {
       if (isTaken(error)) return undefined;
       throw error;
     });

@@ -68,6 +68,8 @@ const readSession = quickParse(gobbyClientProtocol.session);
 export class GobbyChannel {
   readonly id: string;
   readonly clock: Clock;
+  /** How long an operation may take by default. */
+  readonly deadlineMs: number;
   readonly #host: ClientHost;
   readonly #sessionTtlMs: number;
   readonly #calls: Calls<Done>;
@@ -88,6 +90,7 @@ export class GobbyChannel {
       throw new RangeError("Cannot be a client of no servers, expected at least one");
     }
     this.clock = clock;
+    this.deadlineMs = deadlineMs;
     this.#sessionTtlMs = sessionTtlMs;
     this.#host = new ClientHost({
       name,
@@ -107,7 +110,7 @@ export class GobbyChannel {
   }
 
   /** The current session, if the client has one. */
-  get session(): GobbySession | undefined {
+  get session(): SafeSession | undefined {
     return this.#session;
   }
 

@@ -1,5 +1,6 @@
 // Errors of operations of Gobby. Each says whether the operation certainly did not happen.
 
+import { overWhy } from "../agents/gobby/client/asks.ts";
 import { describeRefusal } from "../agents/gobby/machine/describe_refusal.ts";
 import type { Refusal } from "../agents/gobby/machine/result.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
@@ -23,7 +24,7 @@ export class NotFreeError extends OperationError {
 }
 
 /**
- * Whether `lock` or `elect` failed because another client has the lock, with or without a wait.
+ * Whether `lock` or `elect` failed because another caller has the lock, with or without a wait.
  *
  * @example
  * ```ts ignore
@@ -36,6 +37,13 @@ export class NotFreeError extends OperationError {
 export function isTaken(error: unknown): boolean {
   return error instanceof NotFreeError ||
     error instanceof RefusedError && ["held", "delayed"].includes(error.refusal.why);
+}
+
+/** Whether an operation failed only because of an outage or a lost session, so that a retry helps. */
+export function isInterruption(error: unknown): boolean {
+  if (error instanceof RefusedError) return error.refusal.why === "unknownSession";
+  return error instanceof OperationError &&
+    (error.code === "timeout" || error.reasons.why === overWhy);
 }
 
 /** A session that is needed is in doubt or over. */

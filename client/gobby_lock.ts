@@ -1,20 +1,25 @@
 // Locks of a program. The holder is told when it may have lost its lock. A write that must not happen then carries the
 // lock as its fence, since a program that was asleep may be told too late.
 
+import { overWhy } from "../agents/gobby/client/asks.ts";
 import type { LockMode } from "../agents/gobby/machine/operation.ts";
 import { gobbyLimits } from "../agents/gobby/machine/limits.ts";
 import type { ClockTimer } from "../transport/clock.ts";
+import { pause } from "../transport/pause.ts";
 import { possibleMs } from "./durations.ts";
 import type { GobbyChannel } from "./gobby_channel.ts";
-import { NotFreeError } from "./gobby_error.ts";
-import type { GobbySession } from "./gobby_session.ts";
+import { isInterruption, isTaken, NotFreeError } from "./gobby_error.ts";
+import type { GobbySession, SafeSession } from "./gobby_session.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 
 /** The options of a lock. */
 export interface LockOptions {
   /** `exclusive` allows one holder, `shared` any number; default exclusive. */
   readonly mode?: LockMode;
-  /** How long to wait for it; 0 only tries. Default: a day, which is the maximum. */
+  /**
+   * How long to wait for it, at most a day; 0 only tries. Without it, or with `Infinity`, the call
+   * waits for ever, through outages and lost sessions.
+   */
   readonly waitMs?: number;
   /** How long the lock stays blocked if its holder is lost; default: not at all. */
   readonly lockDelayMs?: number;
@@ -30,7 +35,7 @@ export interface GobbyLock extends AsyncDisposable {
   readonly token: number;
   /** The session that holds it. */
   readonly session: GobbySession;
-  /** Aborts at once, with a SessionError as its reason, when the lock may be lost. */
+  /** Aborts at once, with a SessionError as its reason, if the lock may be lost before its release. */
   readonly signal: AbortSignal;
   /**
    * Releases the lock; further calls do nothing. Resolves when that is done, or when the session is over and the lock
@@ -44,27 +49,35 @@ export type ExclusiveRun<T> =
   | { readonly ran: true; readonly result: T }
   | { readonly ran: false; readonly result?: undefined };
 
-/** Options that only recipes and `exclusive` use. */
-export interface TurnOptions extends LockOptions {
-  /** Whether a call waits for others of this client that have the lock, in place of failing; for `waitMs` as well. */
-  readonly inTurn?: boolean;
+/** The pause before a call without a time limit asks again. */
+const retryMs = 100;
+
+/** Whether a call waits for its lock without a time limit. */
+export const waitsForEver = ({ waitMs = Infinity }: LockOptions): boolean => waitMs === Infinity;
+
+/** A lock as Gobby has granted it. */
+interface Grant {
+  readonly token: number;
+  readonly session: SafeSession;
 }
 
-/** A lock that the client holds or waits for. */
+/** A call that holds a lock or waits for it. */
 interface Claim {
-  /** Resolves when the client neither holds the lock nor waits for it any more. */
-  readonly over: Promise<void>;
-  readonly end: () => void;
+  /** Tells the call that it is the first in its queue. */
+  wake?: () => void;
   /** The session that holds it; undefined while the client waits for it. */
   session?: GobbySession;
   /** Set once it is being released. */
   released?: Promise<void>;
 }
 
-/** The locks of one client. One session holds them all, so that none can be acquired twice at the same time. */
+/**
+ * The locks of one client. One session holds them all, and Gobby grants a lock to a session only
+ * once. So the calls for one lock form a queue, and only the first of them asks Gobby.
+ */
 export class Locks {
   readonly #channel: GobbyChannel;
-  readonly #claims = new Map<string, Claim>();
+  readonly #queues = new Map<string, Set<Claim>>();
   /** The end of the session that got the latest lock. */
   #ended: AbortSignal | undefined;
 
@@ -73,21 +86,19 @@ export class Locks {
   }
 
   /** Waits for a lock. */
-  async acquire(key: string, options: TurnOptions = {}): Promise<GobbyLock> {
-    const { mode = "exclusive", lockDelayMs, signal } = options;
-    const waitMs = Math.min(options.waitMs ?? Infinity, gobbyLimits.waitMs);
-    signal?.throwIfAborted();
-    const until = this.#channel.clock.now() + waitMs;
-    // No `await` unless it must wait, so that later calls of the program do not overtake it.
-    const claim = this.#claims.has(key) ? await this.#claimInTurn(key, options) : this.#claim(key);
-    const leftMs = Math.max(0, Math.ceil(until - this.#channel.clock.now()));
-    const delay = lockDelayMs !== undefined && { lockDelayMs };
-    const operation = { kind: "acquire", key, mode, waitMs: leftMs, ...delay };
-    const kinds = ["acquired", "waitCancelled"] as const;
+  async acquire(key: string, options: LockOptions = {}): Promise<GobbyLock> {
+    options.signal?.throwIfAborted();
+    const begunAt = this.#channel.clock.now();
+    const claim: Claim = {};
+    const queue = this.#queues.get(key) ?? new Set();
+    this.#queues.set(key, queue.add(claim));
     try {
-      const result = await this.#channel.askWithSession(operation, kinds, { signal });
-      if (result.kind === "acquired") return this.#hold(key, result.token, claim);
-      throw new NotFreeError(key, waitMs);
+      // No `await` unless it must wait, so that later calls of the program do not overtake it.
+      if (queue.size > 1) await this.#awaitTurn(key, claim, options);
+      const grant = waitsForEver(options)
+        ? await this.#askUntilGranted(key, options)
+        : await this.#ask(key, options, begunAt);
+      return this.#hold(key, grant, claim);
     } catch (error) {
       // The agent inside withdraws a failed acquire before it sends any other request.
       this.#drop(key, claim);
@@ -95,49 +106,68 @@ export class Locks {
     }
   }
 
-  async #claimInTurn(key: string, { inTurn = false, signal, waitMs }: TurnOptions): Promise<Claim> {
-    const late = new AbortController();
-    const end = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
+  async #awaitTurn(key: string, claim: Claim, options: LockOptions): Promise<void> {
+    const { clock, deadlineMs } = this.#channel;
+    const { waitMs = Infinity, signal } = options;
+    const [first, second] = this.#queues.get(key) ?? [];
+    // A lock that is being released counts as free, even for a call that only tries.
+    const releaseMs = second === claim && first?.released !== undefined ? deadlineMs : 0;
     let timer: ClockTimer | undefined;
-    try {
-      for (let other = this.#claims.get(key); other !== undefined; other = this.#claims.get(key)) {
-        if (other.session?.over) break;
-        if (other.released === undefined && !inTurn) {
-          throw new TypeError(
-            `Cannot lock ${JSON.stringify(key)} twice with one session; use another client`,
-          );
-        }
-        if (waitMs !== undefined && other.released === undefined) {
-          const giveUp = () => late.abort(new NotFreeError(key, waitMs));
-          timer ??= this.#channel.clock.startTimer(possibleMs(waitMs), giveUp);
-        }
-        await unlessAborted(other.over, end);
+    const turn = new Promise<void>((resolve, reject) => {
+      claim.wake = resolve;
+      if (waitsForEver(options)) return;
+      const giveUp = () => reject(new NotFreeError(key, waitMs));
+      timer = clock.startTimer(possibleMs(Math.max(waitMs, releaseMs)), giveUp);
+    });
+    await unlessAborted(turn, signal).finally(() => timer?.stop());
+  }
+
+  /** Asks again whenever a wait ends without the lock: after a day, an outage or a lost session. */
+  async #askUntilGranted(key: string, options: LockOptions): Promise<Grant> {
+    const { clock } = this.#channel;
+    while (true) {
+      try {
+        const { token, session } = await this.#ask(key, options, clock.now());
+        if (!session.signal.aborted) return { token, session };
+        // The session is still in doubt after an outage, so the caller would have to stop at once.
+        const released = this.#channel.giveBack({ kind: "release", key, token }, session);
+        await unlessAborted(released, options.signal);
+      } catch (error) {
+        if (options.signal?.aborted || !(isTaken(error) || isInterruption(error))) throw error;
       }
-    } finally {
-      timer?.stop();
+      await pause(retryMs, options.signal, clock);
     }
-    return this.#claim(key);
   }
 
-  #claim(key: string): Claim {
-    let end = () => {};
-    const over = new Promise<void>((resolve) => end = resolve);
-    const claim: Claim = { over, end };
-    this.#claims.set(key, claim);
-    return claim;
+  /** Asks Gobby once, for the rest of a wait that began at `begunAt`. */
+  async #ask(key: string, options: LockOptions, begunAt: number): Promise<Grant> {
+    const { mode = "exclusive", lockDelayMs, signal } = options;
+    const waitMs = Math.min(options.waitMs ?? Infinity, gobbyLimits.waitMs);
+    const leftMs = Math.max(0, Math.ceil(waitMs - (this.#channel.clock.now() - begunAt)));
+    const delay = lockDelayMs !== undefined && { lockDelayMs };
+    const operation = { kind: "acquire", key, mode, waitMs: leftMs, ...delay };
+    const kinds = ["acquired", "waitCancelled"] as const;
+    const result = await this.#channel.askWithSession(operation, kinds, { signal });
+    if (result.kind !== "acquired") throw new NotFreeError(key, waitMs);
+    const { session } = this.#channel;
+    if (session === undefined) throw new OperationError(false, overWhy);
+    return { token: result.token, session };
   }
 
-  /** Keeps a newer claim, which may have replaced one whose session was lost. */
+  /** Takes a call out of its queue, if it is still there, and lets the next one ask. */
   #drop(key: string, claim: Claim): void {
-    if (this.#claims.get(key) === claim) this.#claims.delete(key);
-    claim.end();
+    const queue = this.#queues.get(key);
+    if (!queue?.delete(claim)) return;
+    const [first] = queue;
+    if (first === undefined) this.#queues.delete(key);
+    else first.wake?.();
   }
 
   /** Calls that wait for a lock in turn must not wait for a job that goes on without it. */
   #dropAtEnd(ended: AbortSignal): void {
     const drop = () => {
-      for (const [key, claim] of this.#claims) {
-        if (claim.session?.ended === ended) this.#drop(key, claim);
+      for (const [key, [claim]] of this.#queues) {
+        if (claim?.session?.ended === ended) this.#drop(key, claim);
       }
     };
     if (ended.aborted) drop();
@@ -145,15 +175,16 @@ export class Locks {
     this.#ended = ended;
   }
 
-  #hold(key: string, token: number, claim: Claim): GobbyLock {
-    const { session } = this.#channel;
-    if (session === undefined) throw new OperationError(false, "The session is over");
+  #hold(key: string, { token, session }: Grant, claim: Claim): GobbyLock {
     claim.session = session;
     this.#dropAtEnd(session.ended);
-    const release = () =>
-      claim.released ??= this.#channel.giveBack({ kind: "release", key, token }, session)
-        .finally(() => this.#drop(key, claim));
-    const { signal } = session;
+    const { signal, detach } = session.deriveSignal();
+    const giveBack = async () => {
+      await this.#channel.giveBack({ kind: "release", key, token }, session);
+      detach();
+      this.#drop(key, claim);
+    };
+    const release = () => claim.released ??= giveBack();
     return { key, token, session, release, signal, [Symbol.asyncDispose]: release };
   }
 }

@@ -75,10 +75,10 @@ virtualTimeTest(
     const second = await one.lock("l");
     await first.release();
     await one.put("k", "1", { fence: second });
-    await assertRejects(() => one.lock("l"), TypeError, "twice");
+    assert(isTaken(await assertRejects(() => one.lock("l", { waitMs: 50 }))));
     // One that is being released is waited for.
     void second.release();
-    await using third = await one.lock("l");
+    await using third = await one.lock("l", { waitMs: 0 });
     assert(third.token > second.token);
   },
 );
@@ -93,7 +93,7 @@ virtualTimeTest(
     for (const waitMs of [0, 10]) {
       assert(isTaken(await assertRejects(() => two.lock("l", { waitMs }))));
     }
-    assert(!isTaken(await assertRejects(() => one.lock("l"))));
+    assert(!isTaken(await assertRejects(() => one.lock("l".repeat(2000)))));
   },
 );
 
@@ -277,7 +277,7 @@ virtualTimeTest(
       clock.jumpWall(60_000);
       return taken;
     };
-    const elected = Object.assign(one, { lock: suspended }).elect("e");
+    const elected = Object.assign(one, { lock: suspended }).elect("e", { waitMs: 60_000 });
     await elected.then((leader) => leader.release(), () => {});
     // The next one gets the lock when the old session has expired.
     await using _lock = await two.lock("e");

@@ -83,3 +83,8 @@ export function conditionOf({ fence, ifRevision }: WriteOptions) {
     ...fence === undefined ? {} : { fence: { lock: fence.key, token: fence.token } },
   };
 }
+
+/** Whether the options ask for a stale read. */
+export function isStale(options: GobbyOptions): options is StaleOptions {
+  return "stale" in options && Boolean(options.stale);
+}

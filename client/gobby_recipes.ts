@@ -6,8 +6,8 @@ import type { GobbyOutcome } from "../agents/gobby/machine/result.ts";
 import type { KeyEntry } from "../agents/gobby/machine/event.ts";
 import { longestMs, possibleMs } from "./durations.ts";
 import type { GobbyChannel } from "./gobby_channel.ts";
-import { CompactedError, SessionError } from "./gobby_error.ts";
-import { type GobbyLock, type LockOptions, type TurnOptions, unlessAborted } from "./gobby_lock.ts";
+import { CompactedError, isInterruption, SessionError } from "./gobby_error.ts";
+import { type GobbyLock, type LockOptions, unlessAborted, waitsForEver } from "./gobby_lock.ts";
 import type {
   GobbyOptions,
   PutOptions,
@@ -33,7 +33,7 @@ export interface Ingredients {
   range(range: KeyRange, options?: RangeOptions): Promise<GobbyOutcome<"entries">>;
   transaction(steps: Transaction, options?: WriteOptions): Promise<unknown>;
   session(options?: GobbyOptions): Promise<GobbySession>;
-  lock(key: string, options?: TurnOptions): Promise<GobbyLock>;
+  lock(key: string, options?: LockOptions): Promise<GobbyLock>;
   watch(target: EventTarget, options?: WatchOptions): GobbyWatch;
 }
 
@@ -95,12 +95,26 @@ export function coordinate(client: Ingredients, prefix: string): RunCoordinator 
 }
 
 /** Waits to become the leader. */
-export async function elect(
+export async function elect(kit: Kit, name: string, options: ElectOptions): Promise<GobbyLock> {
+  while (true) {
+    const lock = await kit.client.lock(name, options);
+    try {
+      const leader = await announce(kit, lock, options);
+      if (!waitsForEver(options) || !leader.signal.aborted) return leader;
+      void leader.release();
+    } catch (error) {
+      if (!waitsForEver(options) || !(lock.signal.aborted || isInterruption(error))) throw error;
+    }
+  }
+}
+
+/** Stores the leader's value under the name of its lock. Releases the lock if that fails. */
+async function announce(
   { client, channel }: Kit,
-  name: string,
-  { value = client.id, ...options }: ElectOptions,
+  lock: GobbyLock,
+  { value = client.id, signal }: ElectOptions,
 ): Promise<GobbyLock> {
-  const lock = await client.lock(name, options);
+  const { key: name } = lock;
   const fence = { lock: lock.key, token: lock.token };
   let resigned: Promise<void> | undefined;
   // Both are requested at once, and carried out in this order.
@@ -110,7 +124,6 @@ export async function elect(
   };
   const release = () => resigned ??= resign();
   try {
-    const { signal } = options;
     // The key ends with the session of the lock. An ephemeral put would open another session if that one was lost.
     const put = { kind: "put", key: name, value, session: lock.session.number } as const;
     await client.transaction({ then: [put] }, { fence: lock, ...signal && { signal } });
@@ -134,7 +147,7 @@ export async function semaphore(
   const { client } = kit;
   requireCount(n);
   const place = placeOf("semaphore", name);
-  const turn = await client.lock(`${place}/queue`, { ...limits, inTurn: true });
+  const turn = await client.lock(`${place}/queue`, limits);
   try {
     const { key, revision, session, leave } = await stand(kit, place, limits);
     try {
@@ -144,9 +157,12 @@ export async function semaphore(
         return count <= n;
       });
       // The session may have been in doubt during the wait.
-      const { number, signal } = session.signal.aborted ? await client.session(limits) : session;
-      if (number !== session.number) throw new SessionError("lost", session.number);
-      return { key, revision, signal, release: leave, [Symbol.asyncDispose]: leave };
+      if (session.signal.aborted) await client.session(limits);
+      const current = kit.channel.session;
+      if (current?.number !== session.number) throw new SessionError("lost", session.number);
+      const { signal, detach } = current.deriveSignal();
+      const release = () => leave().then(detach);
+      return { key, revision, signal, release, [Symbol.asyncDispose]: release };
     } catch (error) {
       void leave();
       throw error;

@@ -38,6 +38,7 @@ export interface SessionRecord {
 export class SafeSession implements GobbySession {
   readonly #record: SessionRecord;
   readonly #doubt = new AbortController();
+  readonly #derived = new Set<AbortController>();
 
   constructor(record: SessionRecord) {
     this.#record = record;
@@ -67,8 +68,20 @@ export class SafeSession implements GobbySession {
     return this.#record.end.signal;
   }
 
+  /**
+   * A signal for one lock or permit, which follows the session's until `detach` is called. Listeners
+   * on the session's own signal would stay for as long as the session lasts.
+   */
+  deriveSignal(): { readonly signal: AbortSignal; readonly detach: () => void } {
+    const derived = new AbortController();
+    if (this.signal.aborted) derived.abort(this.signal.reason);
+    else this.#derived.add(derived);
+    return { signal: derived.signal, detach: () => void this.#derived.delete(derived) };
+  }
+
   /** Reports that the session is no longer safe. */
   warn(state: "jeopardy" | "lost" | "closed"): void {
     if (!this.signal.aborted) this.#doubt.abort(new SessionError(state, this.number));
+    for (const derived of this.#derived) derived.abort(this.signal.reason);
   }
 }

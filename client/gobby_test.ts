@@ -69,7 +69,7 @@ virtualTimeTest(
     const late = await assertRejects(() => two.lock("l", { waitMs: 50 }), OperationError);
     assert(clock.now() - began >= 50, "it waits as long as it was told to");
     assertEquals(late.certain, true);
-    await assertRejects(() => one.lock("l"), TypeError, "twice");
+    await assertRejects(() => one.lock("l", { waitMs: 0 }), Error, "not free");
     const waiting = two.lock("l");
     await one.put("k", "1", { fence: first });
     await first.release();
@@ -463,3 +463,11 @@ virtualTimeTest(
     assertEquals(found, [["k/1", "1"], ["k/2", "2"], ["k/3", "3"]]);
   },
 );
+
+virtualTimeTest("GobbyClient reads from the master with stale: false", async (clock) => {
+  await using place = await new Place(clock).start();
+  await using gobby = place.client();
+  await gobby.put("k", "1");
+  assertEquals((await gobby.get("k", { stale: false }))?.value, "1");
+  assertEquals("ageMs" in await gobby.range({ prefix: "" }, { stale: false }), false);
+});
