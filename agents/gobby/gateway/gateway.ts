@@ -25,12 +25,26 @@ import { healthy, isProbe, probeMs, refuseProbe } from "../../http/probe.ts";
 import { agentIdAttr } from "../../ids.ts";
 import { answerOf, streamBeat, streamBegin, streamEnd, streamEvents, type Wish } from "./answer.ts";
 import { httpWaitMsMax, wantedOf, type WantedOperation } from "./routes.ts";
+import { waitsMax } from "../client/state.ts";
 import type { Gobby, GobbyOperation } from "../machine/operation.ts";
 import type { GobbyResult } from "../machine/result.ts";
 import { gobbyClientProtocol } from "../protocol.ts";
 
-/** How many requests may be under way, including those whose HTTP client has gone. */
-export const gatewayAsksMax = 256;
+/**
+ * How many requests of each quota may be under way, including those whose HTTP client has gone.
+ * The quotas are separate, so that waiters cannot crowd out the requests that end their wait.
+ */
+export const gatewayAsksMax = {
+  "waits for locks": waitsMax,
+  "keep-alives and releases": 1024,
+  "requests": 256,
+} as const;
+
+type Quota = keyof typeof gatewayAsksMax;
+
+const keepingOrReleasing: ReadonlySet<GobbyOperation["kind"]> = new Set(
+  ["renewSession", "closeSession", "release", "withdraw", "cancelWait"] as const,
+);
 
 /** How long the gateway waits for any answer of its client. */
 const patienceMs = answerMs + httpWaitMsMax + 5000;
@@ -46,6 +60,7 @@ const gatewayProtocol = { ask, answer, cancel, watch, unwatch, watching, events,
 
 /** A request to the gobby_client. */
 interface Asked extends Wish {
+  readonly quota: Quota;
   /** The HTTP exchange that waits for the answer; null if it was closed. */
   exchange: number | null;
   readonly origin: string | undefined;
@@ -271,19 +286,33 @@ function askClient(
   { operation, absent, existing, maxAgeMs }: WantedOperation,
 ): void {
   assert(!state.isStopping, "a gateway that stops begins nothing new");
-  if (state.asks.size >= gatewayAsksMax) {
-    const answer = errorAnswer(503, `${gatewayAsksMax} things are asked already`, true);
+  const quota = quotaOf(operation);
+  if (isFull(state, quota)) {
+    const answer = errorAnswer(503, `${gatewayAsksMax[quota]} ${quota} are under way`, true);
     return respond(ctx, exchange, answer, origin);
   }
   const id = ++state.asked;
   const asked = operation.kind === "acquire" ? { ...operation, attempt: id } : operation;
   const isTaking = asked.kind === "acquire" || asked.kind === "openSession";
-  state.asks.set(id, { exchange, origin, taking: isTaking ? asked : undefined, absent, existing });
-  assert(state.asks.size <= gatewayAsksMax, "requests under way are bounded");
+  const taking = isTaking ? asked : undefined;
+  state.asks.set(id, { quota, exchange, origin, taking, absent, existing });
   ctx.setTimer("ask", patienceMs, String(id));
   const deadlineMs = answerMs + (operation.kind === "acquire" ? operation.waitMs : 0);
   assert(deadlineMs < patienceMs, "the client gives up before the gateway does");
   ctx.sendTo(ctx.attrs.client, { type: "ask", id, operation: asked, deadlineMs, maxAgeMs });
+}
+
+function quotaOf(operation: WantedOperation["operation"]): Quota {
+  if (operation.kind === "acquire" && operation.waitMs > 0) return "waits for locks";
+  return keepingOrReleasing.has(operation.kind) ? "keep-alives and releases" : "requests";
+}
+
+function isFull({ asks }: GatewayState, quota: Quota): boolean {
+  const max = gatewayAsksMax[quota];
+  if (asks.size < max) return false;
+  const count = [...asks.values()].filter((asked) => asked.quota === quota).length;
+  assert(count <= max, "requests under way are bounded");
+  return count === max;
 }
 
 /** Ends the gateway of a box that stops, unless a client waits for an answer. */

@@ -343,9 +343,9 @@ Deno.test("gobby_gateway says whether a failed operation may have happened", () 
 Deno.test("gobby_gateway limits how long requests wait, and how many", () => {
   const agent = gateway();
   request(agent, { method: "POST", path: "/v1/locks/l", body: '{"session":4,"waitMs":30000}' });
-  for (let id = 2; id <= gatewayAsksMax; id++) request(agent, { id });
+  for (let id = 2; id <= gatewayAsksMax.requests + 1; id++) request(agent, { id });
   const [lock, second, ...others] = asked(agent);
-  assertEquals([lock?.["deadlineMs"], others.length], [50_000, gatewayAsksMax - 2]);
+  assertEquals([lock?.["deadlineMs"], others.length], [50_000, gatewayAsksMax.requests - 1]);
   request(agent, { id: 1000 });
   const { status, body } = answered(agent);
   assertEquals([status, body["certain"]], [503, true]);
@@ -354,7 +354,7 @@ Deno.test("gobby_gateway limits how long requests wait, and how many", () => {
   assertEquals(agent.take().http, []);
   agent.advance(10_000);
   const { http } = agent.take();
-  assertEquals(http.length, gatewayAsksMax - 1);
+  assertEquals(http.length, gatewayAsksMax.requests);
   for (const output of http) assertStringIncludes(JSON.stringify(output), '\\"certain\\":false');
   const outcome = { kind: "failed", certain: true, why: "no answer" };
   agent.deliver("c", { type: "answer", id: Number(second?.["id"]), outcome });
@@ -582,4 +582,21 @@ Deno.test("gobby_gateway asks once for probes that overlap, and fails them when 
   request(agent, { id: 4, path: "/health" });
   const answers = agent.take().http.map((it) => it.type === "respond" && [it.id, it.status]);
   assertEquals(answers, [[1, 503], [2, 503], [4, 503]]);
+});
+
+Deno.test("gobby_gateway has separate quotas for waits, other requests and keep-alives", () => {
+  const agent = gateway();
+  let id = 0;
+  const admitted = (count: number, wanted: Parameters<typeof request>[1]) => {
+    for (let left = count; left > 0; left--) request(agent, { ...wanted, id: ++id });
+    return asked(agent).length;
+  };
+  const body = '{"session":4,"waitMs":30000}';
+  assertEquals(admitted(300, { method: "POST", path: "/v1/locks/l", body }), 256);
+  assertEquals(admitted(300, { path: "/v1/keys/a" }), 256);
+  for (const query of ["token=7", "session=4"]) {
+    assertEquals(admitted(1, { method: "DELETE", path: "/v1/locks/l", query }), 1);
+  }
+  assertEquals(admitted(1, { method: "DELETE", path: "/v1/sessions/4" }), 1);
+  assertEquals(admitted(1024, { method: "POST", path: "/v1/sessions/5/keep-alive" }), 1021);
 });
