@@ -28,7 +28,7 @@ export const command: Command = {
   doc:
     `The members are the addresses of all replicas, always in the same order. A server keeps its data in .ovid/vr/
 unless --data says otherwise. A client takes GET KEY, SET KEY VALUE, DEL KEY and CAS KEY OLD NEW, and prints the value
-that the key has then: {"result": "123"}. DEBUG=1 logs more.`,
+that the key has then: {"result": "123"}. The host 0.0.0.0 stands for 127.0.0.1. DEBUG=1 logs more.`,
   words: ["server", "client"],
   operands: [1, 1],
   flags: {
@@ -72,17 +72,24 @@ that the key has then: {"result": "123"}. DEBUG=1 logs more.`,
   },
 };
 
+/** go-vsr's README gives this host for members on the same machine. */
+const anyHost = /^0\.0\.0\.0:/;
+
 function readMembers(call: Call): BoxId[] {
   const text = call.value("members");
   if (text === undefined) {
     throw new UsageError("Cannot run without --members A,B,C, the addresses of all replicas");
   }
   try {
-    const members = text.split(",").map((address) => parseBox(address.trim()));
+    const typed = text.split(",").map((address) => address.trim());
+    const members = typed.map((address) => parseBox(address.replace(anyHost, "127.0.0.1:")));
     if (new Set(members).size < members.length) throw new SyntaxError("a member is named twice");
     const open = members.find((member) => !isLoopback(member));
     if (open !== undefined && !call.has("insecure")) {
       throw new SyntaxError(`${open} is not a loopback address, expected one, or --insecure`);
+    }
+    if (typed.some((address) => anyHost.test(address))) {
+      printError("ovid: using 127.0.0.1 for 0.0.0.0 in --members; other machines cannot connect");
     }
     return members;
   } catch (error) {

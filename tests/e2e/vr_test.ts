@@ -42,6 +42,10 @@ Deno.test("ovid vr server and client serve go-vsr's commands, over a kill -9 of 
   await servers.kill(1);
   const third = await ask("GET abc\n");
   assertEquals([third.stdout, third.code], ['{"result": "4"}\n', 0]);
+  const anyHost = servers.members.replaceAll("127.0.0.1", "0.0.0.0");
+  const fourth = await ovid(["vr", "client", "-members", anyHost], { stdin: "GET abc\n" });
+  assertEquals(fourth.stdout, third.stdout);
+  assertStringIncludes(fourth.stderr, "using 127.0.0.1 for 0.0.0.0");
   const bad = await ask("SING\n");
   assertEquals(bad.code, 1);
   assertStringIncludes(bad.stdout, '{"error": "expected GET KEY');
