@@ -16,6 +16,7 @@ import {
   parseCall,
   UsageError,
 } from "../shell/command.ts";
+import { PromptLocks } from "./prompt_locks.ts";
 import { findSubcommand, splitWords, subcommands } from "./subcommands.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
@@ -54,9 +55,9 @@ another client has the lock, so lock or elect did not run its command.`,
     "--timeout MS": "Time limit of an operation, in ms; default 10000",
     "--session MS":
       "Time without a sign of this program after which its locks are released, in ms; default 10000",
-    "--wait MS": "Longest wait of lock and elect, in ms, 0 for none; default: no limit",
+    "--wait MS": "Longest wait for a lock, in ms, 0 for none; default: no limit, but 0 for acquire",
     "--grace MS":
-      "Time between SIGTERM and SIGKILL, in ms; default 5000, at most a quarter of --session",
+      "Time between SIGTERM and SIGKILL, in ms; default 5000. A lock in doubt cuts it to a quarter of --session",
     "--from REVISION": "First revision that watch prints; default: the next one",
     "--count N": "Stop watch after N events; default: never",
     "--stale": "Let get and range answer from any server, with the age of the answer",
@@ -114,11 +115,12 @@ another client has the lock, so lock or elect did not run its command.`,
       deadlineMs,
       warn,
     });
-    const known = { gobby, transport, addresses: { ...servers, ...replicas } };
-    const options = optionsOf(call, sessionTtlMs);
+    const prompt = spoken.length === 0 ? new PromptLocks() : undefined;
+    const known = { gobby, prompt, transport, addresses: { ...servers, ...replicas } };
+    const options = optionsOf(call);
     const execute = async (line: Call, signal: AbortSignal) => {
       const [subcommand, operands] = findSubcommand(line.operands.slice(1));
-      const own = optionsOf(line, sessionTtlMs);
+      const own = optionsOf(line);
       const json = options.json || own.json;
       return await subcommand.run({ ...known, ...own, json, operands, signal }).catch((error) => {
         throw explained(error, servers, own.stale, path);
@@ -129,12 +131,10 @@ another client has the lock, so lock or elect did not run its command.`,
   },
 };
 
-function optionsOf(call: Call, sessionTtlMs: number) {
-  // When the lock is first in doubt, a third of the session's time is left: the command must end within it.
-  const graceMs = Math.min(call.integer("grace", 0, 3_600_000) ?? 5000, sessionTtlMs / 4);
+function optionsOf(call: Call) {
   return {
     json: call.has("json"),
-    graceMs,
+    graceMs: call.integer("grace", 0, 3_600_000) ?? 5000,
     force: call.has("force"),
     waitMs: call.integer("wait", 0, 86_400_000),
     from: call.integer("from", 1, Number.MAX_SAFE_INTEGER),

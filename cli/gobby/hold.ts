@@ -11,13 +11,18 @@ import { printError } from "../shell/output.ts";
 /** Another client has the lock, so the command was not run: EX_TEMPFAIL of sysexits.h, which few commands return. */
 export const takenCode = 75;
 
+/** The exit code after a SIGKILL. */
+const killedCode = 137;
+
 export interface HoldOptions {
   readonly gobby: Pick<GobbyClient, "holders">;
   /** The lock's key, and then the command. */
   readonly operands: readonly string[];
   readonly waitMs: number | undefined;
-  /** How long the command may take to end when it is told to. */
+  /** How long the command may take to end when it is told to, as long as the lock is safe. */
   readonly graceMs: number;
+  /** Set at the prompt, which keeps the terminal for itself. */
+  readonly prompt?: object | undefined;
   /** Stops the command, besides signals. */
   readonly signal: AbortSignal;
 }
@@ -28,7 +33,7 @@ export interface HoldOptions {
  * outage, no server confirms that the lock is released.
  */
 export async function runUnder(
-  { gobby, operands: [name = "", ...command], waitMs, graceMs, signal: end }: HoldOptions,
+  { gobby, operands: [name = "", ...command], waitMs, graceMs, prompt, signal: end }: HoldOptions,
   acquire: (key: string, options: { waitMs?: number; signal: AbortSignal }) => Promise<GobbyLock>,
 ): Promise<number> {
   const stop = new AbortController();
@@ -58,7 +63,8 @@ export async function runUnder(
   const { ttlMs } = lock.session;
   let code: number;
   try {
-    const ended = await run(lock, stop.signal, command, { graceMs, haste: haste.signal });
+    const options = { graceMs, haste: haste.signal, foreground: prompt === undefined };
+    const ended = await run(lock, stop.signal, command, options);
     // Before the client sends the release, it looks at its clock. So it notices if the machine was suspended just now.
     void lock.release();
     code = ended.code;
@@ -89,7 +95,7 @@ async function run(
   { key, token, session, signal }: GobbyLock,
   stop: AbortSignal,
   [program = "", ...args]: readonly string[],
-  { graceMs, haste }: { readonly graceMs: number; readonly haste: AbortSignal },
+  { graceMs, haste, foreground }: { graceMs: number; haste: AbortSignal; foreground: boolean },
 ): Promise<{ code: number; wasEnded: boolean }> {
   const end = AbortSignal.any([signal, stop]);
   if (end.aborted) return { code: exitCodes.fine, wasEnded: true };
@@ -97,13 +103,25 @@ async function run(
   const { startGuarded } = await import("../shell/guarded_command.ts");
   const env = { OVID_LOCK: key, OVID_TOKEN: `${token}` };
   // The last keep-alive was sent in the last third of the session's time, so the session lasts for another two thirds.
-  const command = startGuarded(program, args, { env, silenceMs: 0.6 * session.ttlMs });
-  const ending = new Promise<void>((resolve) => end.addEventListener("abort", () => resolve()));
-  await Promise.race([command.code, ending]);
+  const command = startGuarded(program, args, { env, foreground, silenceMs: 0.6 * session.ttlMs });
+  await unlessAborted(command.code, end).catch(() => {});
   const wasEnded = end.aborted;
-  // Processes that the command left behind must not continue without the lock either.
+  // When the lock is first in doubt, a third of the session's time is left for the command to end.
+  const overdue = new AbortController();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const cutGrace = () => timer = setTimeout(() => overdue.abort(), session.ttlMs / 4);
+  if (signal.aborted) cutGrace();
+  else signal.addEventListener("abort", cutGrace);
   // Once the session is over, another client may have the lock, so there is no more grace.
-  await command.end(graceMs, AbortSignal.any([session.ended, haste]));
+  const urgent = AbortSignal.any([overdue.signal, session.ended, haste]);
+  // Processes that the command left behind must not continue without the lock either.
+  await command.end(graceMs, urgent);
+  signal.removeEventListener("abort", cutGrace);
+  clearTimeout(timer);
+  if (wasEnded && await command.code === killedCode && !haste.aborted) {
+    const limit = urgent.aborted ? "while the lock was safe" : `within --grace, ${graceMs} ms`;
+    warn(`the command was killed, since it did not end ${limit}`);
+  }
   return { code: await command.code, wasEnded };
 }
 

@@ -7,12 +7,15 @@ import { exitCodes, unknownWord, UsageError } from "../shell/command.ts";
 import { printOn } from "../shell/terminal.ts";
 import { runUnder } from "./hold.ts";
 import { changeMembers, showMembers } from "./members.ts";
+import type { PromptLocks } from "./prompt_locks.ts";
 import { restore, snapshot } from "./snapshot.ts";
 import type { GobbyEvent, KeyEntry } from "../../agents/gobby/machine/event.ts";
 import type { GobbyOutcome } from "../../agents/gobby/machine/result.ts";
 
 export interface Spoken {
   readonly gobby: GobbyClient;
+  /** Undefined for a command on the command line. */
+  readonly prompt: PromptLocks | undefined;
   readonly transport: Transport;
   /** The addresses of the boxes, by the ids of Gobby's agents. */
   readonly addresses: Readonly<Record<string, string>>;
@@ -137,6 +140,22 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
       return runUnder(spoken, (name, options) => spoken.gobby.elect(name, { ...options, value }));
     },
   },
+  "acquire KEY [--wait MS]": {
+    doc: "At the prompt: take a free lock, and print its token",
+    operands: [1, 1],
+    async run({ gobby, operands: [key = ""], signal, waitMs = 0, ...spoken }) {
+      const token = await requirePrompt(spoken).acquire(gobby, key, { waitMs, signal });
+      return printResult(spoken, { token }, `acquired, token ${token}`);
+    },
+  },
+  "release KEY [TOKEN]": {
+    doc: "At the prompt: release a lock that acquire has taken",
+    operands: [1, 2],
+    async run({ operands: [key = "", token], signal, ...spoken }) {
+      await requirePrompt(spoken).release(key, token, signal);
+      return printResult(spoken, { released: true }, "released");
+    },
+  },
   "status": {
     doc: "Print the revision, the master and the size of the store",
     operands: [0, 0],
@@ -205,6 +224,14 @@ export function splitWords(line: string): string[] {
   return Array.from(
     line.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g),
     ([word]) => word.replace(/"([^"]*)"|'([^']*)'/g, (_, a, b) => a ?? b),
+  );
+}
+
+function requirePrompt({ prompt }: Pick<Spoken, "prompt">): PromptLocks {
+  if (prompt !== undefined) return prompt;
+  throw new UsageError(
+    "Cannot use acquire or release as a single command, since a lock ends with its program. " +
+      "Type them at the prompt of ovid gobby GRID, or use lock KEY -- COMMAND",
   );
 }
 

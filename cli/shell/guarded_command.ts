@@ -7,16 +7,19 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import process from "node:process";
-import { Writable } from "node:stream";
+import { Duplex } from "node:stream";
 import { UsageError } from "./command.ts";
-import { unlessThrown } from "../../core/error.ts";
+import { assert, unlessThrown } from "../../core/error.ts";
 
 const markVariable = "OVID_GUARD";
 
-// The guardian first reads the number of the group, then an empty line at regular intervals. It kills the group when a
-// line is overdue, as when this program was suspended, or when its input ends.
+// The guardian first reads the numbers of the group and of this program's child, then an empty line
+// at regular intervals. It kills the group when a line is overdue, as when this program was
+// suspended, or when its input ends. The child dies first: if that is `jobControl`, it must not take
+// the terminal from the user's shell, which has it again by then.
 const guardian = `
 finish() {
+  grep -qs "$1" "/proc/$child/environ" && kill -9 "$child"
   kill -9 -"$group"
   for sweep in 1 2 3 4 5 6 7 8 9; do
     found=$(grep -ls "$1" /proc/[0-9]*/environ)
@@ -27,7 +30,7 @@ finish() {
     done
   done
 }
-read -r group || exit
+read -r group child || exit
 while read -r beat; do
   [ -n "$timer" ] && kill "$timer"
   (trap 'kill "$nap"; exit' TERM; sleep "$2" & nap=$!; wait "$nap"; finish "$1") &
@@ -35,6 +38,14 @@ while read -r beat; do
 done
 [ -n "$timer" ] && kill "$timer"
 finish "$1"`;
+
+// Reports the command's group, and waits until the guardian knows it.
+const gated = 'echo $$ >&3 && read -r go <&3 && exec "$@" 3<&-';
+
+// Runs the command as the terminal's foreground job, and returns the terminal afterwards. The other
+// way to get a process group, `detached`, begins a new session, which has no /dev/tty. Ctrl-Z is
+// ignored, since a suspended command would keep its lock.
+const jobControl = 'trap : INT; trap "" TSTP; set -m; "$@"; code=$?; set +m; exit $code';
 
 const pollMs = 20;
 
@@ -53,6 +64,8 @@ export interface GuardOptions {
   readonly env: Readonly<Record<string, string>>;
   /** How long this program may be suspended before the command is killed. */
   readonly silenceMs: number;
+  /** Whether the command takes over the terminal, if this program has one; default false. */
+  readonly foreground?: boolean;
 }
 
 /**
@@ -63,7 +76,7 @@ export interface GuardOptions {
 export function startGuarded(
   program: string,
   args: readonly string[],
-  { env, silenceMs }: GuardOptions,
+  { env, silenceMs, foreground = false }: GuardOptions,
 ): GuardedCommand {
   if (!isProgram(program)) {
     throw new UsageError(`Cannot run ${JSON.stringify(program)}: there is no such program`);
@@ -79,40 +92,61 @@ export function startGuarded(
     detached: true,
   }).spawn();
   const control = guard.stdin.getWriter();
-  const child = spawn("sh", ["-c", 'read -r go <&3 && exec "$@" 3<&-', "sh", program, ...args], {
+  const detached = !(foreground && isInForeground());
+  const wrapper = detached ? [] : ["-c", jobControl, "sh", "sh"];
+  const child = spawn("sh", [...wrapper, "-c", gated, "sh", program, ...args], {
     stdio: ["inherit", "inherit", "inherit", "pipe"],
     env: { ...Deno.env.toObject(), ...env, [markVariable]: marks },
-    detached: true,
+    detached,
   });
-  const { pid = 0, stdio: { 3: gate } } = child;
+  const gate = child.stdio[3];
+  assert(gate instanceof Duplex, "a further pipe of a child works in both directions");
   // The command may be killed before it has read this.
-  gate?.on("error", () => {});
+  gate.on("error", () => {});
   const code = new Promise<number>((resolve) => {
     child.on("exit", (code, signal) => {
       resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal]));
     });
   });
   const say = (text: string) => control.write(new TextEncoder().encode(text)).catch(() => {});
-  say(`${pid}\n\n`).then(() => {
-    if (gate instanceof Writable) gate.end("go\n");
+  let beat: ReturnType<typeof setInterval> | undefined;
+  const reported = new Promise<number>((resolve) => gate.once("data", (id) => resolve(Number(id))));
+  const guarded = Promise.race([reported, code.then(() => undefined)]).then(async (group) => {
+    if (group === undefined) return undefined;
+    await say(`${group} ${child.pid}\n\n`);
+    beat = setInterval(() => say("\n"), silenceMs / 3);
+    gate.end("go\n");
+    // Without its guardian, the command could outlive this program.
+    guard.status.then(() => tell(group, "SIGKILL"));
+    return group;
   });
-  // Without its guardian, the command could outlive this program.
-  guard.status.then(() => tell(pid, "SIGKILL"));
-  const beat = setInterval(() => say("\n"), silenceMs / 3);
   return {
     code,
     async end(graceMs, urgent) {
       const killAt = performance.now() + graceMs;
-      let runs = tell(pid, "SIGTERM");
+      const group = await guarded;
+      let runs = tell(group, "SIGTERM");
       while (runs && performance.now() < killAt && !urgent?.aborted) {
         await new Promise((resolve) => setTimeout(resolve, pollMs));
-        runs = tell(pid, 0);
+        runs = tell(group, 0);
       }
+      if (runs) tell(group, "SIGKILL");
+      // The guardian must not kill `jobControl` before that has returned the terminal.
+      if (!detached) await code;
       clearInterval(beat);
       await control.close().catch(() => {});
       await guard.status;
     },
   };
+}
+
+/** Whether this program is a terminal's foreground job, and not a part of a pipeline. */
+function isInForeground(): boolean {
+  if (!Deno.stdin.isTerminal() || !Deno.stdout.isTerminal()) return false;
+  const stat = unlessThrown(() => Deno.readTextFileSync("/proc/self/stat")) ?? "";
+  // The fields after the name are those of proc_pid_stat(5), from `state` on.
+  const { 2: group, 5: foregroundGroup } = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return group !== undefined && group === foregroundGroup;
 }
 
 export function isProgram(name: string): boolean {
@@ -121,6 +155,7 @@ export function isProgram(name: string): boolean {
 }
 
 /** Sends a signal to a process group; 0 only checks for it. Returns whether the group exists. */
-function tell(group: number, signal: "SIGTERM" | "SIGKILL" | 0): boolean {
+function tell(group: number | undefined, signal: "SIGTERM" | "SIGKILL" | 0): boolean {
+  if (group === undefined) return false;
   return unlessThrown(() => process.kill(-group, signal)) ?? false;
 }

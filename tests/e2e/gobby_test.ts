@@ -188,3 +188,24 @@ Deno.test("a program that slept past its session does not write with its old tok
   assertEquals((await gobby.get("k"))?.modifyRevision, revision);
   await assertRejects(() => gobby.put("k", "old", { fence: { key: "l", token } }), RefusedError);
 });
+
+Deno.test("acquire and release hold a lock at the prompt, and nowhere else", async () => {
+  await using boxes = new GobbyBoxes().startAll();
+  await using gobby = boxes.client({ deadlineMs: 30_000 });
+  await using _taken = await gobby.lock("b");
+  const lines = ["acquire a", "acquire a", "release a 0", "release a", "release a", "acquire b"];
+  const { stdout, stderr, code } = await boxes.gobby([], [...lines, "acquire a"].join("\n"));
+  assertMatch(stdout, /^acquired, token \d+\nreleased\nacquired, token \d+\n$/);
+  assertMatch(stderr, /holds it already\n.*token "0".*\n.*does not hold it\n.*held under.*\n$/);
+  assertEquals([code, await gobby.holders("a")], [1, []]);
+  assertEquals((await boxes.gobby(["acquire", "a"])).code, 2);
+});
+
+Deno.test("a command under a safe lock gets all of its --grace, and no more", async () => {
+  await using boxes = new GobbyBoxes().startAll();
+  // The command needs more than a quarter of the session to end.
+  const script = "trap 'sleep 3; echo finished; exit' TERM; kill $PPID; while :; do sleep 1; done";
+  const stop = (ms: string) => boxes.gobby(["lock", "l", "--grace", ms, "--", "sh", "-c", script]);
+  assertEquals((await stop("60000")).stdout, "finished\n");
+  assertStringIncludes((await stop("100")).stderr, "did not end within --grace, 100 ms");
+});

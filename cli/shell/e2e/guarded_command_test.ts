@@ -117,3 +117,23 @@ for (const signal of ["SIGKILL", "SIGHUP", "SIGSTOP"] as const) {
     },
   );
 }
+
+// util-linux's `script` provides the terminal.
+linuxTest(
+  "a command in the foreground has the terminal, and returns it even if killed",
+  async () => {
+    const program = `
+    import { startGuarded } from ${JSON.stringify(import.meta.resolve("../guarded_command.ts"))};
+    for (const end of ["kill -9 $$", "kill -INT $$", "kill -TSTP $$; exit 7"]) {
+      const options = { env: {}, silenceMs: 60000, foreground: true };
+      const command = startGuarded("sh", ["-c", "stty sane </dev/tty && " + end], options);
+      console.log("code " + await command.code);
+      await command.end(1000);
+    }`;
+    const { stdout } = await new Deno.Command("script", {
+      args: ["-qc", '"$DENO" eval "$PROGRAM"', "/dev/null"],
+      env: { SHELL: "/bin/sh", DENO: Deno.execPath(), PROGRAM: program },
+    }).output();
+    assertMatch(new TextDecoder().decode(stdout), /code 137.*code 130.*code 7/s);
+  },
+);
