@@ -36,9 +36,9 @@ const foldersIn = (parent: string) =>
 
 for (const name of [...foldersIn(""), ...foldersIn("workflows/")]) {
   // The guide's chapters are sessions themselves: guide_test.ts. What a run in real time prints is never the same:
-  // tests/maelstrom runs those nodes. The labs are what `ovid new lab` writes: tests/master grades them.
+  // tests/maelstrom runs those nodes. tests/master grades the labs.
   // The embedded agent is a program of its own: embedded_test.ts.
-  if (/^(embedded|guide|maelstrom|workflows|(agent_)?lab)$/.test(name)) continue;
+  if (/^(embedded|guide|maelstrom|workflows|(agent_|raft_)?lab)$/.test(name)) continue;
   Deno.test(`examples/${name}/session.txt prints what it says`, async () => {
     const steps = parseSession(
       await Deno.readTextFile(projectPath("examples", name, "session.txt")),

@@ -6,7 +6,7 @@ import { join } from "@std/path";
 import { readFiles } from "./data_archive.ts";
 
 /** These are labs or whole programs, or need certificates or packages. */
-const leftOut = /^(agent_lab|conduit|embedded|hono|lab|machines)\//;
+const leftOut = /^(agent_lab|conduit|embedded|hono|lab|machines|raft_lab)\//;
 
 const texts = Object.entries(readFiles(join(Deno.args[0] ?? ".", "examples")))
   .filter(([name]) => /\.(ts|json)$/.test(name) && !leftOut.test(name))
