@@ -108,7 +108,7 @@ class CallbackSender {
       ...play,
       ...core && { core: (random) => [...new Set([...core(random), ...boxes])] },
       committed: () => play.committed(),
-      call: (box) => play.call?.(box),
+      call: (box, servers) => play.call?.(box, servers),
       mayLose: (box) => play.mayLose?.(box) ?? true,
       done: () => play.done(),
       converged: () => play.converged?.() !== false && own.done(),
