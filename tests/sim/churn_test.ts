@@ -1,6 +1,7 @@
 // The fault `churn`, on a protocol of which the simulator knows only the quorum.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { vrScenario } from "../../sim/scenarios/vr/scenario.ts";
 import { makePlan } from "../../sim/search/plan.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { shrink } from "../../sim/search/shrink.ts";
@@ -58,6 +59,14 @@ Deno.test("churn restarts only victims, and moves only their clocks", async () =
   const events = eventsOf(await plantedRaft([], { faults: { victims: ["n2"] } })).flat();
   const struck = events.filter((event) => isJump(event) || isCrash(event)).map(({ box }) => box);
   assertEquals(new Set(struck), new Set(["127.0.0.1:5012"]));
+});
+
+Deno.test("churn runs in a smaller grid than its seed has drawn", () => {
+  const changes = { sizes: { replicas: 3, spares: 0 }, without: ["jump"] };
+  for (const seed of [13n, 30n]) {
+    assert(makePlan(vrScenario, seed, changes).churn.servers.length > 3);
+    assertEquals(runScenario(vrScenario, seed, { changes }).failure, undefined);
+  }
 });
 
 Deno.test("without retryMs, churn lets no client send a request twice", async () => {
