@@ -212,7 +212,7 @@ const canaries: readonly [what: string, trial: Trial, rules: Partial<Rules>, see
   ],
   ["a read at a deposed leader", reads, {
     mayLeave: (isCommitted, appends) => isCommitted || appends === 0,
-  }, 363],
+  }, 6],
   ["a request that is executed by two executors", { ...additions, deadlineMs: 200 }, {
     mayReturn: () => true,
   }, 2],

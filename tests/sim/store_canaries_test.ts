@@ -109,7 +109,7 @@ const canaries: readonly [
     23,
     threeBoxes,
   ],
-  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 6, threeBoxes],
+  ["a row missed by a scan", { resumeAt: keyAfter }, differs, 8, threeBoxes],
   ["a log cut before a copy has read it", { hasRecordsAfter: () => true }, differs, 8, threeBoxes],
 ];
 
