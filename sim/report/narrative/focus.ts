@@ -43,8 +43,11 @@ export function focusOf(entries: readonly Entry[], clues: Clues): Entity[] {
   const named = all.filter(({ key }) =>
     key !== undefined && ((key !== "" && words.has(key)) || text.includes(JSON.stringify(key)))
   );
+  // A loop over keys has also read the entities before the one that its failure names.
+  const suspects = Map.groupBy(all.filter(wasRead), ({ agent }) => agent)
+    .values().flatMap((siblings) => narrow(siblings, [(entity) => named.includes(entity)]));
   // A read names only a type and a key, and several agents may have that type.
-  const read = Map.groupBy(all.filter(wasRead), ({ agent, key }) => `${clues.typeOf(agent)} ${key}`)
+  const read = Map.groupBy(suspects, ({ agent, key }) => `${clues.typeOf(agent)} ${key}`)
     .values().flatMap((twins) => narrow(twins, mentionsIn(clues)));
   const known = [...steps.flatMap(({ entity }) => entity ?? []), ...read];
   // An invariant may also read all entities by their keys, and only then find something wrong.

@@ -35,3 +35,10 @@ Deno.test("focusOf() tells apart two agents of the type that an invariant has re
   const wasRead: Clues["wasRead"] = ({ agent, key }) => types.get(agent) === "bill" && key === "k1";
   assertEquals(focus("draft k1 is open", { wasRead }), ["drafts k1"]);
 });
+
+Deno.test("focusOf() keeps only the named ones of an agent's entities that were read", () => {
+  const wasRead: Clues["wasRead"] = ({ agent, key }) =>
+    agent === "invoices" || (agent === "accounts" && key === "k1");
+  assertEquals(focus("k2 is open", { wasRead }), ["accounts k1", "invoices k2"]);
+  assertEquals(focus("a wrong sum", { wasRead }), ["accounts k1", "invoices k1", "invoices k2"]);
+});
