@@ -42,6 +42,7 @@ import {
   formatRun,
   formatSummary,
   formatUnjudged,
+  tellDates,
   tellFailure,
 } from "../../sim/report/report.ts";
 import { Progress } from "../shell/progress.ts";
@@ -476,11 +477,12 @@ async function writeReport(
       };
     }
   }
-  const repeat = (): Result =>
-    runScenario(scenario, seed, { changes, ...isShrunk && { storyLines: shrunkStoryLines } });
-  const story = trace.head.verdict === "fine" ? [] : tellFailure(batch, repeat(), changes).story;
+  const failed = trace.head.verdict === "fine"
+    ? undefined
+    : runScenario(scenario, seed, { changes, ...isShrunk && { storyLines: shrunkStoryLines } });
   const options = {
-    story,
+    story: failed ? tellFailure(batch, failed, changes).story : [],
+    dates: failed?.dates && tellDates(failed.dates),
     other,
     isBeside: against !== undefined,
     showsInternals: drawsParts(batch),

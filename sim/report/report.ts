@@ -184,8 +184,7 @@ export function tellFailure(
   const { scenario, name, showsParts } = named;
   const { seed, verdict, failure = "", virtualMs, events } = result;
   const what = [headingOf(result), ...failure.split("\n").map((line) => `  ${line}`)];
-  const [began, ended] = result.dates?.map(formatDate) ?? [];
-  if (began) what.push(`  The run began on ${began}, and failed on ${ended}`);
+  if (result.dates) what.push(`  ${tellDates(result.dates)}`);
   const service = showsParts ? undefined : serviceStoryOf(scenario, result, changes);
   if (service?.standsAlone) {
     const head = [...what, ...mismatchLines(result, serviceReport.statesMax, service)];
@@ -208,6 +207,11 @@ export function tellFailure(
   if (protocol) return { head: head.map(protocol.nameBoxes), story: protocol.lines };
   const story = service?.tell(serviceReport.lines) ?? tellEvents(result, own);
   return { head, story: [...tellChange(own), ...story] };
+}
+
+/** The sentence that says on which dates a run began and failed. */
+export function tellDates([began, ended]: NonNullable<Result["dates"]>): string {
+  return `The run began on ${formatDate(began)}, and failed on ${formatDate(ended)}`;
 }
 
 /** The states to show, each with its name. */

@@ -66,6 +66,10 @@ async function withStory(
     const parts = await page.getByLabel("Story", { exact: true }).locator("time, span")
       .allTextContents();
     assertEquals(squeezed(parts.join("")), squeezed(story));
+    assertEquals(
+      await page.getByText("The run began on").allTextContents(),
+      stdout.match(/The run began on .*/g) ?? [],
+    );
     await act(page);
     await page.setViewportSize({ width: 360, height: 640 });
     assertEquals(await page.evaluate(() => document.documentElement.scrollWidth), 360);
@@ -90,7 +94,7 @@ for (const [name, place] of Object.entries(places)) {
         accounts: { type: "./account.ts", ...place },
         invoices: { type: "./invoice.ts", ...place },
       },
-      simulation: { invariants: ["./limit.ts"] },
+      simulation: { invariants: ["./limit.ts"], date: "2028-02-29T12:00:00Z" },
     });
     for (const [file, text] of Object.entries({ ...billing, "grid.json": grid })) {
       Deno.writeTextFileSync(workspace.file(file), text);
@@ -98,6 +102,7 @@ for (const [name, place] of Object.entries(places)) {
     await withStory(workspace, "grid.json", async (page) => {
       const [, key] = /^What happened to invoices (\w+):$/.exec(await page.innerText("h2 span")) ??
         [];
+      assertMatch(await page.innerText("header"), /began on 2028-02-29/);
       const state = page.locator('[aria-label="State"]');
       assertEquals(await state.locator("select").inputValue(), "invoices");
       assertMatch(

@@ -25,18 +25,20 @@ export interface ReportOptions {
   readonly showsInternals?: boolean;
   /** The story of the failure, as the terminal prints it; default: none. */
   readonly story?: readonly string[];
+  /** The sentence that says on which dates the run began and failed; default: none. */
+  readonly dates?: string | undefined;
 }
 
 /** The report of a run, as an HTML document. */
 export async function reportPage(
   reported: Reported,
-  { other, isBeside = false, showsInternals = false, story = [] }: ReportOptions = {},
+  { other, isBeside = false, showsInternals = false, story = [], dates }: ReportOptions = {},
 ): Promise<string> {
   const { trace: { head: { scenario, seed } }, command } = reported;
   viewer ??= bundleForBrowser(`import ${JSON.stringify(programs.report.href)}`);
   const runs = [reported, ...other === undefined ? [] : [other]];
   const commands = runs.map(({ command }) => command);
-  const settings = JSON.stringify({ commands, isBeside, showsInternals, story });
+  const settings = JSON.stringify({ commands, isBeside, showsInternals, story, dates });
   return htmlPage({
     title: `${scenario} ${seed}`,
     without: `\`${command}\` prints the run as text.`,

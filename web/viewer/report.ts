@@ -22,6 +22,7 @@ declare const ovidReport: {
   readonly isBeside: boolean;
   readonly showsInternals: boolean;
   readonly story: readonly string[];
+  readonly dates?: string;
 };
 
 /** The trace of each run. */
@@ -99,6 +100,7 @@ const viewer: Viewer = new Viewer(run, {
       "header",
       { class: run.head.verdict === "fine" ? "fine" : "failed" },
       run.head.verdict === "fine" ? h("h1", null, "The run was fine.") : failureText(view),
+      ovidReport.dates && h("p", null, ovidReport.dates),
       h("p", null, "Again with ", h("code", null, run.command)),
       h("p", { class: "did" }, inevitableButton(view), other && comparison(view, other)),
       oddsChart(view),
