@@ -125,14 +125,17 @@ const seeds = Array.from({ length: 400 }, (_, index) => BigInt(index));
 
 slow.test("drawWeather(): each kind of fault is there in about half of the seeds, or in its own share", () => {
   for (const kind of faultNames) {
-    const count = seeds.filter((seed) => drawWeather(seed).faults.includes(kind)).length;
-    const expected = ["straggler", "coldStart", "wrongClock", "damagedStore"].includes(kind)
-      ? 100
-      : ["outage", "busyCrash"].includes(kind)
-      ? 300
-      : kind === "hungDisk"
-      ? 50
-      : 200;
+    // Churn takes the place of other faults, so those are counted in a climate without it.
+    const climate = ["churn", "straggler"].includes(kind) ? { churnShare: 1 / 4 } : {};
+    const count = seeds.filter((seed) => drawWeather(seed, climate).faults.includes(kind)).length;
+    const expected =
+      ["churn", "straggler", "coldStart", "wrongClock", "damagedStore"].includes(kind)
+        ? 100
+        : ["outage", "busyCrash"].includes(kind)
+        ? 300
+        : kind === "hungDisk"
+        ? 50
+        : 200;
     assertGreater(count, expected - 50, kind);
     assertLess(count, expected + 50, kind);
   }

@@ -106,11 +106,11 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
     }),
     [
       '.workload.type is "terminl", expected one of terminal, mail, generated; perhaps "terminal"',
-      ".invariant is not known to a simulation, expected one of doc, workload, scriptedClients, model, invariants, activities, livenessMs, faults, " +
+      ".invariant is not known to a simulation, expected one of doc, workload, scriptedClients, model, invariants, activities, date, livenessMs, faults, " +
       'sometimes; perhaps "invariants"',
       '.model is "kvv", expected kv or counter or the path of a .ts or .js file',
       '.faults.spares[0] is "los", expected one of loss, duplicate, reorder, delay, heavyTail, clog, ' +
-      'partition, oneWay, pause, slow, slowDisk, kill, stop, powerCut, tornTail, ambush, fullDisk, lostDisk, damagedStore, hungDisk, drift, jump, snapshot, churn, straggler and 20 others; perhaps "loss" or "lostDisk"',
+      'partition, oneWay, pause, slow, slowDisk, kill, stop, powerCut, tornTail, ambush, fullDisk, lostDisk, damagedStore, hungDisk, drift, jump, snapshot, churn and 21 others; perhaps "loss" or "lostDisk"',
       ".faults.victim is not known to a simulation, expected one of spares, adds, survivesWrongClocks, victims, disks, quorum; " +
       'perhaps "victims"',
       '.invariants[0] is "./x.json", expected the path of a .ts or .js file',
