@@ -58,6 +58,7 @@ another client has the lock, so lock or elect did not run its command.`,
     "--wait MS": "Longest wait for a lock, in ms, 0 for none; default: no limit, but 0 for acquire",
     "--grace MS":
       "Time between SIGTERM and SIGKILL, in ms; default 5000. A lock in doubt cuts it to a quarter of --session",
+    "--foreground": "Give the terminal, and Ctrl-C, to the command of lock or elect",
     "--from REVISION": "First revision that watch prints; default: the next one",
     "--count N": "Stop watch after N events; default: never",
     "--stale": "Let get and range answer from any server, with the age of the answer",
@@ -121,6 +122,9 @@ another client has the lock, so lock or elect did not run its command.`,
     const execute = async (line: Call, signal: AbortSignal) => {
       const [subcommand, operands] = findSubcommand(line.operands.slice(1));
       const own = optionsOf(line);
+      if (prompt !== undefined && (options.foreground || own.foreground)) {
+        throw new UsageError("Cannot use --foreground at the prompt, which needs the terminal");
+      }
       const json = options.json || own.json;
       return await subcommand.run({ ...known, ...own, json, operands, signal }).catch((error) => {
         throw explained(error, servers, own.stale, path);
@@ -135,6 +139,7 @@ function optionsOf(call: Call) {
   return {
     json: call.has("json"),
     graceMs: call.integer("grace", 0, 3_600_000) ?? 5000,
+    foreground: call.has("foreground"),
     force: call.has("force"),
     waitMs: call.integer("wait", 0, 86_400_000),
     from: call.integer("from", 1, Number.MAX_SAFE_INTEGER),

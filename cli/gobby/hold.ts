@@ -21,8 +21,8 @@ export interface HoldOptions {
   readonly waitMs: number | undefined;
   /** How long the command may take to end when it is told to, as long as the lock is safe. */
   readonly graceMs: number;
-  /** Set at the prompt, which keeps the terminal for itself. */
-  readonly prompt?: object | undefined;
+  /** Whether the command gets the terminal, and so Ctrl-C as a SIGINT; default false. */
+  readonly foreground?: boolean;
   /** Stops the command, besides signals. */
   readonly signal: AbortSignal;
 }
@@ -33,7 +33,7 @@ export interface HoldOptions {
  * outage, no server confirms that the lock is released.
  */
 export async function runUnder(
-  { gobby, operands: [name = "", ...command], waitMs, graceMs, prompt, signal: end }: HoldOptions,
+  { gobby, operands: [name = "", ...command], waitMs, signal: end, ...given }: HoldOptions,
   acquire: (key: string, options: { waitMs?: number; signal: AbortSignal }) => Promise<GobbyLock>,
 ): Promise<number> {
   const stop = new AbortController();
@@ -63,7 +63,8 @@ export async function runUnder(
   const { ttlMs } = lock.session;
   let code: number;
   try {
-    const options = { graceMs, haste: haste.signal, foreground: prompt === undefined };
+    const { graceMs, foreground = false } = given;
+    const options = { graceMs, haste: haste.signal, foreground };
     const ended = await run(lock, stop.signal, command, options);
     // Before the client sends the release, it looks at its clock. So it notices if the machine was suspended just now.
     void lock.release();

@@ -25,6 +25,7 @@ export interface Spoken {
   readonly json: boolean;
   readonly graceMs: number;
   readonly force: boolean;
+  readonly foreground: boolean;
   readonly waitMs: number | undefined;
   readonly from: number | undefined;
   readonly count: number | undefined;
