@@ -25,6 +25,9 @@ const vector = z.record(z.string(), z.int());
 type Write = DeepReadonly<z.infer<typeof write>>;
 type Vector = DeepReadonly<z.infer<typeof vector>>;
 
+/** How often a server repeats its summary, since any message may be lost. */
+const antiEntropyMs = 250;
+
 const protocol = {
   connect: z.object({}),
   disconnect: z.object({}),
@@ -53,6 +56,7 @@ const protocol = {
 
 const parts = {
   protocol,
+  timers: ["antiEntropy"],
   devices: ["terminal", "process"],
   init: () => ({
     committed: new Array<Write>(),
@@ -60,6 +64,10 @@ const parts = {
     tentative: new Array<Write>(),
     vector: new Map<string, number>(),
     connections: new Set<AgentId>(),
+    /** The connections that this server has opened, until the peer answers. */
+    unconfirmed: new Set<AgentId>(),
+    /** The answer to each change, by client and request, so that a retry is not another write. */
+    answers: new Map<string, Vector>(),
     isPrimary: false,
     isRetiring: false,
   }),
@@ -74,7 +82,10 @@ export const bayouServer = defineAgent({
   type: "bayou_server",
   doc:
     "A server of the course's Bayou: takes changes at any time, and exchanges them when it is connected.",
-  start: (state, ctx) => void (state.isPrimary = ctx.self === "0"),
+  start(state, ctx) {
+    state.isPrimary = ctx.self === "0";
+    ctx.setTimer("antiEntropy", antiEntropyMs);
+  },
   on: {
     connect(state, _message, ctx) {
       state.connections.add(ctx.from);
@@ -84,6 +95,7 @@ export const bayouServer = defineAgent({
     summary(state, { vector, committed, isCreated, isRetiring }, ctx) {
       const { connections, tentative, isPrimary } = state;
       if (!connections.has(ctx.from)) return;
+      state.unconfirmed.delete(ctx.from);
       if (!isCreated && isKnown(state, ctx.self) && !isKnown(state, ctx.from)) {
         return accept(state, "CREATE", [ctx.from], ctx);
       }
@@ -113,12 +125,17 @@ export const bayouServer = defineAgent({
       state.isPrimary = true;
       spread(state, ctx);
     },
-    change(state, { op, args, after }, ctx) {
+    change(state, { id, op, args, after }, ctx) {
+      const request = `${ctx.from} ${id}`;
+      const earlier = state.answers.get(request);
+      if (earlier !== undefined) return ctx.answer({ type: "changed", seen: earlier });
       // Monotonic writes, and writes follow reads.
       const isAllowed = hasAll(state, after);
       if (isAllowed) accept(state, op, args, ctx);
       const time = state.vector.get(ctx.self) ?? 0;
-      ctx.answer({ type: "changed", seen: isAllowed ? { [ctx.self]: time } : {} });
+      const seen = isAllowed ? { [ctx.self]: time } : {};
+      state.answers.set(request, seen);
+      ctx.answer({ type: "changed", seen });
     },
     read(state, { song, after }, ctx) {
       const last = [...state.committed, ...state.tentative].findLast(({ op, args }) =>
@@ -130,6 +147,15 @@ export const bayouServer = defineAgent({
       ctx.answer({ type: "found", url, seen: url === "ERR_DEP" ? {} : seen });
     },
   },
+  onTimer: {
+    antiEntropy(state, ctx) {
+      for (const peer of state.connections) {
+        if (state.unconfirmed.has(peer)) ctx.sendTo(peer, { type: "connect" });
+        else summarize(state, [peer], ctx);
+      }
+      ctx.setTimer("antiEntropy", antiEntropyMs);
+    },
+  },
   onDevice: {
     terminal(state, event, ctx) {
       if (event.type === "eof") return;
@@ -137,6 +163,7 @@ export const bayouServer = defineAgent({
       if (verb === "createConn") {
         for (const peer of ids.map(agentId)) {
           state.connections.add(peer);
+          state.unconfirmed.add(peer);
           ctx.sendTo(peer, { type: "connect" });
         }
       } else if (verb === "breakConn") {
@@ -237,12 +264,10 @@ export const bayouClient = defineAgent({
       const [verb, song = ""] = words;
       const server = agentId(words.at(-1) ?? "");
       const after = Object.fromEntries(seen);
-      // A change that is repeated would be another write.
-      const once = { retryMs: Infinity };
       if (verb === "get") ctx.askTo(server, { type: "read", song, after });
       else if (verb === "add" || verb === "delete") {
         const op = verb === "add" ? "PUT" : "DELETE";
-        ctx.askTo(server, { type: "change", op, args: words.slice(1, -1), after }, once);
+        ctx.askTo(server, { type: "change", op, args: words.slice(1, -1), after });
       }
     },
   },

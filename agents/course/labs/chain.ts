@@ -13,8 +13,11 @@ import type { AgentId } from "../../../core/id.ts";
 import { crash } from "./crash_point.ts";
 
 const beatMs = 100;
-/** After this long without a beat, a replica is taken to be down. */
-const upMs = 600;
+/**
+ * A replica takes another to be down after this many of its own beats without an answer. By the
+ * clock, a replica that was paused would take all others to be down.
+ */
+const upBeats = 6;
 
 const count = z.int().min(0);
 /** Adds a song, or deletes it if there is no URL. */
@@ -40,7 +43,8 @@ const parts = {
     updates: new Array<Change>(),
     /** How many of them are known to have reached the tail. */
     acknowledged: 0,
-    /** When each replica was last heard. */
+    beats: 0,
+    /** The value of `beats` when each replica was last heard. */
     heard: new Map<AgentId, number>(),
     crashesAfter: undefined as "crashAfterReceiving" | "crashAfterSending" | undefined,
   }),
@@ -61,7 +65,7 @@ export const chainReplica = defineAgent({
     },
     acknowledged: (state, { count }, ctx) => acknowledgeUpdates(state, count, ctx),
     beat(state, { received, acknowledged }, ctx) {
-      state.heard.set(ctx.from, ctx.now);
+      state.heard.set(ctx.from, state.beats);
       if (ctx.from !== neighbour(state, ctx, -1)) return;
       // Section 3.2: the successor of a failed replica may lack what that one did not pass on.
       resend(state, received, ctx);
@@ -74,6 +78,7 @@ export const chainReplica = defineAgent({
   },
   onTimer: {
     beat(state, ctx) {
+      state.beats++;
       // Section 3.2.2: what the new tail has, has reached the tail.
       if (neighbour(state, ctx, -1) === undefined) {
         acknowledgeUpdates(state, state.updates.length, ctx);
@@ -109,9 +114,9 @@ function resend({ updates }: Replica, count: number, ctx: Ctx): void {
 }
 
 /** The next replica that is up: the successor for -1, the predecessor for 1. Replicas are numbered from the tail. */
-function neighbour({ heard }: Replica, ctx: Ctx, direction: 1 | -1): AgentId | undefined {
+function neighbour({ heard, beats }: Replica, ctx: Ctx, direction: 1 | -1): AgentId | undefined {
   const distance = (replica: AgentId) => direction * (Number(replica) - Number(ctx.self));
-  return [...heard].filter(([replica, at]) => at > ctx.now - upMs && distance(replica) > 0)
+  return [...heard].filter(([replica, at]) => at > beats - upBeats && distance(replica) > 0)
     .map(([replica]) => replica).sort((a, b) => distance(a) - distance(b))[0];
 }
 

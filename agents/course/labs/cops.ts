@@ -46,6 +46,8 @@ const serverParts = {
     clusters: 1,
     partitions: 1,
     time: 0,
+    /** The version of each put, by client and request, so that a retry is not another write. */
+    puts: new Map<string, number>(),
     values: new Map<string, Pick<Write, "value" | "version">>(),
     /** Writes of other clusters, and the checks that they still wait for. */
     waiting: new Map<Write, Set<number>>(),
@@ -61,8 +63,12 @@ export const copsServer = defineAgent({
   type: "cops_server",
   doc: "A server of the course's COPS: one partition of one cluster.",
   on: {
-    put(state, { key, value, putId, after }, ctx) {
+    put(state, { id, key, value, putId, after }, ctx) {
+      const request = `${ctx.from} ${id}`;
+      const earlier = state.puts.get(request);
+      if (earlier !== undefined) return ctx.answer({ type: "putDone", version: earlier });
       const version = ++state.time * timeUnit + Number(ctx.self);
+      state.puts.set(request, version);
       commit(state, { key, value, version });
       ctx.answer({ type: "putDone", version });
       const write = JSON.stringify({ key, value, version, after });
@@ -168,8 +174,7 @@ export const copsClient = defineAgent({
       } else if (verb === "get") ctx.askTo(server, { type: "get", key });
       else if (verb === "put") {
         const after = Object.fromEntries(state.after);
-        // A write that is repeated would be another one.
-        ctx.askTo(server, { type: "put", key, value, putId, after }, { retryMs: Infinity });
+        ctx.askTo(server, { type: "put", key, value, putId, after });
       }
     },
   },

@@ -18,8 +18,8 @@ type Ballot = DeepReadonly<z.infer<typeof ballot>>;
 type Message = DeepReadonly<z.infer<typeof message>>;
 type PValue = DeepReadonly<z.infer<typeof pvalue>>;
 
-/** A peer that has not answered by then is down. */
-const learnMsMax = 2000;
+/** How often a server asks the others for decisions that it has missed. */
+const learnMs = 500;
 
 /** Fills a slot for which a dead leader has left no value. */
 const nothing: Message = { id: "", text: "" };
@@ -57,7 +57,7 @@ const parts = {
     decisions: z.object({ id: z.number(), decided: z.array(z.object({ slot, message })) }),
   },
   routes: ["all"],
-  timers: ["patience"],
+  timers: ["patience", "learn"],
   devices: ["terminal", "process"],
   asks: { learn: "decisions" },
   record: z.discriminatedUnion("kind", [
@@ -90,12 +90,7 @@ export const paxosChat = defineAgent({
       durable.accepted.set(record.pvalue.slot, record.pvalue);
     }
   },
-  start({ durable }, ctx) {
-    const question = { type: "learn", after: lastOf(durable) } as const;
-    for (const server of ctx.targets("all")) {
-      if (server !== ctx.self) ctx.askTo(server, question, { timeoutMs: learnMsMax });
-    }
-  },
+  start: (_state, ctx) => ctx.setTimer("learn", 0),
   on: {
     p1a(state, { ballot, after }, ctx) {
       if (isLater(ballot, state.durable.promised)) ctx.append({ kind: "promised", ballot });
@@ -131,7 +126,7 @@ export const paxosChat = defineAgent({
     decision(state, { slot, message }, ctx) {
       decide(state, slot, message, ctx);
       const after = lastOf(state.durable);
-      if (after < slot) ctx.askTo(ctx.from, { type: "learn", after }, { timeoutMs: learnMsMax });
+      if (after < slot) ctx.askTo(ctx.from, { type: "learn", after }, { timeoutMs: learnMs });
     },
     learn({ durable: { decided } }, { after }, ctx) {
       const later = [...decided].filter(([slot]) => slot > after);
@@ -147,6 +142,13 @@ export const paxosChat = defineAgent({
     },
   },
   onTimer: {
+    learn({ durable }, ctx) {
+      const question = { type: "learn", after: lastOf(durable) } as const;
+      for (const server of ctx.targets("all")) {
+        if (server !== ctx.self) ctx.askTo(server, question, { timeoutMs: learnMs });
+      }
+      ctx.setTimer("learn", learnMs);
+    },
     patience(state, ctx) {
       state.lead = undefined;
       scout(state, ctx);
