@@ -2,14 +2,20 @@
 // for a minute. Linux refuses a listener with that option, such as ours, only if the earlier server lacked it, so other
 // servers never wait.
 
-import { unlessThrown } from "../core/error.ts";
 import { accepts } from "./conversation.ts";
+import { readProc } from "./threads.ts";
 import { until } from "./wait.ts";
 
-/** TIME_WAIT lasts 60 s on Linux, and its timers are coarse. */
-export const busyMsMax = 75_000;
+/** How long TIME_WAIT lasts on Linux. */
+export const timeWaitMs = 60_000;
+
+/** The timers of TIME_WAIT are coarse. */
+export const busyMsMax = timeWaitMs + 15_000;
 
 const poll = { firstMs: 250, factor: 1, mostMs: 250 };
+
+/** The ports for links that the handout suggests: 20000 + ID. */
+const isSuggested = (port: number) => port >= 20_000 && port < 20_010;
 
 /** What is known about the ports of the servers' links, which no script names. */
 export interface LinkClues {
@@ -17,14 +23,17 @@ export interface LinkClues {
   readonly before: readonly number[];
   /** Whether a server has said that its port is in use. Any program may have left it, such as the last submission. */
   readonly wasRefused: boolean;
+  /** Whether the ports in `before` may still be closing, and so fail a server that says nothing. */
+  readonly isEarly?: boolean;
 }
 
 /** The ports without a listener on which a server may fail to listen: of those that a script names, and of links. */
 export async function busyPorts(named: readonly number[], clues: LinkClues): Promise<number[]> {
-  const closing = closingPorts();
-  const busy = new Set(
-    closing.filter((port) => clues.wasRefused || !clues.before.includes(port) && isTaken(port)),
-  );
+  const mayBlock = (port: number) =>
+    clues.before.includes(port)
+      ? clues.isEarly && (named.includes(port) || isSuggested(port))
+      : isTaken(port);
+  const busy = new Set(closingPorts().filter((port) => clues.wasRefused || mayBlock(port)));
   for (const port of named) if (isTaken(port) && !await accepts(port)) busy.add(port);
   return [...busy];
 }
@@ -48,21 +57,16 @@ export function isTaken(port: number): boolean {
 
 /** The ports that programs chose themselves, and that have only connections which no process owns any more. */
 export function closingPorts(): number[] {
-  const [chosenFrom = 0, chosenTo = 0] = read("/proc/sys/net/ipv4/ip_local_port_range").split(/\s+/)
+  const [chosenFrom = 0, chosenTo = 0] = readProc("sys/net/ipv4/ip_local_port_range").split(/\s+/)
     .map(Number);
   const closing = new Set<number>();
   const owned = new Set<number>();
   // The thread may have a network of its own; see jail.ts.
-  const tables = read("/proc/thread-self/net/tcp") + read("/proc/thread-self/net/tcp6");
+  const tables = readProc("thread-self/net/tcp") + readProc("thread-self/net/tcp6");
   for (const row of tables.split("\n")) {
     const [, local = "", , , , , , , , inode] = row.trim().split(/\s+/);
     const port = parseInt(local.split(":")[1] ?? "", 16);
     if (port < chosenFrom || port > chosenTo) (inode === "0" ? closing : owned).add(port);
   }
   return [...closing.difference(owned)];
-}
-
-function read(file: string): string {
-  // Only Linux has these files.
-  return unlessThrown(() => Deno.readTextFileSync(file)) ?? "";
 }

@@ -1,5 +1,6 @@
-// Scripts of the chatroom that are drawn from a seed, with the output that they must give. A secret seed gives each
-// submission scripts of its own, so an answer that was written down for one is wrong for another.
+// Scripts of the chatroom that are drawn from a seed, with the output that they must give. With a
+// secret seed, all submissions meet the same events, so that a bug costs every student the same.
+// Only the messages differ, so an answer that was written down for one is wrong for another.
 
 import { join } from "@std/path";
 import { createHmac } from "node:crypto";
@@ -40,12 +41,12 @@ const words = [
 ];
 
 /**
- * The number that a seed stands for.
+ * The script that a seed stands for.
  *
  * @throws {Error} if it needs a secret that is missing.
  */
-export async function numberOf(seed: ScriptSeed, origin: SeedOrigin): Promise<bigint> {
-  if (seed !== "secret") return BigInt(seed);
+export async function scriptOf(seed: ScriptSeed, origin: SeedOrigin): Promise<DrawnScript> {
+  if (seed !== "secret") return drawScript(BigInt(seed));
   const file = join(origin.folder, secretFile);
   const secret = await Deno.readTextFile(file).catch(() => "");
   if (secret.trim().length < secretLengthMin) {
@@ -54,8 +55,28 @@ export async function numberOf(seed: ScriptSeed, origin: SeedOrigin): Promise<bi
         `${JSON.stringify(file)} with at least ${secretLengthMin} random characters`,
     );
   }
-  const text = JSON.stringify([origin.submission, origin.test]);
-  return createHmac("sha256", secret.trim()).update(text).digest().readBigUInt64BE();
+  const hash = (...names: string[]) =>
+    createHmac("sha256", secret.trim()).update(JSON.stringify(names)).digest();
+  const tag = hash(origin.submission, origin.test).toString("hex", 0, 4);
+  return drawSecretScript(hash(origin.test).readBigUInt64BE(), tag);
+}
+
+/** Draws a script in which two of three servers crash and return. Each message ends in `tag`. */
+function drawSecretScript(seed: bigint, tag: string): DrawnScript {
+  const random = seededRandom(seed);
+  const room = new Chatroom(3);
+  const chat = (sender: number) => {
+    room.broadcast(sender, `${pick(random, words)} ${tag}`);
+    for (const id of room.running) room.ask({ alive: id, get: id });
+  };
+  // Many servers dial only the lower ids, or only the higher ones, so both ends must return.
+  for (const id of random() < 0.5 ? [0, 2] : [2, 0]) {
+    room.crash(id);
+    chat(2 - id);
+    room.start(id);
+    chat(1);
+  }
+  return room.drawn;
 }
 
 /**
@@ -69,33 +90,56 @@ export async function numberOf(seed: ScriptSeed, origin: SeedOrigin): Promise<bi
 export function drawScript(seed: bigint): DrawnScript {
   const random = seededRandom(seed);
   const count = randomInteger(random, 2, 3);
-  const script: string[] = [];
-  const expected: string[] = [];
-  /** The messages of each running server. */
-  const running = new Map<number, string[]>();
-  const start = (id: number) => {
-    script.push(`${id} start ${count} ${firstPort + id}`);
-    running.set(id, []);
-  };
-  const any = () => pick(random, [...running.keys()]) ?? 0;
-  for (let id = 0; id < count; id++) start(id);
+  const room = new Chatroom(count);
+  const any = () => pick(random, room.running) ?? 0;
   for (let round = 0; round < rounds; round++) {
-    const down = [...Array(count).keys()].filter((id) => !running.has(id));
-    if (down.length > 0 && random() < 0.5) start(pick(random, down) ?? 0);
-    else if (running.size > 1 && random() < 0.5) {
-      const id = any();
-      script.push(`${id} crash`);
-      running.delete(id);
-    }
+    const down = [...Array(count).keys()].filter((id) => !room.running.includes(id));
+    if (down.length > 0 && random() < 0.5) room.start(pick(random, down) ?? 0);
+    else if (room.running.length > 1 && random() < 0.5) room.crash(any());
     const text = pick(random, words) ?? "";
-    script.push(`${any()} broadcast ${text}`, `sleep ${sleepMs}`);
-    for (const messages of running.values()) messages.push(text);
-    const id = any();
-    script.push(`${any()} alive`, `${id} get`);
-    expected.push(
-      `alive ${[...running.keys()].sort().join(",")}`,
-      `messages ${running.get(id)?.join(",")}`,
-    );
+    room.broadcast(any(), text);
+    room.ask({ get: any(), alive: any() });
   }
-  return { script: `${script.join("\n")}\n`, expected: expected.join("\n") };
+  return room.drawn;
+}
+
+/** A model of correct servers, which records its commands and their answers. */
+class Chatroom {
+  readonly #script: string[] = [];
+  readonly #expected: string[] = [];
+  /** The messages of each running server. */
+  readonly #messages = new Map<number, string[]>();
+
+  constructor(readonly count: number) {
+    for (let id = 0; id < count; id++) this.start(id);
+  }
+
+  get running(): number[] {
+    return [...this.#messages.keys()];
+  }
+
+  get drawn(): DrawnScript {
+    return { script: `${this.#script.join("\n")}\n`, expected: this.#expected.join("\n") };
+  }
+
+  start(id: number): void {
+    this.#script.push(`${id} start ${this.count} ${firstPort + id}`);
+    this.#messages.set(id, []);
+  }
+
+  crash(id: number): void {
+    this.#script.push(`${id} crash`);
+    this.#messages.delete(id);
+  }
+
+  broadcast(id: number, text: string): void {
+    this.#script.push(`${id} broadcast ${text}`, `sleep ${sleepMs}`);
+    for (const messages of this.#messages.values()) messages.push(text);
+  }
+
+  /** Asks one server who is alive, and one for its messages. */
+  ask({ alive, get }: { readonly alive: number; readonly get: number }): void {
+    this.#script.push(`${alive} alive`, `${get} get`);
+    this.#expected.push(`alive ${this.running.sort()}`, `messages ${this.#messages.get(get)}`);
+  }
 }

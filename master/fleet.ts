@@ -36,8 +36,8 @@ export class Fleet {
   readonly #onLine: LineListener;
   // Keyed by the names as the script spells them, as in the original.
   readonly #servers = new Map<string, Server>();
-  /** The earlier servers of labs, under the names of others. */
-  readonly #replaced: Server[] = [];
+  /** Every server in the order of the starts, including those that a restart has replaced. */
+  readonly #started: Server[] = [];
   readonly #noted = new Set<string>();
 
   constructor(options: FleetOptions, run: ScriptRun, onLine: LineListener) {
@@ -92,7 +92,6 @@ export class Fleet {
     }
     const before = this.#servers.get(name);
     if (!isLab) await before?.kill();
-    else if (before !== undefined) this.#replaced.push(before);
     const launch = this.#options.launcher.launch(this.#launchOf(command, canonical, port));
     // Foreign servers may take this long to notice a crash. Some that have dropped a server from their lists still
     // crash when it returns.
@@ -111,6 +110,7 @@ export class Fleet {
       note: (text) => this.#noteOnce(`${title} ${text}`),
     });
     this.#servers.set(name, server);
+    this.#started.push(server);
     if (command.port === undefined) note(`${title} takes commands on port ${port}`);
     return server;
   }
@@ -147,7 +147,10 @@ export class Fleet {
       }
       problems.push(`${title} accepts connections on port ${port} again, after its crash`);
     }
-    await Promise.all([...this.#replaced, ...this.all].map((server) => server.kill()));
+    await Promise.all(this.#started.map((server) => server.kill()));
+    for (const server of this.#started) {
+      this.#run.keepErrorOutput(server.title, await server.lastOutput());
+    }
     for (const problem of await this.#options.launcher.finish?.() ?? []) {
       this.#options.note(problem);
     }

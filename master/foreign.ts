@@ -4,6 +4,7 @@
 
 import { basename, dirname, join, resolve } from "@std/path";
 import { quote } from "../core/config/wording.ts";
+import { FairClock } from "./fair_clock.ts";
 import type { Jail } from "./jail.ts";
 import {
   describeEnd,
@@ -207,7 +208,9 @@ async function runContractScript(
     supervised: false,
     // Compilers print errors on either output.
   }, { onLine: () => {} });
-  const exit = await within(script.returned, msMax, { signal });
+  using clock = new FairClock();
+  clock.watch(script.pid, false);
+  const exit = await within(script.returned, msMax, { signal, clock });
   const output = exit?.signal === null && isFine(exit.code) ? undefined : await script.lastOutput();
   await script.kill();
   await jail?.sweep();

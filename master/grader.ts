@@ -6,17 +6,19 @@ import { quote } from "../core/config/wording.ts";
 import { assert, messageOf } from "../core/error.ts";
 import { compareBytes } from "../core/id.ts";
 import { asInCode } from "../core/text/option_name.ts";
-import { busyMsMax, busyPorts, closingPorts, type LinkClues, untilFree } from "./busy_ports.ts";
+import { busyMsMax, busyPorts, closingPorts, timeWaitMs, untilFree } from "./busy_ports.ts";
 import type { DiffLine } from "./diff.ts";
-import { drawScript, numberOf } from "./drawn_script.ts";
+import { scriptOf } from "./drawn_script.ts";
 import { comparable, compare } from "./expected.ts";
+import { FairClock, spareCapacity } from "./fair_clock.ts";
 import { LabMaster } from "./lab_master.ts";
 import type { Lab } from "./labs.ts";
 import { Master } from "./master.ts";
-import type { Platform } from "./platform.ts";
+import { fairMachine, type Platform, thisMachine } from "./platform.ts";
 import type { Worth } from "./points.ts";
 import { PortBlock } from "./port_block.ts";
 import { type Launcher, temporaryFolder } from "./process.ts";
+import { type Attempt, retryUnderLoad } from "./retry.ts";
 import type { Outcome, Question } from "./script_run.ts";
 import {
   findTests,
@@ -52,6 +54,8 @@ interface Original {
   readonly files: ChangeTimes;
   /** Those in TIME_WAIT. */
   readonly ports: readonly number[];
+  /** When those ports will have left TIME_WAIT. */
+  readonly portsFreeAt: number;
 }
 
 type Test = FoundTest & ReadTest;
@@ -66,6 +70,8 @@ const labAnswerMs = [10_000, 30_000] as const;
 const excessLengthMax = 1024 * 1024;
 const notesMax = 10_000;
 const namedMax = 5;
+const bindFailure =
+  /address (already )?in use|E?ADDRINUSE|\bbind\S* (fail|error)|(not|n't|to|on) bind/i;
 
 /**
  * Grades all tests of a folder. They run side by side only if the launcher's servers can move to other ports.
@@ -102,6 +108,7 @@ export async function gradeFolder(folder: string, options: GradeOptions): Promis
   const original: Original = {
     files: await changeTimes(options.launcher),
     ports: options.launcher.needsPauses === true ? closingPorts() : [],
+    portsFreeAt: performance.now() + timeWaitMs,
   };
   const openJob = (): Job | undefined => {
     const block = options.launcher.linkPorts && PortBlock.claim();
@@ -141,8 +148,12 @@ async function gradeInBlock(
   options: GradeOptions,
   block: PortBlock,
 ): Promise<TestRun | undefined> {
-  const { launcher, platform, refused } = block.move(options.launcher);
-  const moved = { launcher, platform: () => platform, signal: either(refused, options.signal) };
+  using clock = new FairClock();
+  // On a quiet machine servers wait only for those of other jobs, which must not extend each pause.
+  const machine = spareCapacity() < 1 ? fairMachine(clock) : thisMachine;
+  const { launcher, platform, refused } = block.move(options.launcher, machine);
+  const signal = either(clock.signal, either(refused, options.signal));
+  const moved = { launcher, platform: () => platform, signal };
   const run = await runTest(test, { ...options, ...moved }, "beside");
   return refused.aborted ? undefined : run;
 }
@@ -156,7 +167,7 @@ export async function readTests(
   const worth = await readPoints(folder, [...scripts, ...simulations].map(({ name }) => name));
   for (const [test, { seed }] of worth) {
     if (seed === undefined) continue;
-    const drawn = drawScript(await numberOf(seed, { folder, test, submission }));
+    const drawn = await scriptOf(seed, { folder, test, submission });
     scripts.push({ name: test, input: join(folder, pointsFile), drawn });
   }
   scripts.sort((a, b) => compareBytes(a.name, b.name));
@@ -181,26 +192,28 @@ async function gradeTest(
   original: Original,
 ): Promise<TestRun> {
   const { launcher, signal } = options;
-  const first = await runTest(test, options, "quick");
-  const ran = first.actual !== undefined;
-  if (first.verdict === "correct" || !ran || signal?.aborted) return first;
-  if (launcher.needsPauses !== true) return await passOfLaterYears(test, options) ?? first;
+  if (launcher.needsPauses !== true) {
+    const run = await retryUnderLoad(() => runAlone(test, options, "quick"), options);
+    return isFinal(run, signal) ? run : await passOfLaterYears(test, options) ?? run;
+  }
+  const earlier = await runAlone(test, options, "quick");
+  const first = earlier.run;
+  if (isFinal(first, signal)) return first;
   const { verdict, faults, diff } = first;
   const firstRun = { verdict, faults, ...diff && { diff } };
-  const wasRefused = faults.some((problem) =>
-    /address (already )?in use|EADDRINUSE/i.test(problem)
-  );
-  const busy = await waitForPorts(test, { before: original.ports, wasRefused }, options);
-  if (busy.length > 0) {
-    const why = `Cannot run it again: port ${busy.join(", ")} is still in use`;
-    return { ...plainRun(test.name, "ungraded", first.ms, why), firstRun };
-  }
   const before = await changeTimes(launcher);
-  const second = await runTest(test, options, "pauses");
+  let latest = earlier;
+  const second = await retryUnderLoad(async () => {
+    const busy = await waitForPorts(test, latest.run, original, options);
+    if (busy.length === 0) return latest = await runAlone(test, options, "pauses");
+    const why = `Cannot run it again: port ${busy.join(", ")} is still in use`;
+    return { run: plainRun(test.name, "ungraded", 0, why), contention: "none" };
+  }, { ...options, earlier });
+  if (latest === earlier) return { ...second, ms: first.ms, firstRun };
   const note =
     `Run again with the full pauses of the original master; without them: ${first.verdict}`;
   const notes = [note, ...second.notes];
-  const result = { ...second, runs: 2, ms: first.ms + second.ms, notes, firstRun };
+  const result = { ...second, runs: 1 + second.runs, ms: first.ms + second.ms, notes, firstRun };
   if (second.verdict === "correct") return result;
   const after = await changeTimes(launcher);
   // The files that this run has found, and that servers have written, in this run or since the first.
@@ -210,11 +223,28 @@ async function gradeTest(
   return kept.length === 0 ? result : { ...result, faults: [...result.faults, describeKept(kept)] };
 }
 
+/** Whether another run cannot change the verdict. */
+function isFinal({ verdict, actual }: TestRun, signal: AbortSignal | undefined): boolean {
+  return verdict === "correct" || actual === undefined || signal?.aborted === true;
+}
+
+/** Runs a test while no other one runs, and measures what other programs do to it. */
+async function runAlone(test: Test, options: GradeOptions, mode: Mode): Promise<Attempt> {
+  using clock = new FairClock();
+  const { platform = () => fairMachine(clock) } = options;
+  const signal = either(clock.signal, options.signal);
+  const run = await runTest(test, { ...options, platform, signal }, mode);
+  return { run, contention: clock.contention };
+}
+
 /** Ovid's own servers follow the rules of a lab's first year. A script that fails with them may be of a later one. */
 async function passOfLaterYears(test: Test, options: GradeOptions): Promise<TestRun | undefined> {
   const later = test.lab?.later;
   if (later === undefined || !later.differs.test(test.script)) return undefined;
-  const run = await runTest({ ...test, lab: later.lab }, options, "quick");
+  const run = await retryUnderLoad(
+    () => runAlone({ ...test, lab: later.lab }, options, "quick"),
+    options,
+  );
   const { nameOption = asInCode } = options;
   const note = `It passes with the servers of ${nameOption("lab", later.lab.name)}`;
   return run.verdict === "correct" ? { ...run, notes: [note, ...run.notes] } : undefined;
@@ -223,12 +253,17 @@ async function passOfLaterYears(test: Test, options: GradeOptions): Promise<Test
 /** Waits for the ports that earlier runs have left in TIME_WAIT. Returns those of the script that stay in use. */
 async function waitForPorts(
   { name, script }: Test,
-  clues: LinkClues,
+  { faults }: TestRun,
+  { ports, portsFreeAt }: Original,
   { portOffset = 0, onWait, signal }: GradeOptions,
 ): Promise<number[]> {
   const starts = script.matchAll(/^(?:\S+ start\w*|addReplica)(?: \d+)* (\d+)$/gm);
   const named = Array.from(starts, ([, port]) => Number(port) + portOffset);
-  const busy = await busyPorts(named, clues);
+  const busy = await busyPorts(named, {
+    before: ports,
+    wasRefused: faults.some((text) => bindFailure.test(text)),
+    isEarly: performance.now() < portsFreeAt,
+  });
   if (busy.length === 0) return [];
   onWait?.(
     `${name} waits up to ${busyMsMax / 1000} s for port ${busy.join(", ")}, which is in ` +
@@ -251,9 +286,9 @@ async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<T
   const start = performance.now();
   const ms = () => performance.now() - start;
   const notes: string[] = [];
-  const failure = (verdict: Verdict, why: string) => ({
-    ...plainRun(test.name, verdict, ms(), why),
-    notes: [...notes, why],
+  const failure = (verdict: Verdict, ...why: string[]) => ({
+    ...plainRun(test.name, verdict, ms(), ...why),
+    notes: [...notes, ...why],
   });
   try {
     const { script, lab, expected: { written: expected, meant } } = test;
@@ -267,6 +302,7 @@ async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<T
       return failure(
         "error",
         `Ended after ${lengthMax} characters of output, the last line being ${last}`,
+        ...outcome.errorOutputs,
       );
     }
     const actual = comparable(output.lines.join("\n"));
@@ -277,10 +313,11 @@ async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<T
     const verdict = verdictOf(outcome, isRight, isConclusive);
     // The user has no file with a script that was drawn.
     const drawn = test.drawn === undefined ? [] : [`The script:\n${script.trimEnd()}`];
+    const clues = verdict === "correct" ? [] : [...outcome.errorOutputs, ...drawn];
     const result = {
       ...plainRun(test.name, verdict, ms()),
-      faults: verdict === "correct" ? [] : [...outcome.faults, ...drawn],
-      notes,
+      faults: verdict === "correct" ? [] : [...outcome.faults, ...clues],
+      notes: [...notes, ...clues],
       expected,
       actual,
     };
@@ -300,7 +337,7 @@ function verdictOf(
 ): Verdict {
   if (hindered) return "ungraded";
   if (same && isConclusive && ended !== "signal") return "correct";
-  if (ended === "timeout") return "timeout";
+  if (ended !== "script") return "timeout";
   if (!same) return "wrong";
   return faults.length > 0 ? "error" : "correct";
 }

@@ -2,6 +2,7 @@
 
 import { type Clock, systemClock } from "../transport/clock.ts";
 import { dialMaster, type ServerConnection } from "./conversation.ts";
+import type { FairClock } from "./fair_clock.ts";
 import {
   type LaunchCommand,
   type ProcessOptions,
@@ -30,3 +31,17 @@ export const thisMachine: Platform = {
     return listener.addr.port;
   },
 };
+
+/** This machine, with a clock that watches its servers. */
+export function fairMachine(clock: FairClock): Platform {
+  return {
+    ...thisMachine,
+    clock,
+    start(command, options) {
+      const server = new RealProcess(command, options);
+      clock.watch(server.pid, command.supervised);
+      return server;
+    },
+    dial: (port, hostname) => dialMaster(port, hostname, clock),
+  };
+}

@@ -131,6 +131,10 @@ export class RealProcess {
     } else if (onLine !== undefined) this.#outputs.push(new Output(child.stdout, options));
   }
 
+  get pid(): number {
+    return this.#child.pid;
+  }
+
   /** The end of its standard error output. */
   lastOutput(): Promise<string> {
     return this.#errors.last();

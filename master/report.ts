@@ -103,7 +103,8 @@ export function formatResult(result: TestRun, style: ReportStyle): string {
   const { name, verdict, runs, ms, faults, notes, diff, warnings = [] } = result;
   const paint = style.colour ? (verdict === "correct" ? green : red) : String;
   const said = style.verbose ? notes : verdict === "correct" ? [] : faults;
-  const late = verdict === "correct" && runs > 1 ? ", at the second run" : "";
+  const lastRun = runs === 2 ? "the second run" : `run ${runs}`;
+  const late = verdict === "correct" && runs > 1 ? `, at ${lastRun}` : "";
   return [
     `${printable(name)} ${paint(verdict)}${late} (${seconds(ms)})`,
     ...warnings.map((text) => `  warning: ${printable(text)}`),

@@ -6,7 +6,7 @@ import { type Worth, worthDefault } from "./points.ts";
 import { plainRun, type Report, type Skipped, type TestResult, type TestRun } from "./report.ts";
 import { timeoutMsDefault } from "./script_run.ts";
 import { earned, type FoundTest } from "./suite.ts";
-import { either } from "./wait.ts";
+import { either, until } from "./wait.ts";
 
 /** What has happened to the test at `index`. */
 export type Step =
@@ -32,6 +32,8 @@ export interface ScheduleOptions {
   readonly timeoutMs?: number | undefined;
   /** How many tests may run at once; one by default. */
   readonly jobs?: number | undefined;
+  /** The share of the jobs that may begin a test now, above 0; by default all. */
+  readonly capacity?: (() => number) | undefined;
   readonly onProgress?: (progress: Progress) => void;
   /** Called after each test with a report on all: those that have not ended yet are ungraded. */
   readonly onReport?: (report: Report) => void;
@@ -62,6 +64,8 @@ export interface Grading extends ScheduleOptions {
   /** Undefined if there is no room for another job. */
   readonly openJob: () => Job | undefined;
 }
+
+const capacityPoll = { firstMs: 10, factor: 4, mostMs: 2000 };
 
 /** A run with its points. */
 export function weigh(run: TestRun, worth: ReadonlyMap<string, Worth>): TestResult {
@@ -110,19 +114,27 @@ export class Schedule {
     const wanted = Math.min(this.#grading.jobs ?? 1, this.#found.length);
     if (wanted < 2) return;
     const jobs = Array.from({ length: wanted }).flatMap(() => this.#grading.openJob() ?? []);
-    // All jobs draw from this one iterator.
-    const queue = this.#found.entries();
+    // All jobs draw from this one queue.
+    const queue = [...this.#found.entries()];
     // An error in one job ends the others, which must first end their servers.
     await Promise.all(
-      jobs.map((job) => this.#work(job, queue).catch((error) => this.#failure.abort(error))),
+      jobs.map((job, rank) =>
+        this.#work(job, rank / jobs.length, queue).catch((error) => this.#failure.abort(error))
+      ),
     );
     this.#failure.signal.throwIfAborted();
   }
 
-  async #work(job: Job, queue: Iterable<[number, FoundTest]>): Promise<void> {
+  /** Runs tests of the queue, whenever the capacity is above `threshold`. */
+  async #work(job: Job, threshold: number, queue: [number, FoundTest][]): Promise<void> {
     using _ = job;
-    for (const [index, test] of queue) {
-      if (this.#signal.aborted) return;
+    const { capacity = () => 1 } = this.#grading;
+    const mayGoOn = () => queue.length === 0 || capacity() > threshold;
+    while (true) {
+      if (!mayGoOn()) await until(mayGoOn, Infinity, capacityPoll, { signal: this.#signal });
+      const next = queue.shift();
+      if (next === undefined || this.#signal.aborted) return;
+      const [index, test] = next;
       const run = await this.#attempt(index, test, job.grade);
       if (this.#signal.aborted) return;
       if (run?.verdict === "correct") {

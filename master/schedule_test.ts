@@ -47,6 +47,15 @@ Deno.test("Schedule runs as many tests as it has jobs, and passes results on in 
   assertEquals([ended, closed.length], [["a", "b", "c"], 2]);
 });
 
+Deno.test("Schedule begins fewer tests while the machine is busy", async () => {
+  const { running, end, report } = begin("abcd", { jobs: 4, capacity: () => 0.3 });
+  assertEquals(running(), ["a beside", "b beside"]);
+  await end("b", "correct");
+  assertEquals(running(), ["a beside", "c beside"]);
+  for (const name of "acd") await end(name, "correct");
+  assertEquals((await report).tests.length, 4);
+});
+
 Deno.test("Schedule takes a failure only from a test that has run alone", async () => {
   const { running, end, reports, report } = begin("abcd", { jobs: 4 });
   await end("c", undefined);

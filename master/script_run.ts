@@ -40,6 +40,8 @@ export interface Outcome {
   readonly hindered: boolean;
   /** The problems that were noted and would have crashed or hung the original. */
   readonly faults: readonly string[];
+  /** The end of each server's standard error, below a heading, unless a fault quotes it. */
+  readonly errorOutputs: readonly string[];
 }
 
 export class ScriptRun {
@@ -51,6 +53,7 @@ export class ScriptRun {
   readonly #options: RunOptions;
   readonly #over = new AbortController();
   readonly #faults: string[] = [];
+  readonly #errorOutputs = new Set<string>();
   #ended: Outcome["ended"] = "script";
   #isFlawed = false;
 
@@ -77,6 +80,16 @@ export class ScriptRun {
     this.mistake(text);
   }
 
+  /** Keeps the end of a server's standard error for the report of a failure. */
+  keepErrorOutput(title: string, output: string): void {
+    const indented = output.replaceAll(/^/gm, "  ");
+    const isQuoted = this.#faults.some((fault) =>
+      fault.includes(title) && (fault.endsWith(output) || fault.endsWith(indented))
+    );
+    if (output === "" || isQuoted) return;
+    this.#errorOutputs.add(`${title} wrote to standard error:\n${indented}`);
+  }
+
   end(how: "script" | "timeout"): void {
     if (!this.signal.aborted) this.#ended = how;
     this.#over.abort();
@@ -85,6 +98,7 @@ export class ScriptRun {
   get outcome(): Outcome {
     const ended = this.#options.signal?.aborted ? "signal" : this.#ended;
     const exitCode = { script: this.#isFlawed ? 1 : 0, timeout: 124, signal: 130 }[ended];
-    return { ended, exitCode, hindered: this.hindered, faults: this.#faults };
+    const errorOutputs = [...this.#errorOutputs];
+    return { ended, exitCode, hindered: this.hindered, faults: this.#faults, errorOutputs };
   }
 }

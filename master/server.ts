@@ -9,7 +9,7 @@ import {
 } from "./conversation.ts";
 import type { ServerProcess } from "./process.ts";
 import type { ScriptRun } from "./script_run.ts";
-import { until } from "./wait.ts";
+import { until, within } from "./wait.ts";
 import { wordsOf } from "./script.ts";
 
 export interface ServerOptions extends ConversationEvents {
@@ -137,6 +137,8 @@ export class Server {
   async kill(): Promise<void> {
     // The end that closes first keeps the port busy for a while. So we close first, and any server can start again.
     const closed = this.#conversation?.close();
+    // The socket closes only once its pending read has ended. A blocked write may need the kill.
+    if (closed !== undefined) await within(closed, crashMsMax, { clock: this.#options.run.clock });
     await this.#options.process.kill();
     await closed;
   }

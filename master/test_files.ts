@@ -146,7 +146,7 @@ function labAround(
 async function understand(
   saved: Saved,
   revealed: readonly Saved[],
-  { config, nameOption = asInCode }: ReadOptions,
+  { config, lab: named, nameOption = asInCode }: ReadOptions,
 ): Promise<ReadTest> {
   const { test, input, output } = saved;
   const any = saved.lab ?? labAround(saved, revealed, nameOption);
@@ -171,6 +171,12 @@ async function understand(
   const isEmpty = script.text.trim() === "" && expected.meant !== "";
   if (isEmpty) throw new Error(`${input.name} has no commands, but ${output.name} has answers`);
   const flaws = [...flawsOf(input, script.flaws), ...flawsOf(output, expected.flaws)];
+  const written = revealed.filter((other) => other.test.drawn === undefined).map(({ lab }) => lab);
+  const around = named === undefined ? written : [named];
+  if (test.drawn !== undefined && around.length > 0 && !around.includes("chatroom")) {
+    const why = "A seed draws a script for the chatroom, but these tests are for another lab";
+    flaws.push({ name: input.name, line: 1, why, weight: "unmeetable" });
+  }
   const fatal = flaws.filter(({ weight }) => weight === "fatal");
   const shown = fatal.length > 0 ? fatal : flaws;
   const warnings = shown.slice(0, flawsMax).map(({ name, line, why }) => `${name}:${line}: ${why}`);

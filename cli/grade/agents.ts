@@ -5,6 +5,8 @@ import { basename, dirname, join } from "@std/path";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { messageOf } from "../../core/error.ts";
+import { FairClock } from "../../master/fair_clock.ts";
+import { tooBusy } from "../../master/retry.ts";
 import { isFile } from "../../master/foreign.ts";
 import { temporaryFolder } from "../../master/process.ts";
 import { repeatCommand } from "../../sim/report/repeat_command.ts";
@@ -82,8 +84,10 @@ async function simulate(
 ): Promise<TestRun> {
   const start = performance.now();
   const grid = basename(input);
-  const late = AbortSignal.timeout(timeoutMs);
-  const stop = AbortSignal.any([signal, late]);
+  using clock = new FairClock();
+  const late = new AbortController();
+  const limit = clock.startTimer(timeoutMs, () => late.abort());
+  const stop = AbortSignal.any([signal, late.signal, clock.signal]);
   const flags = ["--runs", `${runs}`, "--until-failure", "--jobs", "1", "--json"];
   let fine = 0;
   let failed: Result | undefined;
@@ -95,22 +99,22 @@ async function simulate(
     if (result.verdict === "fine") fine++;
     // The batch goes on after a history that is too hard to judge, and ends with a failure.
     else if (failed === undefined || failed.verdict === "unknown") failed = result;
-  });
+  }, clock).finally(() => limit.stop());
   const end = (verdict: Verdict, ...problems: string[]) =>
     plainRun(name, verdict, performance.now() - start, ...problems);
   if (failed !== undefined) {
     const verdict = failed.verdict === "unknown" ? "ungraded" : "wrong";
     return isAlone ? end(verdict, await explain(failed, grid, folder, signal)) : end(verdict);
   }
-  if (late.aborted) {
-    return end(
-      "timeout",
-      `It took longer than ${timeoutMs / 1000} s; ${fine} of ${runs} runs were fine`,
-    );
+  if (clock.signal.aborted) return end("ungraded", tooBusy);
+  const progress = `${fine} of ${runs} runs were fine`;
+  const errors = error === "" ? [] : [error];
+  if (late.signal.aborted) {
+    return end("timeout", `It took longer than ${timeoutMs / 1000} s; ${progress}`, ...errors);
   }
   // An agent may have ended the process.
   if (code === exitCodes.fine && fine < runs) {
-    return end("error", `The simulation ended early; ${fine} of ${runs} runs were fine`);
+    return end("error", `The simulation ended early; ${progress}`, ...errors);
   }
   if (code === exitCodes.fine) return end("correct");
   return end(code === exitCodes.failure ? "wrong" : "error", error);
@@ -139,6 +143,7 @@ async function run(
   folder: string,
   signal: AbortSignal,
   read: (line: string) => void,
+  clock?: FairClock,
 ): Promise<{ code: number; error: string }> {
   const { command, args: all } = selfCommand(args);
   const child = new Deno.Command(command, {
@@ -149,6 +154,7 @@ async function run(
     stdout: "piped",
     stderr: "piped",
   }).spawn();
+  clock?.watch(child.pid, false);
   const local = (text: string) =>
     text.replaceAll(`file://${folder}/`, "").replaceAll(`${folder}/`, "");
   let error = "";

@@ -6,6 +6,7 @@ import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { Jail, keepLoopbackOnly } from "../../master/jail.ts";
+import { spareCapacity } from "../../master/fair_clock.ts";
 import { isFile, runBuild } from "../../master/foreign.ts";
 import { gradeFolder, type GradeOptions, reportFailedBuild } from "../../master/grader.ts";
 import { labs } from "../../master/labs.ts";
@@ -54,7 +55,8 @@ could not be graded through no fault of the servers.
 
 Tests run side by side, and are reported in the order of their names. One that does not pass beside others runs again
 alone, and only that verdict counts. With --process they run one at a time, since such servers have fixed ports and
-share a folder.
+share a folder. On a busy machine fewer tests run at once, unless you give --jobs, and time limits leave out the time in
+which servers waited for a processor. A test that the load may have failed runs again, or is not graded.
 
 With --agents, the tests are the grid files below DIR that have a "simulation". Ovid lays the files beside each over a
 copy of FOLDER, which has the agents, and runs it there as ovid sim does. points.json may say how many "runs" (default 100).
@@ -131,6 +133,7 @@ ${labs.map(({ title }) => title).join(", ")}.`,
     const options = {
       ...readOptions(call, jail),
       jobs,
+      capacity: call.value("jobs") === undefined ? spareCapacity : undefined,
       onProgress: showProgress(call, style),
       onReport: save,
       signal: stop.signal,
