@@ -1,6 +1,6 @@
 // Finds the ports that servers of an earlier run have left in TIME_WAIT. A server without SO_REUSEADDR cannot listen there
 // for a minute. Linux refuses a listener with that option, such as ours, only if the earlier server lacked it, so other
-// servers never wait.
+// servers wait at most once, for the ports that the previous submission may have left.
 
 import { accepts } from "./conversation.ts";
 import { readProc } from "./threads.ts";
@@ -14,7 +14,8 @@ export const busyMsMax = timeWaitMs + 15_000;
 
 const poll = { firstMs: 250, factor: 1, mostMs: 250 };
 
-/** The ports for links that the handout suggests: 20000 + ID. */
+// The handout allows links a range of ports, and suggests 20000 + ID.
+const isAllowed = (port: number) => port >= 20_000 && port < 30_000;
 const isSuggested = (port: number) => port >= 20_000 && port < 20_010;
 
 /** What is known about the ports of the servers' links, which no script names. */
@@ -31,7 +32,8 @@ export interface LinkClues {
 export async function busyPorts(named: readonly number[], clues: LinkClues): Promise<number[]> {
   const mayBlock = (port: number) =>
     clues.before.includes(port)
-      ? clues.isEarly && (named.includes(port) || isSuggested(port))
+      ? clues.isEarly &&
+        (named.includes(port) || isSuggested(port) || isAllowed(port) && isTaken(port))
       : isTaken(port);
   const busy = new Set(closingPorts().filter((port) => clues.wasRefused || mayBlock(port)));
   for (const port of named) if (isTaken(port) && !await accepts(port)) busy.add(port);

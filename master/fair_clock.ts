@@ -20,19 +20,29 @@ export interface FairClockOptions {
 const sampleMs = 200;
 /** Threads wait for up to this share of the time on a quiet machine, too. */
 const noiseShare = 0.2;
-/** Servers are starved while they wait for this share of the time, and run for less than that. */
+/** Servers are starved while they wait for more than `waited` of the time, and run below `ran`. */
 const starvedShares = { waited: 0.8, ran: 0.05 };
 /** A shorter loss harms no server: the course allows twice as long to notice a crash. */
 const harmlessMs = 500;
-const starvedMsMax = 30_000;
+/** A run is given up if its servers starve for `starvedMs` before they have run for `ranMs` more. */
+const progressMin = { ranMs: 300, starvedMs: 30_000 };
 /** With more runnable processes than this for each processor, a machine is busy. */
 const competitorsMax = 2;
+const capacityAgeMsMax = 1000;
 
 const newThread: ThreadTimes = { ranMs: 0, waitedMs: 0, isRunnable: false };
 
-/** The share of its jobs that a grader should run now: 1 unless the machine is busy. */
-export function spareCapacity(): number {
-  return Math.min(1, competitorsMax * navigator.hardwareConcurrency / countCompetitors());
+/** Makes a meter for the share of its jobs that a grader should run: 1 on a quiet machine. */
+export function capacityMeter(): () => number {
+  let capacity = 1;
+  let measuredAt = -Infinity;
+  return () => {
+    if (performance.now() - measuredAt > capacityAgeMsMax) {
+      capacity = Math.min(1, competitorsMax * navigator.hardwareConcurrency / countCompetitors());
+      measuredAt = performance.now();
+    }
+    return capacity;
+  };
 }
 
 /** The clock of one run. It is real time until it watches a process. */
@@ -46,6 +56,7 @@ export class FairClock implements Clock, Disposable {
   #sampledAt = Infinity;
   #lostMs = 0;
   #starvedMs = 0;
+  #sinceProgress = { ranMs: 0, starvedMs: 0 };
   #now = 0;
 
   constructor(options: FairClockOptions = {}) {
@@ -103,7 +114,7 @@ export class FairClock implements Clock, Disposable {
   }
 
   #sample(): void {
-    const threads = this.#family.threads();
+    const threads = this.#family.threads(this.#threads);
     const elapsedMs = this.#real.now() - this.#sampledAt;
     // A late sample means that the master itself had to wait.
     let waitedMs = elapsedMs - sampleMs;
@@ -121,7 +132,12 @@ export class FairClock implements Clock, Disposable {
     if (lostMs > noiseShare * elapsedMs) this.#lostMs += lostMs;
     if (lostMs > starvedShares.waited * elapsedMs && ranMs < starvedShares.ran * elapsedMs) {
       this.#starvedMs += lostMs;
+      this.#sinceProgress.starvedMs += lostMs;
     }
-    if (this.#starvedMs > starvedMsMax) this.#giveUp.abort();
+    this.#sinceProgress.ranMs += ranMs;
+    if (this.#sinceProgress.ranMs > progressMin.ranMs) {
+      this.#sinceProgress = { ranMs: 0, starvedMs: 0 };
+    }
+    if (this.#sinceProgress.starvedMs > progressMin.starvedMs) this.#giveUp.abort();
   }
 }

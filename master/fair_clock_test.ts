@@ -42,6 +42,12 @@ Deno.test("FairClock stands still for a server that never gets to run, and gives
   assertEquals(clock.signal.aborted, true);
 });
 
+Deno.test("FairClock does not give up on a starved server that makes progress", async () => {
+  const { real, clock } = watching([{ runs: 0.03, waits: 0.97 }]);
+  await real.advance(60_000);
+  assertEquals([clock.contention, clock.signal.aborted], ["starved", false]);
+});
+
 Deno.test("FairClock leaves out a pause of the master itself", () => {
   const { real, clock } = watching([{}]);
   real.stall(10_000);

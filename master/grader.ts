@@ -10,7 +10,7 @@ import { busyMsMax, busyPorts, closingPorts, timeWaitMs, untilFree } from "./bus
 import type { DiffLine } from "./diff.ts";
 import { scriptOf } from "./drawn_script.ts";
 import { comparable, compare } from "./expected.ts";
-import { FairClock, spareCapacity } from "./fair_clock.ts";
+import { FairClock } from "./fair_clock.ts";
 import { LabMaster } from "./lab_master.ts";
 import type { Lab } from "./labs.ts";
 import { Master } from "./master.ts";
@@ -150,7 +150,7 @@ async function gradeInBlock(
 ): Promise<TestRun | undefined> {
   using clock = new FairClock();
   // On a quiet machine servers wait only for those of other jobs, which must not extend each pause.
-  const machine = spareCapacity() < 1 ? fairMachine(clock) : thisMachine;
+  const machine = (options.capacity?.() ?? 1) < 1 ? fairMachine(clock) : thisMachine;
   const { launcher, platform, refused } = block.move(options.launcher, machine);
   const signal = either(clock.signal, either(refused, options.signal));
   const moved = { launcher, platform: () => platform, signal };
@@ -245,6 +245,7 @@ async function passOfLaterYears(test: Test, options: GradeOptions): Promise<Test
     () => runAlone({ ...test, lab: later.lab }, options, "quick"),
     options,
   );
+  if (run.verdict === "ungraded") return run;
   const { nameOption = asInCode } = options;
   const note = `It passes with the servers of ${nameOption("lab", later.lab.name)}`;
   return run.verdict === "correct" ? { ...run, notes: [note, ...run.notes] } : undefined;

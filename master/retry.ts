@@ -36,7 +36,8 @@ export async function retryUnderLoad(
     const run = { ...latest.run, runs, ms, notes: [...retries, ...latest.run.notes] };
     if (signal?.aborted || counts(latest, failures)) return run;
     if (runs === attemptsMax) {
-      const [faults, notes] = [[tooBusy, ...run.faults], [tooBusy, ...run.notes]];
+      const faults = [tooBusy, ...run.faults];
+      const notes = [tooBusy, ...run.notes];
       return { ...run, verdict: "ungraded", faults, notes };
     }
     failures.push(latest);

@@ -24,17 +24,21 @@ export class ProcessFamily {
     if (isTrusted) this.#trusted.add(pid);
   }
 
-  /** The threads of all members, by their ids. */
-  threads(): ReadonlyMap<number, ThreadTimes> {
+  /** The threads of all members, by their ids. `earlier` is the result of the last call. */
+  threads(earlier: ReadonlyMap<number, ThreadTimes>): ReadonlyMap<number, ThreadTimes> {
     const threads = new Map<number, ThreadTimes>();
     for (const pid of idsIn("/proc").filter((pid) => this.#includes(pid))) {
       for (const id of idsIn(`/proc/${pid}/task`)) {
         const path = `${pid}/task/${id}`;
         const [ranNs = 0, waitedNs] = readProc(`${path}/schedstat`).split(" ").map(Number);
         if (waitedNs === undefined) continue;
-        const { state } = statusOf(path);
+        const ranMs = ranNs / 1e6;
+        const before = earlier.get(id);
+        // Runtimes have many idle threads, whose states are not worth another read.
+        const isIdle = id !== pid && before?.ranMs === ranMs && !before.isRunnable;
+        const state = isIdle ? "S" : statusOf(path).state;
         const isRunnable = state === "R" || state === "T" && this.#trusted.has(pid);
-        threads.set(id, { ranMs: ranNs / 1e6, waitedMs: waitedNs / 1e6, isRunnable });
+        threads.set(id, { ranMs, waitedMs: waitedNs / 1e6, isRunnable });
       }
     }
     return threads;
@@ -57,7 +61,7 @@ export function countCompetitors(): number {
   }).length;
 }
 
-/** A file below /proc; empty if there is none. */
+/** A file below /proc; empty if it cannot be read. */
 export function readProc(path: string): string {
   return unlessThrown(() => Deno.readTextFileSync(`/proc/${path}`)) ?? "";
 }

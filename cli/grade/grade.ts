@@ -6,7 +6,7 @@ import { quote } from "../../core/config/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { Jail, keepLoopbackOnly } from "../../master/jail.ts";
-import { spareCapacity } from "../../master/fair_clock.ts";
+import { capacityMeter } from "../../master/fair_clock.ts";
 import { isFile, runBuild } from "../../master/foreign.ts";
 import { gradeFolder, type GradeOptions, reportFailedBuild } from "../../master/grader.ts";
 import { labs } from "../../master/labs.ts";
@@ -133,7 +133,7 @@ ${labs.map(({ title }) => title).join(", ")}.`,
     const options = {
       ...readOptions(call, jail),
       jobs,
-      capacity: call.value("jobs") === undefined ? spareCapacity : undefined,
+      capacity: call.value("jobs") === undefined ? capacityMeter() : undefined,
       onProgress: showProgress(call, style),
       onReport: save,
       signal: stop.signal,

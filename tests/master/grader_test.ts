@@ -325,7 +325,7 @@ Deno.test("gradeFolder: ends at once with its signal, and says so", async () => 
 Deno.test("gradeFolder: a wrong answer comes with the standard error of every start", async () => {
   using folder = new Folder();
   const port = freePorts(1);
-  const script = `0 start 1 ${port}\n0 crash\n0 start 2 ${port}\n0 get\n`;
+  const script = `0 start 1 ${port}\n0 broadcast hello\n0 crash\n0 start 2 ${port}\n0 get\n`;
   folder.write({ "a.input": script, "a.output": "messages hello" });
   const file = folder.writeProcess("correct", freePorts(8), 'echo "one of $2" >&2');
   const { tests: [result] } = await gradeFolder(folder.path, { launcher: foreignLauncher(file) });

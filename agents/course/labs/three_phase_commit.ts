@@ -297,7 +297,7 @@ function announce(coordinator: AgentId, ctx: Ctx): void {
 function begin(state: Server, ctx: Ctx): void {
   const [change] = state.wanted;
   if (state.role !== "coordinator" || state.round !== undefined || change === undefined) return;
-  const servers = beginRound(state, "votes", ctx);
+  const servers = beginRound(state, "votes");
   send(state, ctx, { type: "voteRequest", number: state.durable.version + 1, change }, servers);
 }
 
@@ -305,11 +305,11 @@ function begin(state: Server, ctx: Ctx): void {
 function preCommit(state: Server, ctx: Ctx): void {
   const { open } = state.durable;
   if (open === undefined) return;
-  send(state, ctx, { type: "preCommit", ...open }, beginRound(state, "acknowledgements", ctx));
+  send(state, ctx, { type: "preCommit", ...open }, beginRound(state, "acknowledgements"));
 }
 
 /** Begins to wait for answers of all servers that are up, and returns these. */
-function beginRound(state: Server, phase: "votes" | "acknowledgements", ctx: Ctx): AgentId[] {
+function beginRound(state: Server, phase: "votes" | "acknowledgements"): AgentId[] {
   const servers = [...state.heard].filter(([, at]) => at > state.beats - upBeats).map(([server]) =>
     server
   );
