@@ -29,3 +29,11 @@ export function mapValues<T, U>(
     Object.entries(fields).map(([name, value]) => [name, change(value, name)]),
   );
 }
+
+/** An entry of a table whose names a user chooses. `table[name]` would also find `toString`. */
+export function ownValue<T>(
+  table: Readonly<Record<string, T>> | undefined,
+  name: string,
+): T | undefined {
+  return table !== undefined && Object.hasOwn(table, name) ? table[name] : undefined;
+}

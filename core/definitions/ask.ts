@@ -35,6 +35,7 @@ import { anything } from "../schema/schema.ts";
 import { bodyFor } from "../schema/fields/message.ts";
 import { parseBy } from "../schema/fields/unknown.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
+import { ownValue } from "../data/record.ts";
 
 /** How many questions of an agent may be open. Further ones are not sent, and time out at once. */
 export const questionsMax = 10_000;
@@ -242,7 +243,7 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     if (!isAnswer) {
       const durable = ctx.takeDurableAnswer(id, answer);
       if (durable !== undefined) return durable.result as Done;
-      const own = on[answer.type];
+      const own = ownValue(on, answer.type);
       const body = withoutTags(answer);
       // It was sent to the shard that had asked, and not to the one that has its key now.
       const isAstray = own !== undefined && body !== answer && ctx.isForOtherShard(body);
@@ -254,7 +255,8 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     if (answers.size < enough) return;
     close(open, question.id, ctx);
     goOn(question, ctx);
-    return onAnswer[asked.type]?.(
+    return ownValue(onAnswer, asked.type)?.call(
+      onAnswer,
       state,
       [...answers.values()],
       ctx,
@@ -286,7 +288,12 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
         close(open, question.id, ctx);
         note(timeout, question, ctx);
         goOn(question, ctx);
-        return onTimeout[message.type]?.(state, readQuestion(definition, message), ctx);
+        return ownValue(onTimeout, message.type)?.call(
+          onTimeout,
+          state,
+          readQuestion(definition, message),
+          ctx,
+        );
       },
     },
   };
@@ -346,7 +353,7 @@ export function failureHandlerOf(
   type: string,
   { code }: Failure,
 ): NonNullable<AgentDefinition["onFailure"]>[string] | undefined {
-  return onFailure?.[type] ?? (code === "taken" ? onTimeout?.[type] : undefined);
+  return ownValue(onFailure, type) ?? (code === "taken" ? ownValue(onTimeout, type) : undefined);
 }
 
 function note(event: string, { id, message: { type } }: Question, ctx: AskingContext): void {

@@ -5,7 +5,7 @@ import type { CompactionPass } from "../contract/compaction.ts";
 import type { ActivityDeclarations } from "../contract/activity.ts";
 import type { Asks, Nothing, Protocol } from "../contract/agent.ts";
 import type { Indexed } from "../contract/index_types.ts";
-import { mapValues } from "../data/record.ts";
+import { mapValues, ownValue } from "../data/record.ts";
 import { defineAgent, type Defined } from "../definitions/define.ts";
 import { describeMismatch, type Schema } from "../schema/schema.ts";
 import { Execution } from "./execution.ts";
@@ -95,7 +95,7 @@ export function agentOf(workflow: Workflow): object {
   const on = mapValues(
     clientHandlers(workflow, runner),
     (handler, name) =>
-      workflow.protocol?.[name] === undefined ? handler : checking(own[name], handler),
+      ownValue(workflow.protocol, name) === undefined ? handler : checking(own[name], handler),
   );
   const { status, ...requests } = mapValues(on, () => "run");
   const routes = workflow.routes ?? (workflow.asks === undefined ? [] : undefined);

@@ -38,6 +38,7 @@ import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./probes.ts";
 import { bodyOf, readAnswer } from "./stored_work.ts";
 import { failCaller, isWaiting, passRefusal } from "../requests/requests.ts";
 import { forgetRepeat, mayRepeat } from "./repeats.ts";
+import { ownValue } from "../../data/record.ts";
 
 /** No timer is set for longer: the time of day may move meanwhile. */
 const waitMsMax = 60_000;
@@ -94,7 +95,9 @@ function delayAfter(
   why: string,
 ): LedgerRecord {
   const { number, message: { type }, failures = 0, endsAt = Infinity } = question;
-  const waitMs = definition.onFailure?.[type] === undefined ? waitAfterThrowMs(failures) : 0;
+  const waitMs = ownValue(definition.onFailure, type) === undefined
+    ? waitAfterThrowMs(failures)
+    : 0;
   const at = Math.floor(Math.min(wallNow + waitMs, endsAt));
   return ["delayed", questionId(number), "failures", at, why.slice(0, errorLengthMax)];
 }
@@ -105,13 +108,13 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
   const { number, message: { type }, failures = 0, throws = 0, error = "" } = question;
   const id = questionId(number);
   if (question.result) return endByResult(step, question, question.result);
-  if (definition.asks?.[type] === undefined) {
+  if (ownValue(definition.asks, type) === undefined) {
     step.appendToLedger(
       postponement(step, [id, question], `asks and onAnswer do not have ${type}`),
     );
     return;
   }
-  if (failures > throws && definition.onFailure?.[type] !== undefined) {
+  if (failures > throws && ownValue(definition.onFailure, type) !== undefined) {
     return takeDurableFailure(step, { asked: number, why: error });
   }
   if (question.endsAt === undefined || step.wallNow < question.endsAt) {
@@ -124,7 +127,12 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
   }
   step.note("ask.timeout", { type, id: question.number });
   closeQuestion(step, question);
-  return definition.onTimeout?.[type]?.(state, askedIn(step, question), step);
+  return ownValue(definition.onTimeout, type)?.call(
+    definition.onTimeout,
+    state,
+    askedIn(step, question),
+    step,
+  );
 }
 
 /** An operator has acted on a question, so it is looked at as after a start. */
@@ -140,7 +148,7 @@ function endByResult(step: Step, question: DurableQuestion, result: KeptResult):
   const body = askedIn(step, question);
   closeQuestion(step, question);
   if (!result.ok) {
-    const handler = onFailure?.[body.type] ?? onTimeout?.[body.type];
+    const handler = ownValue(onFailure, body.type) ?? ownValue(onTimeout, body.type);
     const { caller } = question.origin;
     if (handler === undefined && caller !== undefined && isWaiting(step, caller)) {
       failCaller(step, caller, "later", `its question ${body.type} was cancelled`);
@@ -149,7 +157,7 @@ function endByResult(step: Step, question: DurableQuestion, result: KeptResult):
   }
   const answer = readAnswer(definition, question, result.value);
   if (!answer.ok) throw new TypeError(`Cannot end question ${body.type}: ${answer.why}`);
-  return onAnswer?.[body.type]?.(state, [answer.value], step, body);
+  return ownValue(onAnswer, body.type)?.call(onAnswer, state, [answer.value], step, body);
 }
 
 /** A question that began by a clock which was ahead gets its time from now on. */
@@ -266,7 +274,7 @@ export function takeDurableAnswer(
   const { definition: { asks, onAnswer }, state } = step.instance;
   if (question === undefined || asks?.[question.message.type] !== answer.type) return undefined;
   closeQuestion(step, question);
-  const handler = onAnswer?.[question.message.type];
+  const handler = ownValue(onAnswer, question.message.type);
   return { result: handler?.(state, [withoutTags(answer)], step, askedIn(step, question)) };
 }
 
