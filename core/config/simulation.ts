@@ -33,7 +33,8 @@ const agent = z.string().max(idLengthMax).refine(isToken, "expected the id of an
 const modulePath = z.string().min(1).max(gridLimits.nameLengthMax)
   // Aborting: only so does a union of this and something else tell what else is wanted.
   .regex(/\.[jt]s$/, { error: "expected the path of a .ts or .js file", abort: true });
-const isoDate = z.union([z.iso.date(), z.iso.datetime({ offset: true })]);
+// The part of zod that the executable loads at its start has no `z.iso`.
+const isoDate = z.union([z.string().date(), z.string().datetime({ offset: true })]);
 const millis = z.int().min(1).max(60_000);
 
 function range(most: number, what: string, least = 1) {
