@@ -3,7 +3,6 @@
 import type { Intent, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import { beginWork, completeWork, endWork, findWork, throwMs } from "./work.ts";
-import { ownValue } from "../../data/record.ts";
 
 export type Alarm = Work<Extract<Intent, { kind: "alarm" }>>;
 
@@ -47,7 +46,7 @@ export function fireAlarm(step: Step, id: string, alarm: Alarm): unknown {
   const { name, key } = alarm;
   const { definition, state } = step.instance;
   completeWork(step, id, alarm);
-  const handler = ownValue(definition.onTimer, name);
+  const handler = definition.onTimer?.[name];
   if (handler === undefined) {
     throw new TypeError(`Cannot fire alarm ${name}: onTimer does not have it`);
   }
