@@ -12,6 +12,18 @@ import { describeIssues } from "../../core/schema/schema.ts";
 /** Writes another command for the same grid, for the user to paste. */
 export type LineOf = (command: string, ...operands: string[]) => string;
 
+const workSchema = z.object({
+  kind: z.string(),
+  name: z.string(),
+  to: z.string().optional(),
+  key: z.string().optional(),
+  ageMs: z.number(),
+  attempt: z.number().optional(),
+  queue: z.string().optional(),
+  isQueued: z.boolean().optional(),
+  error: z.string().optional(),
+});
+
 /** A `PendingStatus`, as it comes from a box. */
 const pendingSchema = z.object({
   alarms: z.number(),
@@ -21,20 +33,11 @@ const pendingSchema = z.object({
   held: z.number().optional(),
   givenUp: z.number().optional(),
   nextAlarmAt: z.number().optional(),
-  oldest: z.array(z.object({
-    kind: z.string(),
-    name: z.string(),
-    to: z.string().optional(),
-    key: z.string().optional(),
-    ageMs: z.number(),
-    attempt: z.number().optional(),
-    queue: z.string().optional(),
-    isQueued: z.boolean().optional(),
-    error: z.string().optional(),
-  })),
+  oldest: z.array(workSchema),
+  oldestUnhandled: z.array(workSchema).optional(),
 });
 
-type PendingWork = z.infer<typeof pendingSchema>["oldest"][number];
+type PendingWork = z.infer<typeof workSchema>;
 type Statuses = readonly { readonly agent: string; readonly says: AgentStatus }[];
 
 /** How much of an error has room in a table. --json has the rest. */
@@ -58,6 +61,9 @@ export function failingIn(says: AgentStatus): number {
 
 export const stuckIn = (says: AgentStatus): number =>
   Number(fieldsOf(says[pendingField]).stuck) || 0;
+
+export const unhandledIn = (says: AgentStatus): number =>
+  Number(fieldsOf(says[pendingField]).unhandled) || 0;
 
 /** How much an agent has pending, as phrases. */
 export function countPending(says: AgentStatus): string[] {
@@ -87,16 +93,17 @@ function describePlace({ queue, isQueued }: PendingWork): string {
 
 /** A table of the oldest pending work of each agent; empty if no agent has any. */
 export function listPending(statuses: Statuses): string[] {
-  const rows = statuses.flatMap(({ agent, says }) =>
-    (pendingIn(says)?.oldest ?? []).map((work) => [
+  const rows = statuses.flatMap(({ agent, says }) => {
+    const { oldest = [], oldestUnhandled = [] } = pendingIn(says) ?? {};
+    return [...oldest, ...oldestUnhandled].map((work) => [
       agent,
-      nameWork(work) + describePlace(work),
+      nameWork(work) + (oldest.includes(work) ? describePlace(work) : ", given up"),
       work.key ?? "-",
       inSeconds(work.ageMs),
       `${work.attempt ?? "-"}`,
       shortError(work.error ?? "-"),
-    ])
-  );
+    ]);
+  });
   const columns = ["AGENT", "PENDING", "KEY", "AGE", "ATTEMPT", "LAST ERROR"];
   return rows.length === 0 ? [] : inColumns([columns, ...rows]);
 }

@@ -190,6 +190,14 @@ Deno.test("ovid status counts work that needs an operator, and says what its tab
   );
 });
 
+Deno.test("ovid status lists unhandled failures", () => {
+  const oldestUnhandled = [{ kind: "activity", name: "mail", key: "a", ageMs: 0, error: "down" }];
+  const none = { alarms: 0, activities: 0, questions: 0, oldest: [] };
+  const pending = { ...none, givenUp: 1, unhandled: 1, oldestUnhandled };
+  const text = asText([answer("teams", { "ovid.pending": pending })]);
+  assertStringIncludes(text, "teams  activity mail, given up  a");
+});
+
 Deno.test("ovid status names the fields that wait for an index build", () => {
   const shown = (fields: string[]) =>
     asText([answer("orders", { entities: 90, indexed: 64, "ovid.indexing": fields })]).split(

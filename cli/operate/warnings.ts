@@ -10,12 +10,14 @@ import { describeGroup, groupOf } from "../../core/grid/parts.ts";
 import { unindexedCountMax } from "../../core/host/index/entity_index.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeBackup, type LastBackup, lastBackupIn } from "./last_backup.ts";
-import { failingIn, type LineOf, stuckIn } from "./pending.ts";
+import { failingIn, type LineOf, stuckIn, unhandledIn } from "./pending.ts";
 import { nameLogs, requestsByAgent, statusesIn, troublesAt } from "./troubles.ts";
+import { unhandledCountMax } from "../../core/host/work/given_up.ts";
 
 export interface Warning {
   readonly kind:
     | "failing"
+    | "unhandled"
     | "stuck"
     | "unindexed"
     | "overloaded"
@@ -86,6 +88,10 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
   const failing = Math.max(0, sum(failingIn) - stuck);
   const seeWork = `see why with ${lineOf("work", agent)}`;
   add("failing", `has ${count(failing, "failing work item")}`, seeWork, failing);
+  const unhandled = sum(unhandledIn);
+  const has = unhandled < unhandledCountMax ? "has" : "has at least";
+  const retry = `retry or cancel each with ${lineOf("work", agent)}`;
+  add("unhandled", `${has} ${count(unhandled, "unhandled activity failure")}`, retry, unhandled);
   add("stuck", `has ${count(stuck, "stuck run")}`, `deploy corrected code; ${seeWork}`, stuck);
   // Each replica counts them too, but only the running agent tells its `entities`.
   const unindexed = sum((says) => says.entities && says.unindexed);

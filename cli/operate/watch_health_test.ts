@@ -155,6 +155,14 @@ Deno.test("each warning is named once, and is no trouble", () => {
   ]);
 });
 
+Deno.test("an unhandled failure is a warning", () => {
+  const says = { entities: 1, "ovid.pending": { givenUp: 1, unhandled: 1 } };
+  const found = health({ statuses: leading(1, 1, says) }, second, {});
+  assertEquals(found.warnings.map(({ summary }) => summary), [
+    "orders has 1 unhandled activity failure",
+  ]);
+});
+
 Deno.test("a lost replica is named, by its cause if that is known", () => {
   const replica = { agent: "", group: shardOf(1), hasLeader: true, differs: false };
   const leader = { ...first, replicas: [{ ...replica, leading: { members: 3, up: 2, lag: 0 } }] };

@@ -46,8 +46,8 @@ It needs the right to control. Exit code 1 if there is no such entity.`,
 
 function describe(view: EntityView, { lineOf }: Inspector): string[] {
   const { key, timeline = [], timelineProblem, index, work, hasMoreWork } = view;
-  const stuck = work.find(({ status, error }) =>
-    status === "held" || (error !== undefined && status !== "givenUp")
+  const stuck = work.find(({ status, error, canRetry }) =>
+    canRetry || status === "held" || (error !== undefined && status !== "givenUp")
   );
   return [
     `key    ${pastable(key)}`,

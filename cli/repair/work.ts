@@ -49,8 +49,9 @@ export const command: Command = {
 retry tries again now, and ends a hold. hold starts no further attempt. cancel ends the work: an alarm is cleared, and
 for other work the handler gets a failure. resolve gives the handler JSON as the result, if the schema accepts it.
 An alarm that has not failed keeps its time after retry; resolve ID null fires it now.
-With --failing NAME in place of ID, it acts on all work of that name which fails. It then skips what has given up, and
-neither cancels nor resolves what has its result already.
+An activity without onResult that has given up can be retried, or dismissed with cancel.
+With --failing NAME in place of ID, it acts on all work of that name which fails. It then skips failures that a handler
+got, and neither cancels nor resolves what has its result already.
 It needs the right to control, and the box logs who took each action. Exit code 1 if there is no such work.`,
   operands: [2, 5],
   flags: {
@@ -125,7 +126,7 @@ async function listFailing({ agent, ask, lineOf }: Inspector, call: Call): Promi
   const [first] = items;
   if (first === undefined) return { json, lines: [noneFails(agent, name)] };
   const lines = [...tableOfWork(items), ""];
-  const open = items.find(({ status }) => status !== "givenUp");
+  const open = items.find(({ status, canRetry }) => canRetry || status !== "givenUp");
   if (open === undefined) {
     lines.push(`To take one off the list: ${lineOf("work", ["cancel", first.id])}`);
   } else {

@@ -518,7 +518,7 @@ export interface Agent<
       refusal?: { readonly code: string; readonly field?: string },
     ) => Synchronous;
   };
-  /** Handles the result of an activity, once. `ctx.from` is as in `onAnswer`. Without it, operators see a failure as given up. */
+  /** Handles the result of an activity, once. `ctx.from` is as in `onAnswer`. Without it, operators see a failure, and can retry it. */
   readonly onResult?: {
     readonly [K in keyof NoInfer<Act>]?: (
       state: State<Durable<D, F>, V>,

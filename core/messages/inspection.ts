@@ -95,7 +95,7 @@ export interface Inspections {
     readonly key?: string;
     /** For `resolve`: the output of the activity, or the fields of the answer to the question. An alarm has none. */
     readonly value?: Json;
-    /** Skips work that no longer fails or has given up, and replaces no result. For actions on many. */
+    /** Skips work that no longer fails or whose handler got its failure, and replaces no result. For actions on many. */
     readonly ifFailing?: boolean;
     /** Who takes the action. The box of a client replaces it by what the client has proved. */
     readonly by?: string;
@@ -195,6 +195,8 @@ export type WorkView = {
   readonly key?: string;
   /** `ending`: it has its result, and its handler has not taken that yet. `givenUp`: it has failed, and is over. */
   readonly status: "waiting" | "running" | "held" | "ending" | "givenUp";
+  /** Set if it has given up, and can be retried because no handler got the failure. */
+  readonly canRetry?: true;
   /** How many attempts or handlers have failed, and the latest error. */
   readonly attempts: number;
   readonly error?: string;

@@ -71,6 +71,8 @@ export class ResultWatch {
     const { id, name, shard } = note.detail as { id: string; name: string; shard: number };
     this.#awaited.delete(id);
     this.#taken.add(id);
+    // No handler got this failure, and an operator's retry brings another result.
+    if (fieldsOf(note.detail).canRetry) return;
     const places = placesOf(this.#stage.world.grid, note.agent).flatMap((entry) => {
       const isOwn = (shardIn(groupOf(entry.id), ownNameOf(entry))?.shard ?? 0) === shard;
       const { state, term } = isOwn && this.#runningAt(entry.id, box) || {};

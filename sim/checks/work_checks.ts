@@ -81,6 +81,8 @@ export function checkQueues(runner: Runner): void {
     const { concurrency = 1 } = queue;
     const running = new Set(attemptsOf(runner).map(({ key }) => key));
     const all = activitiesOf(runner).filter(([, work]) => work.name === name && work.queue)
+      // Later activities may have started before an operator retried this one.
+      .filter(([, work]) => !(work.isRetried && isQueued(work)))
       .sort(([a], [b]) => numberIn(a) - numberIn(b));
     for (const [value, line] of Map.groupBy(all, ([, work]) => work.queue?.value)) {
       const [, early] = line.slice(concurrency).find(([id]) => running.has(id)) ?? [];

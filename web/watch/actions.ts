@@ -24,7 +24,7 @@ export const asksFirst = ({ action }: Intent): boolean =>
   action === "cancel" || action === "resolve";
 
 export function verbOf({ action, work, isAll }: Intent): string {
-  if (work.status === "givenUp") return "Dismiss";
+  if (work.status === "givenUp" && action === "cancel") return "Dismiss";
   if (action === "retry" && work.status === "held" && work.error === undefined && !isAll) {
     return "Release";
   }
@@ -43,8 +43,10 @@ export function describePlan(plan: Plan): string {
 const itemOf = ({ id, key }: WorkView): WorkItem => ({ work: id, ...key !== undefined && { key } });
 
 export async function planOf(intent: Intent): Promise<Plan> {
-  const { agent, work, isAll } = intent;
+  const { agent, action, work, isAll } = intent;
   if (!isAll) return { ...intent, items: [itemOf(work)] };
+  const isAffected = ({ kind, status, canRetry }: WorkView) =>
+    kind === work.kind && (status !== "givenUp" || (action === "retry" && canRetry));
   const items: WorkItem[] = [];
   let after: string | undefined;
   do {
@@ -56,9 +58,7 @@ export async function planOf(intent: Intent): Promise<Plan> {
       after,
     });
     items.push(
-      ...page.items.filter(({ kind, status }) => kind === work.kind && status !== "givenUp").map(
-        itemOf,
-      ),
+      ...page.items.filter(isAffected).map(itemOf),
     );
     if (items.length > itemsMax) {
       throw new RangeError(

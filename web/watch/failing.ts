@@ -46,7 +46,8 @@ export function Failing(props: AgentProps): ComponentChild {
 }
 
 function group(title: string, all: readonly WorkView[], props: AgentProps): ComponentChild {
-  const pending = all.find(({ status }) => status !== "givenUp");
+  const pending = all.find(({ status }) => status !== "givenUp") ??
+    all.find(({ canRetry }) => canRetry);
   return h(
     "section",
     { key: title },

@@ -75,6 +75,7 @@ function conditionOf(
   if (throwing.includes(agent)) return ["failed", "keeps throwing"];
   if (has("stuck")) return ["failed", "runs are stuck"];
   if (failing > 0) return ["failed", "work is failing"];
+  if (has("unhandled")) return ["failed", "activities have failed"];
   if (outdated > 0) return ["failed", "its upgrade is failing"];
   if (has("unindexed")) return ["failed", "its index is failing"];
   if (has("overloaded")) return ["warned", "overloaded"];

@@ -43,7 +43,7 @@ export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Heal
   } else if (down === 0 && unnamed > 0) add("failed", count(unnamed, "problem"));
   for (const [kind, all] of ofKind) {
     const words = firstOf(all.map(({ summary }) => summary));
-    if (kind === "stuck") {
+    if (kind === "stuck" || kind === "unhandled") {
       found.push({ level: "failed", words, place: { view: "failing", agent: all[0]?.agent } });
     } else if (kind !== "failing") add("warned", words);
   }

@@ -97,7 +97,7 @@ export function actionButtons(
   isAll = false,
 ): ComponentChild {
   if (act === undefined) return null;
-  const { kind, status, error } = work;
+  const { kind, status, error, canRetry } = work;
   const isOffered = {
     // An alarm that has not failed keeps its time.
     retry: kind !== "alarm" || error !== undefined || status === "held",
@@ -106,7 +106,9 @@ export function actionButtons(
     resolve: kind !== "alarm" || error === undefined,
   };
   const actions = workActions.filter((action) =>
-    status === "givenUp" ? action === "cancel" : isOffered[action]
+    status === "givenUp"
+      ? (action === "cancel" && !isAll) || (action === "retry" && canRetry)
+      : isOffered[action]
   );
   return h(
     "div",

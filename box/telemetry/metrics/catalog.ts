@@ -162,6 +162,7 @@ const agentMetrics: readonly Metric[] = [
         ),
   ),
   gauge("work.failing", "{item}", "Pending work that has an error", ofWork("failing")),
+  gauge("work.unhandled", "{item}", "Failed activities that no handler got", ofWork("unhandled")),
   gauge("work.held", "{item}", "Pending work that waits for an operator", ofWork("held")),
   gauge("runs.stuck", "{run}", "Runs of a workflow that cannot go on", ofWork("stuck")),
 ];

@@ -3,7 +3,7 @@
 
 import { cancelledResult } from "../../contract/activity.ts";
 import { isFields, type Json } from "../../data/data.ts";
-import type { Inspections, Results } from "../../messages/inspection.ts";
+import type { Inspections, Results, WorkAction } from "../../messages/inspection.ts";
 import { type Alarm, clearAlarm } from "../work/alarms.ts";
 import { askAnew } from "../work/durable_questions.ts";
 import type { Activity, DurableQuestion, KeptResult, Work } from "../records/ledger.ts";
@@ -15,6 +15,8 @@ import { Refusal } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
 import { hasOutcome } from "../work/unusable_result.ts";
 import { invalidAt } from "../../messages/failure.ts";
+import { beginRetry, isUnhandled, retryOf } from "../work/given_up.ts";
+import { messageOf } from "../../error.ts";
 
 export function actOnWork(
   step: Step,
@@ -22,16 +24,15 @@ export function actOnWork(
 ): Results["ovid.work"] {
   const work = findWork(step, id);
   if (work === undefined) return {};
-  const replacesResult = hasOutcome(work) && (action === "cancel" || action === "resolve");
-  if (ifFailing && (work.error === undefined || work.isGivenUp || replacesResult)) {
+  if (ifFailing && isSkipped(step, action, work)) {
     return { work: viewOfWork(step, id, work), isSkipped: true };
   }
-  if (work.isGivenUp && action !== "cancel") {
-    throw new Refusal("it has given up, and its handler was told so; cancel takes it off the list");
-  }
+  const problem = validateGivenUp(step, action, work);
+  if (problem !== undefined) throw new Refusal(`${problem}; cancel takes it off the list`);
   const before = viewOfWork(step, id, work);
   if (action === "hold") step.appendToLedger(["amended", id, { isHeld: true }]);
   else if (action === "cancel") cancel(step, id, work);
+  else if (work.kind === "activity" && work.isGivenUp) retryGivenUp(step, id, work);
   else if (action === "retry") retry(step, id, work, ifFailing === true);
   else if (work.kind === "alarm") fireNow(step, id, work, value);
   else releaseWork(step, id, work, resultOf(step, work, value));
@@ -39,6 +40,35 @@ export function actOnWork(
   const { kind, name, key } = before;
   step.note("work.action", { action, kind, name, id, ...key !== undefined && { key }, by });
   return { work: before };
+}
+
+/** Whether an action on all failing work leaves this work out. */
+function isSkipped(step: Step, action: WorkAction, work: Work): boolean {
+  if (work.isGivenUp) {
+    return !isUnhandled(step, work) || validateGivenUp(step, action, work) !== undefined;
+  }
+  const replacesResult = hasOutcome(work) && (action === "cancel" || action === "resolve");
+  return work.error === undefined || replacesResult;
+}
+
+/** Why an action does not apply to work that has given up; undefined if it does, or for other work. */
+function validateGivenUp(step: Step, action: WorkAction, work: Work): string | undefined {
+  if (!work.isGivenUp || action === "cancel") return undefined;
+  if (!isUnhandled(step, work)) return "it has given up, and its handler was told so";
+  if (!work.retryOrigin) return "it has given up under Ovid 0.3.0, which did not keep its input";
+  return action === "retry" ? undefined : "it has given up; retry runs it again";
+}
+
+function retryGivenUp(step: Step, id: string, work: Activity): void {
+  let pending: Activity;
+  try {
+    pending = retryOf(step, work);
+  } catch (error) {
+    throw new Refusal(messageOf(error));
+  }
+  const problem = validateWork(step.instance.definition, pending);
+  if (problem !== undefined) throw new Refusal(problem);
+  beginRetry(step, id, pending);
 }
 
 /** An activity whose result the schema still refuses runs again, since its code may have been mended. */

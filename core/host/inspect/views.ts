@@ -44,6 +44,7 @@ export function viewOfWork(step: Step, id: string, work: Work): WorkView {
     name: nameOf(work),
     ...key !== undefined && { key },
     status,
+    ...work.retryOrigin && { canRetry: true },
     attempts: failures + throws,
     ...error !== undefined && { error },
     since,

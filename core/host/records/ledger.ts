@@ -99,6 +99,10 @@ export type Progress = {
   isHeld?: true;
   /** Set for what is left of an activity that has failed for good. It is not pending, only shown to operators until `at`. */
   isGivenUp?: true;
+  /** Set if such an activity can be retried. Until then it serves no request, so `origin` has none. */
+  retryOrigin?: Origin;
+  /** Set once an operator has retried it. Later activities of its queue may have run by then. */
+  isRetried?: true;
   /** Set if its entity was deleted while it served a request. */
   isOrphan?: true;
   /** For an activity with `queue`, since format 5: its value, and the rule that gave it. See ../work/queue_value.ts. */

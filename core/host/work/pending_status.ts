@@ -13,6 +13,8 @@ import {
   parseQueue,
 } from "../rows/queues.ts";
 import { nameOf } from "./stored_work.ts";
+import { unhandledIds } from "./given_up.ts";
+import { findWork } from "./work.ts";
 
 /** How many activities and durable questions a status lists. */
 const listedMax = 10;
@@ -29,6 +31,9 @@ export type PendingStatus = {
   readonly stuck?: number;
   /** How many activities have given up lately. They are not pending. */
   readonly givenUp?: number;
+  /** How many of those failures no handler got, up to `unhandledCountMax`, and the oldest ones. */
+  readonly unhandled?: number;
+  readonly oldestUnhandled?: readonly Json[];
   /** The time of day of the earliest alarm. */
   readonly nextAlarmAt?: number;
   /** The oldest activities and questions, and alarms whose handlers have thrown. */
@@ -70,10 +75,17 @@ export function pendingStatusOf(
     ...failing !== undefined && { failing },
     ...held !== undefined && { held },
     ...stuck !== undefined && { stuck },
-    ...givenUp !== undefined && { givenUp },
+    ...givenUp !== undefined && { givenUp, ...statusOfUnhandled(step) },
     ...nextAlarmAt < Infinity && { nextAlarmAt },
     oldest: Array.from(oldest, (each) => statusOfWork(each, step.wallNow)),
   };
+}
+
+function statusOfUnhandled(step: Pick<Step, "instance" | "wallNow">): Partial<PendingStatus> {
+  const ids = unhandledIds(step);
+  const oldestUnhandled = ids.slice(0, listedMax).flatMap((id) => findWork(step, id) ?? [])
+    .map((work) => statusOfWork(work, step.wallNow));
+  return ids.length === 0 ? {} : { unhandled: ids.length, oldestUnhandled };
 }
 
 function statusOfWork(work: Work, now: number): Json {
@@ -84,7 +96,7 @@ function statusOfWork(work: Work, now: number): Json {
     ...kind === "question" && { to: work.to },
     ...entity !== undefined && { key: entity },
     ageMs: Math.max(0, Math.round(now - since)),
-    ...kind === "activity" && { attempt: failures + 1 },
+    ...kind === "activity" && { attempt: work.isGivenUp ? failures : failures + 1 },
     ...work.queue && { queue: work.queue.value, isQueued: isQueued(work) },
     ...error !== undefined && { error },
   };

@@ -80,8 +80,10 @@ export class ValueQueues {
   }
 
   /** An activity has begun, started an attempt, changed or ended. */
-  follow({ queue, turn = 0, isGivenUp }: Activity): void {
+  follow({ queue, turn = 0, isGivenUp, isRetried }: Activity): void {
     if (isGivenUp) return;
+    // A retry waits in its old place, which the cursor has passed.
+    if (isRetried && queue !== undefined) this.#cursors.delete(queue.value);
     // A stale activity may have moved to a queue that the pass has left behind.
     if (queue?.rule !== this.#rule) this.#needsSort = true;
     if (this.#isSorting || this.#dirty.size >= valuesMax) this.#needsVisit = true;

@@ -1,0 +1,86 @@
+// Activities that have failed for good. They are not pending and block no queue, but stay in the
+// ledger for operators. If no handler got the failure, it is unhandled: the activity keeps its
+// input, and an operator can retry it.
+//
+// This needs no stored format of its own. Earlier releases keep the additional fields without
+// reading them, and file the records under the same index keys and counters.
+
+import { ownValue } from "../../data/record.ts";
+import { assert } from "../../error.ts";
+import { sortable } from "../../store.ts";
+import type { Activity, KeptResult, Work } from "../records/ledger.ts";
+import { givenUpQueue, parseQueueKey, prefixOf } from "../rows/queues.ts";
+import { dataOf, type Step } from "../step.ts";
+import { queueFormat, queueRuleOf, queueValueOf } from "./queue_value.ts";
+import { endWork, releaseWork } from "./work.ts";
+
+const dayMs = 24 * 3_600_000;
+
+/** How long an activity stays listed after it has given up. */
+const listedMs = { handled: dayMs, unhandled: 365 * dayMs };
+
+/** How many unhandled failures a status counts. */
+export const unhandledCountMax = 1000;
+
+/** Lists an activity that has just ended with a failure. */
+export function keepGivenUp(
+  step: Step,
+  id: string,
+  { name, input, since, failures = 0, origin }: Activity,
+  result: KeptResult & { ok: false },
+): void {
+  const isHandled = ownValue(step.instance.definition.onResult, name) !== undefined;
+  step.appendToLedger(["begun", id, {
+    kind: "activity",
+    name,
+    input: isHandled ? null : input,
+    origin: origin.entity === undefined ? {} : { entity: origin.entity },
+    since,
+    at: Math.floor(step.wallNow) + (isHandled ? listedMs.handled : listedMs.unhandled),
+    failures: failures + 1,
+    error: result.error,
+    result,
+    isGivenUp: true,
+    ...!isHandled && { retryOrigin: origin },
+  }]);
+}
+
+/**
+ * Only unhandled failures stay listed beyond this time of day. That also finds those of 0.3.0,
+ * which have no other mark. The extra day allows for clocks that differ.
+ */
+const handledUntil = (wallNow: number): number => Math.floor(wallNow) + listedMs.handled + dayMs;
+
+/** Whether work has given up, and no handler got its failure. */
+export const isUnhandled = ({ wallNow }: Step, { isGivenUp, retryOrigin, at }: Work): boolean =>
+  isGivenUp === true && (retryOrigin !== undefined || at >= handledUntil(wallNow));
+
+/** The ids of the oldest unhandled failures, except those in their last two days on the list. */
+export function unhandledIds(step: Pick<Step, "instance" | "wallNow">): string[] {
+  const prefix = prefixOf(givenUpQueue);
+  const from = prefix + sortable(handledUntil(step.wallNow));
+  return dataOf(step).rows.keys("queue", from, unhandledCountMax)
+    .filter((key) => key.startsWith(prefix)).map((key) => parseQueueKey(key).id);
+}
+
+/**
+ * The pending activity that retries an unhandled failure. It has all its attempts again.
+ *
+ * @throws {TypeError} if `queue.by` gives no value for it.
+ */
+export function retryOf(step: Step, work: Activity): Activity {
+  const { kind, name, input, since, retryOrigin: origin } = work;
+  assert(origin !== undefined, "only an activity that has kept its input is retried");
+  const retry = { kind, name, input, origin, since, at: 0, isRetried: true } as const;
+  const rule = queueRuleOf(step, name);
+  if (rule === undefined || step.format < queueFormat) return retry;
+  const value = queueValueOf(step.instance.definition, work, origin.entity);
+  return { ...retry, queue: { value, rule } };
+}
+
+/** Replaces an unhandled failure by its retry. The id stays, since it is the idempotency key. */
+export function beginRetry(step: Step, id: string, retry: Activity): void {
+  endWork(step, id);
+  step.appendToLedger(["begun", id, retry]);
+  if (step.holdsWork) releaseWork(step, id, retry);
+}
