@@ -36,6 +36,7 @@ export function clientHandlers(
     status: ({ durable: run }, _, ctx) => ctx.answer(answerOf(run)),
     cancel({ durable: run }, { force }, ctx) {
       if (isOpen(run)) cancel(runner, run, ctx, force === true);
+      else if (run.status === "unknown") report(run, ctx, [notices.cancelEarly()]);
       ctx.answer(answerOf(run));
     },
     [rewindType]({ durable: run }, _, ctx) {

@@ -37,6 +37,11 @@ export const notices = {
     ),
   signalUntaken: (name: string): Notice => signalNotice(name, "the run never took it"),
   signalLate: (name: string): Notice => signalNotice(name, "it came after the end of the run"),
+  cancelEarly: (): Notice => ({
+    name: "cancel",
+    status: "dropped",
+    detail: "the key has no run. If a start is on its way, cancel again once it is answered",
+  }),
   stopIgnored: (): Notice => ({
     name: "cancelled task",
     status: "goes on",

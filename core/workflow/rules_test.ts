@@ -379,6 +379,16 @@ for (const replays of [false, true]) {
   });
 }
 
+Deno.test("a cancel before the start is reported, and the run still starts", () => {
+  const run = flowRig((flow) => flow.sleep(5));
+  run.request("cancel");
+  assertEquals(logged(run).map((text) => text.split(".")[0]), [
+    "cancel dropped: the key has no run",
+  ]);
+  run.request("start");
+  assertEquals(run.status().status, "running");
+});
+
 Deno.test("a raised retentionMs holds for a run that has ended, and an operator can still delete it", () => {
   for (const isForced of [false, true]) {
     const run = flowRig((flow) => flow.all([]), { retentionMs: 1000 });
