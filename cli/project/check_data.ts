@@ -32,6 +32,7 @@ import { folderNames } from "../../admin/folders.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { EntityCheck, type EntityProblem } from "./check_entities.ts";
 import { checkWork } from "./check_work.ts";
+import { AnswerCheck } from "./check_answers.ts";
 
 /** The result for one agent's data, or for a whole box's data. */
 export interface DataVerdict {
@@ -164,13 +165,18 @@ function checkAgent(instance: AgentInstance, agent: AgentDefinition, tell: Tell)
     throw new Error(`Cannot execute the log of ${id}: ${messageOf(error)}`, { cause: error });
   }
   const check = new EntityCheck(agent, attrs);
-  checkRows(instance, opened.states, check, tell);
-  if (agent === definition && roleOf(type) !== undefined) return {};
   const stored = instance.stores[0]?.ledger;
-  const pending = stored?.queues.size
-    ? stored.workIds("").flatMap((id) => [stored.findWork(id) ?? []].flat())
-    : workIn(opened.ledger);
+  const answers = new AnswerCheck(agent, opened.ledger, stored);
+  checkRows(instance, opened.states, check, tell, answers);
+  if (agent === definition && roleOf(type) !== undefined) return {};
+  const pending = () =>
+    stored?.queues.size
+      ? stored.workIds("").flatMap((id) => [stored.findWork(id) ?? []].flat())
+      : workIn(opened.ledger);
+  for (const { origin } of pending()) answers.addCaller(origin.entity ?? null, origin.caller);
   const found = check.verdictFor(id);
-  const faults = [checkWork(id, agent, pending) ?? [], found?.fault ?? []].flat();
+  const faults = [checkWork(id, agent, pending()), answers.faultOf(id), found?.fault].filter(
+    Boolean,
+  );
   return faults.length === 0 ? {} : { ...found, fault: faults.join(". ") };
 }

@@ -20,6 +20,7 @@ import { findNaN, misread } from "../../core/host/records/stored_state.ts";
 import { keysIn, storeError, type StoreView, tables, textOfRowKey } from "../../core/store.ts";
 import type { Tell } from "../../admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
+import type { AnswerCheck } from "./check_answers.ts";
 import type { EntityCheck } from "./check_entities.ts";
 import type { States, StoredData } from "../../agents/stored_states.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
@@ -69,6 +70,7 @@ export function checkRows(
   entities: States,
   check: EntityCheck,
   tell: Tell,
+  answers?: AnswerCheck,
 ): void {
   // A replica starts all the same, to copy the store of another one.
   if (replicaStore !== undefined && data?.damage !== undefined) throw new Error(data.damage);
@@ -81,10 +83,12 @@ export function checkRows(
   let first = "";
   for (const key of entities.keys()) {
     count++;
-    if (key === null || lostKeys.has(key)) continue;
+    if (key !== null && lostKeys.has(key)) continue;
     tell(() => `tried ${count} of ${entities.size} entities of ${entry.id}`);
     try {
-      check.add(key, entities.get(key));
+      const state = entities.get(key);
+      answers?.addState(key, state);
+      if (key !== null) check.add(key, state);
     } catch (error) {
       if (failures++ === 0) first = messageOf(error);
     }

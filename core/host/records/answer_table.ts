@@ -128,7 +128,7 @@ export function findSession(table: AnswerTable, [kind, name]: Slot): Session | u
   return table.sessions.recent.get(name) ?? table.sessions.older.get(name);
 }
 
-function findKey({ keys }: AnswerTable, name: string): KeyedAnswer | undefined {
+export function findKey({ keys }: AnswerTable, name: string): KeyedAnswer | undefined {
   return keys.recent.get(name) ?? keys.older.get(name);
 }
 
