@@ -11,8 +11,9 @@ import { exposedBy, isGateway } from "../../core/grid/gateway.ts";
 import { unsendableIn } from "../../core/config/unsendable.ts";
 import { printable } from "../../core/text/escape.ts";
 import type { Finding } from "../../core/config/field.ts";
+import { unusableNames } from "./check_names.ts";
 
-/** Warns of misspelt options, of schemas whose values cannot be sent, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
+/** Warns of misspelt options, of unusable names, of schemas whose values cannot be sent, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {
   const source = withOwners(written, draft);
   const problems = new Problems(source.file);
@@ -27,9 +28,11 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
   );
   const seen = new Set<string>();
   for (const { id, type, shape } of agents) {
-    const findings = seen.has(type)
-      ? []
-      : [...misspeltOptions(type, shape), ...unsendableParts(type, shape)];
+    const findings = seen.has(type) ? [] : [
+      ...misspeltOptions(type, shape),
+      ...unsendableParts(type, shape),
+      ...unusableNames(type, shape),
+    ];
     seen.add(type);
     if (exposed.has(id) && shape.unknownFields === undefined && exposedBy(shape).length > 0) {
       findings.push({
