@@ -253,6 +253,8 @@ function checkSharding(shape: AgentShape, { entry, path, report, warn }: EntryCh
     if (schema === undefined || !mayLack(schema, by)) continue;
     // The answer to a question without an `id` is addressed to the shard that has asked.
     if (Object.values(asks).includes(message) && mayLack(schema, "id")) continue;
+    // Its schema also describes a question to another agent. The host refuses mail without a key.
+    if (keyedBy !== undefined && Object.hasOwn(asks, message)) continue;
     const lacking = `the message ${quote(message)} of ${type}`;
     const found = `is by ${quote(by)}, which ${lacking} does not require`;
     const wanted = "a field that all its messages require";

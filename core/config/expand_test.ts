@@ -171,6 +171,17 @@ Deno.test("checkGrid: every message says by a field which shard it is for", () =
   );
 });
 
+Deno.test("checkGrid: a sharded agent's request may share its name with a question", () => {
+  const one = { type: "order", boxes, shard: { by: "order", into: 4 } };
+  const { draft, source } = parseGrid(JSON.stringify({ one }), "g.json");
+  const on = { cancel: z.union([z.object({ order: z.string() }), z.object({ key: z.string() })]) };
+  const shape = { type: "order", doc: "", attrs: noFields, keyedBy: "order", protocol: on, on };
+  const isRefused = (asks) =>
+    checkGrid(draft, source, { lookUp: () => ({ ...shape, asks }), known: [] })
+      .some((problem) => describeProblem(problem).includes("does not require"));
+  assertEquals([isRefused({ cancel: "run" }), isRefused({})], [false, true]);
+});
+
 Deno.test("checkGrid: a key whose members can be written in another order fails the check alone", () => {
   const one = { type: "store", boxes, shard: { by: "key", into: 4 } };
   const { draft, source } = parseGrid(JSON.stringify({ one }), "g.json");
