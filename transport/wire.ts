@@ -7,7 +7,7 @@ import { type Json, parseJson } from "../core/data/data.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
 import { resultType } from "../core/messages/inspection.ts";
 import { type AgentId, isToken } from "../core/id.ts";
-import { portMax } from "../core/contract/text.ts";
+import { isPlainText, portMax } from "../core/contract/text.ts";
 
 /** Which set of lines the boxes of a grid speak. */
 export type Dialect = "grid" | "numeric";
@@ -218,9 +218,7 @@ function isForeignNumber(text: string): boolean {
 function isText(
   message: AnyMessage,
 ): message is { readonly type: "text"; readonly port: number; readonly text: string } {
-  return message.type === "text" && typeof message.text === "string" &&
-    typeof message.port === "number" && Number.isInteger(message.port) && message.port >= 0 &&
-    message.port <= portMax;
+  return isPlainText(message);
 }
 
 function flat(text: string): string {

@@ -261,3 +261,10 @@ Deno.test("formatClientMail() unpacks only a page, and never makes two lines", (
     assertEquals(sent(other), mail("a", "b", other));
   }
 });
+
+Deno.test("formatFrame: a message named text keeps what a line has no room for", () => {
+  for (const fields of [{ port: -1, text: "x" }, { port: 1 }, { port: 1, text: "a\nb", n: 2 }]) {
+    const frame = mail("a", "b", { type: "text", ...fields });
+    assertEquals(parseFrame(formatFrame(frame, "grid"), "grid"), frame);
+  }
+});

@@ -200,7 +200,7 @@ Deno.test("only an operator's command cancels and rewinds the runs of a closed w
   const definitions = new Map([["flow", {
     fromClients: [],
     protocol: { "workflow.start": anything },
-    requests: { "workflow.start": "run" },
+    requests: { "workflow.start": "workflow.run" },
   }]]);
   const reachedWith = (caller: object) => {
     const reached: string[] = [];

@@ -213,7 +213,7 @@ Deno.test("checkGrid: warns of a child or a question that no agent is there for"
     flow: {
       ...plain,
       protocol: { "workflow.start": z.object({}) },
-      requests: { "workflow.start": "run" },
+      requests: { "workflow.start": "workflow.run" },
       routes: ["books"],
     },
     desk: { ...plain, asks: { take: "taken" } },

@@ -37,12 +37,14 @@ export type Complete<P extends Protocol, K extends keyof P> = [Infer<P[K]>] exte
   [InferInput<P[K]>] ? Received<P, K> : Written<P, K>;
 
 /**
- * Any message of a protocol but text, as its sender writes it.
+ * Any message of a protocol but plain text, as its sender writes it.
  *
  * @internal
  */
 export type WrittenMessage<P extends Protocol> = {
-  [K in keyof P & string]: K extends "text" ? never : Written<P, K>;
+  [K in keyof P & string]: K extends "text"
+    ? keyof Infer<P[K]> extends keyof Text ? never : Written<P, K>
+    : Written<P, K>;
 }[keyof P & string];
 
 /**

@@ -1,16 +1,19 @@
 // The built-in message `text`: a line at a numbered port, the mail of GoOvid.
 
 import { fieldsOf } from "../data/record.ts";
-import type { Text } from "./agent.ts";
+import type { AnyMessage, Text } from "./agent.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
 
 /** The largest port of an agent. Numbers above 32767 cannot be sent to a GoOvid box. */
 export const portMax = 65535;
 
+const isPort = (port: unknown): port is number =>
+  typeof port === "number" && Number.isInteger(port) && port >= 0 && port <= portMax;
+
 /** The schema of `text`; an agent that speaks text has `protocol: { text }`. */
 export const text: Schema<Text> = plainSchema<Text>((value) => {
   const { port, text } = fieldsOf(value);
-  if (typeof port !== "number" || !Number.isInteger(port) || port < 0 || port > portMax) {
+  if (!isPort(port)) {
     return { issues: [{ message: `expected a port from 0 to ${portMax}`, path: ["port"] }] };
   }
   if (typeof text !== "string") {
@@ -25,6 +28,20 @@ export const text: Schema<Text> = plainSchema<Text>((value) => {
   },
   required: ["port", "text"],
 });
+
+/**
+ * Whether a message has a port and a text, and nothing else. Only such a message can travel as a
+ * line of GoOvid. A protocol may give the name `text` to any other message too.
+ *
+ * @param port The port of its route, if it has one.
+ */
+export function isPlainText(message: AnyMessage, port: unknown = message.port): boolean {
+  if (message.type !== "text" || typeof message.text !== "string" || !isPort(port)) return false;
+  for (const field in message) {
+    if (field !== "type" && field !== "port" && field !== "text") return false;
+  }
+  return true;
+}
 
 /** Text as it is sent, also between agents of one box: one line, trimmed. */
 export function oneLine(text: string): string {

@@ -41,7 +41,11 @@ Deno.test("causeOf() has the outer name and the first code, of any thrown value"
 function resultWith(requests: object): unknown {
   const payer = defineAgent({
     type: "payer",
-    protocol: { pay: z.object({}), [childTypes.start]: z.object({}), ok: z.object({}) },
+    protocol: {
+      pay: z.object({}),
+      [childTypes.start]: z.object({}),
+      [childTypes.answer]: z.object({}),
+    },
     requests,
     activities: { charge: { input: z.null(), output: z.null(), attempts: 2 } },
     record: z.string(),
@@ -61,5 +65,5 @@ function resultWith(requests: object): unknown {
 Deno.test("a failed result has the last attempt's cause, but only with the requests of a workflow", () => {
   const [result, cause] = [{ ok: false, error: "no" }, { name: "RangeError", code: "last" }];
   assertEquals(resultWith({}), result);
-  assertEquals(resultWith({ [childTypes.start]: "ok" }), { ...result, cause });
+  assertEquals(resultWith({ [childTypes.start]: childTypes.answer }), { ...result, cause });
 });

@@ -163,7 +163,7 @@ const output = z.discriminatedUnion("device", [
 
 export type SandboxOutput = z.infer<typeof output>;
 
-const text = z.object({
+const text = z.strictObject({
   type: z.literal("text"),
   port: z.int().min(0).max(portMax),
   text: z.string().transform(oneLine),
@@ -171,7 +171,7 @@ const text = z.object({
 const message = z.looseObject({ type: name }).pipe(
   z.custom<{ type: string; [field: string]: Json }>(),
 );
-const sent = z.union([text, message.refine((each) => each.type !== "text")]);
+const sent = z.union([text, message]);
 
 const batch = z.object({
   /** Records, as JSON. */

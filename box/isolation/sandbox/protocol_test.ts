@@ -44,8 +44,6 @@ Deno.test("parseAnswer() refuses what would harm its box", () => {
     { appends: ['{"a":\n1}'] },
     { appends: [5] },
     { sends: [{ to: "a", message: { amount: 1 } }] },
-    { sends: [{ to: "a", message: { type: "text", port: -1, text: "x" } }] },
-    { sends: [{ to: "a", message: { type: "text", port: 1 } }] },
     { sends: [{ to: "a", message: "text" }] },
     { outputs: [{ device: "http", output: { type: "listen", hostname: "::", port: 0 } }] },
     { outputs: [{ device: "process", output: { type: "end" } }] },
@@ -122,5 +120,12 @@ Deno.test("a sandbox's ovid has what agents are made of, and it is ovid's own", 
     for (const [name, value] of Object.entries(api)) assertEquals(value, all[name], name);
     const names = Object.keys(all).filter((name) => core.some((file) => name in file));
     assertEquals(names.sort(), Object.keys(api).sort());
+  }
+});
+
+Deno.test("a sandbox's own message named text arrives whole", () => {
+  for (const fields of [{ port: -1, text: "x" }, { port: 1 }, { port: 1, text: "a\nb", n: 2 }]) {
+    const sends = [{ to: "a", message: { type: "text", ...fields } }];
+    assertEquals(batch({ sends })?.sends, sends);
   }
 });

@@ -20,7 +20,7 @@ import type {
 import { messageOf } from "../../error.ts";
 import type { AgentId } from "../../id.ts";
 import { deriveSeed, type Random, seededRandom } from "../../random.ts";
-import { oneLine } from "../../contract/text.ts";
+import { isPlainText, oneLine, text as builtInText } from "../../contract/text.ts";
 import {
   asReplayed,
   formatLedgerRecord,
@@ -40,6 +40,7 @@ import type { HostOptions } from "../options.ts";
 import type { Attempts } from "../step.ts";
 import { TraceContext } from "../../messages/trace_context.ts";
 import { readRecord } from "../records/stored_state.ts";
+import { withoutTags } from "../../contract/tags.ts";
 
 /** What a host has counted since it was made. */
 export interface HostCounters {
@@ -302,7 +303,7 @@ export class Effects {
     const box = client ? here : router.boxOf(to);
     if (box === undefined) return this.#drop("unknown", from, to, message.type);
     // Copied at once, so that later changes to the sender's state cannot reach the receiver.
-    const copy = message.type === "text"
+    const copy = message.type === "text" && this.#isLine(from, message, port)
       ? trimmed(message, this.sent, port)
       : isCopy
       ? message
@@ -319,6 +320,13 @@ export class Effects {
         early?.includes(message.type) ? { ...outgoing, early: true } : outgoing,
       );
     }
+  }
+
+  /** Whether a message named `text` is sent as one trimmed line. A request or an answer never is. */
+  #isLine(from: AgentId, message: AnyMessage, port: number | undefined): boolean {
+    if (isPlainText(message, port)) return true;
+    const isBuiltIn = this.host.instanceOf(from)?.definition.protocol.text === builtInText;
+    return isBuiltIn && withoutTags(message) === message;
   }
 
   /** Sends mail that waits for the sender's records also within the box. So it never arrives in this step. */

@@ -48,6 +48,7 @@ import { isGateway } from "../../grid/gateway.ts";
 import { diskOf, openPlacement, type Placement, placementOf } from "../state/placement.ts";
 import { ledgerCode } from "../store/ledger_code.ts";
 import type { Rows } from "../rows/rows.ts";
+import { isPlainText, text as builtInText } from "../../contract/text.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -365,8 +366,9 @@ export class AgentInstance {
       const known = Object.keys(protocol).join(", ");
       throw new TypeError(`Cannot ${act} ${sent}: the protocol of ${type} has ${known}`);
     }
-    // Text gets its port from its route.
-    if (message.type === "text" || quickCheck(schema)(message)) return;
+    if (quickCheck(schema)(message)) return;
+    // Plain text may lack its port, which it gets from its route.
+    if (message.type === "text" && (schema === builtInText || isPlainText(message, 0))) return;
     const problem = describeMismatch(schema, answerBodyFor(schema, copyJson(withoutTags(message))));
     if (problem === undefined) return;
     throw new TypeError(
