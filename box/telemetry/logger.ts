@@ -22,6 +22,7 @@ import type { PluginSource } from "../plugins/source.ts";
 import { diskEvents } from "../../core/host/disk/disk_watch.ts";
 import { unknownFieldEvent } from "../../core/host/unknown_fields.ts";
 import { redact } from "../../transport/redaction.ts";
+import { abandonedEvent } from "../../core/host/reports.ts";
 
 /** A log that discards everything. */
 export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
@@ -68,6 +69,8 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
     "it does not run again by itself; mend `output`, or resolve or retry it with `ovid work`",
   [unknownFieldEvent]:
     'the schema does not name this field, and it was kept. Set unknownFields to "drop" or "keep" in the definition',
+  [abandonedEvent]:
+    "nothing can answer it, so its caller waits. Call ctx.answer on each path of its handlers; `ovid work` can end the wait of a request",
   "request.held_back":
     "too many durable questions of that agent are open here, so its new ones wait. Answer or cancel some, or add shards",
   [overloadedEvent]:
@@ -105,6 +108,7 @@ const frequent: ReadonlySet<string> = new Set([
   "activity.unusable",
   "answer.too_large",
   "request.held_back",
+  abandonedEvent,
   overloadedEvent,
 ]);
 

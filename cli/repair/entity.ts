@@ -61,6 +61,8 @@ function describe(view: EntityView, { lineOf }: Inspector): string[] {
     ...hasMoreWork ? [`It has more work than these ${work.length}`] : [],
     stuck === undefined
       ? `To list the agent's work that fails: ${lineOf("work")}`
+      : stuck.kind === "request"
+      ? `To answer it: ${lineOf("work", ["resolve", stuck.id, "JSON"])}`
       : `To retry: ${lineOf("work", ["retry", stuck.id])}`,
   ];
 }

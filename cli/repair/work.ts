@@ -49,6 +49,7 @@ export const command: Command = {
 retry tries again now, and ends a hold. hold starts no further attempt. cancel ends the work: an alarm is cleared, and
 for other work the handler gets a failure. resolve gives the handler JSON as the result, if the schema accepts it.
 An alarm that has not failed keeps its time after retry; resolve ID null fires it now.
+It also lists the requests that nothing can answer: resolve answers one with JSON, and cancel gives its caller an error.
 An activity without onResult that has given up can be retried, or dismissed with cancel.
 With --failing NAME in place of ID, it acts on all work of that name which fails. It then skips failures that a handler
 got, and neither cancels nor resolves what has its result already.
@@ -129,6 +130,9 @@ async function listFailing({ agent, ask, lineOf }: Inspector, call: Call): Promi
   const open = items.find(({ status, canRetry }) => canRetry || status !== "givenUp");
   if (open === undefined) {
     lines.push(`To take one off the list: ${lineOf("work", ["cancel", first.id])}`);
+  } else if (open.kind === "request") {
+    lines.push(`To answer one: ${lineOf("work", ["resolve", open.id, "JSON"])}`);
+    lines.push(`To fail one: ${lineOf("work", ["cancel", open.id])}`);
   } else {
     lines.push(`To retry one: ${lineOf("work", ["retry", open.id])}`);
     lines.push(`To retry all of its name: ${lineOf("work", ["retry"], ["--failing", open.name])}`);

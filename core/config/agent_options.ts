@@ -12,6 +12,7 @@ const options: Readonly<Record<keyof Agent, true>> = {
   doc: true,
   attrs: true,
   protocol: true,
+  strict: true,
   unknownFields: true,
   ports: true,
   routes: true,

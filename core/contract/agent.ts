@@ -73,7 +73,8 @@ export interface AskOptions {
   readonly answers?: number;
   /**
    * Whether the question is recorded with this step, and asked until it is answered, also after a crash or a move;
-   * default false. It goes to one agent, and takes effect once if that declares it in `requests`.
+   * default false, but true with `strict` unless a query asks.
+   * It goes to one agent, and takes effect once if that declares it in `requests`.
    */
   readonly durable?: boolean;
 }
@@ -388,8 +389,14 @@ export interface Agent<
   /** The messages it takes and sends. Bodies are JSON objects. A handler gets the schema's output, but the key as it was sent. */
   readonly protocol: P;
   /**
-   * What becomes of fields that a schema does not name, at any depth, in all that the agent takes and sends. A service
-   * should set `"drop"`. Default: they are kept, with a warning.
+   * Selects the rules for a service; default false. Unknown fields are dropped, questions are
+   * durable, and each handler in `on` is a request or a query. `send`, `sendTo`, `reply`, `setTimer`
+   * and `clearTimer` throw. A step that leaves its request with no way to an answer fails.
+   */
+  readonly strict?: boolean;
+  /**
+   * What becomes of fields that a schema does not name, at any depth, in all that the agent takes and sends.
+   * Default: `"drop"` with `strict`; otherwise they are kept, with a warning.
    */
   readonly unknownFields?: "drop" | "keep";
   /** What each numbered port means, for agents that take text. */

@@ -20,6 +20,7 @@ import type { Rules } from "./compatibility.ts";
 type PlainParts = Pick<
   Agent<unknown, unknown, object, Protocol, string, string, string, unknown, DeviceName>,
   | "type"
+  | "strict"
   | "unknownFields"
   | "ports"
   | "routes"

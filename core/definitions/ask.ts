@@ -11,7 +11,7 @@
 
 import type { AnyMessage, AskOptions, Done } from "../contract/agent.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
-import { causeOfFailure, type Failure } from "../messages/failure.ts";
+import { causeOfFailure, endsQuestion, type Failure } from "../messages/failure.ts";
 import type { AgentId } from "../id.ts";
 import {
   answeredNumberOf,
@@ -65,6 +65,7 @@ interface Served {
   readonly key?: string | undefined;
   readonly caller?: unknown;
   readonly isQuery?: boolean | undefined;
+  isExcused?: true;
 }
 
 interface Questions extends Session<Map<number, Question>> {
@@ -84,7 +85,7 @@ interface AskingContext {
   /** Lets the handler that runs serve another agent. */
   open(from: AgentId): void;
   random(): number;
-  sendTo(agent: AgentId, message: AnyMessage): void;
+  sendPlain(agent: AgentId, message: AnyMessage): void;
   validateLength(agent: AgentId, message: AnyMessage): string | undefined;
   armTimer(timer: string, ms: number | readonly [number, number], key: string): void;
   disarmTimer(timer: string, key: string): void;
@@ -177,7 +178,7 @@ function withIdentity(message: AnyMessage, questions: Questions, ctx: AskingCont
 /** Sends a question to all who have not answered it, and arms the timer of the next time. */
 function send(question: Question, ctx: AskingContext): void {
   const { id, to, answers, message } = question;
-  for (const agent of to) if (!answers.has(agent)) ctx.sendTo(agent, message);
+  for (const agent of to) if (!answers.has(agent)) ctx.sendPlain(agent, message);
   const waitMs = backoffMs(question, question.sent++);
   if (waitMs !== Infinity) ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(id));
 }
@@ -196,10 +197,13 @@ export function forgetQuestions(state: object, key: string, ctx: AskingContext):
   }
 }
 
-/** The requests that the open questions of an entity serve. */
-export function callersOfQuestions(state: object, key: string): unknown[] {
+/** The open questions of the entity `key`, or of an agent without `keyedBy`. */
+export function questionsOfEntity(
+  state: object,
+  key: string | undefined,
+): Iterable<Pick<Question, "message" | "scope">> {
   const { open } = Reflect.get(state, field) as Questions | undefined ?? {};
-  return [...open?.values() ?? []].flatMap(({ scope }) => scope?.key === key ? [scope.caller] : []);
+  return open?.values().filter(({ scope }) => scope?.key === key) ?? [];
 }
 
 /** A question as the handlers of its outcome get it: read by its schema, unless a newer one refuses it. */
@@ -318,7 +322,7 @@ function takeReceipt({ open, last }: Questions, receipt: AnyMessage, ctx: Asking
     return ctx.takeDurableReceipt(receipt);
   }
   const copy = withReport(question.message, reportFor(wanted, last, open.keys()));
-  if (ctx.validateLength(ctx.from, copy) === undefined) ctx.sendTo(ctx.from, copy);
+  if (ctx.validateLength(ctx.from, copy) === undefined) ctx.sendPlain(ctx.from, copy);
 }
 
 /** Takes a receipt or a failure. An agent without a handler for the failure relies on an answer, and a later try may get one. */
@@ -338,7 +342,7 @@ function takeNews(
   const { message } = question;
   note("ask.failed", question, ctx);
   const handler = failureHandlerOf(definition, message.type, failure);
-  if (handler === undefined && failure.code !== "taken") return;
+  if (handler === undefined && !endsQuestion(failure)) return;
   question.to = question.to.filter((agent) => agent !== ctx.from);
   if (question.to.length >= question.enough) return;
   close(open, asked, ctx);
@@ -347,13 +351,14 @@ function takeNews(
   return handler(state, readQuestion(definition, message), ctx, why, causeOfFailure(failure));
 }
 
-/** No repetition changes the refusal `taken`, so without `onFailure` it ends a question as a timeout does. */
+/** Without `onFailure`, a failure that no repetition changes ends a question as a timeout does. */
 export function failureHandlerOf(
   { onFailure, onTimeout }: AgentDefinition,
   type: string,
-  { code }: Failure,
+  failure: Failure,
 ): NonNullable<AgentDefinition["onFailure"]>[string] | undefined {
-  return ownValue(onFailure, type) ?? (code === "taken" ? ownValue(onTimeout, type) : undefined);
+  return ownValue(onFailure, type) ??
+    (endsQuestion(failure) ? ownValue(onTimeout, type) : undefined);
 }
 
 function note(event: string, { id, message: { type } }: Question, ctx: AskingContext): void {

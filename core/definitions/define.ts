@@ -27,6 +27,7 @@ import { monitoredParts } from "./monitor.ts";
 import { validateDefaults } from "../schema/updates/state_schema.ts";
 import { updateParts } from "../schema/updates/updates.ts";
 import { literalFieldsOf } from "./index_code.ts";
+import { strictParts, validateStrict } from "./strict.ts";
 
 export type { AgentDefinition };
 
@@ -63,7 +64,7 @@ const defaults = { version: 1, doc: "", attrs: noFields, init: () => ({}) };
  * export default defineAgent({
  *   type: "counter",
  *   keyedBy: "page",
- *   unknownFields: "drop",
+ *   strict: true,
  *   protocol: { visit: z.object({ page: z.string() }), total: z.object({ visits: z.int() }) },
  *   requests: { visit: "total" },
  *   durable: z.object({ visits: z.int().default(0) }),
@@ -112,6 +113,7 @@ export function defineAgent<
     throw new TypeError(`Cannot define agent ${JSON.stringify(erased.type)}: ${problem}`);
   }
   if (Object.isExtensible(erased)) {
+    Object.assign(erased, strictParts(erased));
     if (isSchema(erased.durable)) Object.assign(erased, updateParts(erased, erased.durable));
     Object.assign(erased, monitoredParts(erased));
     Object.assign(erased, entityParts(erased, hasInit));
@@ -164,7 +166,7 @@ export function validateDefinition(definition: AgentDefinition): string | undefi
     validateDurable(definition) ?? validateQuestions(definition) ??
     validateActivities(definition) ?? validateEntities(definition) ??
     validateIndexOption(definition, "sortable") ?? validateIndexOption(definition, "unique") ??
-    findStray(definition);
+    findStray(definition) ?? validateStrict(definition);
 }
 
 function validateQuestions(definition: AgentDefinition): string | undefined {

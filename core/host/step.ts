@@ -17,6 +17,7 @@ import type {
   Origin,
   Work,
 } from "./records/ledger.ts";
+import type { Reports } from "./reports.ts";
 import type { Room } from "./disk/room.ts";
 import type { AgentData } from "./store/overlay.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
@@ -54,8 +55,11 @@ export interface Scope {
   isChanged?: boolean;
   caller?: Caller | undefined;
   isQuery?: boolean;
-  /** The identity of the message in hand. */
+  /** The type and the identity of the message in hand. */
+  type?: string;
   tag?: RequestTag | undefined;
+  /** The request in hand, if it is a repetition or is refused, so that no handler runs. */
+  repeated?: AnyMessage;
   claims?: Claims;
   /** Set while a request is handled for the first time, and is not in the ledger yet: its answer so far. */
   answer?: AnyMessage | null;
@@ -74,6 +78,14 @@ export interface Scope {
   orphans?: Caller[];
   /** Set once the handler has read `ctx.request`, which it may pass on. */
   isNamed?: true;
+  /** Set once it has sent a message, or begun an activity, which may carry that text. */
+  hasSent?: true;
+  /** Set if the step need not answer: its caller has an answer, or can get one from elsewhere. */
+  isExcused?: true;
+  /** Set once the step is taken back for a `unique` value or a full disk. */
+  isRefused?: true;
+  /** The ids of the work that it has begun for its caller. */
+  begun?: string[];
   isVerified?: true;
 }
 
@@ -116,6 +128,7 @@ export interface Step {
     /** Has its entities, idempotency keys and pending work, which `ledger` lacks. */
     readonly data?: AgentData | undefined;
     readonly hasEntities: boolean;
+    readonly reports: Reports;
     readonly agenda?: WorkAgenda | undefined;
     readonly intakes: { of(type: string): Intake | undefined };
     /** Throws if a message is not in the agent's protocol. */

@@ -42,9 +42,16 @@ export interface Failure {
   readonly field?: string;
   /** Set if that step was not the request's first, which has taken effect. */
   readonly isLater?: boolean;
-  /** With the code `diskFull`: set if the refusal is recorded, so that no copy of the request can take effect. */
+  /**
+   * With the code `diskFull`: set if the refusal is recorded, so that no copy of the request can
+   * take effect. With `later`: set if an operator has cancelled the request.
+   */
   readonly isFinal?: boolean;
 }
+
+/** Whether a failure ends a question even if the asking agent has no `onFailure`. */
+export const endsQuestion = ({ code, isFinal }: Failure): boolean =>
+  code === "taken" || (code === "later" && isFinal === true);
 
 /** What the handler of a failed question learns beside `why`; undefined if the receiver has thrown. */
 export function causeOfFailure(

@@ -186,10 +186,10 @@ export type EntityView = TimelineView & {
   readonly hasMoreWork?: true;
 };
 
-/** An alarm, an activity or a durable question. */
+/** An alarm, an activity, a durable question, or a request that nothing can answer. */
 export type WorkView = {
   readonly id: string;
-  readonly kind: "alarm" | "activity" | "question";
+  readonly kind: "alarm" | "activity" | "question" | "request";
   readonly name: string;
   /** That of its entity. */
   readonly key?: string;

@@ -23,6 +23,7 @@ import { requiredAlarms, runAlarms } from "./context.ts";
 import { Runner } from "./runner.ts";
 import { validateWorkflow } from "./validate.ts";
 import { asRun, timelineOf, verifyRun } from "./views.ts";
+import { strictParts } from "../definitions/strict.ts";
 
 /**
  * What an invariant can read of a run.
@@ -41,7 +42,7 @@ type RunState<O> = { status: RunStatus; output?: Returned<O>; error?: string };
  *
  * export default defineWorkflow({
  *   type: "expense",
- *   unknownFields: "drop",
+ *   strict: true,
  *   input: z.object({ cents: z.int() }),
  *   output: z.string(),
  *   activities: { pay: { input: z.object({ cents: z.int() }), output: z.string() } },
@@ -76,8 +77,9 @@ export function defineWorkflow<
   if (problem !== undefined) {
     throw new TypeError(`Cannot define workflow ${JSON.stringify(workflow.type)}: ${problem}`);
   }
+  const resolved = workflow.strict ? { ...workflow, ...strictParts(workflow) } : workflow;
   // Its messages are known only now, so the handlers have no types of their own.
-  return defineAgent(agentOf(workflow) as never) as never;
+  return defineAgent(agentOf(resolved) as never) as never;
 }
 
 function reportRuns(_state: object, { self }: { self: string }, pass: CompactionPass): void {
@@ -106,6 +108,7 @@ export function agentOf(workflow: Workflow): object {
     "~compact": reportRuns,
     input,
     output,
+    ...workflow.strict !== undefined && { strict: workflow.strict },
     ...workflow.unknownFields !== undefined && { unknownFields: workflow.unknownFields },
     keyedBy: "key",
     protocol: { ...own, ...otherProtocolOf(workflow, own) },

@@ -200,9 +200,12 @@ export interface Workflow<
   readonly routes?: readonly string[];
   /** The workflows that `flow.child` can run, by their names or routes: their definitions, or just `input` and `output`. */
   readonly children?: C;
+  /** Selects the rules for a service, which drop unknown fields; default false. */
+  readonly strict?: boolean;
   /**
    * What becomes of fields that a schema does not name. `"drop"` drops them at every depth: from the input, signals,
-   * results, questions, answers, events and the output. Default: as `"keep"`, with a warning.
+   * results, questions, answers, events and the output. Default: `"drop"` with `strict`; otherwise
+   * as `"keep"`, with a warning.
    */
   readonly unknownFields?: "drop" | "keep";
   /** For how many milliseconds an ended run is kept; default a week. Then its key can run again. `Infinity` keeps all. */

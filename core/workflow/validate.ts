@@ -10,6 +10,7 @@ const parts: readonly (keyof Workflow)[] = [
   "type",
   "version",
   "doc",
+  "strict",
   "unknownFields",
   "input",
   "output",

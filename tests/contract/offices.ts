@@ -51,7 +51,10 @@ const fillersOf = (into: number) =>
 
 const askerBox = "127.0.0.1:4";
 
-function programOf(home: object, version: number, more = {}) {
+/** The agent of an office, in each version. It takes and sends only the clerk's types of messages. */
+type AgentOf = (version: number) => AgentDefinition;
+
+function programOf(home: object, agent: AgentDefinition, more = {}) {
   // The cache then has one entity.
   const agents = { probe: { type: "probe", ...home, cacheMb: 0 }, ...more };
   const { grid, problems } = parseGrid(JSON.stringify({ agents }), "grid.json");
@@ -66,7 +69,7 @@ function programOf(home: object, version: number, more = {}) {
     subscribedType,
     eventType,
   ]);
-  const types: AgentDefinition[] = [clerkOf(version), vrClient, asker];
+  const types: AgentDefinition[] = [agent, vrClient, asker];
   const definitions = withParts(new Map(types.map((each) => [each.type, each])), grid);
   return { grid: asNew(grid, definitions), laterGrid: grid, definitions };
 }
@@ -148,9 +151,13 @@ export class Office implements AsyncDisposable {
     this.#ground = ground(this);
   }
 
-  static async open(kind: "simulated" | "real", home: object): Promise<Office> {
+  static async open(
+    kind: "simulated" | "real",
+    home: object,
+    agentOf: AgentOf = clerkOf,
+  ): Promise<Office> {
     const office = new Office(
-      (self) => (kind === "real" ? real : simulated)(home, self),
+      (self) => (kind === "real" ? real : simulated)(home, self, agentOf),
       kind === "real",
       (home as { shard?: Sharding }).shard,
     );
@@ -300,13 +307,13 @@ export class Office implements AsyncDisposable {
   }
 }
 
-function simulated(home: object, office: Office): Ground {
+function simulated(home: object, office: Office, agentOf: AgentOf): Ground {
   const ann = { ann: { type: "asker", box: askerBox } };
-  const old = programOf(home, 1, ann);
+  const old = programOf(home, agentOf(1), ann);
   const boxes = old.grid.boxes.filter((box) => box !== askerBox);
   const job = (_state, _input, context) => office.job(context);
   const world = new World({
-    ...programOf(home, 2, ann),
+    ...programOf(home, agentOf(2), ann),
     old: { ...old, boxes },
     seed: 1n,
     allowFaults: true,
@@ -355,8 +362,8 @@ function simulated(home: object, office: Office): Ground {
   };
 }
 
-function real(home: object, office: Office): Ground {
-  let program = programOf(home, 1);
+function real(home: object, office: Office, agentOf: AgentOf): Ground {
+  let program = programOf(home, agentOf(1));
   const { boxes } = program.grid;
   const transport = new MemoryNetwork();
   const stores = new Map(boxes.map((box) => [box, new MemoryStore()]));
@@ -397,7 +404,7 @@ function real(home: object, office: Office): Ground {
       running.set(box, started);
       await throwIfFailed(started);
     },
-    install: () => void (program = programOf(home, 2)),
+    install: () => void (program = programOf(home, agentOf(2))),
     askForSnapshots() {
       // A box makes one when its journal seems long.
       for (const store of stores.values()) store.length = 2 ** 40;

@@ -123,6 +123,10 @@ function Confirmation({ plan, run, close }: ConfirmationProps): ComponentChild {
 
 function consequenceOf({ action, isAll, work: { kind, status } }: Plan): string {
   if (status === "givenUp") return "It has given up, and is taken off the list.";
+  if (kind === "request") {
+    const outcome = action === "resolve" ? "this value as the answer" : "an error";
+    return `${isAll ? "Each" : "The"} caller gets ${outcome}. The request keeps its effects.`;
+  }
   if (kind === "alarm" && action === "resolve") return "The alarm fires now, before its time.";
   if (kind === "alarm") return `${isAll ? "These alarms" : "The alarm"} will not fire.`;
   if (action === "resolve") {

@@ -100,8 +100,8 @@ export function actionButtons(
   const { kind, status, error, canRetry } = work;
   const isOffered = {
     // An alarm that has not failed keeps its time.
-    retry: kind !== "alarm" || error !== undefined || status === "held",
-    hold: true,
+    retry: kind === "alarm" ? error !== undefined || status === "held" : kind !== "request",
+    hold: kind !== "request",
     cancel: true,
     resolve: kind !== "alarm" || error === undefined,
   };

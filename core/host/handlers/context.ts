@@ -7,7 +7,6 @@ import { AgentFailure, type AgentInstance, type Binding } from "./instance.ts";
 import { noteUnrouted, receiversOfQuestion } from "./destinations.ts";
 import type { Effects } from "./effects.ts";
 import { copyJson, type Json } from "../../data/data.ts";
-import { checkingBudget, servingBudget } from "../../data/storable.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { type DeviceName, requireOutput } from "../../contract/devices.ts";
 import type { Fault, Note } from "../../messages/envelope.ts";
@@ -41,18 +40,19 @@ import {
   refuseLargeAnswer,
 } from "../requests/requests.ts";
 import type { Queue } from "../queue.ts";
-import { type Attempts, refusePromise, type Scope, type Step } from "../step.ts";
-import { deleteEntity, failOrphans } from "../work/deletion.ts";
-import { indexFieldsOf } from "../../contract/index_fields.ts";
+import type { Attempts, Scope, Step } from "../step.ts";
+import { deleteEntity } from "../work/deletion.ts";
 import type { Monitor } from "../../definitions/monitor.ts";
 import { fieldsOf } from "../../data/record.ts";
 import { isUpdateRecord } from "../../schema/updates/updates.ts";
-import { beginClaims, requireUnique } from "./unique.ts";
+import { beginClaims } from "./unique.ts";
 import { outgoing, outgoingMail } from "../unknown_fields.ts";
 import type { Acting } from "../options.ts";
 import type { Room } from "../disk/room.ts";
 import { typeOf } from "../../grid/grid.ts";
 import { newestFormat } from "../../contract/stored_format.ts";
+import { askOptionsOf, refuseVolatile } from "../../definitions/strict.ts";
+import { checkEntity, checkStep } from "./step_checks.ts";
 
 /** The whole context, for an agent of Ovid's own that runs another one, or speaks for its clients. */
 export const internalsOf = (ctx: { readonly self: AgentId }): RecordingContext =>
@@ -170,6 +170,8 @@ export class RecordingContext implements Step {
   }
 
   send(route: string, given: AnyMessage): void {
+    if (this.instance.definition.strict) refuseVolatile("send");
+    if (this.scope !== undefined) this.scope.hasSent = true;
     this.#requireOpen();
     const message = outgoingMail(this.instance.definition, given);
     if (this.checks) this.instance.requireOwn(message);
@@ -186,7 +188,17 @@ export class RecordingContext implements Step {
     return this.instance.writes > this.#effects.writes ? undefined : this.instance.definition.early;
   }
 
-  sendTo(agent: AgentId, given: AnyMessage): void {
+  sendTo(agent: AgentId, message: AnyMessage): void {
+    if (this.instance.definition.strict) refuseVolatile("sendTo");
+    // A caller may take such a message for its answer, by its `id`.
+    if (agent === this.scope?.caller?.agent && message.type === this.scope.caller.answer) {
+      this.scope.isExcused = true;
+    }
+    this.sendPlain(agent, message);
+  }
+
+  sendPlain(agent: AgentId, given: AnyMessage): void {
+    if (this.scope !== undefined) this.scope.hasSent = true;
     this.#requireOpen();
     const message = outgoingMail(this.instance.definition, given);
     // A proxy would take it for a part of an inspection, and go on with that in the receiver's name.
@@ -198,13 +210,20 @@ export class RecordingContext implements Step {
   }
 
   reply(message: AnyMessage): void {
+    if (this.instance.definition.strict) refuseVolatile("reply");
     const caller = this.scope?.caller;
     // Its caller would take no other message for the answer.
     if (caller?.answer === message.type && caller.agent === this.#from) return this.answer(message);
+    this.#replyPlain(message);
+  }
+
+  #replyPlain(message: AnyMessage): void {
     const agent = this.#from;
     const id = this.asked;
     const isAnswer = id !== undefined && id === message.id;
-    if (!isAnswer || !refuseLargeAnswer(this, { agent, id }, message)) this.sendTo(agent, message);
+    if (!isAnswer || !refuseLargeAnswer(this, { agent, id }, message)) {
+      this.sendPlain(agent, message);
+    }
   }
 
   /** The agents that a durable question for this name would go to. */
@@ -212,12 +231,14 @@ export class RecordingContext implements Step {
     return this.#effects.router.receivers(this.self, name);
   }
 
-  ask(name: string, question: AnyMessage, options?: AskOptions): number {
+  ask(name: string, question: AnyMessage, given?: AskOptions): number {
+    const options = askOptionsOf(this.instance.definition, given, this.scope?.isQuery);
     const receivers = receiversOfQuestion(this.#effects, this, name, options?.durable);
     return this.#ask(receivers, question, options);
   }
 
-  askTo(agent: AgentId, question: AnyMessage, options?: AskOptions): number {
+  askTo(agent: AgentId, question: AnyMessage, given?: AskOptions): number {
+    const options = askOptionsOf(this.instance.definition, given, this.scope?.isQuery);
     this.#effects.router.findAgent(agent);
     return this.#ask([agent], question, options);
   }
@@ -235,6 +256,7 @@ export class RecordingContext implements Step {
         throw new RangeError(`Cannot ask ${question.type}, which is ${problem}`);
       }
     }
+    if (this.scope !== undefined) this.scope.hasSent = true;
     if (!options.durable) return ask(this.instance, this, targets, question, options);
     this.#requireWritable("ask durably");
     return askDurably(this, targets, question, options);
@@ -242,6 +264,7 @@ export class RecordingContext implements Step {
 
   answer(message: AnyMessage, request?: string): void {
     const caller = request === undefined ? this.scope?.caller : parseCaller(request);
+    if (request !== undefined && this.scope !== undefined) this.scope.hasSent = true;
     if (caller !== undefined) {
       if (caller.slot === undefined) this.#requireOpen();
       else this.#requireWritable("answer a request");
@@ -251,10 +274,11 @@ export class RecordingContext implements Step {
       const why = "the message in hand has no id, and is in neither requests nor queries";
       throw new TypeError(`Cannot answer by ${message.type}: ${why}`);
     }
-    this.reply(withId(message, this.asked));
+    this.#replyPlain(withId(message, this.asked));
   }
 
   setTimer(timer: string, ms: number | readonly [number, number], key?: string): void {
+    if (this.instance.definition.strict) refuseVolatile("setTimer");
     this.#requireWritable("set a timer");
     this.#requireDeclared("timer", timer);
     if (this.scope === undefined) return this.armTimer(timer, ms, key);
@@ -264,6 +288,7 @@ export class RecordingContext implements Step {
   }
 
   clearTimer(timer: string, key?: string): void {
+    if (this.instance.definition.strict) refuseVolatile("clearTimer");
     this.#requireWritable("clear a timer");
     if (this.scope === undefined) return this.disarmTimer(timer, key);
     const own = timerKeyOf(this, key);
@@ -334,6 +359,7 @@ export class RecordingContext implements Step {
 
   publish(event: AnyMessage): void {
     this.#requireWritable("publish");
+    if (this.scope !== undefined) this.scope.hasSent = true;
     (this.published ??= []).push(publishedOf(this, outgoing(this.instance.definition, event)));
   }
 
@@ -345,6 +371,7 @@ export class RecordingContext implements Step {
       );
     }
     requireOutput(device, output);
+    if (this.scope !== undefined) this.scope.hasSent = true;
     this.#effects.output(this.self, device, copyJson(output));
   }
 
@@ -489,34 +516,11 @@ export class RecordingContext implements Step {
   }
 
   leaveEntity(result: unknown): void {
-    const { instance, scope } = this;
-    const durable = scope?.entity?.durable;
-    // The request that it serves is recorded next, and that cannot be taken back.
-    if (result !== undefined) refusePromise(result);
-    if (scope?.isChanged) instance.requireLoadable(durable);
-    if (scope?.isChanged && instance.definition.index) {
-      const fields = indexFieldsOf(instance.definition, durable, scope.key);
-      if (scope.claims) requireUnique(this, scope.claims, fields);
-    }
-    if (scope?.orphans !== undefined) failOrphans(this);
-    this.#effects.requireLength();
-    if (!instance.hasApplied || !this.checks) return;
-    instance.requireStorable(checkingBudget, new Map([[this.key, durable]]));
+    checkEntity(this, this.#effects, result);
   }
 
   verify(result: unknown): void {
-    if (this.scope?.isVerified) return;
-    if (result !== undefined) refusePromise(result);
-    const { instance, checks } = this;
-    if (!instance.hasEntities) {
-      this.#effects.requireLength();
-      instance.requireLoadable(instance.durable.own);
-    }
-    if (checks) instance.definition.check?.(instance.state);
-    if (instance.hasApplied && (checks || this.#effects.options.needsCopies)) {
-      instance.requireStorable(checks ? checkingBudget : servingBudget);
-    }
-    if (this.scope !== undefined) this.scope.isVerified = true;
+    if (!this.scope?.isVerified) checkStep(this, this.#effects, result);
   }
 
   /** The entity of a handler that has thrown starts again, as a whole agent would: without what is volatile. */

@@ -21,6 +21,7 @@ const deskWith = (routes?: string[]) =>
       open(_state, { durable }, ctx) {
         ctx.ask("staff", { type: "take" }, { durable });
         ctx.run("mail", null);
+        ctx.answer({ type: "done" });
       },
     },
   });
@@ -31,7 +32,8 @@ function opened(options: object, durable: boolean, routes?: string[]) {
   return desk;
 }
 
-const asked = (...given: Parameters<typeof opened>) => opened(...given).sent.map(({ to }) => to);
+const asked = (...given: Parameters<typeof opened>) =>
+  opened(...given).sent.filter(({ message }) => message.type === "take").map(({ to }) => to);
 const peers = ["staff"];
 
 Deno.test("ctx.ask() goes to the agent of that name, unless a route has the name", () => {

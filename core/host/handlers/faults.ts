@@ -41,6 +41,7 @@ export function takeRefusal(
   instance.recordedAttrs.isCurrent = false;
   for (const undo of claims?.undoes.toReversed() ?? []) undo();
   if (key !== undefined && !claims?.restoreVolatile()) context.restartEntity(key);
+  if (scope !== undefined) scope.isRefused = true;
   return () => {
     Object.assign(context, { asked, completed, scope });
     if (refusal instanceof ClaimRefusal) answerRefusal(context, refusal);

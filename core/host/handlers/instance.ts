@@ -49,6 +49,7 @@ import { diskOf, openPlacement, type Placement, placementOf } from "../state/pla
 import { ledgerCode } from "../store/ledger_code.ts";
 import type { Rows } from "../rows/rows.ts";
 import { isPlainText, text as builtInText } from "../../contract/text.ts";
+import { Reports } from "../reports.ts";
 
 /**
  * `idle`: not started yet. `running`: takes mail. `faulted`: waits to be rebuilt. `stopped`: ended gracefully, until its
@@ -145,6 +146,7 @@ export class AgentInstance {
   #note: (event: string, detail: Json) => void = () => {};
   #storable: StorableCheck | undefined;
   intakes: Intakes = new Intakes(this);
+  readonly reports: Reports = new Reports();
   /** How its attempts have ended while it was being rebuilt. */
   readonly endedAttempts: ActivityEvent[] = [];
 

@@ -88,7 +88,7 @@ function wouldAddData(step: Step, handler: Handler, message: unknown): boolean {
     const append = (record: unknown) =>
       definition.apply?.(copy.durable, readRecord(definition, copyJson(record)), attrs);
     const ask = (_to: string, _question: AnyMessage, options?: { durable?: boolean }) => {
-      beginsWork ||= options?.durable === true;
+      beginsWork ||= (options?.durable ?? definition.strict) === true;
       return 0;
     };
     const beginWork = () => {

@@ -13,7 +13,7 @@ import { optionsOf } from "../../contract/tags.ts";
 import { assert } from "../../error.ts";
 import { indexingOnce } from "../../messages/failure.ts";
 import { Refusal } from "../inspect/refusal.ts";
-import { failCaller, failureTo, isWaiting } from "../requests/requests.ts";
+import { failCaller, failureTo } from "../requests/requests.ts";
 import { recordRequest } from "../requests/retention.ts";
 import { type Claims, dataOf, type Step } from "../step.ts";
 import { resultNote } from "../work_rules.ts";
@@ -26,6 +26,7 @@ import { IndexReader } from "../inspect/index_reader.ts";
 import { findItems, type Scan } from "../inspect/pages.ts";
 import { planScan } from "../inspect/plan.ts";
 import { seekIn, unionOf } from "../inspect/seeks.ts";
+import { isWaiting } from "../requests/waiting.ts";
 
 /** Ends a step whose value is taken, or cannot be looked up yet. It is not a fault of the agent. */
 export class ClaimRefusal extends Error {

@@ -26,6 +26,7 @@ import { type Found, mergeFound, pageOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
 import { listFailing, viewOfEntity } from "./views.ts";
 import { findWork } from "../work/work.ts";
+import { actOnRequest, findAbandoned } from "./abandoned_requests.ts";
 
 type Question<Type extends InspectionType = InspectionType> = {
   [T in Type]: { readonly type: T } & Inspections[T];
@@ -39,7 +40,8 @@ export const takeInspection: Handler = (state, received, context) => {
   const message = received as AnyMessage & Question;
   const step = context as Step;
   // A shard that only passes an action on stores nothing. Its answer would outlast a change of the shards.
-  const isPassedOn = message.type === "ovid.work" && findWork(step, message.work) === undefined;
+  const isPassedOn = message.type === "ovid.work" &&
+    (findWork(step, message.work) ?? findAbandoned(step, message.work)) === undefined;
   if (isPassedOn && answerRepetition(step, message)) return;
   const isQuery = inspections[message.type] === "query" || isPassedOn;
   const declared = { [isQuery ? "queries" : "requests"]: { [message.type]: resultType } };
@@ -63,7 +65,7 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
   }
   const relay = step.shard === undefined ? undefined : question[relayField] as Relay | undefined;
   if (question.type === "ovid.work") {
-    const result = actOnWork(step, question);
+    const result = actOnRequest(step, question) ?? actOnWork(step, question);
     return isLast(relay) || result.work !== undefined ? result : forward(question, relay);
   }
   if (question.type === "ovid.failing") return failingResult(step, question, relay);

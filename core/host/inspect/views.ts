@@ -23,6 +23,8 @@ import { windowOf } from "../work/value_queues.ts";
 import { findItems, type Found } from "./pages.ts";
 import { seekIn } from "./seeks.ts";
 import { viewOfTimeline } from "./timeline.ts";
+import { abandonedIn } from "../work/abandoned.ts";
+import { viewOfRequest } from "./abandoned_requests.ts";
 
 /** How many characters a view has of an input, of a state with its timeline, and of all work; and how many pieces of work. */
 const most = { input: 2000, state: lengths.operation, workLength: 80_000, work: 200 };
@@ -125,15 +127,19 @@ function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
   }
 }
 
-/** The work that has an error, by {@linkcode entityOrderOf}. */
+/** The work that has an error, and the abandoned requests, by {@linkcode entityOrderOf}. */
 function failingWork(step: Step): KeySource {
+  const requests = abandonedIn(step).map(({ key, id }) => entityOrderOf(key, id));
   return (from, limit) =>
     (step.instance.data?.rows.keys("queue", failingPrefix + from, limit) ?? [])
-      .filter((key) => key.startsWith(failingPrefix)).map((key) => key.slice(failingPrefix.length));
+      .filter((key) => key.startsWith(failingPrefix)).map((key) => key.slice(failingPrefix.length))
+      .concat(requests.filter((order) => order >= from)).sort().slice(0, limit);
 }
 
 function viewAt(step: Step, order: string): WorkView | undefined {
   const { id } = parseEntityOrder(order);
+  const report = step.instance.reports.get(id);
+  if (report !== undefined) return viewOfRequest(report);
   const work = findWork(step, id);
   return work && viewOfWork(step, id, work);
 }

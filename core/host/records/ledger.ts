@@ -105,6 +105,8 @@ export type Progress = {
   isRetried?: true;
   /** Set if its entity was deleted while it served a request. */
   isOrphan?: true;
+  /** Set if its handler need not answer, since `ctx.request` was passed on. Only a check reads it. */
+  isExcused?: true;
   /** For an activity with `queue`, since format 5: its value, and the rule that gave it. See ../work/queue_value.ts. */
   queue?: { readonly value: string; readonly rule: number };
   /** Set once such an activity is admitted: its place among the admitted activities of its name. */

@@ -28,12 +28,13 @@ import {
 import { reportIn } from "../../messages/open_report.ts";
 import { askForReport, holdsBack, takeReport } from "./confirmation.ts";
 import { format3Spellings } from "../legacy/format3_keys.ts";
-import { findSession, isFinished, type KeptAnswer, type Slot } from "../records/answer_table.ts";
+import { findSession, isFinished, type Slot } from "../records/answer_table.ts";
 import type { Caller } from "../records/ledger.ts";
 import { type Handler, type Scope, type Step, volatilePart } from "../step.ts";
 import { recordRequest, refusalOf, requestLimits } from "./retention.ts";
 import { noteLateAnswer, sendDurableReceipt } from "./receipts.ts";
 import { noteUnknownField, outgoing } from "../unknown_fields.ts";
+import { findAnswer, isInHand, isWaiting } from "./waiting.ts";
 
 /** How many further callers may wait for the answer under one idempotency key. The others get it when they ask again. */
 const waitersMax = 16;
@@ -54,13 +55,16 @@ export function guarded(
     const tag = requestTagOf(received as AnyMessage);
     const message = withoutTags(received as AnyMessage);
     const caller = callerOf(step, answer, message, tag, isQuery);
-    const scope: Scope = step.scope = { caller, isQuery, tag };
+    const scope: Scope = step.scope = { caller, isQuery, tag, type };
     if (caller.slot === undefined) {
       const result = handler(state, message, step);
       if (!scope.isAnswered) sendReceipt(step, caller);
       return result;
     }
-    if (!isNew(step, caller, caller.slot, tag)) return;
+    if (!isNew(step, caller, caller.slot, tag)) {
+      scope.repeated = message;
+      return;
+    }
     scope.answer = null;
     const result = handler(state, message, step);
     // The record of a request cannot be taken back.
@@ -128,14 +132,6 @@ function durableSlotOf(step: Step, name: string, number: number): Slot {
     return ofClient;
   }
   return step.isClient(step.from) && !table?.peers.has(name) ? ofClient : ofPeer;
-}
-
-/** What is remembered of a request; undefined if nothing is. */
-function findAnswer(step: Step, slot: Slot): KeptAnswer | undefined {
-  const { ledger } = step.instance;
-  if (slot[0] !== "keys") return ledger && findSession(ledger.answers, slot)?.answers.get(slot[2]);
-  const found = step.instance.data?.ledger.findKey(slot[1]);
-  return found?.[0] === slot[2] ? found[1] : undefined;
 }
 
 /** Answers a request that has taken effect before, whatever its schema says now. Returns whether it is one. */
@@ -209,33 +205,26 @@ export function answerCaller(step: Step, caller: Caller, message: AnyMessage): v
   endRequest(step, caller, outgoing(step.instance.definition, message));
 }
 
-/** Whether a request has taken effect, and has no answer. */
-export function isWaiting(step: Step, { slot }: Caller): boolean {
-  return slot !== undefined &&
-    (isInHand(step, slot) ? step.scope?.answer : findAnswer(step, slot)) === null;
-}
-
 /** Gives such a request a failure for its answer. */
 export function failCaller(
   step: Step,
   caller: Caller,
   code: string,
   why: string,
-  detail?: Pick<Failure, "field" | "isLater">,
+  detail?: Pick<Failure, "field" | "isLater" | "isFinal">,
 ): void {
   endRequest(step, caller, { ...failureOf(undefined, why), code, ...detail });
 }
 
 /** The agent has no handler for the refusal of its question, so the request that waits for that question gets it. */
-export function passRefusal(step: Step, { code = "later", why, field }: Failure): void {
+export function passRefusal(step: Step, { code = "later", why, field, isFinal }: Failure): void {
   const caller = step.scope?.caller;
   if (caller === undefined || !isWaiting(step, caller)) return;
-  failCaller(step, caller, code, why, { ...field !== undefined && { field }, isLater: true });
-}
-
-/** Whether the handler is the first one of this request. */
-function isInHand({ scope }: Step, slot: Slot): boolean {
-  return scope?.answer !== undefined && isSameSlot(scope.caller?.slot, slot);
+  failCaller(step, caller, code, why, {
+    ...field !== undefined && { field },
+    isLater: true,
+    ...isFinal && { isFinal },
+  });
 }
 
 function endRequest(step: Step, caller: Caller, message: AnyMessage): void {
@@ -243,7 +232,10 @@ function endRequest(step: Step, caller: Caller, message: AnyMessage): void {
   const { scope } = step;
   if (slot === undefined) {
     if (caller.listed !== undefined) return keepForList(step, caller, message);
-    if (scope?.caller === caller) scope.isAnswered = true;
+    const own = scope?.caller;
+    if (scope && own && (own === caller || formatCaller(own) === formatCaller(caller))) {
+      scope.isAnswered = true;
+    }
     return sendAnswer(step, caller, message);
   }
   const isFirst = scope !== undefined && isInHand(step, slot);
@@ -274,10 +266,6 @@ function keepForList(
   if (checks) instance.requireOwn(answer);
   // A client must be able to parse the answer within its item, the items and the result.
   scope.listedAnswer ??= copyJsonAt(answer, 3) as AnyMessage;
-}
-
-export function isSameSlot(a: Slot | undefined, b: Slot | undefined): boolean {
-  return a === b || (a?.[0] === b?.[0] && a?.[1] === b?.[1] && a?.[2] === b?.[2]);
 }
 
 /** Tells a caller if no link can carry its answer. Returns whether that is so. */

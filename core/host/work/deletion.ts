@@ -3,13 +3,13 @@
 // Only what has the name of a request can answer it. So those that wait are found in the entity's state and its alarms, and
 // a request costs no record for this.
 
-import { callersOfQuestions } from "../../definitions/ask.ts";
 import { clearAlarm } from "./alarms.ts";
 import { dropVolatile, valuesIn } from "./entities.ts";
-import type { Caller } from "../records/ledger.ts";
-import { failCaller, isSameSlot, isWaiting, readCaller } from "../requests/requests.ts";
+import { failCaller, readCaller } from "../requests/requests.ts";
 import { dataOf, type Step } from "../step.ts";
 import { workOfEntity } from "./work.ts";
+import { isWaiting } from "../requests/waiting.ts";
+import { withoutHolder } from "./holders.ts";
 
 /** Drops the entity in hand, with its timers and alarms. Returns whether it was stored. */
 export function deleteEntity(step: Step, key: string): boolean {
@@ -33,24 +33,15 @@ export function deleteEntity(step: Step, key: string): boolean {
 
 /** A handler has returned that has deleted its entity, or has ended work of a deleted one. */
 export function failOrphans(step: Step): void {
-  const { key = "", caller, entity, isNamed, orphans = [] } = step.scope ?? {};
+  const { key = "", caller, isNamed, orphans = [] } = step.scope ?? {};
   const all = caller === undefined || isNamed ? orphans : [...orphans, caller];
   const waiting = all.filter((each) => isWaiting(step, each));
-  const holders: (Caller | undefined)[] = [];
   for (const [id, { origin, isOrphan }] of [...workOfEntity(step, key)]) {
-    if (origin.caller === undefined || !isWaiting(step, origin.caller)) continue;
-    holders.push(origin.caller);
-    if (!isOrphan) step.appendToLedger(["amended", id, { isOrphan: true }]);
+    if (isOrphan || origin.caller === undefined || !isWaiting(step, origin.caller)) continue;
+    step.appendToLedger(["amended", id, { isOrphan: true }]);
   }
   if (waiting.length === 0) return;
-  // The handler may have stored the entity again.
-  const held = [
-    ...holders,
-    ...callersOfQuestions(step.instance.state, key) as Caller[],
-    ...valuesIn(entity?.durable).values().map(readCaller),
-  ];
-  for (const each of waiting) {
-    if (held.some((holder) => isSameSlot(holder?.slot, each.slot))) continue;
+  for (const each of withoutHolder(step, key, waiting, { left: Infinity })) {
     failCaller(
       step,
       each,

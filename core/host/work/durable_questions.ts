@@ -7,7 +7,7 @@ import type { AnyMessage, AskOptions } from "../../contract/agent.ts";
 import { failureHandlerOf, readQuestion } from "../../definitions/ask.ts";
 import { copyJson } from "../../data/data.ts";
 import { errorLengthMax, messageOf } from "../../error.ts";
-import { causeOfFailure, type Failure } from "../../messages/failure.ts";
+import { causeOfFailure, endsQuestion, type Failure } from "../../messages/failure.ts";
 import type { AgentId } from "../../id.ts";
 import { agentRetryMs, backoffMs, jitter, requestTag } from "../../messages/retry.ts";
 import { requestField, withoutTags } from "../../contract/tags.ts";
@@ -36,9 +36,10 @@ import {
 } from "./work.ts";
 import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./probes.ts";
 import { bodyOf, readAnswer } from "./stored_work.ts";
-import { failCaller, isWaiting, passRefusal } from "../requests/requests.ts";
+import { failCaller, passRefusal } from "../requests/requests.ts";
 import { forgetRepeat, mayRepeat } from "./repeats.ts";
 import { ownValue } from "../../data/record.ts";
+import { isWaiting } from "../requests/waiting.ts";
 
 /** No timer is set for longer: the time of day may move meanwhile. */
 const waitMsMax = 60_000;
@@ -280,7 +281,7 @@ export function takeDurableAnswer(
 
 /** Handles a failure. Without a handler for it the question stays open, since a later try may get an answer. */
 export function takeDurableFailure(step: Step, failure: Failure): unknown {
-  const { asked, why, code } = failure;
+  const { asked, why } = failure;
   const question = questionTo(step, asked);
   if (question === undefined) return;
   const { definition, state } = step.instance;
@@ -289,7 +290,7 @@ export function takeDurableFailure(step: Step, failure: Failure): unknown {
   const handler = failureHandlerOf(definition, type, failure);
   if (handler === undefined) {
     const { caller } = question.origin;
-    if (code === "taken" && caller !== undefined && isWaiting(step, caller)) {
+    if (endsQuestion(failure) && caller !== undefined && isWaiting(step, caller)) {
       closeQuestion(step, question);
       return passRefusal(step, failure);
     }

@@ -16,6 +16,11 @@ function volatileStatesOf(step: Pick<Step, "instance">): Map<string, object> {
   return volatilePart(step, "ovid.entities", () => new Map());
 }
 
+/** The volatile state of an entity; undefined if it has none. */
+export function volatileStateOf(step: Step, key: string): object | undefined {
+  return step.instance.definition["~entity"]?.init && volatileStatesOf(step).get(key);
+}
+
 /** For each entity, its timers that have keys of their own, as JSON. The others are found by their names. */
 function keyedOf(step: Step): Map<string, Set<string>> {
   return volatilePart(step, "ovid.timers", () => new Map());

@@ -15,6 +15,8 @@ import {
 import { nameOf } from "./stored_work.ts";
 import { unhandledIds } from "./given_up.ts";
 import { findWork } from "./work.ts";
+import { abandonedIn } from "./abandoned.ts";
+import { abandonedError, type Report } from "../reports.ts";
 
 /** How many activities and durable questions a status lists. */
 const listedMax = 10;
@@ -24,7 +26,7 @@ export type PendingStatus = {
   readonly alarms: number;
   readonly activities: number;
   readonly questions: number;
-  /** How many of all these have an error, and how many an operator holds; missing if none. */
+  /** How many of these have an error, plus abandoned requests, and how many an operator holds; missing if none. */
   readonly failing?: number;
   readonly held?: number;
   /** How many runs of a workflow are stuck. Each has a failing alarm, by which it tries again. */
@@ -47,7 +49,8 @@ export function pendingStatusOf(
   const { definition, data } = step.instance;
   if (data === undefined || definition["~isIdle"]) return undefined;
   const { queues: sizes } = data.ledger;
-  if (sizes.size === 0) return undefined;
+  const requests = abandonedIn(step);
+  if (sizes.size === 0 && requests.length === 0) return undefined;
   /** The first work of each queue. */
   const work: Work[] = [];
   const counts = { alarm: 0, activity: 0, question: 0 };
@@ -58,9 +61,10 @@ export function pendingStatusOf(
     work.push(...firstIn(data, queue, queue === alarmQueues[0] ? 1 : listedMax));
   }
   work.sort((a, b) => a.since - b.since);
-  const [failing, held, givenUp] = [failingCounter, heldCounter, givenUpQueue].map((name) =>
+  const [failingWork = 0, held, givenUp] = [failingCounter, heldCounter, givenUpQueue].map((name) =>
     sizes.get(name)
   );
+  const failing = failingWork + requests.length;
   const stuck = isWorkflow(definition) ? sizes.get(alarmQueues[1]) : undefined;
   const nextAlarmAt = work.reduce(
     (least, each) => each.kind === "alarm" && !each.isHeld ? Math.min(least, each.at) : least,
@@ -72,12 +76,26 @@ export function pendingStatusOf(
     alarms: counts.alarm,
     activities: counts.activity,
     questions: counts.question,
-    ...failing !== undefined && { failing },
+    ...failing > 0 && { failing },
     ...held !== undefined && { held },
     ...stuck !== undefined && { stuck },
     ...givenUp !== undefined && { givenUp, ...statusOfUnhandled(step) },
     ...nextAlarmAt < Infinity && { nextAlarmAt },
-    oldest: Array.from(oldest, (each) => statusOfWork(each, step.wallNow)),
+    oldest: [
+      ...oldest.map((each) => statusOfWork(each, step.wallNow)),
+      ...requests.slice(0, listedMax).map((each) => statusOfRequest(each, step.wallNow)),
+    ],
+  };
+}
+
+function statusOfRequest({ type, key, since }: Report, now: number): Json {
+  const ageMs = Math.max(0, Math.round(now - since));
+  return {
+    kind: "request",
+    name: type,
+    ...key !== undefined && { key },
+    ageMs,
+    error: abandonedError,
   };
 }
 

@@ -2,6 +2,7 @@
 // fields that the old code does not know. Old code would refuse the one, and answer the other as if the field were not
 // there. No upgrade can prevent that, so a rehearsal keeps such requests from the old code.
 
+import type { Step } from "../../../core/host/step.ts";
 import type { AnyMessage, Context, Protocol } from "../../../core/contract/agent.ts";
 import { fieldNamesOf } from "../../../core/config/shape.ts";
 import type {
@@ -74,9 +75,11 @@ export function deafToNovelties(
   // An executor that loses the lead hands back a message if a timer has done something in the same step.
   const isFinal = Object.keys(old.onTimer ?? {}).length === 0;
   const on = Object.entries(old.on).map(([type, handler]) => {
-    const guarded = (state: object, message: AnyMessage, ctx: Noting) => {
+    const guarded = (state: object, message: AnyMessage, ctx: Noting & Pick<Step, "scope">) => {
       const novelty = isClient(ctx.from) ? noveltyOf(message, old, next) : [];
       if (novelty.length === 0) return handler?.(state, message, ctx);
+      // The missing answer is no mistake of the agent.
+      if (ctx.scope !== undefined) ctx.scope.isExcused = true;
       ctx.note(withheld, { from: ctx.from, message: message as Json, isFinal });
     };
     return [type, guarded];

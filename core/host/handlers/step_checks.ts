@@ -1,0 +1,48 @@
+// The checks after a handler has returned. Each throws if the step must be taken back.
+
+import { indexFieldsOf } from "../../contract/index_fields.ts";
+import { checkingBudget, servingBudget } from "../../data/storable.ts";
+import { refusePromise, type Step } from "../step.ts";
+import { judgeStep } from "../work/abandoned.ts";
+import { failOrphans } from "../work/deletion.ts";
+import type { Effects } from "./effects.ts";
+import type { AgentInstance } from "./instance.ts";
+import { requireUnique } from "./unique.ts";
+
+type CheckedStep = Step & { readonly instance: AgentInstance };
+
+/** Checks the entity whose handler has returned `result`. */
+export function checkEntity(step: CheckedStep, effects: Effects, result: unknown): void {
+  const { instance, scope } = step;
+  const durable = scope?.entity?.durable;
+  // The request that it serves is recorded next, and that cannot be taken back.
+  if (result !== undefined) refusePromise(result);
+  if (scope?.isChanged) instance.requireLoadable(durable);
+  if (scope?.isChanged && instance.definition.index) {
+    const fields = indexFieldsOf(instance.definition, durable, scope.key);
+    if (scope.claims) requireUnique(step, scope.claims, fields);
+  }
+  if (scope?.orphans !== undefined) failOrphans(step);
+  effects.requireLength();
+  if (!instance.hasApplied || !step.checks) return;
+  instance.requireStorable(checkingBudget, new Map([[scope?.key, durable]]));
+}
+
+/** Checks the whole step, once. */
+export function checkStep(step: CheckedStep, effects: Effects, result: unknown): void {
+  if (result !== undefined) refusePromise(result);
+  const { instance, checks, scope } = step;
+  if (!instance.hasEntities) {
+    effects.requireLength();
+    instance.requireLoadable(instance.durable.own);
+  }
+  if (checks) instance.definition.check?.(instance.state);
+  if (instance.hasApplied && (checks || effects.options.needsCopies)) {
+    instance.requireStorable(checks ? checkingBudget : servingBudget);
+  }
+  if (scope === undefined) return;
+  const isDone = scope.answer ||
+    (scope.isAnswered && !scope.hasSent && step.completed === undefined);
+  if (scope.caller !== undefined && !isDone) judgeStep(step, scope, scope.caller);
+  scope.isVerified = true;
+}

@@ -1,0 +1,66 @@
+// Operators see an abandoned request as failing work, and end its wait by `resolve` or `cancel`.
+
+import { isFields, type Json } from "../../data/data.ts";
+import { invalidAt } from "../../messages/failure.ts";
+import type { Inspections, Results, WorkAction, WorkView } from "../../messages/inspection.ts";
+import { answerBodyFor } from "../../schema/fields/message.ts";
+import { anything, describeMismatch } from "../../schema/schema.ts";
+import { abandonedError, type Report } from "../reports.ts";
+import { answerCaller, failCaller } from "../requests/requests.ts";
+import type { Step } from "../step.ts";
+import { Refusal } from "./refusal.ts";
+import { isWaiting } from "../requests/waiting.ts";
+
+export function viewOfRequest({ id, type, key, since }: Report): WorkView {
+  return {
+    id,
+    kind: "request",
+    name: type,
+    ...key !== undefined && { key },
+    status: "waiting",
+    attempts: 1,
+    error: abandonedError,
+    since,
+  };
+}
+
+/** The report with this id, if its request still waits. */
+export function findAbandoned(step: Step, id: string): Report | undefined {
+  const report = step.instance.reports.get(id);
+  return report && isWaiting(step, report.caller) ? report : undefined;
+}
+
+/** Takes an operator's action; undefined unless it names an abandoned request. */
+export function actOnRequest(
+  step: Step,
+  { action, work: id, value, ifFailing, by = step.from }: Inspections["ovid.work"],
+): Results["ovid.work"] | undefined {
+  const report = findAbandoned(step, id);
+  if (report === undefined) return undefined;
+  const work = viewOfRequest(report);
+  // An activity may have the same name, and a retry of all its failures must not stop here.
+  if (ifFailing && (action === "retry" || action === "hold")) return { work, isSkipped: true };
+  endWait(step, report, action, value);
+  const { kind, name, key } = work;
+  step.note("work.action", { action, kind, name, id, ...key !== undefined && { key }, by });
+  return { work };
+}
+
+function endWait(step: Step, { caller }: Report, action: WorkAction, value?: Json): void {
+  if (action === "cancel") {
+    const why = "nothing could answer the request, and an operator has cancelled it";
+    return failCaller(step, caller, "later", why, { isLater: true, isFinal: true });
+  }
+  if (action !== "resolve") {
+    throw new Refusal("the request has taken effect; resolve it with an answer, or cancel it");
+  }
+  if (!isFields(value)) {
+    throw new Refusal(invalidAt("value", "expected an object with the fields of the answer"));
+  }
+  const answer = { ...value, type: caller.answer };
+  const schema = step.instance.definition.protocol[answer.type] ?? anything;
+  const sent = { ...caller.id !== undefined && { id: caller.id }, ...answer };
+  const problem = describeMismatch(schema, answerBodyFor(schema, sent), "answer");
+  if (problem !== undefined) throw new Refusal(`its schema refuses the ${problem}`);
+  answerCaller(step, caller, answer);
+}
