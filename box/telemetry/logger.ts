@@ -80,6 +80,8 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
     'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/reference/stored_data.md',
   "state.transform_skipped":
     "ctx.update has not transformed a nested value that equals the stored one. If the transform converts a unit, convert in the handler",
+  "state.misfit":
+    "handlers get this value as it is stored. Mend apply() or the schema, and convert the value in upgrade()",
   "state.nan": "unless that is meant, apply() has misread records of an older version",
   "snapshot.refused": "the journal goes on, and grows until the agent keeps plain data",
   "replicas.differ":

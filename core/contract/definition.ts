@@ -79,10 +79,12 @@ export interface Updates {
   complete(state: unknown): unknown;
   /** Takes note that the present code has changed a complete state, which needs no second look then. */
   markComplete(state: unknown): void;
-  /** Names a value that is missing or wrongly typed, so that no handler may get the state. It completes the state. */
+  /** Names a value that is missing or wrongly typed. It completes the state. */
   findMisfit(state: unknown): string | undefined;
+  /** Whether handlers get a state despite its misfit, which an unchecked step may have stored. */
+  toleratesMisfit(state: unknown): boolean;
   /**
-   * Checks what the author's `apply` has made of a state in this step, unless the state was large before.
+   * Checks what the author's `apply` has made of a state in this step, unless the state stays large.
    *
    * @throws {TypeError} if the next load would find a misfit.
    */

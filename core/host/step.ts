@@ -136,6 +136,8 @@ export interface Step {
     seeksUnknownField: boolean;
     /** Whether the schema of a question wants a number `id`. */
     isNumbered(question: AnyMessage): boolean;
+    /** Warns that handlers get a stored value which does not fit the schema. */
+    noteMisfit(misfit: string): void;
   };
   /** The agent's shard; undefined if it has none. */
   readonly shard: number | undefined;

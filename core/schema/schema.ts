@@ -97,17 +97,20 @@ function firstIssuesOf<T>(
   return result && (result.error ? { issues: result.error.issues } : { value: result.data });
 }
 
-/** Whether a value has more than {@linkcode partsMax} fields and elements, at all depths together. */
-export function isLarge(value: unknown): boolean {
+/**
+ * Whether a value has more than {@linkcode partsMax} fields and elements, at all depths together.
+ *
+ * @param wide Remembers objects with that many fields of their own, since counting them is slow.
+ */
+export function isLarge(value: unknown, wide?: WeakSet<object>): boolean {
   let parts = 0;
   for (const rest = [value]; rest.length > 0;) {
     const part = rest.pop();
     if (typeof part !== "object" || part === null || ArrayBuffer.isView(part)) continue;
-    const inner = part instanceof Map || part instanceof Set
-      ? [...part.values()]
-      : Array.isArray(part)
-      ? part
-      : Object.values(part);
+    const hasSize = part instanceof Map || part instanceof Set;
+    if (hasSize ? part.size > partsMax : wide?.has(part)) return true;
+    const inner = hasSize ? [...part.values()] : Array.isArray(part) ? part : Object.values(part);
+    if (inner.length > partsMax && inner !== part) wide?.add(part);
     if ((parts += inner.length) > partsMax) return true;
     rest.push(...inner);
   }

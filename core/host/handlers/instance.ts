@@ -116,6 +116,7 @@ export class AgentInstance {
   /** Whether the box has yet to be told of a field that no schema names; see unknown_fields.ts. */
   seeksUnknownField: boolean;
   #hasNotedSkippedTransform = false;
+  #hasNotedMisfit = false;
   readonly storage: Storage | undefined;
   placement: Placement;
   /** The store of its entities and its ledger; undefined while it has neither. `#setData` derives the next three fields. */
@@ -290,6 +291,8 @@ export class AgentInstance {
     const options = replicaOptionsOf(this);
     if (options !== undefined) this.replicaStore?.start(options, () => this.onData());
     this.#note = note;
+    const misfit = this.rules.requiresType && definition["~updates"]?.findMisfit(this.durable.own);
+    if (misfit) this.noteMisfit(misfit);
     if (data === undefined || definition["~importerOf"] !== undefined) return;
     if (definition["~entity"] === undefined) return this.#startWork();
     if (ownData !== undefined) {
@@ -467,6 +470,12 @@ export class AgentInstance {
   /** @throws {TypeError} if `apply` has made a state that the next load would refuse. */
   requireLoadable(durable: unknown): void {
     if (this.rules.requiresType) this.definition["~updates"]?.requireLoadable(durable);
+  }
+
+  /** Warns once that handlers get a stored value which does not fit the schema. */
+  noteMisfit(misfit: string): void {
+    if (!this.#hasNotedMisfit) this.#note("state.misfit", misfit);
+    this.#hasNotedMisfit = true;
   }
 
   noteSkippedTransform(field: string): void {

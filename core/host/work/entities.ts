@@ -34,7 +34,8 @@ export function enterEntity(step: Step, key: string): object {
   const scope = step.scope ??= {};
   scope.key = key;
   const stored = dataOf(step).enter(key);
-  if (stored !== undefined && rules.requiresType) requireType(definition, stored, key);
+  const misfit = stored !== undefined && rules.requiresType && requireType(definition, stored, key);
+  if (misfit) step.instance.noteMisfit(`entity ${JSON.stringify(key)}: ${misfit}`);
   const durable = stored ?? parts.durable(attrs);
   if (parts.init === undefined) return scope.entity = { durable };
   const states = volatileStatesOf(step);

@@ -192,14 +192,14 @@ Deno.test("an update fails if its fields do not fit beside the unchanged ones", 
 });
 
 Deno.test("a large state is not searched after each record", () => {
-  const code = codeOf(z.object({ x: z.set(z.int()).optional() }), byRecords);
+  const code = codeOf(z.object({ x: z.set(z.int()).optional(), n: z.int().optional() }), byRecords);
   const checkAfter = (length) => {
     const state = code.durable();
-    for (const x of [new Set(Array(length).keys()), "wrong"]) {
-      code.apply(state, { x });
+    for (const fields of [{ x: new Set(Array(length).keys()) }, { n: "wrong" }]) {
+      code.apply(state, fields);
       code["~updates"].requireLoadable(state);
     }
   };
-  assertThrows(() => checkAfter(999), TypeError, "after apply(), durable.x is a string");
+  assertThrows(() => checkAfter(999), TypeError, "after apply(), durable.n is a string");
   checkAfter(1000);
 });

@@ -4,6 +4,7 @@
 // get another one, and a changed default leaves the past alone. A handler's state also has the defaults that no record
 // has set. Those are *implied*: rows leave them out, and the next record has them.
 
+import { ApplyCheck } from "./apply_check.ts";
 import { changedFields } from "./conversion.ts";
 import { Converter, type Origin } from "./conversion_origin.ts";
 import {
@@ -21,7 +22,7 @@ import { isObject } from "../../data/record.ts";
 import { weakField } from "../../data/weak_field.ts";
 import { messageOf } from "../../error.ts";
 import { quickCheck, withQuickCheck } from "../quick_check.ts";
-import { isLarge, plainSchema, type Schema, validate } from "../schema.ts";
+import { plainSchema, type Schema, validate } from "../schema.ts";
 import { describeMisfit, type Difference } from "../state/differences.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
 import { hasSameEncoding, ownField } from "../state/value_type.ts";
@@ -85,15 +86,14 @@ class StateUpdates implements Updates {
   readonly #nested: NestedDefaults;
   /** The states that no record has changed since they were completed, each with its first misfit or null. */
   readonly #verdicts = weakField<Difference | null>();
-  /** The states that the author's `apply` has changed since `requireLoadable`. */
-  readonly #unchecked = new WeakSet<Fields>();
-  /** The states that are too large to be checked after each step. */
-  readonly #large = new WeakSet<Fields>();
+  /** Undefined if the author has no `apply`. */
+  readonly #applyCheck: ApplyCheck | undefined;
 
   constructor(schema: StateSchema, own: OwnParts) {
     this.#schema = schema;
     this.#own = own;
     this.#nested = new NestedDefaults(schema.type);
+    this.#applyCheck = own.apply && new ApplyCheck(this.#nested);
     this.#converter = new Converter(own.upgrade, {
       recorded: (state) => this.recorded(state) as Fields,
       replace: (state, fields) => this.#replace(state, fields),
@@ -119,6 +119,7 @@ class StateUpdates implements Updates {
     this.#completeFields(state);
     const misfit = this.#nested.complete(state) ?? null;
     this.#verdicts.set(state, misfit);
+    if (misfit !== null) this.#applyCheck?.judgeLoaded(state);
     return misfit;
   }
 
@@ -132,17 +133,12 @@ class StateUpdates implements Updates {
     return misfit ? describeMisfit(misfit) : undefined;
   }
 
-  requireLoadable(durable: unknown): void {
-    const state = durable as Fields;
-    if (!this.#unchecked.delete(state) || this.#large.has(state)) return;
-    const misfit = this.#nested.findMisfit(state);
-    if (isLarge(state)) this.#large.add(state);
-    if (misfit === undefined) return;
-    throw new TypeError(
-      `Cannot append: after apply(), ${
-        describeMisfit(misfit)
-      }. Make record as strict as durable, or mend apply()`,
-    );
+  toleratesMisfit(state: unknown): boolean {
+    return this.#applyCheck?.toleratesMisfit(state as Fields) ?? false;
+  }
+
+  requireLoadable(state: unknown): void {
+    this.#applyCheck?.afterStep(state as Fields);
   }
 
   differencesOf(recorded: unknown): Difference[] {
@@ -202,7 +198,9 @@ class StateUpdates implements Updates {
 
   apply(state: Fields, record: unknown): undefined {
     const origin = this.#takeOrigin(state);
-    const next = isUpdateRecord(record)
+    const isUpdate = isUpdateRecord(record);
+    this.#applyCheck?.markChanged(state, isUpdate);
+    const next = isUpdate
       ? this.#applyUpdate(state, record, origin)
       : this.#applyRecord(state, record, origin);
     if (next !== undefined) state[originField] = next;
@@ -230,7 +228,7 @@ class StateUpdates implements Updates {
       const closed = this.#converter.close(state, origin);
       if (this.#hasUpgrade) this.#origins.set(state, closed);
       const misfit = this.findMisfit(state);
-      if (misfit === undefined) return state;
+      if (misfit === undefined || (!this.#hasUpgrade && this.toleratesMisfit(state))) return state;
       throw new TypeError(`${misfit}. Convert the value of version ${origin.version} in upgrade()`);
     } catch (error) {
       const what = key === undefined ? "its state" : `entity ${JSON.stringify(key)}`;
@@ -256,7 +254,6 @@ class StateUpdates implements Updates {
     if (origin?.problem !== undefined) return { ...origin, isApplied: true };
     const wasBlank = this.#isBlank(state);
     this.#applyOwn(state, record);
-    if (this.hasRecord) this.#unchecked.add(state);
     if (!this.#hasUpgrade) return origin;
     if (this.hasRecord) {
       return origin && { ...origin, isChanged: true, isOpen: true, isApplied: true };
@@ -332,15 +329,16 @@ class StateUpdates implements Updates {
  * Keeps a state that contradicts its type from handlers.
  *
  * @param key The key of its entity, if the agent has `keyedBy`.
- * @throws {TypeError} if a stored value is missing or has another type than the schema says.
+ * @returns a misfit that is tolerated: see apply_check.ts.
+ * @throws {TypeError} if any other stored value is missing or has another type than the schema says.
  */
 export function requireType(
   { "~updates": updates }: AgentDefinition,
   state: unknown,
   key?: string,
-): void {
+): string | undefined {
   const misfit = updates?.findMisfit(state);
-  if (misfit === undefined) return;
+  if (misfit === undefined || updates?.toleratesMisfit(state)) return misfit;
   const subject = key === undefined ? "its stored state" : `Entity ${JSON.stringify(key)}`;
   throw new TypeError(
     `${subject} does not fit the schema: ${misfit}. Its data are kept. Mend the schema, or raise version and convert the value in upgrade()`,

@@ -22,6 +22,7 @@ const warnings = [
   "activity.unusable",
   "answer.too_large",
   "snapshot.differs",
+  "state.misfit",
   "state.nan",
 ];
 
