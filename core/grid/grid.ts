@@ -47,6 +47,12 @@ export interface AgentEntry extends AgentSettings {
   /** The agents behind each destination that it sends to, in the order of the file. */
   readonly routes: ReadonlyMap<VirtualId, readonly Target[]>;
   /**
+   * The result of `omittedRoutesOf`, for an executor's or a sandbox's partial copy of the grid.
+   *
+   * @internal
+   */
+  readonly omittedRoutes?: readonly string[];
+  /**
    * Set for an agent that stands for a client in a simulation: if a handler throws for its message, only that fails.
    *
    * @internal

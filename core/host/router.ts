@@ -3,6 +3,7 @@
 
 import type { Grid, Target } from "../grid/grid.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
+import { omittedRoutesOf } from "../grid/omitted_routes.ts";
 import { nameOfProxy } from "../grid/parts.ts";
 
 const noTargets: readonly Target[] = [];
@@ -13,6 +14,8 @@ export class Router {
   readonly #boxes = new Map<AgentId, BoxId>();
   /** The proxies of this box, with the names that they have there. */
   readonly #names = new Map<AgentId, AgentId>();
+  readonly #omitted = new Map<AgentId, readonly string[]>();
+  #grid: Grid;
   readonly #discover: ((name: string) => boolean) | undefined;
   /** The last agent looked up: agents often write to the same one many times in a row. */
   #last: AgentId | undefined;
@@ -24,12 +27,14 @@ export class Router {
    */
   constructor(grid: Grid, here?: BoxId, discover?: (name: string) => boolean) {
     this.#discover = discover;
+    this.#grid = grid;
     this.follow(grid, here);
   }
 
   /** Goes by this grid from now on. */
   follow(grid: Grid, here?: BoxId): void {
-    for (const table of [this.#routes, this.#boxes, this.#names]) table.clear();
+    for (const table of [this.#routes, this.#boxes, this.#names, this.#omitted]) table.clear();
+    this.#grid = grid;
     this.#last = undefined;
     for (const entry of grid.agents.values()) {
       this.#routes.set(entry.id, entry.routes);
@@ -60,6 +65,12 @@ export class Router {
     if (targets !== undefined) return targets.map((target) => target.agent);
     const named = this.findAgent(name);
     return named === undefined ? [] : [named];
+  }
+
+  /** Whether the grid shows that `name` is a route which it leaves out for this agent. */
+  omits(agent: AgentId, name: string): boolean {
+    return this.#omitted.getOrInsertComputed(agent, () => omittedRoutesOf(this.#grid, agent))
+      .includes(name);
   }
 
   /** `name` as an id, if the grid has this agent, or the driver knows it. */

@@ -6,6 +6,7 @@ import type { Json } from "../../../core/data/data.ts";
 import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
 import { Host, type HostOptions } from "../../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
+import { omittedRoutesOf } from "../../../core/grid/omitted_routes.ts";
 import { groupOf, roleOf, shardIn, wholeType } from "../../../core/grid/parts.ts";
 import { shardOf } from "../../../core/grid/shard.ts";
 import { askingShardOf } from "../../../core/contract/tags.ts";
@@ -35,6 +36,7 @@ function innerGridOf({ ctx, grid }: ExecutorStep): Grid {
     type: "own",
     box: here,
     routes,
+    omittedRoutes: omittedRoutesOf(grid, ctx.self),
     attrs,
     compatibility,
   });

@@ -38,6 +38,8 @@ export interface StartRequest {
     readonly compatibility: Compatibility | undefined;
   };
   readonly box: BoxId;
+  /** See `omittedRoutesOf`. */
+  readonly omittedRoutes: readonly string[];
   /** All other agents of the grid. */
   readonly others: readonly Pick<AgentEntry, "id" | "type" | "box">[];
   /** The message types that each agent type takes. */

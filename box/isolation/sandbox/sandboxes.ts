@@ -8,6 +8,7 @@ import { type AgentEntry, agentsOf, type Grid } from "../../../core/grid/grid.ts
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { Snapshot } from "../../../core/host/journal/journal_format.ts";
+import { omittedRoutesOf } from "../../../core/grid/omitted_routes.ts";
 import { nameOfProxy } from "../../../core/grid/parts.ts";
 import { needsControl } from "../../../core/messages/inspection.ts";
 import { deriveSeed } from "../../../core/random.ts";
@@ -155,6 +156,7 @@ export class Sandboxes implements Elsewhere {
       type,
       surroundings: () => ({
         box,
+        omittedRoutes: omittedRoutesOf(this.#options.grid, agent),
         others,
         takes,
         loss,

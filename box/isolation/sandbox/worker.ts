@@ -184,6 +184,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
     type: "own",
     ...compatibility && { compatibility },
     routes: new Map(routes.map(([name, targets]) => [virtualId(name), targets])),
+    omittedRoutes: request.omittedRoutes,
   };
   const neighbours = others.map(({ id, type, box: home }): [AgentId, AgentEntry] => [id, {
     id,

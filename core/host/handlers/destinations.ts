@@ -29,7 +29,8 @@ export function receiversOfQuestion(
   isDurable = false,
 ): readonly AgentId[] {
   const { routes } = instance.definition;
-  const isOptionalRoute = !isDurable && routes?.includes(name) === true;
+  const isOptionalRoute = !isDurable &&
+    (routes?.includes(name) ?? effects.router.omits(self, name));
   const receivers = isOptionalRoute
     ? effects.router.resolve(self, name).map(({ agent }) => agent)
     : effects.router.receivers(self, name);
