@@ -9,9 +9,9 @@ import { largestCounts, type ListQuery } from "../../core/messages/list_steps.ts
 import { pastable } from "../grid/next_command.ts";
 import { shortError } from "../operate/pending.ts";
 import { type Call, type Command, exitCodes } from "../shell/command.ts";
-import { print } from "../shell/output.ts";
+import { print, printError } from "../shell/output.ts";
 import { Progress } from "../shell/progress.ts";
-import { readEntityQuery } from "./entity_query.ts";
+import { describeStrayCharacters, readEntityQuery } from "./entity_query.ts";
 import {
   exampleShop,
   type Inspector,
@@ -79,6 +79,11 @@ A sortable field can also be compared with >, >=, <, <= and ^= (begins with). Qu
   },
 };
 
+function warnOfStrayCharacters(call: Call): void {
+  const hint = describeStrayCharacters(call.values("where"));
+  if (hint !== undefined) printError(`warning: ${hint}`);
+}
+
 async function countLines(
   { agent, ask }: Inspector,
   call: Call,
@@ -87,6 +92,7 @@ async function countLines(
 ): Promise<string[]> {
   const by = call.value("count-by");
   const all = await countAll({ where, asText, by }, (step) => ask("ovid.count", step), report);
+  if (all.count === 0) warnOfStrayCharacters(call);
   if (by === undefined) {
     return [JSON.stringify(call.has("json") ? { count: all.count } : all.count)];
   }
@@ -112,6 +118,7 @@ async function listLines(
   const failing = call.has("failing");
   const page = await fillPage({ ...query, failing }, (step) => ask("ovid.entities", step), report);
   const { items, failed = [], next } = page;
+  if (items.length + failed.length === 0) warnOfStrayCharacters(call);
   if (call.has("json")) return [JSON.stringify({ entities: items, failed: page.failed, next })];
   const given = (...flags: string[]) => [
     ...flags.flatMap((flag) => call.values(flag).flatMap((value) => [`--${flag}`, value])),

@@ -36,8 +36,17 @@ export function readEntityQuery(call: Call): ListQuery {
     ...readPaging(call, orderBy),
   };
   const problem = validateQuery({ ...query, type: "ovid.list" });
-  if (problem !== undefined) throw new UsageError(`Cannot use --${problem}`);
+  if (problem !== undefined) throw new UsageError(`Cannot use --${problem.why}`);
   return query;
+}
+
+/** Explains an empty result if a value has quotes, spaces or the rest of an operator, as in `a==b`. */
+export function describeStrayCharacters(conditions: readonly string[]): string | undefined {
+  for (const [field, , text] of conditions.map(parseCondition)) {
+    const bare = text.replace(/^[\s=<>~]+/, "").trimEnd().replace(/^(["'])(.*)\1$/s, "$2");
+    if (bare === "" || bare === text) continue;
+    return `--where compares ${quote(field)} with ${quote(text)}; did you mean ${quote(bare)}?`;
+  }
 }
 
 /** The first `=` ends the operator, so both a field and a value may contain `<` or `>`. */

@@ -25,6 +25,10 @@ interface Operand {
 /** How many texts of one `in`, and how many options, are checked. Each may cost reads of the store. */
 const checkedMax = 16;
 
+/** Texts such as `"2027"` with its quotes, and `>2027-01-01`. Both capture the century. */
+const markedYear = /^[\s=<>~"']+(\d\d)\d\d/;
+const signedDate = /^[=<>]+\s*(\d\d)\d\d-\d\d-\d\d/;
+
 const typeNames: Readonly<Record<string, string>> = {
   number: "a number such as 1000 or 9.5",
   boolean: "true or false",
@@ -104,27 +108,26 @@ class FilterCheck {
     return isAllowed || problemWith(operand, `expected ${typeNames[found]}`);
   }
 
-  /** Notices an empty bound, and quotes, spaces or the rest of an operator that were not meant as part of a string. */
+  /**
+   * Notices an empty upper bound, and a sign or a quote before a date. Any other text may be what a
+   * user has typed into a search field, and an empty list is then the right answer.
+   */
   #judgeText(operand: Operand): FilterVerdict {
     const { field, operator } = operand;
     const text = String(operand.value);
-    const bare = text.replace(/^[\s=<>~]+/, "").trimEnd().replace(/^(["'])(.*)\1$/s, "$2");
-    const isBelowAll = text === "" && (operator === "lt" || operator === "lte");
-    const isPrefix = operator === "startsWith";
-    const occurs = (each: string, asPrefix: boolean): boolean =>
-      this.#index.hasRow(
-        asPrefix ? orderPrefix(field) + sortKeyOf(each).slice(0, -1) : valuePrefix(field, each),
-      );
-    if (isBelowAll) return occurs(text, false) || problemWith(operand, "expected a bound");
-    if (/^[<>]\s*\d{4}-/.test(text)) {
-      return occurs(text, false) || problemWith(operand, "expected a date without a sign");
+    if (text === "" && (operator === "lt" || operator === "lte")) {
+      return this.#index.hasRow(valuePrefix(field, text)) ||
+        problemWith(operand, "expected a bound");
     }
-    // A space at the end of a prefix or a bound has its uses.
-    if (bare === "" || bare === (operator === "in" ? text : text.trimEnd())) return true;
-    const problem = problemWith(operand, `which no entity has; did you mean ${quote(bare)}?`);
-    if (operator !== "in" && !isPrefix) return occurs(text.charAt(0), true) || problem;
-    // If the bare text does not occur either, an empty list is right for both.
-    return occurs(text, isPrefix) || (occurs(bare, isPrefix) ? problem : null);
+    const isBound = operator !== "in" && operator !== "startsWith";
+    const century = (isBound ? markedYear : signedDate).exec(text)?.[1];
+    if (century === undefined) return true;
+    const hasPrefix = (prefix: string): boolean =>
+      this.#index.hasRow(orderPrefix(field) + sortKeyOf(prefix).slice(0, -1));
+    if (hasPrefix(text.charAt(0))) return true;
+    return hasPrefix(century)
+      ? problemWith(operand, "expected a date without a sign or quotes")
+      : null;
   }
 
   /** The types of a sample of the values of a field. Usually the first one is enough, and no row is read. */
