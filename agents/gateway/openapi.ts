@@ -3,7 +3,7 @@
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import { missed, takesSubscribers } from "../../core/messages/events.ts";
-import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
+import { type Exposed, exposedBy } from "../../core/grid/gateway.ts";
 import { type Schema, toJsonSchema } from "../../core/schema/schema.ts";
 import { idempotencyKeyLengthMax } from "../../core/contract/tags.ts";
 import { childTypes } from "../../core/workflow/protocol.ts";
@@ -151,15 +151,30 @@ function operationOf({ type, kind, answer }: Exposed, bodyOf: (type: string) => 
   };
 }
 
-/** The data of an event. An agent may publish any message, but questions that are closed to clients are not shown. */
+/**
+ * The messages that are shown as events. An agent does not declare what it publishes, so these are
+ * all but its queries, its closed requests, and what it only exchanges with the agents that it asks.
+ */
+function eventTypesOf(definition: AgentDefinition): string[] {
+  const { protocol, requests, queries, asks = {} } = definition;
+  const hidden = new Set([
+    childTypes.answer,
+    ...Object.keys({ ...requests, ...queries }),
+    ...Object.entries(asks).flat(),
+  ]);
+  for (const { type, kind, answer } of exposedBy(definition)) {
+    hidden.delete(answer);
+    if (kind === "request") hidden.delete(type);
+  }
+  return Object.keys(protocol).filter((type) => !hidden.has(type));
+}
+
+/** The schema of an event's data. */
 function eventSchemaOf(definition: AgentDefinition, nameOf: (type: string) => string): Fields {
   const typed = (type: string): Fields => (
     { type: "object", required: ["type"], properties: { type: { const: type } } }
   );
-  const questions = { ...definition.requests, ...definition.queries };
-  const own = Object.keys(definition.protocol)
-    .filter((type) => type !== childTypes.answer)
-    .filter((type) => !Object.hasOwn(questions, type) || findExposed(definition, type))
+  const own = eventTypesOf(definition)
     .map((type) => ({ allOf: [typed(type), { $ref: referenceTo(nameOf(type)) }] }));
   return { oneOf: [...own, typed(started.type), typed(missed.type)] };
 }

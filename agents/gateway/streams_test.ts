@@ -12,6 +12,7 @@ import topic from "../../tests/rigs/topics/topic.ts";
 import { asNew } from "../new_group.ts";
 import { builtIns } from "../registry.ts";
 import { withParts } from "../replicated/definitions.ts";
+import { openApiOf } from "./openapi.ts";
 
 /** Has no keys, and a request with the name of the stream's path. */
 const plain = defineAgent({
@@ -244,6 +245,22 @@ Deno.test("gateway's OpenAPI document has the schemas of events", () => {
   const good = [said("a", 1), missed, { type: "ovid.started" }];
   const bad = [{ ...said("a", 1), count: "1" }, { type: "unknown" }, { count: 1 }];
   assertEquals([...good, ...bad].filter((event) => validator.validate(event).valid), good);
+});
+
+Deno.test("gateway's OpenAPI document does not list an agent's questions as events", () => {
+  const types = ["place", "get", "order", "shipped", "reserve", "reserved", "copy"];
+  const orders = defineAgent({
+    type: "orders",
+    protocol: Object.fromEntries(types.map((type) => [type, z.object({})])),
+    requests: { place: "order" },
+    queries: { get: "order" },
+    asks: { reserve: "reserved", copy: "order" },
+    on: { place() {}, get() {} },
+  });
+  const { paths } = openApiOf(new Map([["orders", orders]]), { title: "web", listed: [] });
+  const { schema } = paths["/orders/events"].get.responses[200].content["text/event-stream"];
+  const events = schema.oneOf.flatMap(({ allOf }) => allOf?.[0].properties.type.const ?? []);
+  assertEquals(events, ["place", "order", "shipped"]);
 });
 
 Deno.test("gateway's full port lets a reader that comes back retry", () => {
