@@ -35,6 +35,13 @@ import {
   withoutTags,
 } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond, uncertain } from "../http/answer.ts";
+import {
+  countAnswer,
+  countHangUp,
+  countRefusal,
+  inferredQueueMs,
+  newPatience,
+} from "./patience.ts";
 import { enterReserve, leaveReserve } from "./reserve.ts";
 import { shardFor, shardingOf } from "./shards.ts";
 import type { Call, Gateway, GatewayContext, LargeCalls, Question } from "./state.ts";
@@ -117,6 +124,8 @@ export function openCall(
     large: undefined,
     sent: 0,
     refused: 0,
+    wasQueued: false,
+    openedAt: ctx.now,
     repeatAt: 0,
     endsAt: ctx.now + ctx.attrs.timeoutMs,
   };
@@ -146,11 +155,14 @@ export function takeAnswer(state: Gateway, ctx: GatewayContext, message: AnyMess
   }
   const call = state.sessions.get(ctx.from)?.open.get(Number(message[answerField]));
   if (call === undefined) return;
+  const patience = state.patience.get(call.agent);
   if (message.type === failureType && message.code === "overloaded") {
+    if (patience) countRefusal(patience, ctx.now);
     // Another copy may be queued, or may have taken effect and be answered later.
     if (++call.refused === call.sent) endCall(state, ctx, call, overloadedAnswer(call));
     return;
   }
+  if (patience && call.wasQueued) countAnswer(patience, ctx.now);
   if (message.type === failureType) return endCall(state, ctx, call, failureAnswer(call, message));
   if (call.listing !== undefined) {
     const answer = advanceListing(call.listing, message);
@@ -203,7 +215,10 @@ export function lookAtCalls(state: Gateway, ctx: GatewayContext): void {
 /** The HTTP client has gone. A copy that is on its way may still take effect. */
 export function dropCall(state: Gateway, ctx: GatewayContext, exchange: number): void {
   const call = state.calls.get(exchange);
-  if (call !== undefined) endCall(state, ctx, call, undefined);
+  if (call === undefined) return;
+  const patience = state.patience.get(call.agent);
+  if (patience && call.wasQueued) countHangUp(patience, ctx.now, call);
+  endCall(state, ctx, call, undefined);
 }
 
 /** Ends the gateway once each open call has an answer. If need be that is an error, given before the box stops. */
@@ -222,31 +237,31 @@ export function sessionWith({ sessions }: Gateway, agent: AgentId): Session<Map<
 
 /** Sends a copy of a call: at once, or when its shard's window has room if it is large. */
 function offerCopy(state: Gateway, ctx: GatewayContext, call: Call): void {
-  if (call.length < windowLimits.largeLength) return sendCopy(call, ctx);
+  if (call.length < windowLimits.largeLength) return sendCopy(state, ctx, call);
   const large = call.large ??= state.windows.getOrInsertComputed(
     `${call.agent} ${shardFor(call, ctx)}`,
     () => ({ window: newWindow(), waiting: new Set() }),
   );
-  if (large.window.lengths.has(call.number)) return sendCopy(call, ctx);
+  if (large.window.lengths.has(call.number)) return sendCopy(state, ctx, call);
   large.waiting.add(call);
-  sendWaiting(large, ctx);
+  sendWaiting(state, ctx, large);
 }
 
-function sendWaiting(large: LargeCalls, ctx: GatewayContext): void {
+function sendWaiting(state: Gateway, ctx: GatewayContext, large: LargeCalls): void {
   for (const call of large.waiting) {
     if (call.endsAt <= ctx.now) continue;
     const weight = Math.ceil((shardingOf(call.agent, ctx)?.into ?? 1) / windowsMax);
     if (!enterWindow(large.window, call.number, weight * call.length, ctx.now)) return;
     large.waiting.delete(call);
-    sendCopy(call, ctx);
+    sendCopy(state, ctx, call);
   }
 }
 
-function sendCopy(call: Call, ctx: GatewayContext): void {
+function sendCopy(state: Gateway, ctx: GatewayContext, call: Call): void {
   call.repeatAt = ctx.now + backoffMs(backoff, call.sent++) + bulkDelayMs(call.length);
   const { tracing } = internalsOf(ctx);
   const previous = tracing.enter(call.trace);
-  internalsOf(ctx).sendUnchecked(call.agent, copyOf(call, ctx));
+  internalsOf(ctx).sendUnchecked(call.agent, copyOf(state, ctx, call));
   tracing.enter(previous);
 }
 
@@ -265,8 +280,10 @@ function endCall(
 function removeCall(state: Gateway, ctx: GatewayContext, call: Call): void {
   const { agent, number, exchange, large } = call;
   large?.waiting.delete(call);
-  if (large && leaveWindow(large.window, number)) sendWaiting(large, ctx);
-  sessionWith(state, agent).open.delete(number);
+  if (large && leaveWindow(large.window, number)) sendWaiting(state, ctx, large);
+  const { open } = sessionWith(state, agent);
+  open.delete(number);
+  if (open.size === 0) state.patience.delete(agent);
   state.calls.delete(exchange);
 }
 
@@ -291,22 +308,25 @@ function timeoutAnswer(call: Call): GatewayAnswer {
 const queuedMs = 500;
 
 /** The next copy of a call. Where handlers take no time, as in most simulations, it needs no deadline. */
-function copyOf({ message, endsAt }: Call, ctx: GatewayContext): AnyMessage {
+function copyOf(state: Gateway, ctx: GatewayContext, { agent, message, endsAt }: Call): AnyMessage {
   if (internalsOf(ctx).budget === undefined) return message;
-  const { queueMs } = ctx.attrs;
+  const patience = state.patience.get(agent);
+  const queueMs = ctx.attrs.queueMs ?? (patience && inferredQueueMs(patience, ctx.now));
   const leftMs = endsAt - ctx.now;
   return withDeadline(message, queueMs === undefined ? { leftMs } : { leftMs, queueMs });
 }
 
 /** An agent says that these calls wait for their turn, so they are not repeated. */
 function noteQueued(
-  { sessions }: Gateway,
+  { sessions, patience }: Gateway,
   { from, now }: GatewayContext,
   [first, last]: QueuedRange,
 ): void {
   for (const call of sessions.get(from)?.open.values() ?? []) {
     if (call.number < first || call.number > last) continue;
     call.repeatAt = Math.max(call.repeatAt, now + queuedMs);
+    call.wasQueued = true;
+    patience.getOrInsertComputed(from, newPatience);
   }
 }
 

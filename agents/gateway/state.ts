@@ -12,6 +12,7 @@ import { answerMs, type GatewayAnswer } from "../http/answer.ts";
 import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";
 import type { Listing } from "./listing.ts";
+import type { Patience } from "./patience.ts";
 import { newReserve, type Reserve } from "./reserve.ts";
 
 const attrs = z.strictObject({
@@ -29,7 +30,7 @@ const attrs = z.strictObject({
   timeoutMs: z.int().min(1).max(httpLimits.answerMs - 5000).default(answerMs)
     .describe("How long to wait for the answer of an agent, in milliseconds"),
   queueMs: z.int().min(1).optional().describe(
-    "New calls get 503 while the wait for an agent stays above this, in milliseconds; by default they may wait for timeoutMs",
+    "New calls get 503 while the wait for an agent stays above this, in milliseconds; by default only once most callers hang up",
   ),
   metrics: z.boolean().default(true).describe(
     "Whether it serves the metrics of its box at /metrics",
@@ -70,6 +71,9 @@ export interface Call extends Exposed, Pick<Question, "agent" | "refusal" | "hin
   sent: number;
   /** How many of them the agent has refused as overloaded. */
   refused: number;
+  /** Whether the agent has said that it waits in a queue. */
+  wasQueued: boolean;
+  readonly openedAt: number;
   repeatAt: number;
   endsAt: number;
 }
@@ -138,6 +142,8 @@ export interface Gateway {
   /** The open calls of all sessions, by their exchanges: as many as the device allows. */
   readonly calls: Map<number, Call>;
   readonly reserve: Reserve;
+  /** For each agent that has queued calls, until no call to it is open. */
+  readonly patience: Map<AgentId, Patience>;
   /** By agent and shard, so that a shard that is down holds back no calls of the others. */
   readonly windows: Map<string, LargeCalls>;
   readonly streams: Streams;
@@ -165,6 +171,7 @@ export const parts = {
     calls: new Map(),
     windows: new Map(),
     reserve: newReserve(),
+    patience: new Map(),
     streams: {
       publishers: new Map(),
       channels: new Map(),

@@ -123,6 +123,10 @@ class Shop {
     return this.#http.request("web", { method: "POST", path, headers, body: JSON.stringify(body) });
   }
 
+  hangUp(exchanges: readonly Exchange[]): void {
+    for (const each of exchanges) if (each.state === "open") this.#http.leave("web", each);
+  }
+
   finish(exchanges: readonly Exchange[]): void {
     while (exchanges.some(({ state }) => state === "open")) this.world.runFor(100);
   }
@@ -134,7 +138,10 @@ class Shop {
   }
 
   /** Sells at each rate for a second, beside ten calls to the other agent. Counts the timely answers to each second's calls. */
-  offer(rates: readonly number[]): { sales: Exchange[]; good: number[]; goodOfOther: number } {
+  offer(
+    rates: readonly number[],
+    { hangsUp = false } = {},
+  ): { sales: Exchange[]; good: number[]; goodOfOther: number } {
     const ticks: { own: Exchange[]; other: Exchange }[] = [];
     const good = rates.map(() => 0);
     let goodOfOther = 0;
@@ -147,6 +154,7 @@ class Shop {
       if (due !== undefined) {
         good[Math.floor((tick - lag) / 10)] += due.own.filter(isOk).length;
         goodOfOther += Number(isOk(due.other));
+        if (hangsUp) this.hangUp(due.own);
       }
       this.world.runFor(100);
     }
@@ -239,17 +247,42 @@ for (const [where, home] of Object.entries(homes)) {
   });
 }
 
-Deno.test("without queueMs, a steady queue is answered in full", () => {
-  const shop = new Shop(homes["one box"], { gateway: {} });
+/** Keeps two seconds' worth of calls open, and expects an answer to each. */
+function importRows(shop: Shop, meanwhile = () => {}): void {
   const sales: Exchange[] = [];
   while (sales.length < 600) {
     const open = sales.filter(({ state }) => state === "open");
     if (open.length < 2 * capacity) sales.push(shop.post("/till/sell", { key: "a" }));
-    else shop.world.runFor(50);
+    else {
+      meanwhile();
+      shop.world.runFor(50);
+    }
   }
   shop.finish(sales);
   assertEquals(sales.filter(isOk).length, 600);
+}
+
+Deno.test("without queueMs, a steady queue is answered in full", () =>
+  importRows(new Shop(homes["one box"], { gateway: {} })));
+
+Deno.test("without queueMs, an import succeeds beside a killed client and a few that hang up", () => {
+  const shop = new Shop(homes["one box"], { gateway: {} });
+  const sell = () => shop.post("/till/sell", { key: "a" });
+  const impatient = [Array.from({ length: 300 }, sell)];
+  importRows(shop, () => {
+    impatient.push([sell()]);
+    shop.hangUp(impatient.at(-10) ?? []);
+  });
 });
+
+for (const where of ["one box", "three boxes", "shards"] as const) {
+  Deno.test(`without queueMs, hang-ups start early refusals that end with the overload, on ${where}`, () => {
+    const shop = new Shop(homes[where], { gateway: {} });
+    const { good } = shop.offer(Array(12).fill(3 * capacity), { hangsUp: true });
+    assert(Math.min(...good.slice(5)) >= 0.7 * capacity, `goodput fell: ${good}`);
+    importRows(shop);
+  });
+}
 
 for (const where of ["one box", "three boxes"] as const) {
   for (const durable of [true, false]) {

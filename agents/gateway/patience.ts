@@ -1,0 +1,68 @@
+// Infers a `queueMs` for an agent from the callers that hang up, if the gateway's attrs set none.
+//
+// Once a queue is longer than its callers wait, nearly every answer comes too late. Refusing calls
+// early cures that, but would fail an import that is willing to wait. So a limit needs lasting
+// evidence, and it expires: while it holds, no caller waits long enough to show its patience.
+
+/** Hang-ups must outnumber answers in several windows in a row. A killed client fills only one. */
+const evidence = { windowMs: 250, windowsMin: 3, hangUpsMin: 16 } as const;
+
+/** A limit ends after `quietMs` without a refusal, and after `lifeMs` in any case. */
+const quietMs = 3000;
+const lifeMs = 60_000;
+
+/** The share of their patience that calls may spend in the queue: 750 ms of 2 s. */
+const queueShare = 3 / 8;
+
+/** How the queued calls to one agent have ended, since the gateway last had no call open to it. */
+export interface Patience {
+  /** The current window, and by how many its hang-ups outnumber its answers. */
+  window: { readonly endsAt: number; excess: number };
+  /** The latest windows in a row with an excess, and the sum of the waits of their hang-ups. */
+  streak: { windows: number; hangUps: number; waitedMs: number };
+  limit: { readonly queueMs: number; readonly since: number; refusedAt: number } | undefined;
+}
+
+const newStreak = (): Patience["streak"] => ({ windows: 0, hangUps: 0, waitedMs: 0 });
+
+export function newPatience(): Patience {
+  return { window: { endsAt: 0, excess: 0 }, streak: newStreak(), limit: undefined };
+}
+
+export function countAnswer(patience: Patience, now: number): void {
+  advanceWindow(patience, now);
+  patience.window.excess--;
+}
+
+export function countHangUp(
+  patience: Patience,
+  now: number,
+  { openedAt }: { openedAt: number },
+): void {
+  advanceWindow(patience, now);
+  patience.window.excess++;
+  patience.streak.hangUps++;
+  patience.streak.waitedMs += now - openedAt;
+}
+
+export function countRefusal({ limit }: Patience, now: number): void {
+  if (limit !== undefined && now < limit.refusedAt + quietMs) limit.refusedAt = now;
+}
+
+/** The longest wait that the callers are taken to accept; undefined while they seem patient. */
+export function inferredQueueMs({ limit }: Patience, now: number): number | undefined {
+  const holds = limit && now < Math.min(limit.refusedAt + quietMs, limit.since + lifeMs);
+  return holds ? limit.queueMs : undefined;
+}
+
+function advanceWindow(patience: Patience, now: number): void {
+  const { window, streak } = patience;
+  if (now < window.endsAt) return;
+  patience.window = { endsAt: now + evidence.windowMs, excess: 0 };
+  if (window.excess > 0) {
+    if (++streak.windows < evidence.windowsMin || streak.hangUps < evidence.hangUpsMin) return;
+    const queueMs = Math.ceil(queueShare * streak.waitedMs / streak.hangUps);
+    patience.limit = { queueMs, since: now, refusedAt: now };
+  }
+  patience.streak = newStreak();
+}
