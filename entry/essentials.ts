@@ -36,7 +36,7 @@ export type { RunStatus } from "../core/workflow/run.ts";
 export { historyOf, type RunHistory } from "../core/workflow/views.ts";
 export { text } from "../core/contract/text.ts";
 export type { TimelineEntry } from "../core/contract/timeline.ts";
-export type { Json } from "../core/data/data.ts";
+export type { DeepReadonly, Json } from "../core/data/data.ts";
 export { type AgentId, agentId, type VirtualId, virtualId } from "../core/id.ts";
 export { randomInteger } from "../core/random.ts";
 export { plainGrid } from "../sim/world/plain_grid.ts";

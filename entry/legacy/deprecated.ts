@@ -39,8 +39,6 @@ export {
   /** @ignore @deprecated Import it from `ovid/grid`. */
   decodeData,
   /** @ignore @deprecated Import it from `ovid/grid`. */
-  type DeepReadonly,
-  /** @ignore @deprecated Import it from `ovid/grid`. */
   definitionsOf,
   /** @ignore @deprecated Import it from `ovid/grid`. */
   deriveSeed,
