@@ -1,0 +1,3 @@
+// The activity fails until the test has written the file `released`.
+
+export default { poll: () => Deno.stat("released").then(() => null) };
