@@ -68,7 +68,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
   "activity.unusable":
     "it does not run again by itself; mend `output`, or resolve or retry it with `ovid work`",
   [unknownFieldEvent]:
-    'the schema does not name this field, and it was kept. Set unknownFields to "drop" or "keep" in the definition',
+    'the schema does not name this field, and it was kept. Set unknownFields to "drop" or "keep" in the definition, or strict to true',
   [abandonedEvent]:
     "nothing can answer it, so its caller waits. Call ctx.answer on each path of its handlers; `ovid work` can end the wait of a request",
   "request.held_back":

@@ -37,7 +37,7 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
     if (exposed.has(id) && shape.unknownFields === undefined && exposedBy(shape).length > 0) {
       findings.push({
         found: `is ${quote(type)}, which a gateway exposes, and which does not set unknownFields`,
-        wanted: 'unknownFields: "drop" or "keep" in its definition',
+        wanted: 'strict: true in its definition, or unknownFields: "drop" or "keep"',
         hint: "fields that its schemas do not name pass to and from HTTP callers",
       });
     }

@@ -19,7 +19,7 @@ export const favoriteProtocol = { addFavorites: key.extend({ by: z.int() }), ok:
 export default defineAgent({
   type: "article",
   keyedBy: "article",
-  unknownFields: "drop",
+  strict: true,
   protocol: {
     ...favoriteProtocol,
     publish: key.extend({ draft }),

@@ -14,7 +14,7 @@ const state = z.object({ note: draft.extend({ id: z.int(), createdAt: z.number()
 export default defineAgent({
   type: "comment",
   keyedBy: "comment",
-  unknownFields: "drop",
+  strict: true,
   protocol: { add: key.extend({ draft }), remove: key, get: key, state },
   requests: { add: "state", remove: "state" },
   queries: { get: "state" },

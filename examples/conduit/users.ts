@@ -31,7 +31,7 @@ function toggle(ids: readonly string[], id: string, isOn: boolean): string[] {
 export default defineAgent({
   type: "user",
   keyedBy: "user",
-  unknownFields: "drop",
+  strict: true,
   protocol: {
     ...favoriteProtocol,
     register: key.extend({ account }),
@@ -71,7 +71,7 @@ export default defineAgent({
       const isFull = favorites.length > idsMax;
       if (isFull || by === 0) return ctx.answer({ type: "toggled", isFull });
       ctx.update({ favorites });
-      ctx.ask("articles", { type: "addFavorites", article, by }, { durable: true });
+      ctx.ask("articles", { type: "addFavorites", article, by });
     },
     get: ({ durable }, _, ctx) => ctx.answer({ type: "state", ...durable }),
     // The schema of the answer drops the email and the hash.

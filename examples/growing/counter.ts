@@ -7,7 +7,7 @@ export default defineAgent({
   type: "counter",
   doc: "Counts for each name.",
   keyedBy: "name",
-  unknownFields: "drop",
+  strict: true,
   protocol: {
     add: z.object({ name: z.string(), amount: z.int() }),
     get: z.object({ name: z.string() }),

@@ -6,7 +6,7 @@ import { z } from "zod";
 export default defineAgent({
   type: "account",
   keyedBy: "account",
-  unknownFields: "drop",
+  strict: true,
   protocol: {
     transfer: z.object({ account: z.string(), to: z.string(), cents: z.int().positive() }),
     credit: z.object({ account: z.string(), cents: z.int().positive() }),
@@ -19,7 +19,7 @@ export default defineAgent({
     transfer({ durable }, { to, cents }, ctx) {
       if (durable.cents < cents) return ctx.answer({ type: "done", ok: false });
       ctx.update({ cents: durable.cents - cents });
-      ctx.askTo(ctx.self, { type: "credit", account: to, cents }, { durable: true });
+      ctx.askTo(ctx.self, { type: "credit", account: to, cents });
     },
     credit({ durable }, { cents }, ctx) {
       ctx.update({ cents: durable.cents + cents });

@@ -7,7 +7,7 @@ import { claims, name } from "./name.ts";
 export default defineAgent({
   type: "member",
   keyedBy: "member",
-  unknownFields: "drop",
+  strict: true,
   protocol: {
     ...claims,
     rename: z.object({ member: z.string(), name }),
@@ -21,14 +21,14 @@ export default defineAgent({
       // Questions may overtake each other, so a late release could undo the next claim.
       if (durable.isRenaming) return ctx.answer({ type: "renamed", outcome: "busy" });
       ctx.update({ isRenaming: true });
-      ctx.ask("names", { type: "claim", name, owner: ctx.key }, { durable: true });
+      ctx.ask("names", { type: "claim", name, owner: ctx.key });
     },
   },
   onAnswer: {
     claim({ durable: { name: old } }, [{ name, isOwner }], ctx) {
       if (isOwner) ctx.update({ name });
       if (isOwner && old !== undefined && old !== name) {
-        ctx.ask("names", { type: "release", name: old, owner: ctx.key }, { durable: true });
+        ctx.ask("names", { type: "release", name: old, owner: ctx.key });
         return;
       }
       ctx.update({ isRenaming: false });

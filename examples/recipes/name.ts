@@ -14,7 +14,7 @@ export const claims = {
 export default defineAgent({
   type: "name",
   keyedBy: "name",
-  unknownFields: "drop",
+  strict: true,
   protocol: claims,
   requests: { claim: "owned", release: "owned" },
   fromClients: [], // Only members claim and release names.

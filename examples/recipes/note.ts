@@ -9,7 +9,7 @@ const contents = z.object({ owner: z.string(), text: z.string().max(10_000) }).n
 export default defineAgent({
   type: "note",
   keyedBy: "note",
-  unknownFields: "drop",
+  strict: true,
   protocol: { save: z.object({ note, contents }), saved: z.object({}) },
   requests: { save: "saved" },
   activities: {

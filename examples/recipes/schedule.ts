@@ -33,7 +33,7 @@ export function nextTime(now: number, hour: number, timeZone: string): number {
 
 export default defineWorkflow({
   type: "schedule",
-  unknownFields: "drop",
+  strict: true,
   fromClients: ["start", "status", "cancel"],
   input: z.object({
     hour: z.int().min(0).max(23),

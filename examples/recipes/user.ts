@@ -17,7 +17,7 @@ const state = z.object({
 export default defineAgent({
   type: "user",
   keyedBy: "user",
-  unknownFields: "drop",
+  strict: true,
   protocol: {
     register: z.object({ user, password }),
     logIn: ofSession,

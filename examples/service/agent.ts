@@ -9,7 +9,7 @@ const customer = z.string().min(1).max(100);
 export default defineAgent({
   type: "meter",
   keyedBy: "customer", // Each customer has a state of its own, which this field of a message picks.
-  unknownFields: "drop", // Fields that no schema names neither arrive nor leave.
+  strict: true, // Selects the safe defaults for a service.
   // The messages that it receives and sends.
   protocol: {
     add: z.object({ customer, amount: z.int().min(1).max(1000) }),

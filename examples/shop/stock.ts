@@ -19,7 +19,7 @@ export default defineAgent({
   version: 2, // Version 1 had `record` and `apply`.
   keyedBy: "item",
   attrs: z.object({ unitsOfEach: z.int() }),
-  unknownFields: "drop",
+  strict: true,
   protocol: stockProtocol,
   requests: { hold: "held", settle: "counts" }, // Each takes effect once, however often it arrives.
   queries: { count: "counts" },

@@ -11,6 +11,7 @@ const status = z.enum(["none", "pending", "confirmed"]);
 export default defineAgent({
   type: "account",
   keyedBy: "user",
+  strict: true,
   protocol: {
     signUp: keyed.extend({ email: z.email() }),
     confirm: keyed.extend({ code: z.string() }),

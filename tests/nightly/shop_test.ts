@@ -10,6 +10,13 @@ Deno.test("the simulation of the shop passes", async () => {
 
 const settle = '{ type: "settle", item, units, isSold: status === "paid" }';
 
+/** With `strict`, these calls would throw at once. */
+const withoutStrict = [["order.ts", "strict: true", 'unknownFields: "drop"'], [
+  "order.ts",
+  '"hold", item, units })',
+  '"hold", item, units }, { durable: true })',
+]] as const;
+
 const mistakes = [{
   what: "a charge without the idempotency key",
   // As the mock bank does for a call without one.
@@ -22,20 +29,25 @@ const mistakes = [{
   says: /was charged twice/,
 }, {
   what: "a timer in place of the alarm",
-  changes: [[
-    "order.ts",
-    'ctx.setAlarm("expire", ctx.wallNow + holdMs)',
-    'ctx.setTimer("expire", holdMs)',
-  ], ["order.ts", "ctx.clearAlarm", "ctx.clearTimer"]],
+  changes: [
+    [
+      "order.ts",
+      'ctx.setAlarm("expire", ctx.wallNow + holdMs)',
+      'ctx.setTimer("expire", holdMs)',
+    ],
+    ["order.ts", "ctx.clearAlarm", "ctx.clearTimer"],
+    ["order.ts", `${settle})`, `${settle}, { durable: true })`],
+    ...withoutStrict,
+  ],
   code: 11,
   says: /is still held/,
 }, {
   what: "a plain send in place of the durable question",
   changes: [[
     "order.ts",
-    `ctx.ask("stock", ${settle}, { durable: true })`,
+    `ctx.ask("stock", ${settle})`,
     `ctx.send("stock", ${settle})`,
-  ]],
+  ], ...withoutStrict],
   code: 11,
   says: /units: .* held/,
 }] as const;

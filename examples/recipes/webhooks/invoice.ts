@@ -18,7 +18,7 @@ export const report = z.object({
 export default defineAgent({
   type: "invoice",
   keyedBy: "invoice",
-  unknownFields: "drop",
+  strict: true,
   protocol: {
     issue: z.object({ invoice, cents }),
     report,

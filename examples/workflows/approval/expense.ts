@@ -5,7 +5,7 @@ import { z } from "zod";
 
 export default defineWorkflow({
   type: "expense",
-  unknownFields: "drop",
+  strict: true,
   fromClients: ["start", "decide", "status", "result"],
   input: z.object({ cents: z.int() }),
   output: z.string(),

@@ -7,7 +7,7 @@ const call = z.object({ tool: z.string(), argument: z.string() });
 
 export default defineWorkflow({
   type: "assistant",
-  unknownFields: "drop",
+  strict: true,
   fromClients: ["start", "status", "result"],
   input: z.object({ question: z.string() }),
   output: z.string(),

@@ -8,7 +8,7 @@ const dayMs = 24 * hourMs;
 
 export default defineWorkflow({
   type: "report",
-  unknownFields: "drop",
+  strict: true,
   fromClients: ["start", "status", "cancel"],
   input: z.object({ hour: z.int().min(0).max(23) }),
   output: z.never(),
