@@ -82,11 +82,12 @@ function findFailing(search: Search, question: Question, step: Step): Found<stri
   const limits = limitsOf(question);
   const planned = planScan(search, limits.limit);
   const isFiltered = search.conditions.length > 0 || search.order !== undefined;
+  const workOf = failingOf(step);
   const itemAt = (place: string) => {
     const rowKey = isFiltered ? planned.itemAt(place) : place;
     if (rowKey === undefined) return undefined;
     const key = textOfRowKey(rowKey);
-    const fails = failingOf(step)(key, 1).length > 0 || problemOf(step, key) !== undefined;
+    const fails = workOf(key, 1).length > 0 || problemOf(step, key) !== undefined;
     return fails ? rowKey : undefined;
   };
   if (search.order) return findItems(withPrefix({ ...planned, itemAt }, question), limits);
