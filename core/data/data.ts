@@ -166,9 +166,8 @@ function copyProperties(value: Record<string, unknown>, depth: number, tally: Ta
     if (key === "__proto__") refuse(value, "JSON without a key __proto__");
     tally.length += partLength + key.length;
     if (typeof property === "string") tally.length += property.length;
-    else if (
-      typeof property === "number" ? !isPlainNumber(property) : typeof property !== "boolean"
-    ) {
+    else if (Object.is(property, -0)) copy[key] = 0;
+    else if (typeof property !== "boolean" && !Number.isFinite(property)) {
       copy[key] = copyJsonAt(property, depth + 1, tally);
     }
   }

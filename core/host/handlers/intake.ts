@@ -24,7 +24,7 @@ import { guarded } from "../requests/requests.ts";
 import { isInspection, validateInspection } from "../../messages/inspection.ts";
 import { takeInspection } from "../inspect/handler.ts";
 import { answerBodyFor, bodyFor, dropFromMessage, ownFields } from "../../schema/fields/message.ts";
-import { parseBy } from "../../schema/fields/unknown.ts";
+import { dropFromObject, inputNodeOf, parseBy } from "../../schema/fields/unknown.ts";
 import { noteUnknownField, warnsOfUnknownFields } from "../unknown_fields.ts";
 
 /** The running agent. */
@@ -117,7 +117,7 @@ export class Intakes {
     };
     const isValid = quickCheck(schema);
     const fits: QuickCheck = unknownFields === "drop"
-      ? (message) => isValid(message) && !hasUnknown(schema, message as AnyMessage, spared)
+      ? withoutUnknown(isValid, schema, spared)
       : isValid;
     const quick: QuickCheck = keyedBy === undefined
       ? fits
@@ -160,14 +160,23 @@ export class Intakes {
   }
 }
 
-function hasUnknown(
+/** A check that also refuses a message with unknown fields. */
+function withoutUnknown(
+  isValid: QuickCheck,
   schema: Schema<unknown>,
-  message: AnyMessage,
   spared: readonly string[],
-): boolean {
-  // The `id` that Ovid has added to a question belongs to its tag.
-  const hasAddedId = message.id !== undefined && optionsOf(requestTagOf(message))?.addedId === true;
-  return dropFromMessage(schema, message, hasAddedId ? [...spared, "id"] : spared) !== message;
+): QuickCheck {
+  const node = inputNodeOf(schema);
+  const sparedWithId = [...spared, "id"];
+  return (value) => {
+    if (!isValid(value)) return false;
+    const message = value as AnyMessage;
+    // The `id` that Ovid has added to a question belongs to its tag.
+    const hasAddedId = message.id !== undefined && optionsOf(requestTagOf(message))?.addedId;
+    const own = hasAddedId === true ? sparedWithId : spared;
+    if (node.kind === "object") return dropFromObject(node, message, own) === message;
+    return dropFromMessage(schema, message, own) === message;
+  };
 }
 
 /** A handler that first notes an unknown field in its message. */

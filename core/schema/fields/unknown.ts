@@ -97,7 +97,7 @@ const hasParts = (value: unknown): value is Fields => typeof value === "object" 
 
 /** A value without its unknown fields; the value itself if it has none. It need not be valid. */
 export function dropUnknown(schema: unknown, value: unknown): unknown {
-  if (!hasParts(value)) return value;
+  if (typeof value !== "object" || value === null) return value;
   const node = inputNodeOf(schema);
   switch (node.kind) {
     case "object":
@@ -105,13 +105,13 @@ export function dropUnknown(schema: unknown, value: unknown): unknown {
     case "array":
       return Array.isArray(value) ? dropFromArray(node, value) : value;
     case "union":
-      return dropByAll(optionsFor(node, value), value);
+      return dropByAll(optionsFor(node, value as Fields), value);
     case "intersection":
       return dropByAll(node.options, value);
     case "dynamic":
       return dropUnknown(node.schemaFor(value), value);
     default:
-      return "drop" in node ? node.drop(value) : value;
+      return "drop" in node ? node.drop(value as Fields) : value;
   }
 }
 
@@ -145,13 +145,16 @@ export function dropFromObject(
 
 function dropFromArray(node: ArrayNode, array: readonly unknown[]): readonly unknown[] {
   const { items, element, lastItems = [] } = node;
-  if (items.length + lastItems.length === 0) {
-    const shared = inputNodeOf(element);
-    if (shared.kind === "object") return mapElements(array, (each) => dropFromObject(shared, each));
-    if (!kindsWithParts.includes(shared.kind)) return array;
+  const shared = items.length + lastItems.length === 0 ? inputNodeOf(element) : undefined;
+  if (shared !== undefined && !kindsWithParts.includes(shared.kind)) return array;
+  let copy: unknown[] | undefined;
+  for (let at = 0; at < array.length; at++) {
+    const known = shared?.kind === "object"
+      ? dropFromObject(shared, array[at])
+      : dropUnknown(items[at]?.schema ?? lastItems.at(at - array.length) ?? element, array[at]);
+    if (!Object.is(known, array[at])) (copy ??= [...array])[at] = known;
   }
-  const schemaAt = (at: number) => items[at]?.schema ?? lastItems.at(at - array.length) ?? element;
-  return mapElements(array, (each, at) => dropUnknown(schemaAt(at), each));
+  return copy ?? array;
 }
 
 const kindsWithParts = ["object", "array", "union", "intersection", "dynamic", "own", "opaque"];
