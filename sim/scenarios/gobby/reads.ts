@@ -55,6 +55,9 @@ export class GobbyReads {
     if (event.kind === "mail" && event.envelope.message.type === "staleReply") {
       const { to: box, atUs, sentAtUs, envelope: { message: { ageMs } } } = event;
       this.#aged = { box, atUs, ms: Number(ageMs) + (atUs - sentAtUs) / 1000 };
+    } else if (event.kind === "mail" && event.envelope.message.type === "reply") {
+      // The client's next answer comes from this reply, even if a stale one has just arrived.
+      if (event.fate === "delivered" && event.to === this.#aged.box) this.#aged.ms = 0;
     } else if (event.kind === "note" && event.note.event === "gobby.lease_read") {
       this.#judgeCopy(event.note.agent ?? "");
     } else if (event.kind === "note" && event.note.event === "gobby.old_read") {
