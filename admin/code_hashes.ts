@@ -8,6 +8,7 @@ import { ifThere } from "../box/if_there.ts";
 import { activityModules } from "./activities.ts";
 import type { LoadedGrid } from "./load.ts";
 import type { OwnFile } from "../box/plugins/own_files.ts";
+import { type ModuleFiles, pin } from "../box/plugins/pinned.ts";
 
 type Hashes = Record<string, string>;
 
@@ -21,6 +22,7 @@ export type CodeHashes = {
 
 /** The texts that a module is made of. */
 interface Sources {
+  readonly files: ModuleFiles;
   /** Its own text, and those others that 0.1.0 and 0.2.0 compare. */
   readonly nearby: readonly string[];
   /** The text that each import leads to, by the importer's folder and the specifier. */
@@ -42,11 +44,12 @@ export class RunningCode {
   /** By path. The runtime never reads a file again, so a plugin that is imported later gets these texts too. */
   readonly #imported = new Map<string, string>();
 
-  /** Call this once the code of a grid is loaded. */
+  /** Call this once the code of a grid is loaded. It also pins that code for a restart. */
   async remember(loaded: LoadedGrid, box: BoxId, activities?: ActivitiesByAgent): Promise<void> {
     for (const module of modulesOf(loaded, box, activities)) {
-      await this.sourcesOf(module);
+      pin(module.file, (await this.sourcesOf(module)).files);
     }
+    for (const file of loaded.serviceFiles ?? []) pin(file, await filesOf(file));
   }
 
   /** The hashes of a grid's code as it was loaded. */
@@ -139,17 +142,20 @@ async function readSources(module: string, known: Map<string, string>): Promise<
       if (file !== undefined) imports.set(key, known.getOrInsert(target, file.text));
     }
   }
-  return { nearby: nearbyTexts(module), imports };
+  const loaded = new Map(
+    files.entries().map(([path, file]) => [path, { ...file, text: known.get(path) ?? file.text }]),
+  );
+  return { files: loaded, nearby: nearbyTexts(module, files), imports };
 }
 
 const relativeImport =
   /\b(?:from|import)\s*\(?\s*["'](\.\.?\/[^"'\n]+\.(?:[cm]?[jt]sx?|json))["']/g;
 
 /** The texts of a file, and of those beside or below it that it imports. Released boxes must come to the same list. */
-function nearbyTexts(file: string): string[] {
+function nearbyTexts(file: string, files: ModuleFiles): string[] {
   const texts = new Map([[file, ""]]);
   for (const each of texts.keys()) {
-    const text = unlessThrown(() => Deno.readTextFileSync(each)) ?? "";
+    const text = files.get(each)?.text ?? unlessThrown(() => Deno.readTextFileSync(each)) ?? "";
     texts.set(each, text);
     for (const [, path = ""] of text.matchAll(relativeImport)) {
       const imported = resolve(dirname(each), path);

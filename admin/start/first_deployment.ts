@@ -83,11 +83,11 @@ export async function firstDeployment(
   const { box, journal, asker, log } = start;
   const loaded = await withOwnPlacement(file, start);
   if (loaded !== file) own = await deploy(loaded, box, start);
+  const stages = new Stages(loaded);
+  await stages.code.remember(loaded, box, own.activities);
   // An agent may have had such a name before there were config agents.
   const isFixed = loaded.grid.agents.keys().some((id) => id === boxItself || isConfigAgent(id));
   if (isFixed || loaded.written === undefined) return await startFromFile(loaded, own, start);
-  const stages = new Stages(loaded);
-  await stages.code.remember(loaded, box, own.activities);
   const disk = {
     box,
     folder: join(start.folder, "journal"),

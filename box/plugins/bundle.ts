@@ -27,6 +27,7 @@ import {
 } from "./bundled_imports.ts";
 import { wantsDebugger } from "../debugger.ts";
 import { jsrUrl } from "./deno_cache.ts";
+import { pinnedFiles } from "./pinned.ts";
 import { isRemote, MissingPackage, Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
 
@@ -183,7 +184,11 @@ function importsOf(bundling: Bundling): Plugin {
 }
 
 /** Where a plugin finds what it imports. */
-function follow(args: OnResolveArgs, { resolver, packages }: Bundling): OnResolveResult {
+function follow(args: OnResolveArgs, { file, resolver, packages }: Bundling): OnResolveResult {
+  // A pinned file may have been deleted or renamed.
+  const pinned = pinnedFiles(file);
+  const target = pinned?.get(args.importer)?.imports.get(args.path);
+  if (target !== undefined && pinned?.has(target)) return included(resolver, args, target);
   const { module, external } = resolveImport(resolver, args, "node");
   if (module === undefined) return leftOut(args, shortcut(external, args.importer) ?? external);
   const isKept = args.kind === "require-call";
@@ -237,7 +242,7 @@ function mayRead(folder: string, module: string, resolver: Resolver): boolean {
 
 async function read(
   path: string,
-  { inputs, texts }: Bundling,
+  { file, inputs, texts }: Bundling,
   loaders: { readonly [extension: string]: Loader },
 ): Promise<OnLoadResult> {
   inputs.add(path);
@@ -248,7 +253,8 @@ async function read(
     };
   }
   try {
-    const text = texts?.get(path) ?? await Deno.readTextFile(path);
+    const text = texts?.get(path) ?? pinnedFiles(file)?.get(path)?.text ??
+      await Deno.readTextFile(path);
     const needsMeta = loader !== "text" && text.includes("import.meta");
     // At the end, where it moves no line. Imports come first wherever they stand.
     const meta = needsMeta ? `\nimport ${metaName} from ${JSON.stringify(metaModule + path)};` : "";

@@ -3,6 +3,7 @@
 
 import { fromFileUrl, toFileUrl } from "@std/path";
 import { isScript, type OwnFile, ownFiles, pathOf } from "./own_files.ts";
+import { pinnedFiles } from "./pinned.ts";
 import { isInstalled, Projects } from "./project.ts";
 import type { Rewriter } from "./rewriter.ts";
 import { essentials, mapped, needsOnlyEssentials, shortcut, whole } from "./shortcut.ts";
@@ -90,7 +91,8 @@ export async function readImports(
   first: string,
 ): Promise<{ files: Map<string, OwnFile>; manifests: Set<string> }> {
   const manifests = new Set<string>();
-  if (!needsOf(first).packages) return { files: ownFiles(first), manifests };
+  const pinned = pinnedFiles(first);
+  if (!needsOf(first).packages) return { files: pinned ?? ownFiles(first), manifests };
   const { isRemote, Resolver } = await import("./resolver.ts");
   const resolver = new Resolver();
   const files = ownFiles(first, (specifier, importer) => {
@@ -100,5 +102,5 @@ export async function readImports(
     const above = resolver.projects.above(module, "package.json");
     for (const path of above) if (resolver.isPackaged(path)) manifests.add(path);
   });
-  return { files, manifests };
+  return { files: pinned ?? files, manifests };
 }

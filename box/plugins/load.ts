@@ -10,6 +10,8 @@ import {
 import { exists } from "../if_there.ts";
 import type { BundleOptions, PluginBundle } from "./bundle.ts";
 import { importFromProject } from "./import.ts";
+import { pinnedFiles } from "./pinned.ts";
+import { textOf } from "./shortcut.ts";
 import { Projects } from "./project.ts";
 import type { Rewriter } from "./rewriter.ts";
 import { PluginSource } from "./source.ts";
@@ -105,7 +107,10 @@ export async function importFile(
 ): Promise<ImportedModule> {
   const source = new PluginSource(file);
   try {
-    if (bundled || imported?.has(file)) {
+    const isChanged = pinnedFiles(file)?.entries().some(([path, { text }]) =>
+      text !== textOf(path)
+    );
+    if (bundled || isChanged || imported?.has(file)) {
       const { bundlePlugin } = await import("./bundle.ts");
       return await importBundle(await bundlePlugin(file, { texts }), what);
     }
