@@ -5,6 +5,7 @@ import type { Command } from "../shell/command.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { logFormatFlag } from "../shell/log.ts";
 import { runOneBox } from "./one_box.ts";
+import { inherit } from "./restart.ts";
 import { requireBox } from "../grid/boxes.ts";
 import { nameService } from "./telemetry.ts";
 import { runSandboxed, sandboxFlags } from "../grid/sandbox.ts";
@@ -83,7 +84,9 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     if (call.operands.length < 2) nameService("");
     const [path = await exampleGrid(), box] = call.operands;
     const other = call.value("grid-text");
-    const runnable = await requireGrid(path, call, other && await Deno.readTextFile(other));
+    const inheritance = inherit();
+    const text = inheritance.code?.gridText ?? (other && await Deno.readTextFile(other));
+    const runnable = await requireGrid(path, call, text);
     if (box === undefined) {
       requireModules(runnable);
       // Or the other boxes would leave the data of a first start that has failed.
@@ -94,7 +97,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
       join: call.has("join"),
       dataFolder: call.value("data"),
     });
-    return await runOneBox(runnable, own ?? requireBox(runnable.grid, box), call);
+    return await runOneBox(runnable, own ?? requireBox(runnable.grid, box), call, inheritance);
   },
 };
 

@@ -36,7 +36,8 @@ import { collector } from "./collector.ts";
 import { readMetricsAddress } from "./metrics_flag.ts";
 import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
-import { reapFormerChildren, startLimiter } from "./time_limit.ts";
+import { finishRestart, type Inheritance, pinCode } from "./restart.ts";
+import { newWatchdog, startLimiter } from "./time_limit.ts";
 import { logStrayFailures, surviveActivities } from "./uncaught.ts";
 import { findSecret } from "../../admin/keys/secret.ts";
 import { watchForSecret } from "../../admin/keys/secret_watch.ts";
@@ -67,11 +68,15 @@ function readLoss(text: string | undefined): { loss?: number } {
 }
 
 /** Runs one box until it ends. Returns the exit code. */
-export async function runOneBox(loaded: LoadedGrid, box: BoxId, call: Call): Promise<number> {
+export async function runOneBox(
+  loaded: LoadedGrid,
+  box: BoxId,
+  call: Call,
+  inheritance: Inheritance,
+): Promise<number> {
   const { path, grid } = loaded;
   // As the first process of a container, a program without listeners ignores SIGTERM, and this can take a while.
   const starting = onStopSignals(Deno.exit);
-  reapFormerChildren();
   nameService(box);
   const flags = readBoxFlags(call);
   const data = call.value("data");
@@ -79,6 +84,9 @@ export async function runOneBox(loaded: LoadedGrid, box: BoxId, call: Call): Pro
   const reach = isOpen ? readOpenReach(call, grid) : readReach(call, grid);
   const supervised = call.has("supervised");
   const folder = data ?? dataFolder(path, box);
+  const watchdog = newWatchdog(folder, inheritance);
+  // With --watch, saving a file deploys it.
+  if (!call.has("watch")) pinCode(watchdog, loaded.written?.text);
   const { loaded: present } = await versionEntered(loaded, box, data);
   const terminals = terminalsOf(present.grid, present.definitions);
   const attached = chooseTerminal(
@@ -130,7 +138,8 @@ export async function runOneBox(loaded: LoadedGrid, box: BoxId, call: Call): Pro
   // Loading has left garbage. Once the box leads a group, the pause of a collection could cause an election.
   if (Object.keys(activities).length > 0) collector.collectAll();
   starting[Symbol.dispose]();
-  const limiter = startLimiter(log);
+  const limiter = startLimiter(watchdog, inheritance, log);
+  finishRestart(inheritance, log);
   const activityPool = remote.pool;
   const isTogether = call.has("together");
   return await runBox({ ...options, activities, activityPool, log, limiter, isTogether }, {

@@ -31,22 +31,36 @@ export function selfCommand(
   return { command: Deno.execPath(), args: [...run, "--config", configFile(), main, ...args] };
 }
 
-/**
- * Like {@linkcode selfCommand}, for later use. Once an upgrade has replaced the executable, the command runs the files
- * that this version has unpacked.
- */
+/** The commands that run this version of the program later, even after an upgrade. */
+export interface PinnedProgram {
+  /** The command for as long as the `ctime` of its executable is `changedAt`. */
+  readonly self: SelfCommand;
+  readonly changedAt: number | undefined;
+  /** The command after that. It runs the files that this version has unpacked, if there are any. */
+  readonly unpacked: SelfCommand;
+}
+
+const changeTimeOf = (file: string) => unlessThrown(() => Deno.statSync(file).ctime?.getTime());
+
+/** Like {@linkcode selfCommand}, for later use. */
 export function pinnedCommand(args: readonly string[]): () => SelfCommand {
+  const { self, changedAt, unpacked } = pinProgram(args);
+  return () => changeTimeOf(self.command) === changedAt ? self : unpacked;
+}
+
+export function pinProgram(args: readonly string[]): PinnedProgram {
   const self = selfCommand(args);
-  if (!isBuilt || Deno.build.standalone) return () => self;
-  const changedAt = () => unlessThrown(() => Deno.statSync(self.command).ctime?.getTime());
-  const pinnedAt = changedAt();
-  const script =
-    'self=$0 folder=$1 deno_dir=$1/deno runtime=$2/$3; shift 3; . "$folder/lib/launch.sh"';
+  const changedAt = changeTimeOf(self.command);
+  if (!isBuilt || Deno.build.standalone) return { self, changedAt, unpacked: self };
+  const script = "self=$0 folder=$1 deno_dir=$1/deno runtime=$2/$3; shift 3; " +
+    'export OVID_OUTDATED=$$; . "$folder/lib/launch.sh"';
   // Deno's `node:child_process` rewrites the arguments after the path of the runtime, so that path goes in two parts.
   const runtime = [dirname(Deno.execPath()), basename(Deno.execPath())];
   const places = [self.command, dirname(programFolder()), ...runtime];
   const unpacked = { command: "/bin/sh", args: ["-c", script, ...places, ...args] };
-  return () => changedAt() === pinnedAt ? self : unpacked;
+  // A process that has restarted after an upgrade is older than its executable.
+  const isOutdated = Deno.env.get("OVID_OUTDATED") === String(Deno.pid);
+  return { self: isOutdated ? unpacked : self, changedAt, unpacked };
 }
 
 /** A command for Deno's own tools, which the program contains. */

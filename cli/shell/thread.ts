@@ -3,6 +3,7 @@
 export type ProcessControl = {
   readonly exit: typeof exitProcess;
   readonly replace: typeof replaceProcess;
+  readonly onFatalError: typeof onFatalError;
 };
 
 /**
@@ -16,7 +17,7 @@ export function startThread<T>(
   input: T,
 ): { readonly worker: Worker; readonly ready: Promise<unknown> } {
   const source =
-    `onmessage = ({ data }) => { onmessage = null; (${main})({ exit: ${exitProcess}, replace: ${replaceProcess} }, data); postMessage("ready"); }`;
+    `onmessage = ({ data }) => { onmessage = null; (${main})({ exit: ${exitProcess}, replace: ${replaceProcess}, onFatalError: ${onFatalError} }, data); postMessage("ready"); }`;
   const worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
     type: "module",
   });
@@ -31,6 +32,31 @@ export function replaceProcess(words: readonly string[]): void {
   const execv = { parameters: ["buffer", "buffer"], result: "i32" } as const;
   Deno.dlopen(Deno.build.os === "darwin" ? "libSystem.dylib" : "libc.so.6", { execv })
     .symbols.execv(bytes[0] ?? null, new BigUint64Array([...addresses, 0n]));
+}
+
+/**
+ * Calls `act` on this thread when V8 gives up on another one, as it does when the heap is full. V8
+ * raises SIGTRAP then, and the failed thread waits in the handler. If `act` returns, the process
+ * dies of that signal, as it would have without a handler.
+ */
+function onFatalError(act: () => void): void {
+  const sigtrap = 5;
+  const { signal, raise } = Deno.dlopen(
+    Deno.build.os === "darwin" ? "libSystem.dylib" : "libc.so.6",
+    {
+      signal: { parameters: ["i32", "function"], result: "pointer" },
+      raise: { parameters: ["i32"], result: "i32" },
+    },
+  ).symbols;
+  const handler = Deno.UnsafeCallback.threadSafe({ parameters: ["i32"], result: "void" }, () => {
+    signal(sigtrap, null);
+    try {
+      act();
+    } finally {
+      raise(sigtrap);
+    }
+  });
+  signal(sigtrap, handler.pointer);
 }
 
 /** Runs in the thread. `Deno.exit` would only end the thread. */

@@ -3,6 +3,7 @@
 
 import { keyLengthMax } from "../../core/contract/time_limit.ts";
 import { debuggerUrl } from "../../box/debugger.ts";
+import type { PinnedProgram } from "./self.ts";
 import { codes } from "./signals.ts";
 import { type ProcessControl, startThread } from "./thread.ts";
 
@@ -12,23 +13,46 @@ interface Subject {
   readonly text: string;
   /** The time limit of one call. */
   readonly ms: number;
-  /** The fields that a restarted process gets, beside `ms` and `key`. */
+  /** The fields that a restarted process gets, beside `key`, `id` and `cause`. */
   readonly report?: object;
+}
+
+/** How the process is replaced. */
+export interface RestartOptions {
+  readonly program: PinnedProgram;
+  /** The variables that give the new process all reports as JSON, and the path of `file`. */
+  readonly variables: { readonly reports: string; readonly file: string };
+  /** The reports of earlier restarts. */
+  readonly reports: readonly object[];
+  /** Gets the value of {@linkcode Watchdog.passOn}, in V8's serialization. */
+  readonly file: string;
 }
 
 interface WatchdogOptions {
   /** The exit code after a call has passed its limit. */
   readonly exitCode: number;
-  /** The command that replaces the process instead, and the variable that tells it of the call, as JSON. */
-  readonly restart?: { readonly words: readonly string[]; readonly variable: string };
+  /** Replaces the process instead, and also if the heap becomes full during a call. */
+  readonly restart?: RestartOptions;
   /** After how long a call is named, if that is before its limit. */
   readonly warningMs?: number;
   /** Set if the process listens for signals. It takes none during a call, so the second thread ends it then. */
   readonly takesSignals?: boolean;
 }
 
-/** The places of the shared words. `subject` is 0 between calls, and `keyLength` is -1 without a key. */
-const at = { subject: 0, calls: 1, hasDebugger: 2, keyLength: 3, key: 4 } as const;
+/**
+ * The places of the shared words. `subject` is 0 between calls, `id` is 0 without an id, and
+ * `keyLength` is -1 without a key. The second thread writes that call `seen` has run for `seenMs`.
+ */
+const at = {
+  subject: 0,
+  calls: 1,
+  hasDebugger: 2,
+  seen: 3,
+  seenMs: 4,
+  id: 5,
+  keyLength: 6,
+  key: 7,
+} as const;
 
 export class Watchdog {
   readonly #options: WatchdogOptions;
@@ -37,6 +61,7 @@ export class Watchdog {
   #subjects = 0;
   #calls = 0;
   #key: string | undefined = "";
+  #state: object | undefined;
 
   constructor(options: WatchdogOptions) {
     this.#options = options;
@@ -52,17 +77,24 @@ export class Watchdog {
     const noteDebugger = () => shared[at.hasDebugger] = Number(debuggerUrl() !== undefined);
     noteDebugger();
     Deno.unrefTimer(Number(setInterval(noteDebugger, 1000)));
-    return this.#thread = startThread(watch, { ...this.#options, shared, at, codes }).worker;
+    const input = { ...this.#options, shared, at, codes, state: this.#state };
+    return this.#thread = startThread(watch, input).worker;
+  }
+
+  /** Sets the value that a restarted process gets. */
+  passOn(state: object): void {
+    this.#state = state;
+    this.#thread?.postMessage({ state });
   }
 
   /** Returns the number by which {@linkcode begin} names a subject. */
   register(subject: Subject): number {
-    this.start().postMessage(subject);
+    this.start().postMessage({ subject });
     return ++this.#subjects;
   }
 
   /** A call begins. Returns the subject of the call around it, for {@linkcode end}. */
-  begin(subject: number, key?: string): number {
+  begin(subject: number, key?: string, id = 0): number {
     const shared = this.#shared;
     const outer = shared[at.subject] ?? 0;
     if (key !== this.#key) {
@@ -73,13 +105,17 @@ export class Watchdog {
       }
     }
     // Plain writes cost less than atomic ones, and the thread acts only on what it has seen twice.
+    shared[at.id] = id;
     shared[at.calls] = ++this.#calls;
     shared[at.subject] = subject;
     return outer;
   }
 
-  end(outer = 0): void {
-    this.#shared[at.subject] = outer;
+  /** The call has ended. Returns roughly how long it has run, without reading a clock. */
+  end(outer = 0): number {
+    const shared = this.#shared;
+    shared[at.subject] = outer;
+    return shared[at.seen] === shared[at.calls] ? shared[at.seenMs] ?? 0 : 0;
   }
 }
 
@@ -87,16 +123,30 @@ interface ThreadInput extends WatchdogOptions {
   readonly shared: Int32Array;
   readonly at: typeof at;
   readonly codes: typeof codes;
+  readonly state: object | undefined;
 }
 
 /** Runs in the second thread, and so uses nothing outside of itself. */
-function watch({ exit, replace }: ProcessControl, input: ThreadInput): void {
+function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInput): void {
   const { shared, at, codes, exitCode, restart, warningMs = Infinity } = input;
   const tickMs = 100;
   const subjects: Subject[] = [];
-  addEventListener("message", (event) => subjects.push((event as MessageEvent).data));
+  let { state } = input;
+  addEventListener("message", (event) => {
+    const { data } = event as MessageEvent;
+    if (data.subject) subjects.push(data.subject);
+    else state = data.state;
+  });
   const read = (place: number) => Atomics.load(shared, place);
   const isRunning = (call: number) => read(at.subject) !== 0 && read(at.calls) === call;
+
+  function attempt<T>(act: () => T): T | undefined {
+    try {
+      return act();
+    } catch {
+      return undefined;
+    }
+  }
 
   function processorMs(): number {
     const { user, system } = process.cpuUsage();
@@ -105,11 +155,8 @@ function watch({ exit, replace }: ProcessControl, input: ThreadInput): void {
 
   /** Whether the first thread waits of its own accord, and not for a processor or a disk. Only Linux tells. */
   function isAsleep(): boolean {
-    try {
-      return Deno.readTextFileSync("/proc/self/status").includes("\nState:\tS");
-    } catch {
-      return false;
-    }
+    const status = attempt(() => Deno.readTextFileSync("/proc/self/status"));
+    return status?.includes("\nState:\tS") ?? false;
   }
 
   function say({ text }: Subject, ms: number): void {
@@ -121,21 +168,51 @@ function watch({ exit, replace }: ProcessControl, input: ThreadInput): void {
   }
 
   /** The process keeps its id, and so needs no supervisor. */
-  function restartAfter({ report, ms }: Subject): void {
+  function restartAfter({ report }: Subject, cause?: "memory"): void {
     if (restart === undefined) return;
+    const { program: { self, changedAt, unpacked }, variables, reports, file } = restart;
     const end = at.key + read(at.keyLength);
     const key = end < at.key ? undefined : String.fromCharCode(...shared.subarray(at.key, end));
-    Deno.env.set(restart.variable, JSON.stringify({ ...report, ms, key }));
-    replace(restart.words);
+    const latest = { ...report, key, id: read(at.id) || undefined, cause };
+    Deno.env.set(variables.reports, JSON.stringify([...reports, latest]));
+    if (state !== undefined) saveState(file, variables.file);
+    const isUnchanged = attempt(() => Deno.statSync(self.command).ctime?.getTime()) === changedAt;
+    const { command, args } = isUnchanged ? self : unpacked;
+    replace([command, ...args]);
   }
 
-  const newCall = () => ({ number: read(at.calls), since: processorMs(), ms: 0, sleptMs: 0 });
+  /** If the disk is full, a temporary file may still fit. If none does, the process must end. */
+  function saveState(file: string, variable: string): void {
+    const bytes = process.getBuiltinModule("node:v8").serialize(state);
+    const write = (path: string) => {
+      Deno.writeFileSync(path, bytes, { mode: 0o600 });
+      return path;
+    };
+    Deno.env.set(variable, attempt(() => write(file)) ?? write(Deno.makeTempFileSync()));
+  }
+
+  function restartAfterFullHeap(): void {
+    const subject = subjects[read(at.subject) - 1];
+    if (subject !== undefined) restartAfter(subject, "memory");
+  }
+
+  if (restart !== undefined) attempt(() => onFatalError(restartAfterFullHeap));
+
+  const newCall = () => ({
+    number: read(at.calls),
+    seenAt: performance.now(),
+    since: processorMs(),
+    ms: 0,
+    sleptMs: 0,
+  });
   let call = newCall();
   setInterval(() => {
     const subject = subjects[read(at.subject) - 1];
     if (!subject || !isRunning(call.number) || read(at.hasDebugger)) return void (call = newCall());
-    // Ticks are counted, and no clock is read, so time in which the process was suspended does not count.
+    // The limit counts ticks, so time in which the process was suspended does not count.
     call.ms += tickMs;
+    Atomics.store(shared, at.seenMs, performance.now() - call.seenAt);
+    Atomics.store(shared, at.seen, call.number);
     if (isAsleep()) call.sleptMs += tickMs;
     // With less than a quarter of a processor, a call gets more time in proportion.
     const spentMs = Math.min(call.ms, 4 * (processorMs() - call.since) + call.sleptMs);

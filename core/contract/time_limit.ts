@@ -14,8 +14,10 @@ export interface LimitedCall {
   /** The key of its entity. */
   readonly key?: string | undefined;
   readonly message?: AnyMessage;
-  /** An id that all copies of a request share. It is a function, since it is seldom needed. */
-  readonly requestId?: () => string | undefined;
+  /** A 32-bit number that all runs for one request share, or for work until it fails. */
+  readonly id?: number | undefined;
+  /** Set for the query of a list. All lists with the same query share an `id`. */
+  readonly isListed?: boolean;
   /** The running agent. Each takeover makes a new one. */
   readonly instance?: object | undefined;
   /** Whether the call changes nothing, and so can be made again. */
@@ -71,14 +73,24 @@ export function describeCall(agent: string, { kind, name, key }: Named): string 
   return `${kind} ${JSON.stringify(name)}${entity} of agent ${agent}`;
 }
 
+/** Why a call counts as an overrun before its time is up. */
+export type OverrunCause = "memory" | "uncommitted";
+
 export function describeOverrun(
   agent: string,
-  call: Named,
+  call: Named & { readonly cause?: OverrunCause },
   ms: number,
   setting = `"handlerMs" in the agent's entry`,
 ): string {
-  return `It did not return within ${ms} ms, and was interrupted: ${describeCall(agent, call)}. ` +
-    `Look for an endless loop, or raise ${setting}`;
+  const what = `and was interrupted: ${describeCall(agent, call)}`;
+  if (call.cause === "memory") {
+    return `It ran out of memory, ${what}. Look for an endless loop that collects values`;
+  }
+  if (call.cause === "uncommitted") {
+    return `It took longer than its group waits for a leader, ${what}. ` +
+      "Move its computation to an activity";
+  }
+  return `It did not return within ${ms} ms, ${what}. Look for an endless loop, or raise ${setting}`;
 }
 
 // deno-lint-ignore ovid/pure -- An interruption acts on a whole thread, so the limits belong to the thread.

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { eventually } from "../eventually.ts";
-import { freePorts, ovid, Running, Workspace } from "./support.ts";
+import { start } from "./time_limit_support.ts";
 
 const counter = (isKeyed: boolean) =>
   `import { defineAgent } from "ovid";
@@ -74,40 +74,6 @@ export default defineWorkflow({
 });`;
 
 const limit = "did not return within 900 ms, and was interrupted: ";
-
-/** Starts the agent `it` on `count` boxes, and a gateway on the last of them. */
-async function start(code: string, count: number, more: object = {}) {
-  const stack = new AsyncDisposableStack();
-  const workspace = stack.use(new Workspace());
-  const [grid, [port, ...ports]] = [workspace.file("grid.json"), freePorts(count + 1)];
-  const boxes = ports.map((each) => `127.0.0.1:${each}`);
-  const place = count === 1 ? { box: boxes[0] } : { boxes };
-  const it = { type: "./it.ts", handlerMs: 900, ...place, ...more };
-  const web = { type: "gateway", box: boxes.at(-1), attrs: { port, expose: ["it"] } };
-  Deno.writeTextFileSync(grid, JSON.stringify({ it, web }));
-  Deno.writeTextFileSync(workspace.file("it.ts"), code);
-  const running = boxes.map((box) => stack.use(new Running(["box", grid, box, "--new"])));
-  const log = () => running.map(({ stderr }) => stderr).join("");
-  const ready = () => ovid(["status", grid, "--wait", "60000"]);
-  await ready();
-  return Object.assign(stack, {
-    log,
-    ready,
-    logged: (text: string) => eventually(text, () => log().includes(text), 30_000),
-    ovid: (command: string, ...args: string[]) => ovid([command, grid, "it", ...args]),
-    async post(type: string, body: object) {
-      const headers = { "content-type": "application/json", connection: "close" };
-      const request = {
-        method: "POST",
-        headers,
-        body: JSON.stringify(body),
-        signal: AbortSignal.timeout(30_000),
-      };
-      const response = await fetch(`http://127.0.0.1:${port}/it/${type}`, request);
-      return { ...await response.json(), status: response.status };
-    },
-  });
-}
 
 for (
   const [where, isKeyed, count, more] of [

@@ -1,7 +1,7 @@
 // Enforces `handlerMs` on a box. docs/internals/decisions/time_limit.md gives the reasons.
 //
 // An ordinary call only tells the watchdog its name, and costs a restart if it does not return. After that, calls of the same
-// code are interrupted in place.
+// code are interrupted in place. A call that repeats an overrun is suspected, and gets only `briefMs`.
 //
 // A leader that is blocked cannot tell its peers why, and they elect another one, which gets the same request:
 //
@@ -23,7 +23,7 @@ import type { Grid } from "../../../core/grid/grid.ts";
 import { roleOf, wholeType } from "../../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { Envelope } from "../../../core/messages/envelope.ts";
-import { isOverrun, type Overrun, overrunOf, Overruns } from "./overruns.ts";
+import { isOverrun, type Overrun, overrunOf, Overruns, overrunsMax } from "./overruns.ts";
 import { rulesOf } from "../../../core/contract/compatibility.ts";
 
 /** What a limiter needs of its process. */
@@ -38,8 +38,9 @@ export interface LimiterRuntime {
   readonly watchdog: {
     start(): void;
     register(subject: { text: string; ms: number; report: object }): number;
-    begin(subject: number, key?: string): void;
-    end(): void;
+    begin(subject: number, key?: string, id?: number): void;
+    /** Returns how long the call has run. */
+    end(): number;
   };
 }
 
@@ -56,11 +57,20 @@ export const briefMs = 50;
 /** How many times longer that limit may become on a box that is short of processor time. */
 const slowdownMax = 16;
 
-/** After so many different overruns of the same code within `ms`, all of its calls are suspected. */
-const series = { count: 3, ms: 60_000 } as const;
+/** How long an overrun is recent: peers that link are told of it, and no call restarts the box. */
+const recentMs = 30_000;
 
-/** How long an overrun is remembered, how long peers that link are told of it, and how long copies of its request fail unrun. */
-const overrunMs = { kept: 900_000, reported: 30_000, refused: 5000 } as const;
+/** A repeated message stays suspected for this many limits, and so blocks a box for a tenth of the time. */
+const suspectedLimits = 10;
+
+/** How long the copies of an interrupted request fail without running. */
+const refusedMs = 5000;
+
+/**
+ * A replicated call is slow from `least`. It is an overrun once its runs have taken `total`. Before
+ * that, its group may still learn to wait for it: see agents/group/delay.ts.
+ */
+const slowMs = { least: 1000, total: 20_000 } as const;
 
 /** A peer is silent after `least`. Its report is awaited for `grace` beyond the limit, since it may have to restart. */
 const silenceMs = { least: 90, grace: 5000 } as const;
@@ -84,16 +94,21 @@ export class Limiter implements TimeLimits {
   readonly #runtime: LimiterRuntime;
   readonly #agents = new Map<string, Limited>();
   readonly #types = new Map<string, Limited>();
-  readonly #overruns = new Overruns(overrunMs.kept);
-  /** The overruns on this box that peers may not know yet. */
-  readonly #own = new Overruns(overrunMs.reported);
-  readonly #deferred = new Overruns(overrunMs.reported);
+  readonly #overruns = new Overruns();
+  /** The slow calls that have returned on any box. One that runs again was not committed. */
+  readonly #slow = new Overruns();
+  readonly #failed = new Overruns();
+  readonly #deferred = new Overruns();
   /** The calls whose time has ended while the process hardly ran. */
-  readonly #suspended = new Overruns(overrunMs.kept);
+  readonly #suspended = new Overruns();
+  /** The latest reports of this box, for peers whose links were down. */
+  #reports: { readonly envelope: Envelope; readonly at: number }[] = [];
+  /** When this box has last had an overrun. */
+  #overrunAt = -Infinity;
   readonly #heardAt = new Map<BoxId, number>();
   readonly #links = new Map<BoxId, (envelope: Envelope) => void>();
   #isRunning = false;
-  /** False only if `#overruns` is empty. It spares ordinary calls a look at the clock. */
+  /** Whether `#overruns` has any. It spares ordinary calls a look at the clock. */
   #hasOverruns = false;
   /** The duration of the latest interrupted call over its processor time, from 1 to {@linkcode slowdownMax}. */
   #slowdown = 1;
@@ -141,7 +156,8 @@ export class Limiter implements TimeLimits {
   /** The link to a peer is up. */
   up(peer: BoxId, send: (envelope: Envelope) => void): void {
     this.#links.set(peer, send);
-    for (const { overrun } of this.#own.all(this.#runtime.now())) send(reportOf(overrun));
+    const since = this.#runtime.now() - recentMs;
+    for (const { envelope, at } of this.#reports) if (at >= since) send(envelope);
   }
 
   /** The link to a peer is down. A peer that was not silent until then has ended, and is not blocked. */
@@ -160,15 +176,29 @@ export class Limiter implements TimeLimits {
       return false;
     }
     if (isOverrun(message.overrun)) this.#remember(message.overrun, now);
+    if (isOverrun(message.slow)) this.#slow.add(message.slow, now);
     return true;
+  }
+
+  /** Takes the overruns that have restarted this process, the oldest first. */
+  inherit(overruns: readonly Overrun[]): void {
+    for (const overrun of overruns) {
+      const isFatal = overrun.cause === "memory" && this.#overruns.of(overrun).length > 0;
+      this.report({ ...overrun, isFatal });
+    }
   }
 
   /** Remembers an overrun on this box, and tells the peers. */
   report(overrun: Overrun): void {
-    const now = this.#runtime.now();
-    this.#remember(overrun, now);
-    this.#own.add(overrun, now);
-    for (const send of this.#links.values()) send(reportOf(overrun));
+    this.#overrunAt = this.#runtime.now();
+    this.#remember(overrun, this.#overrunAt);
+    this.#tellPeers({ overrun });
+  }
+
+  #tellPeers(report: { overrun: Overrun } | { slow: Overrun }): void {
+    const envelope = { from: reportName, to: reportName, message: { type: reportName, ...report } };
+    this.#reports = [...this.#reports, { envelope, at: this.#runtime.now() }].slice(-overrunsMax);
+    for (const send of this.#links.values()) send(envelope);
   }
 
   #run<T>(limited: Limited, call: LimitedCall, act: () => T, maySkip: boolean): T {
@@ -177,33 +207,51 @@ export class Limiter implements TimeLimits {
     const { agent } = limited;
     const ms = limited.ms * (call.factor ?? 1);
     const isWaiting = limited.boxes.size > 0 && this.#awaitsReport(limited, call);
+    let isInterrupted = false;
     this.#isRunning = true;
     try {
-      const isInterruptible = isWaiting || (this.#hasOverruns && this.#mayOverrun(agent, ms, call));
-      // The watchdog never restarts the box for an interruptible call. It still warns, and lets a signal end the box.
+      const isInterruptible = isWaiting || (this.#hasOverruns && this.#mayOverrun(agent, call));
+      // The watchdog does not time an interruptible call. It still sees signals and a full heap.
       const watchedMs = isInterruptible ? Infinity : ms;
       const subject = limited.subjects.get(call.kind)?.get(call.name)?.get(watchedMs);
-      watchdog.begin(subject ?? this.#register(limited, call, watchedMs), call.key);
+      watchdog.begin(subject ?? this.#register(limited, call, watchedMs), call.key, call.id);
       if (!isInterruptible) return act();
       return this.#runInterruptibly({ agent, ms, call, isWaiting, maySkip }, act);
+    } catch (error) {
+      isInterrupted = error instanceof Interruption;
+      throw error;
     } finally {
       this.#isRunning = false;
-      watchdog.end();
+      const spentMs = watchdog.end();
+      if (spentMs >= slowMs.least && !isInterrupted) this.#noteSlow(limited, call, spentMs);
     }
   }
 
-  #register({ agent, subjects }: Limited, { kind, name }: LimitedCall, ms: number): number {
+  /** Adds up the runs of a call that may have cost this box its leadership, and with it the step. */
+  #noteSlow({ agent, ms, boxes }: Limited, call: LimitedCall, runMs: number): void {
+    if (boxes.size === 0 || call.id === undefined || call.isListed) return;
+    // Another request with the same message is no sign that this one was lost.
+    const { digest: _, ...run } = overrunOf(agent, ms, call);
+    const [earlier] = this.#slow.of(run);
+    const slow = { ...run, spentMs: runMs + (earlier?.spentMs ?? 0) };
+    this.#slow.add(slow, this.#runtime.now());
+    if (earlier && slow.spentMs >= slowMs.total) this.report({ ...run, cause: "uncommitted" });
+    else this.#tellPeers({ slow });
+  }
+
+  #register(limited: Limited, { kind, name, factor = 1 }: LimitedCall, ms: number): number {
+    const { agent, subjects } = limited;
     const text = describeCall(agent, { kind, name });
-    const subject = this.#runtime.watchdog.register({ text, ms, report: { agent, kind, name } });
+    const report = { agent, ms: limited.ms * factor, kind, name };
+    const subject = this.#runtime.watchdog.register({ text, ms, report });
     subjects.getOrInsert(kind, new Map()).getOrInsert(name, new Map()).set(ms, subject);
     return subject;
   }
 
-  /** Just after an overrun on this box, any call counts. Otherwise two loops could take turns at restarting it for ever. */
-  #mayOverrun(agent: string, ms: number, call: LimitedCall): boolean {
-    const now = this.#runtime.now();
-    this.#hasOverruns = this.#overruns.all(now).length > 0;
-    return this.#own.all(now).length > 0 || this.#overruns.alike(agent, ms, call, now).length > 0;
+  /** Just after an overrun on this box, any call counts, so that restarts stay `recentMs` apart. */
+  #mayOverrun(agent: string, call: LimitedCall): boolean {
+    return this.#runtime.now() - this.#overrunAt < recentMs ||
+      this.#overruns.hasCodeOf(agent, call);
   }
 
   #remember(overrun: Overrun, now: number): void {
@@ -215,13 +263,17 @@ export class Limiter implements TimeLimits {
     const { agent, ms, call, isWaiting, maySkip } = attempt;
     const runtime = this.#runtime;
     const now = runtime.now();
-    const known = this.#overruns.find(agent, ms, call, now);
-    const requestId = known && now - known.at < overrunMs.refused && known.overrun.requestId;
-    if (maySkip && requestId && requestId === call.requestId?.()) {
-      throw new Interruption(describeOverrun(agent, call, ms), { hasRun: false });
+    const overrun = overrunOf(agent, ms, call);
+    const since = now - Math.max(recentMs, suspectedLimits * ms);
+    const earlier = this.#overruns.of(overrun, since);
+    const [known] = earlier;
+    const isSuspected = known !== undefined;
+    const isCopy = maySkip && call.id !== undefined && call.message !== undefined &&
+      this.#failed.of(overrun, now - refusedMs).some(({ id }) => id === call.id);
+    if (isCopy || earlier.some(({ isFatal }) => isFatal)) {
+      throw new Interruption(describeOverrun(agent, known ?? call, ms), { hasRun: false });
     }
-    const isSuspected = known !== undefined || this.#isInSeries(attempt, now);
-    if (maySkip && isWaiting && !isSuspected && this.#deferred.find(agent, ms, call, now)) {
+    if (maySkip && isWaiting && !isSuspected && this.#deferred.of(overrun, since).length > 0) {
       throw deferral(attempt, silentPeer, false);
     }
     const givenMs = isSuspected || isWaiting ? Math.min(ms, briefMs * this.#slowdown) : ms;
@@ -230,10 +282,9 @@ export class Limiter implements TimeLimits {
     if (outcome !== undefined) return outcome.value;
     const usedMs = runtime.processorMs() - usedBeforeMs;
     this.#slowdown = Math.max(1, Math.min(Math.round(givenMs / usedMs), slowdownMax));
-    const overrun = overrunOf(agent, ms, call);
     // A call that waits for ever uses no processor either, so each call is excused only once.
     const wasSuspended = usedMs < givenMs / 4;
-    if (wasSuspended && !this.#suspended.find(agent, ms, call, now)) {
+    if (wasSuspended && this.#suspended.of(overrun, since).length === 0) {
       this.#suspended.add(overrun, runtime.now());
       if (call.isPure) return this.#runInterruptibly(attempt, act);
       throw deferral(attempt, "its time ended while the process was suspended", true);
@@ -242,19 +293,15 @@ export class Limiter implements TimeLimits {
       this.#deferred.add(overrun, runtime.now());
       throw deferral(attempt, silentPeer, true);
     }
-    // A call that has never had its whole limit proves nothing.
-    if (known !== undefined || !isSuspected) this.report(overrun);
-    const earlier = isSuspected ? `. Such a call has lately taken over ${ms} ms` : "";
-    const text = describeOverrun(agent, call, givenMs) + earlier;
+    this.#failed.add(overrun, runtime.now());
+    // A brief run proves nothing, so it prolongs no suspicion. It only adds a missing digest.
+    if (!isSuspected || known.digest !== overrun.digest) this.report({ ...known, ...overrun });
+    const text = isSuspected && known.cause === undefined
+      ? `${describeOverrun(agent, call, givenMs)}. The same call has lately taken over ${ms} ms`
+      : describeOverrun(agent, known ?? call, ms);
     // A handler is logged as the fault of its agent.
     if (call.isPure && !isSuspected) runtime.logError(text);
     throw new Interruption(text);
-  }
-
-  #isInSeries({ agent, ms, call }: Attempt, now: number): boolean {
-    const recent = this.#overruns.alike(agent, ms, call, now)
-      .filter(({ at }) => now - at < series.ms + series.count * ms);
-    return recent.length >= series.count;
   }
 
   /** Whether the box that ran the agent before may still be blocked by one of its calls. */
@@ -290,8 +337,4 @@ function deferral({ agent, call }: Attempt, why: string, hasRun: boolean): Inter
     describeCall(agent, call)
   }: ${why}. It has had no effect, and can run again`;
   return new Interruption(text, { isFinal: false, hasRun });
-}
-
-function reportOf(overrun: Overrun): Envelope {
-  return { from: reportName, to: reportName, message: { type: reportName, overrun } };
 }

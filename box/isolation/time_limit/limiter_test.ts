@@ -9,8 +9,9 @@ const [a, b] = ["a" as BoxId, "b" as BoxId];
 const restart = new Error("The process restarts");
 const beat = { from: agentId("x"), to: agentId("y"), message: { type: "beat" } };
 
-/** A limiter in virtual time, for an agent on two boxes with a limit of 1000 ms. */
-function newBox() {
+/** A limiter in virtual time, for an agent on two boxes. */
+function newBox(handlerMs = 1000) {
+  let begunAt = 0;
   const time = { now: 0, processor: 0, share: 1, needed: 0, watched: 0, unlimited: 0 };
   const subjects = [];
   const limiter = new Limiter({
@@ -25,34 +26,33 @@ function newBox() {
     watchdog: {
       start() {},
       register: (subject) => subjects.push(subject),
-      begin(number, key) {
+      begin(number, key, id) {
+        begunAt = time.now;
         const { ms, report } = subjects[number - 1];
         if (ms === Infinity) return void time.unlimited++;
         time.watched++;
         time.now += Math.min(ms, time.needed);
         if (time.needed <= ms) return;
-        limiter.report({ ...report, ms, key });
+        limiter.inherit([{ ...report, key, id }]);
         throw restart;
       },
-      end() {},
+      end: () => time.now - begunAt,
     },
   });
   const entry = {
     type: partType("t", "executor"),
     attrs: { name: "it" },
     routes: new Map(),
-    handlerMs: 1000,
+    handlerMs,
   };
   const agents = new Map([a, b].map((box) => [agentId(box), { ...entry, id: agentId(box), box }]));
   const definitions = new Map([["t", { type: "t" }]]);
   limiter.follow({ grid: { agents }, definitions, sources: definitions });
   const instance = {};
-  /** How a request ends whose handler needs `ms`, and how long it blocks the box. */
-  const ask = (ms: number, key = "k", id = "1") => {
+  /** How a call ends whose handler needs `ms`, and how long it blocks the box. */
+  const run = (ms: number, call) => {
     const begunAt = time.now;
     time.needed = ms;
-    const message = { type: "m", ms: String(ms) };
-    const call = { kind: "message", name: "m", key, message, requestId: () => id, instance };
     try {
       return [limiter.ofAgent("it")?.run(call, () => "done", true), time.now - begunAt];
     } catch (error) {
@@ -61,7 +61,12 @@ function newBox() {
       return [error.isFinal ? "failed" : "deferred", time.now - begunAt];
     }
   };
-  return { limiter, time, ask };
+  const ask = (ms: number, key = "k", id = 1) => {
+    const message = { type: "m", ms: String(ms) };
+    return run(ms, { kind: "message", name: "m", key, message, id, instance });
+  };
+  const ring = (ms: number, id = 1) => run(ms, { kind: "alarm", name: "m", id, instance });
+  return { limiter, time, ask, ring };
 }
 
 /** A box that takes over while box `a` is silent. */
@@ -78,15 +83,61 @@ Deno.test("Limiter gives the same call its whole limit once, and spares a slow o
   assertEquals(ask(Infinity), ["restarted", 1000]);
   assertEquals(ask(Infinity), ["failed", briefMs]);
   assertEquals(ask(Infinity), ["failed", 0]);
-  assertEquals(ask(Infinity, "k", "2"), ["failed", briefMs]);
-  assertEquals(ask(900, "k", "3"), ["done", 900]);
+  assertEquals(ask(Infinity, "k", 2), ["failed", briefMs]);
+  assertEquals(ask(900, "k", 3), ["done", 900]);
 });
 
-Deno.test("Limiter suspects all keys for a while after a series of overruns", () => {
-  const { ask, time } = newBox();
-  assertEquals([..."abcd"].map((key) => ask(Infinity, key)[1]), [1000, 1000, 1000, briefMs]);
-  time.now += 70_000;
-  assertEquals(ask(900), ["done", 900]);
+Deno.test("Limiter blames no other request or key for overruns", () => {
+  const { ask } = newBox();
+  assertEquals([ask(Infinity), ask(900, "k", 2)], [["restarted", 1000], ["done", 900]]);
+  assertEquals([..."abcd"].map((key) => ask(Infinity, key)[1]), [1000, 1000, 1000, 1000]);
+  assertEquals(ask(900, "e"), ["done", 900]);
+});
+
+Deno.test("Limiter gives a message that keeps coming its whole limit for a tenth of the time", () => {
+  const { ask, time } = newBox(10_000);
+  let wholeRuns = 0;
+  for (let id = 1; time.now < 1_000_000; id++, time.now += 1000) {
+    if (ask(Infinity, "k", id)[1] > briefMs) wholeRuns++;
+  }
+  assertEquals([wholeRuns, time.watched], [10, 1]);
+});
+
+Deno.test("Limiter suspects work however late it comes again, but not its retry", () => {
+  const { ring, time } = newBox();
+  ring(Infinity);
+  time.now += 86_400_000;
+  assertEquals([ring(Infinity), ring(900, 2)], [["failed", briefMs], ["done", 900]]);
+});
+
+Deno.test("Limiter adds up the lost runs of a slow call on all boxes", () => {
+  const [first, next] = [newBox(10_000), newBox(10_000)];
+  first.limiter.up(b, (report) => next.limiter.receive(a, report));
+  next.limiter.up(a, (report) => first.limiter.receive(b, report));
+  const ends = [first, next, first, next].map(({ ring }) => ring(8000)[0]);
+  assertEquals(ends, ["done", "done", "done", "failed"]);
+  for (let id = 2; id < 9; id++) assertEquals(next.ask(8000, "k", id), ["done", 8000]);
+});
+
+Deno.test("Limiter refuses a call that has filled the heap twice", () => {
+  const { ring, limiter } = newBox();
+  const overrun = { agent: "it", ms: 1000, kind: "alarm", name: "m", id: 1, cause: "memory" };
+  limiter.inherit([overrun]);
+  assertEquals(ring(1), ["done", 1], "a leak elsewhere may have filled it");
+  limiter.inherit([overrun]);
+  assertEquals([ring(1), ring(1, 2)], [["failed", 0], ["done", 1]]);
+});
+
+Deno.test("Limiter takes the report of a box of 0.3.0, which has no id", () => {
+  const { ring, limiter, time } = newBox();
+  const message = {
+    type: "ovid.overrun",
+    overrun: { agent: "it", ms: 1000, kind: "alarm", name: "m" },
+  };
+  limiter.receive(a, { from: message.type, to: message.type, message });
+  assertEquals(ring(Infinity), ["failed", briefMs]);
+  time.now += 60_000;
+  assertEquals(ring(900, 2), ["done", 900]);
 });
 
 Deno.test("Limiter keeps a request that blocks one box from blocking the next", () => {
@@ -120,18 +171,18 @@ Deno.test("Limiter excuses a call once whose process was suspended", () => {
 });
 
 Deno.test("Limiter leaves calls to the watchdog, however rare they are, unless their code has overrun", () => {
-  const { ask, time, limiter } = newBox();
+  const { ask, ring, time, limiter } = newBox();
   for (let count = 0; count < 7; count++, time.now += 60_000) ask(0);
   limiter.report({ agent: "it", ms: 1000, kind: "message", name: "m", key: "k" });
   time.now += 60_000;
   assertEquals([ask(Infinity), ask(0, "other"), time.watched], [
-    ["failed", briefMs],
+    ["failed", 1000],
     ["done", 0],
     7,
   ]);
   assertEquals(time.unlimited, 2, "a signal can end the box in an interruptible call too");
-  time.now += 1_000_000;
-  assertEquals([ask(0), time.watched], [["done", 0], 8]);
+  time.now += 60_000;
+  assertEquals([ring(0), time.watched], [["done", 0], 8]);
 });
 
 Deno.test("Limiter gives suspected calls more time on a box that is short of processor time", () => {

@@ -1,87 +1,90 @@
-// The calls that have lately taken too long, so that the same call does not block a box for the whole limit again.
+// The calls that have taken too long, and the rule by which a box recognises one that comes again.
 
 import { withoutTags } from "../../../core/contract/tags.ts";
-import { keyLengthMax, type LimitedCall } from "../../../core/contract/time_limit.ts";
+import {
+  keyLengthMax,
+  type LimitedCall,
+  type OverrunCause,
+} from "../../../core/contract/time_limit.ts";
 import { digestOf } from "../../../core/data/digest.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 
-/** A call that has not returned within `ms`. Without `digest` it stands for any message of its name and key. */
+/** A call that has taken too long under the limit `ms`. See `LimitedCall` for its fields. */
 export type Overrun = {
   readonly agent: string;
   readonly ms: number;
   readonly kind: string;
   readonly name: string;
   readonly key?: string;
+  readonly id?: number;
+  /** The digest of its message. The watchdog never sees a message, so its reports lack this. */
   readonly digest?: number;
-  readonly requestId?: string;
+  readonly cause?: OverrunCause;
+  /** Set if even a brief run has filled the heap. The call is then refused without running. */
+  readonly isFatal?: boolean;
+  /** For a call that has returned: how long all of its runs have taken together. */
+  readonly spentMs?: number;
 };
 
 /** An overrun, and when this box has learned of it. */
-export type Known = { readonly overrun: Overrun; readonly at: number };
+type Known = { readonly overrun: Overrun; readonly at: number };
 
 /** How many overruns are remembered. Further ones push out the oldest. */
 export const overrunsMax = 64;
 
 export function overrunOf(agent: string, ms: number, call: LimitedCall): Overrun {
-  const { kind, name, key, message } = call;
-  const requestId = call.requestId?.();
+  const { kind, name, key, id, message } = call;
   return {
     agent,
     ms,
     kind,
     name,
     ...key !== undefined && { key: key.slice(0, keyLengthMax) },
+    ...id !== undefined && { id },
     ...message && { digest: digestOf(withoutTags(message)) },
-    ...requestId !== undefined && { requestId },
   };
 }
 
 /** Whether a value from another process is an overrun. Its other fields are only compared. */
 export function isOverrun(value: unknown): value is Overrun {
-  const { agent, ms, kind, name, key = "" } = fieldsOf(value);
-  return typeof ms === "number" &&
+  const { agent, ms, kind, name, key = "", spentMs = 0 } = fieldsOf(value);
+  return typeof ms === "number" && typeof spentMs === "number" &&
     [agent, kind, name, key].every((each) => typeof each === "string");
 }
 
-const isAlike = (a: Overrun, agent: string, ms: number, b: Pick<Overrun, "kind" | "name">) =>
-  a.name === b.name && a.agent === agent && a.ms === ms && a.kind === b.kind;
+/** Whether `call` is a copy of an earlier call, or brings the same message to the same entity. */
+function repeats(call: Overrun, earlier: Overrun): boolean {
+  const names = ["agent", "ms", "kind", "name", "key"] as const;
+  if (names.some((field) => call[field] !== earlier[field])) return false;
+  if (earlier.digest !== undefined) return call.digest === earlier.digest;
+  if (earlier.id !== undefined) return call.id === earlier.id;
+  // A type and a key do not identify a message. It may run again, unless that would end the box.
+  return call.kind !== "message" || earlier.cause === "memory";
+}
+
+/** The overrun of pending work never expires, since an activity may take hours to run again. */
+const isWork = ({ id, kind }: Overrun) => id !== undefined && kind !== "message";
 
 export class Overruns {
-  readonly #keptMs: number;
   /** The oldest first. */
   #known: Known[] = [];
 
-  constructor(keptMs: number) {
-    this.#keptMs = keptMs;
-  }
-
   add(overrun: Overrun, at: number): void {
-    const { agent, ms, key, digest } = overrun;
-    const others = this.#known.filter(({ overrun: each }) =>
-      !(isAlike(each, agent, ms, overrun) && each.key === key &&
-        (each.digest ?? digest) === digest)
+    this.#known = [...this.#known, { overrun, at }].slice(-overrunsMax);
+  }
+
+  /** Whether the same code has overrun, for any key and message. */
+  hasCodeOf(agent: string, { kind, name }: LimitedCall): boolean {
+    return this.#known.some(({ overrun }) =>
+      overrun.name === name && overrun.agent === agent && overrun.kind === kind
     );
-    this.#known = [...others, { overrun, at }].slice(-overrunsMax);
   }
 
-  all(now: number): readonly Known[] {
-    while (this.#known.length > 0 && (this.#known[0]?.at ?? now) < now - this.#keptMs) {
-      this.#known.shift();
-    }
-    return this.#known;
-  }
-
-  /** The overruns of the same code under the same limit, for any key and message. */
-  alike(agent: string, ms: number, call: LimitedCall, now: number): readonly Known[] {
-    const all = this.all(now);
-    return all.length === 0 ? all : all.filter(({ overrun }) => isAlike(overrun, agent, ms, call));
-  }
-
-  /** The overrun of the same code, key and message. */
-  find(agent: string, ms: number, call: LimitedCall, now: number): Known | undefined {
-    return this.alike(agent, ms, call, now).find(({ overrun: { key, digest } }) =>
-      key === call.key?.slice(0, keyLengthMax) &&
-      (digest === undefined || digest === overrunOf(agent, ms, call).digest)
-    );
+  /** The overruns that `call` repeats, the latest first. Those before `since` have expired. */
+  of(call: Overrun, since = -Infinity): Overrun[] {
+    return this.#known.filter(({ overrun, at }) =>
+      (at >= since || isWork(overrun)) && repeats(call, overrun)
+    )
+      .map(({ overrun }) => overrun).reverse();
   }
 }

@@ -173,12 +173,17 @@ function postpone(context: RecordingContext, error: unknown): boolean {
   if (work === undefined && isDeferral(error)) return false;
   const isInterrupted = error instanceof Interruption;
   const why = isInterrupted ? error.message : handlerThrewPrefix + messageOf(error);
+  const throws = work?.[1].throws ?? 0;
   const delay = work ? postponement(context, work, why, result) : ownFailure(context, error);
   if (delay === undefined) return false;
   context.appendToLedger(delay);
   if (work === undefined) return true;
   const [id, { kind }] = work;
-  if (isInterrupted && error.isFinal) context.appendToLedger(["amended", id, { isHeld: true }]);
+  // A deferral does not count as a throw, so the work keeps its wait, and its call keeps its id.
+  if (isInterrupted) {
+    const fields = error.isFinal ? { isHeld: true, throws: throws + 1 } as const : { throws };
+    context.appendToLedger(["amended", id, fields]);
+  }
   // Another attempt may still run.
   if (kind === "activity") context.commandActivity({ type: "cancel", id });
   return true;

@@ -2,24 +2,29 @@
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import type { DeviceEvent } from "../../contract/devices.ts";
-import { optionsOf, requestTagOf } from "../../contract/tags.ts";
+import { answerField, optionsOf, requestField, requestTagOf } from "../../contract/tags.ts";
 import {
   Interruption,
   type LimitedCall,
   type TimeLimit,
   timeLimits,
 } from "../../contract/time_limit.ts";
+import { hashText } from "../../data/digest.ts";
 import { entityKeyOf } from "../../definitions/entities.ts";
 import { isInspection } from "../../messages/inspection.ts";
 import type { AgentId } from "../../id.ts";
+import type { Work } from "../records/ledger.ts";
 import { answerRepetition, failureTo } from "../requests/requests.ts";
 import type { Handler, Step } from "../step.ts";
 import { attemptTimer } from "../work/activities.ts";
 import { parseTimerKey } from "../work/entities.ts";
-import { findWork, workTimer } from "../work/work.ts";
+import { findWork, questionId, workTimer } from "../work/work.ts";
 
 /** How long a timer waits if its handler may not run yet. */
 const deferredMs = 250;
+
+/** A large odd number, which spreads small counts over the ids of calls. */
+const spread = 0x9e3779b1;
 
 const limitOf = (step: Step): TimeLimit | undefined => timeLimits()?.ofAgent(step.self);
 
@@ -34,12 +39,20 @@ export function limitedMail(
   if (limit === undefined || isInspection(message.type)) return handler;
   const { instance, instance: { definition: { keyedBy } } } = step;
   const key = keyedBy === undefined ? undefined : entityKeyOf(message[keyedBy]);
-  const requestId = () => {
-    const tag = requestTagOf(message);
-    return tag && `${from} ${optionsOf(tag)?.session ?? ""} ${tag[0]}`;
-  };
-  const call = { kind: "message", name: message.type, key, message, requestId, instance };
-  return limited(limit, () => call, handler, (error) => {
+  const sent = message[requestField];
+  const isTagged = Array.isArray(sent) && typeof sent[0] === "number" &&
+    typeof sent[1] === "number";
+  const id = isTagged ? Math.imul(Number(sent[0]), spread) ^ Number(sent[1]) : undefined;
+  const call = { kind: "message", name: message.type, key, message, id, instance };
+  const asked = message[answerField];
+  if (typeof asked === "number") {
+    return limitedWork(step, limit, handler, {
+      id: questionId(asked),
+      otherwise: call,
+      defer() {},
+    });
+  }
+  return limited(limit, call, handler, (error) => {
     const tag = requestTagOf(message);
     if (!error.isFinal || tag === undefined || answerRepetition(step, message)) return;
     step.sendUnchecked(from, failureTo({ number: tag[0], shard: optionsOf(tag)?.shard }, error));
@@ -55,28 +68,28 @@ export function limitedTimer(
 ): Handler {
   const limit = limitOf(step);
   if (limit === undefined) return handler;
-  const isOfWork = name === workTimer || name === attemptTimer;
-  if (!isOfWork && step.instance.definition.onTimer?.[name] === undefined) return handler;
-  const call = () => isOfWork ? callOfWork(step, key ?? "") : callOfTimer(step, name, key);
-  return limited(limit, call, handler, () => step.armTimer(name, deferredMs, key));
+  const defer = () => step.armTimer(name, deferredMs, key);
+  if (name === workTimer || name === attemptTimer) {
+    return limitedWork(step, limit, handler, { id: key ?? "", defer });
+  }
+  if (step.instance.definition.onTimer?.[name] === undefined) return handler;
+  return limited(limit, callOfTimer(step, name, key), handler, defer);
 }
 
 /** The handler of a device's event, such as the result of an activity. */
 export function limitedEvent(step: Step, handler: Handler, event: DeviceEvent): Handler {
   const limit = limitOf(step);
   if (limit === undefined) return handler;
-  const call = () =>
-    event.device === "activity"
-      ? callOfWork(step, event.event.id)
-      : { kind: "device", name: event.device };
-  return limited(limit, call, handler);
+  return event.device === "activity"
+    ? limitedWork(step, limit, handler, { id: event.event.id })
+    : limited(limit, { kind: "device", name: event.device }, handler);
 }
 
 /** The handler that calls `start` or `onStop`, if the agent has that. */
 export function limitedHook(step: Step, handler: Handler, name: "start" | "onStop"): Handler {
   const { instance } = step;
   const limit = instance.definition[name] && limitOf(step);
-  return limit ? limited(limit, () => ({ kind: "function", name, instance }), handler) : handler;
+  return limit ? limited(limit, { kind: "function", name, instance }, handler) : handler;
 }
 
 function callOfTimer({ instance }: Step, name: string, key?: string): LimitedCall {
@@ -85,28 +98,56 @@ function callOfTimer({ instance }: Step, name: string, key?: string): LimitedCal
   return { kind: "timer", name, key: isOfEntity ? parseTimerKey(key)[0] : undefined, instance };
 }
 
-function callOfWork(step: Step, id: string): LimitedCall {
-  const { instance } = step;
-  const work = findWork(step, id);
-  if (work === undefined) return { kind: "work", name: "ended", instance };
-  const kind = work.kind === "alarm" ? "alarm" : "result of";
-  const name = work.kind === "question" ? work.message.type : work.name;
-  return { kind, name, key: work.origin.entity, instance };
+interface WorkOptions {
+  readonly id: string;
+  /** The call if there is no such work. */
+  readonly otherwise?: LimitedCall;
+  /** Takes the place of a handler that may not run yet. */
+  readonly defer?: () => void;
 }
 
-/**
- * @param call Runs within the handler, since it may read a damaged store.
- * @param skip Takes the place of a handler that is known not to return.
- */
+/** A handler that serves pending work. It looks the work up itself, since a store may be damaged. */
+function limitedWork(
+  step: Step,
+  limit: TimeLimit,
+  handler: Handler,
+  options: WorkOptions,
+): Handler {
+  const { instance } = step;
+  const { id, otherwise = { kind: "work", name: "ended", instance }, defer } = options;
+  return (state, second, third) => {
+    const work = findWork(step, id);
+    const call = work === undefined ? otherwise : callOfWork(step, id, work);
+    try {
+      return limit.run(call, () => handler(state, second, third), defer !== undefined);
+    } catch (error) {
+      if (!(error instanceof Interruption) || error.hasRun) throw error;
+      if (!error.isFinal) return defer?.();
+      // The work in the scope is held, as after an interruption of its handler.
+      if (work !== undefined) step.scope = { key: work.origin.entity, work: [id, work] };
+      throw error;
+    }
+  };
+}
+
+function callOfWork({ instance }: Step, workId: string, work: Work): LimitedCall {
+  const kind = work.kind === "alarm" ? "alarm" : "result of";
+  const name = work.kind === "question" ? work.message.type : work.name;
+  // An interruption counts as a throw, so work that an operator retries gets its whole limit.
+  const id = hashText(Math.imul(work.throws ?? 0, spread) ^ work.since, workId);
+  return { kind, name, key: work.origin.entity, id, instance };
+}
+
+/** @param skip Takes the place of a handler that is known not to return. */
 function limited(
   limit: TimeLimit,
-  call: () => LimitedCall,
+  call: LimitedCall,
   handler: Handler,
   skip?: (error: Interruption) => void,
 ): Handler {
   return (state, second, third) => {
     try {
-      return limit.run(call(), () => handler(state, second, third), skip !== undefined);
+      return limit.run(call, () => handler(state, second, third), skip !== undefined);
     } catch (error) {
       if (skip === undefined || !(error instanceof Interruption) || error.hasRun) throw error;
       skip(error);

@@ -12,6 +12,7 @@ import {
   withinLimit,
 } from "../../contract/time_limit.ts";
 import { copyJson, type Json } from "../../data/data.ts";
+import { digestOf } from "../../data/digest.ts";
 import { assert } from "../../error.ts";
 import { bodyFor } from "../../schema/fields/message.ts";
 import { parseBy } from "../../schema/fields/unknown.ts";
@@ -42,6 +43,9 @@ export function askerOf(step: Step, ask: AnyMessage): (key: string) => Outcome {
   // A handler may change its message.
   const isFlat = Object.values(query).every((value) => typeof value !== "object");
   const limit = timeLimits()?.ofAgent(step.self);
+  // To the time limit, these lists are copies of one request. So the next one skips an entity whose
+  // query has just been interrupted.
+  const id = limit && digestOf(query) | 0;
   /** The caller that the guards have made for the first answer. It serves the rest of the page. */
   let admitted: Scope["caller"];
   let hasFailed = false;
@@ -57,7 +61,7 @@ export function askerOf(step: Step, ask: AnyMessage): (key: string) => Outcome {
       step.scope = shared
         ? { caller: { ...shared, listed: key }, isQuery: true, isLaterInPage: true }
         : { listed: key };
-      const call = { kind: "message", name: ask.type, key, message, instance, requestId };
+      const call = { kind: "message", name: ask.type, key, message, instance, id, isListed: true };
       runLimited(limit, call, () => chosen(instance.state, message, step));
       const { listedAnswer, caller, entity } = step.scope;
       if (listedAnswer !== undefined) {
@@ -149,9 +153,6 @@ function addressed(
   const read = intake.read(byText);
   return typeof read !== "function" ? [intake.read(byNumber), byNumber] : [read, byText];
 }
-
-/** To the time limit all lists are copies of one request, so each skips a query that has just been interrupted. */
-const requestId = () => "ovid.list";
 
 /** An interruption ends the whole step. If the list's next copy will skip this entity, its caller is not told of a failure. */
 function runLimited(limit: TimeLimit | undefined, call: LimitedCall, act: () => unknown): void {

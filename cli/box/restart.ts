@@ -1,0 +1,91 @@
+// The restart by which a box ends a call that does not return. It is no deploy: the new process
+// runs the grid text, the modules and the version of Ovid that the former one ran.
+
+import { resolve } from "@std/path";
+import type { BoxLog } from "../../box/box_options.ts";
+import { isOverrun, type Overrun, overrunsMax } from "../../box/isolation/time_limit/overruns.ts";
+import { loadFromPinned, onPin, type PinnedModules } from "../../box/plugins/pinned.ts";
+import { textOf } from "../../box/plugins/shortcut.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { pinProgram } from "../shell/self.ts";
+import type { RestartOptions, Watchdog } from "../shell/watchdog.ts";
+
+/** The variables that give a restarted box its overruns, and the file with its {@linkcode Code}. */
+const variables = { reports: "OVID_OVERRUN", file: "OVID_PINNED" } as const;
+
+/** By this time after a restart, the former children have seen their pipes close, and ended. */
+const formerChildrenMs = 3000;
+
+interface Code {
+  readonly gridText: string | undefined;
+  readonly modules: PinnedModules;
+}
+
+/** What a process gets from the one that it has replaced. */
+export interface Inheritance {
+  /** The causes of all restarts so far, so that two loops cannot take turns for ever. */
+  readonly overruns: readonly Overrun[];
+  readonly code: Code | undefined;
+}
+
+function takeVariable(name: string): string | undefined {
+  const value = Deno.env.get(name);
+  Deno.env.delete(name);
+  return value;
+}
+
+/** Call this before any user's code is loaded, and before any child process starts. */
+export function inherit(): Inheritance {
+  // A process of 0.3.0 passes one overrun, and no list.
+  const overruns = [JSON.parse(takeVariable(variables.reports) || "[]")].flat().filter(isOverrun);
+  if (overruns.length > 0) reapFormerChildren();
+  const file = takeVariable(variables.file);
+  if (file === undefined) return { overruns, code: undefined };
+  const code: Code = process.getBuiltinModule("node:v8").deserialize(Deno.readFileSync(file));
+  Deno.removeSync(file);
+  loadFromPinned(code.modules);
+  return { overruns, code };
+}
+
+/**
+ * A restarted process keeps its children, but its runtime does not know them, and would leave them
+ * as zombies. Only Linux lists them.
+ */
+function reapFormerChildren(): void {
+  const list = unlessThrown(() => Deno.readTextFileSync(`/proc/self/task/${Deno.pid}/children`));
+  const waitpid = { parameters: ["i32", "pointer", "i32"], result: "i32" } as const;
+  const noHang = 1;
+  for (const pid of list?.match(/\d+/g) ?? []) {
+    const reap = () =>
+      Deno.dlopen("libc.so.6", { waitpid }).symbols.waitpid(Number(pid), null, noHang);
+    Deno.unrefTimer(Number(setTimeout(reap, formerChildrenMs)));
+  }
+}
+
+/** How the watchdog restarts the box whose data are in `folder`. */
+export function restartOptions(folder: string, { overruns }: Inheritance): RestartOptions {
+  return {
+    program: pinProgram(Deno.args.filter((word) => word !== "--new")),
+    variables,
+    reports: overruns.slice(-overrunsMax),
+    file: resolve(folder, "restart"),
+  };
+}
+
+/** From now on, gives the watchdog the code that the box loads, for the next process. */
+export function pinCode(watchdog: Watchdog, gridText: string | undefined): void {
+  const code = { gridText, modules: new Map() } satisfies Code;
+  onPin((module, files) => {
+    code.modules.set(module, files);
+    watchdog.passOn(code);
+  });
+}
+
+/** The box has loaded its code. Later loads, as for `ovid apply`, read the files again. */
+export function finishRestart({ code }: Inheritance, log: BoxLog): void {
+  loadFromPinned(undefined);
+  const [changed] = code?.modules.values().flatMap((files) => files)
+    .find(([path, { text }]) => text !== textOf(path)) ?? [];
+  if (changed === undefined) return;
+  log.warn(`${changed} has changed, but this box keeps its code until you stop and start it`);
+}
