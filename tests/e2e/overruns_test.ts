@@ -82,7 +82,10 @@ async function startAgent(count: number, more: object, code = agent) {
   return Object.assign(grid, {
     send,
     /** Sends a message to the entity of the same name, whose handlers then act as `how` says. */
-    provoke: (type: string, how: string) => send("set", type, { how }).then(() => send(type, type)),
+    async provoke(type: string, how: string) {
+      assertStringIncludes(await send("set", type, { how }), '"done"');
+      return await send(type, type);
+    },
     holds: (count: number) => eventually("work is held", async () => await held() >= count, 90_000),
     finishes: (name: string, text: string) =>
       eventually(text, async () => (await send("get", name)).includes(text), 30_000),

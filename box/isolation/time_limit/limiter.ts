@@ -103,13 +103,11 @@ export class Limiter implements TimeLimits {
   readonly #suspended = new Overruns();
   /** The latest reports of this box, for peers whose links were down. */
   #reports: { readonly envelope: Envelope; readonly at: number }[] = [];
-  /** When this box has last had an overrun. */
+  /** When this box has last learned of an overrun. Until then, no call reads the clock. */
   #overrunAt = -Infinity;
   readonly #heardAt = new Map<BoxId, number>();
   readonly #links = new Map<BoxId, (envelope: Envelope) => void>();
   #isRunning = false;
-  /** Whether `#overruns` has any. It spares ordinary calls a look at the clock. */
-  #hasOverruns = false;
   /** The duration of the latest interrupted call over its processor time, from 1 to {@linkcode slowdownMax}. */
   #slowdown = 1;
 
@@ -190,8 +188,7 @@ export class Limiter implements TimeLimits {
 
   /** Remembers an overrun on this box, and tells the peers. */
   report(overrun: Overrun): void {
-    this.#overrunAt = this.#runtime.now();
-    this.#remember(overrun, this.#overrunAt);
+    this.#remember(overrun, this.#runtime.now());
     this.#tellPeers({ overrun });
   }
 
@@ -210,7 +207,8 @@ export class Limiter implements TimeLimits {
     let isInterrupted = false;
     this.#isRunning = true;
     try {
-      const isInterruptible = isWaiting || (this.#hasOverruns && this.#mayOverrun(agent, call));
+      const isInterruptible = isWaiting ||
+        (this.#overrunAt > -Infinity && this.#mayOverrun(agent, call));
       // The watchdog does not time an interruptible call. It still sees signals and a full heap.
       const watchedMs = isInterruptible ? Infinity : ms;
       const subject = limited.subjects.get(call.kind)?.get(call.name)?.get(watchedMs);
@@ -248,7 +246,7 @@ export class Limiter implements TimeLimits {
     return subject;
   }
 
-  /** Just after an overrun on this box, any call counts, so that restarts stay `recentMs` apart. */
+  /** Just after an overrun on any box, every call counts, so that restarts stay apart. */
   #mayOverrun(agent: string, call: LimitedCall): boolean {
     return this.#runtime.now() - this.#overrunAt < recentMs ||
       this.#overruns.hasCodeOf(agent, call);
@@ -256,7 +254,7 @@ export class Limiter implements TimeLimits {
 
   #remember(overrun: Overrun, now: number): void {
     this.#overruns.add(overrun, now);
-    this.#hasOverruns = true;
+    this.#overrunAt = now;
   }
 
   #runInterruptibly<T>(attempt: Attempt, act: () => T): T {

@@ -202,6 +202,12 @@ Deno.test("Limiter lets no other loop restart a box that has just restarted", ()
   assertEquals(ask(Infinity), ["failed", 1000]);
 });
 
+Deno.test("Limiter lets no other loop restart the successor of such a box", () => {
+  const [first, next] = [newBox(), newBox()];
+  first.limiter.up(b, (report) => next.limiter.receive(a, report));
+  assertEquals([first.ring(Infinity)[0], next.ask(Infinity)[0]], ["restarted", "failed"]);
+});
+
 Deno.test("runFor() ends a pattern that backtracks, and passes results and errors on", () => {
   assertEquals(runFor(20, () => /^(a+)+$/.test(`${"a".repeat(60)}!`)), undefined);
   assertEquals(runFor(60_000, () => 7), { value: 7 });
