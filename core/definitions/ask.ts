@@ -66,6 +66,7 @@ interface Served {
   readonly caller?: unknown;
   readonly isQuery?: boolean | undefined;
   isExcused?: true;
+  questions?: Set<number>;
 }
 
 interface Questions extends Session<Map<number, Question>> {
@@ -145,6 +146,9 @@ export function ask(
     retryMs,
     sent: 0,
   };
+  if (question.scope && scope?.caller !== undefined) {
+    question.scope.questions = (scope.questions ??= new Set()).add(id);
+  }
   const trace = ctx.tracing.toSave;
   if (trace !== undefined) question.trace = trace;
   open.set(id, question);
@@ -184,6 +188,7 @@ function send(question: Question, ctx: AskingContext): void {
 }
 
 function close(open: Questions["open"], id: number, ctx: AskingContext): void {
+  open.get(id)?.scope?.questions?.delete(id);
   open.delete(id);
   ctx.disarmTimer(again, String(id));
   ctx.disarmTimer(timeout, String(id));
@@ -197,13 +202,11 @@ export function forgetQuestions(state: object, key: string, ctx: AskingContext):
   }
 }
 
-/** The open questions of the entity `key`, or of an agent without `keyedBy`. */
-export function questionsOfEntity(
+/** The open questions of an agent, by their numbers. */
+export function openQuestionsOf(
   state: object,
-  key: string | undefined,
-): Iterable<Pick<Question, "message" | "scope">> {
-  const { open } = Reflect.get(state, field) as Questions | undefined ?? {};
-  return open?.values().filter(({ scope }) => scope?.key === key) ?? [];
+): ReadonlyMap<number, Pick<Question, "message" | "scope">> | undefined {
+  return (Reflect.get(state, field) as Questions | undefined)?.open;
 }
 
 /** A question as the handlers of its outcome get it: read by its schema, unless a newer one refuses it. */

@@ -14,7 +14,7 @@ export const reportLimits = {
   count: 1000,
   /** How long a report outlasts the last copy of its request. */
   keptMs: 3_600_000,
-  /** How many values all searches for the holders of repeated requests may visit. */
+  /** How many values all searches may visit that only decide about a report. */
   valuesPerSecond: 20_000,
 };
 
@@ -32,6 +32,8 @@ export interface Report {
 export class Reports {
   /** The answer types of requests that have left their entities, where no search finds them. */
   readonly passedOn: Set<string> = new Set();
+  /** How many fields the objects had that were too large to search. Listing them again is slow. */
+  readonly fieldCounts: WeakMap<object, number> = new WeakMap();
   readonly #byId = new Map<string, Report>();
   #budget = { left: 0, endsAt: -Infinity };
 

@@ -86,6 +86,8 @@ export interface Scope {
   isRefused?: true;
   /** The ids of the work that it has begun for its caller. */
   begun?: string[];
+  /** The numbers of the plain questions that it has asked for its caller. Their handlers share it. */
+  questions?: Set<number>;
   isVerified?: true;
 }
 

@@ -7,13 +7,20 @@
 import type { AnyMessage } from "../../contract/agent.ts";
 import { isWorkflow } from "../../contract/is_workflow.ts";
 import { digestOf } from "../../data/digest.ts";
-import { questionsOfEntity } from "../../definitions/ask.ts";
+import { openQuestionsOf } from "../../definitions/ask.ts";
 import { entityKeyOf } from "../../definitions/entities.ts";
 import { resultType } from "../../messages/inspection.ts";
 import type { Caller } from "../records/ledger.ts";
 import type { Scope, Step } from "../step.ts";
 import { findWork, workOfEntity } from "./work.ts";
-import { hasHandler, identityOf, mayName, stateFor, withoutHolder } from "./holders.ts";
+import {
+  handlesOutcome,
+  hasHandler,
+  identityOf,
+  mayName,
+  stateFor,
+  withoutHolder,
+} from "./holders.ts";
 import { abandonedEvent, type Report } from "../reports.ts";
 import { isWaiting } from "../requests/waiting.ts";
 
@@ -28,26 +35,49 @@ export function judgeStep(step: Step, scope: Scope, caller: Caller): void {
   if (scope.repeated !== undefined) return judgeRepetition(step, caller, scope.repeated);
   if (caller.slot === undefined) {
     // No record says whether such a caller has its answer, so only its plain questions can tell.
-    if (scope.work !== undefined) return;
-    if (scope.isAnswered || scope.isNamed) excuseQuestions(step, scope, caller);
-    if (scope.isAnswered) return;
+    const mayBeAnswered = scope.isAnswered || scope.work !== undefined;
+    if (mayBeAnswered || scope.isNamed || scope.begun) {
+      excuseQuestions(step, scope.questions, caller);
+    }
+    if (mayBeAnswered) return;
   } else if (isFirst ? scope.answer !== null : !isWaiting(step, caller)) return;
   if (isPassedOn(step, scope, caller)) return excuseLaterSteps(step, scope, caller);
-  const { definition } = step.instance;
-  for (const id of scope.begun ?? []) {
-    const work = findWork(step, id);
-    if (work !== undefined && hasHandler(definition, work)) return;
+  if (hasOwnHolder(step, scope)) return;
+  const { definition, reports } = step.instance;
+  if (!isFirst || scope.isNamed) {
+    // A report can wait for the next repetition, so it must not slow down a busy agent.
+    const budget = definition.strict ? undefined : reports.budgetAt(step.now);
+    if (withoutHolder(step, scope.key, [caller], budget).length === 0) return;
   }
-  const mayHaveHolder = !isFirst || scope.isNamed || scope.hasSent;
-  if (mayHaveHolder && withoutHolder(step, scope.key, [caller]).length === 0) return;
   const type = scope.type ?? typesAnsweredBy(step, scope, caller).join(" or ");
   // A later step is retried while its request waits, so an operator must be able to end that wait.
   if (!definition.strict || !isFirst) report(step, { caller, type, key: scope.key });
   if (!definition.strict) return;
-  const later = scope.isQuery
-    ? "or ask a question whose handler does"
-    : "begin work whose handler does, or keep ctx.request in the durable state";
-  throw new TypeError(`Cannot leave ${type} with no way to an answer: call ctx.answer, ${later}`);
+  throw new TypeError(`Cannot leave ${type} with no way to an answer: ${adviceFor(step, scope)}`);
+}
+
+/** Whether the step's own work or questions will run a handler. That spares most steps a search. */
+function hasOwnHolder(step: Step, { begun = [], questions }: Scope): boolean {
+  const { definition, state } = step.instance;
+  for (const id of begun) {
+    const work = findWork(step, id);
+    if (work !== undefined && hasHandler(definition, work)) return true;
+  }
+  for (const number of questions ?? []) {
+    const question = openQuestionsOf(state)?.get(number);
+    if (question !== undefined && handlesOutcome(definition, question.message.type)) return true;
+  }
+  return false;
+}
+
+function adviceFor({ wallNow }: Step, scope: Scope): string {
+  const [, work] = scope.work ?? [];
+  if (work?.kind === "question" && wallNow >= (work.endsAt ?? Infinity)) {
+    return `call ctx.answer in onTimeout.${work.message.type}`;
+  }
+  return scope.isQuery
+    ? "call ctx.answer, or ask a question whose handler does"
+    : "call ctx.answer, begin work whose handler does, or keep ctx.request in the durable state";
 }
 
 /** Judges a request that its caller has repeated, unless it has its answer. */
@@ -72,17 +102,18 @@ function isPassedOn(step: Step, scope: Scope, caller: Caller): boolean {
   const [, work] = scope.work ?? [];
   if (scope.isExcused || work?.isExcused) return true;
   const mayHaveLeft = (scope.isNamed && scope.hasSent) ||
-    (work !== undefined && work.kind !== "alarm" && mayName(work, caller));
-  return mayHaveLeft && !mayName(stateFor(step, scope.key, [caller]), caller);
+    (work !== undefined && work.kind !== "alarm" && mayName(step, work, caller));
+  return mayHaveLeft && !mayName(step, stateFor(step, scope.key, [caller]), caller);
 }
 
 /** Lets the other steps that serve a caller end without an answer. */
 function excuseLaterSteps(step: Step, scope: Scope, caller: Caller): void {
-  excuseQuestions(step, scope, caller);
+  excuseQuestions(step, scope.questions, caller);
   if (caller.slot === undefined) return;
   step.instance.reports.passedOn.add(caller.answer);
   const hasEarlierWork = scope.answer === undefined && !scope.isExcused &&
     !scope.work?.[1].isExcused;
+  if (hasEarlierWork) excuseQuestions(step, openQuestionsOf(step.instance.state)?.keys(), caller);
   const ids = hasEarlierWork
     ? Array.from(workOfEntity(step, scope.key), ([id]) => id)
     : scope.begun;
@@ -92,8 +123,13 @@ function excuseLaterSteps(step: Step, scope: Scope, caller: Caller): void {
   }
 }
 
-function excuseQuestions({ instance }: Step, { key }: Scope, caller: Caller): void {
-  for (const { scope } of questionsOfEntity(instance.state, key)) {
+function excuseQuestions(
+  { instance }: Step,
+  numbers: Iterable<number> | undefined,
+  caller: Caller,
+): void {
+  for (const number of numbers ?? []) {
+    const scope = openQuestionsOf(instance.state)?.get(number)?.scope;
     if (scope && isSameCaller(scope.caller as Caller | undefined, caller)) scope.isExcused = true;
   }
 }

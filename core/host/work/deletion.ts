@@ -33,8 +33,10 @@ export function deleteEntity(step: Step, key: string): boolean {
 
 /** A handler has returned that has deleted its entity, or has ended work of a deleted one. */
 export function failOrphans(step: Step): void {
-  const { key = "", caller, isNamed, orphans = [] } = step.scope ?? {};
-  const all = caller === undefined || isNamed ? orphans : [...orphans, caller];
+  const { key = "", caller, answer, isNamed, orphans = [] } = step.scope ?? {};
+  // With `strict`, a first step that has not answered is judged like any other: see abandoned.ts.
+  const mustAnswer = answer === null && step.instance.definition.strict;
+  const all = caller === undefined || isNamed || mustAnswer ? orphans : [...orphans, caller];
   const waiting = all.filter((each) => isWaiting(step, each));
   for (const [id, { origin, isOrphan }] of [...workOfEntity(step, key)]) {
     if (isOrphan || origin.caller === undefined || !isWaiting(step, origin.caller)) continue;

@@ -1,11 +1,12 @@
 // Decides whether anything can still answer a request. Only its holders can: pending work or a
 // question whose handler will serve it, and stored values that contain its `ctx.request`.
 //
-// The search errs on one side only. If it runs out of budget, the request counts as held.
+// The search errs on one side only. If it runs out of budget, or meets a value that it cannot look
+// into, the request counts as held.
 
 import type { AgentDefinition } from "../../contract/definition.ts";
-import { fieldsOf } from "../../data/record.ts";
-import { questionsOfEntity } from "../../definitions/ask.ts";
+import { fieldsOf, ownValue } from "../../data/record.ts";
+import { openQuestionsOf } from "../../definitions/ask.ts";
 import type { Caller, Work } from "../records/ledger.ts";
 import { dataOf, type Step } from "../step.ts";
 import { volatileStateOf } from "./entities.ts";
@@ -36,20 +37,22 @@ export function withoutHolder(
 ): Caller[] {
   const { definition, state } = step.instance;
   const open = new Map(callers.map((caller) => [identityOf(caller), caller]));
-  for (const { message, scope } of questionsOfEntity(state, key)) {
+  for (const { message, scope } of openQuestionsOf(state)?.values() ?? []) {
+    if (--budget.left < 0) return [];
+    if (scope?.key !== key) continue;
     if (scope?.caller !== undefined && handlesOutcome(definition, message.type)) {
       open.delete(identityOf(scope.caller as Caller));
     }
-    removeNamed(open, message, budget);
+    removeNamed(step, open, message, budget);
     if (open.size === 0) return [];
   }
-  removeNamed(open, stateFor(step, key, callers), budget);
+  removeNamed(step, open, stateFor(step, key, callers), budget);
   if (open.size === 0) return [];
   for (const [, work] of workOfEntity(step, key)) {
     const { caller } = work.origin;
     if (caller !== undefined && hasHandler(definition, work)) open.delete(identityOf(caller));
     budget.left -= valuesPerRead;
-    removeNamed(open, work, budget);
+    removeNamed(step, open, work, budget);
     if (open.size === 0) return [];
   }
   return [...open.values()];
@@ -58,11 +61,14 @@ export function withoutHolder(
 /** Whether the end of some work can run a handler, which then serves the request of its origin. */
 export function hasHandler(definition: AgentDefinition, work: Work): boolean {
   if (work.kind === "question") return handlesOutcome(definition, work.message.type);
-  return work.kind === "alarm" || definition.onResult?.[work.name] !== undefined;
+  return work.kind === "alarm" || ownValue(definition.onResult, work.name) !== undefined;
 }
 
-function handlesOutcome({ onAnswer, onTimeout, onFailure }: AgentDefinition, type: string) {
-  return (onAnswer?.[type] ?? onTimeout?.[type] ?? onFailure?.[type]) !== undefined;
+/** Whether the end of a question of this type can run a handler. */
+export function handlesOutcome(definition: AgentDefinition, type: string): boolean {
+  const { onAnswer, onTimeout, onFailure } = definition;
+  return (ownValue(onAnswer, type) ?? ownValue(onTimeout, type) ?? ownValue(onFailure, type)) !==
+    undefined;
 }
 
 /** Stands for an entity that cannot be read. It has a report of its own, and may hold any caller. */
@@ -89,18 +95,25 @@ export function stateFor(step: Step, key: string | undefined, callers: readonly 
 }
 
 /** Whether a value may contain the `ctx.request` of a caller, at any depth. */
-export function mayName(value: unknown, caller: Caller): boolean {
+export function mayName(step: Step, value: unknown, caller: Caller): boolean {
   const open = new Map([[identityOf(caller), caller]]);
-  removeNamed(open, value, { left: valuesMax });
+  removeNamed(step, open, value, { left: valuesMax });
   return open.size === 0;
 }
 
 /** Removes the callers that `root` names from `open`, or all callers if the budget runs out. */
-function removeNamed(open: Map<string, Caller>, root: unknown, budget: SearchLimit): void {
+function removeNamed(
+  { instance }: Step,
+  open: Map<string, Caller>,
+  root: unknown,
+  budget: SearchLimit,
+): void {
+  const { fieldCounts } = instance.reports;
   const objects = new Set<object>([[root]]);
   for (const object of objects) {
-    for (const value of partsOf(object)) {
-      if (--budget.left < 0 || value === unreadable || open.size === 0) return open.clear();
+    if ((fieldCounts.get(object) ?? 0) > budget.left) return open.clear();
+    for (const value of partsOf(object, fieldCounts)) {
+      if (--budget.left < 0 || isOpaque(value) || open.size === 0) return open.clear();
       if (typeof value === "object" && value !== null) objects.add(value);
       if (typeof value !== "string" || !value.includes('"agent')) continue;
       const text = value.replaceAll("\\", "");
@@ -109,11 +122,21 @@ function removeNamed(open: Map<string, Caller>, root: unknown, budget: SearchLim
   }
 }
 
-function* partsOf(object: object): Generator<unknown, void> {
+/** A closure, and an instance of a user's class, may keep a request where no search can see it. */
+function isOpaque(value: unknown): boolean {
+  if (value === unreadable || typeof value === "function") return true;
+  if (typeof value !== "object" || value === null) return false;
+  const isPlain = (Object.getPrototypeOf(value) ?? Object.prototype) === Object.prototype;
+  return !isPlain && Object.prototype.toString.call(value) === "[object Object]";
+}
+
+function* partsOf(object: object, fieldCounts: WeakMap<object, number>): Generator<unknown, void> {
   // A Map's own iterator would make a snapshot that is under way write all entries at once.
   if (object instanceof Map) yield* Map.prototype.entries.call(object);
   else if (object instanceof Set || Array.isArray(object)) yield* object;
   else if (!ArrayBuffer.isView(object)) {
-    for (const field of Object.keys(object)) yield* [field, Reflect.get(object, field)];
+    const fields = Object.keys(object);
+    if (fields.length > valuesMax) fieldCounts.set(object, fields.length);
+    for (const field of fields) yield* [field, Reflect.get(object, field)];
   }
 }
