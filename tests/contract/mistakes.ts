@@ -35,6 +35,7 @@ const acts = {
   runUnheard: (ctx) => ctx.run("chore", null),
   setAlarm: (ctx) => ctx.setAlarm("wake", ctx.wallNow + 20),
   clearAlarm: (ctx) => ctx.clearAlarm("wake"),
+  delete: (ctx) => ctx.delete(),
   name: (ctx) => ctx.request,
   remember: (ctx, state) => state.request = ctx.request,
   keep: (ctx, _state, { request = ctx.request }) => ctx.update({ kept: JSON.stringify([request]) }),
@@ -182,7 +183,7 @@ const withStrict: Record<string, Check> = {
     assertEquals(await office.lines("a"), []);
   },
   async "a first step with no way to an answer fails, and has no effect"(office) {
-    for (const acts of [...deadEnds, ["remember"]]) {
+    for (const acts of [...deadEnds, ["remember"], ["delete"]]) {
       assertMatch(`${(await office.ask(write("a", acts))).why}`, unanswered);
     }
     assertEquals([await office.lines("a"), office.attempts, await failing(office)], [[], [], []]);
