@@ -1,7 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { join } from "@std/path";
 import { projectFiles, ROOT } from "./files.ts";
-import { slow } from "../tests/rigs/slow.ts";
 
 Deno.test("projectFiles() lists what belongs to the project, in order, and not what tools made", async () => {
   const root = await Deno.makeTempDir();
@@ -17,7 +16,7 @@ Deno.test("projectFiles() lists what belongs to the project, in order, and not w
   }
 });
 
-slow.test("conclude() prints the problems and fails if there are any", async () => {
+Deno.test("conclude() prints the problems and fails if there are any", async () => {
   const script = `
     import { conclude } from ${JSON.stringify(new URL("files.ts", import.meta.url).href)};
     conclude(Deno.args);`;
