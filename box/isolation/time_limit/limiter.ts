@@ -63,6 +63,9 @@ const recentMs = 30_000;
 /** A repeated message stays suspected for this many limits, and so blocks a box for a tenth of the time. */
 const suspectedLimits = 10;
 
+/** Code that has overrun in more different calls than this is suspected in all of its calls. */
+const isolatedOverrunsMax = 5;
+
 /** How long the copies of an interrupted request fail without running. */
 const refusedMs = 5000;
 
@@ -249,7 +252,14 @@ export class Limiter implements TimeLimits {
   /** Just after an overrun on any box, every call counts, so that restarts stay apart. */
   #mayOverrun(agent: string, call: LimitedCall): boolean {
     return this.#runtime.now() - this.#overrunAt < recentMs ||
-      this.#overruns.hasCodeOf(agent, call);
+      this.#overruns.ofCode(agent, call).length > 0;
+  }
+
+  /** Whether the code loops for many keys or messages, each of which would block the box in turn. */
+  #keepsOverrunning(agent: string, call: LimitedCall, since: number): boolean {
+    const all = this.#overruns.ofCode(agent, call);
+    const calls = new Set(all.map(({ overrun: { key, digest } }) => `${digest} ${key}`));
+    return calls.size > isolatedOverrunsMax && all.some(({ at }) => at >= since);
   }
 
   #remember(overrun: Overrun, now: number): void {
@@ -265,7 +275,7 @@ export class Limiter implements TimeLimits {
     const since = now - Math.max(recentMs, suspectedLimits * ms);
     const earlier = this.#overruns.of(overrun, since);
     const [known] = earlier;
-    const isSuspected = known !== undefined;
+    const isSuspected = known !== undefined || this.#keepsOverrunning(agent, call, since);
     const isCopy = maySkip && call.id !== undefined && call.message !== undefined &&
       this.#failed.of(overrun, now - refusedMs).some(({ id }) => id === call.id);
     if (isCopy || earlier.some(({ isFatal }) => isFatal)) {
@@ -293,9 +303,12 @@ export class Limiter implements TimeLimits {
     }
     this.#failed.add(overrun, runtime.now());
     // A brief run proves nothing, so it prolongs no suspicion. It only adds a missing digest.
-    if (!isSuspected || known.digest !== overrun.digest) this.report({ ...known, ...overrun });
-    const text = isSuspected && known.cause === undefined
-      ? `${describeOverrun(agent, call, givenMs)}. The same call has lately taken over ${ms} ms`
+    if (known ? known.digest !== overrun.digest : !isSuspected) {
+      this.report({ ...known, ...overrun });
+    }
+    const culprit = known ? "The same call has" : "Many calls of this code have";
+    const text = isSuspected && known?.cause === undefined
+      ? `${describeOverrun(agent, call, givenMs)}. ${culprit} lately taken over ${ms} ms`
       : describeOverrun(agent, known ?? call, ms);
     // A handler is logged as the fault of its agent.
     if (call.isPure && !isSuspected) runtime.logError(text);

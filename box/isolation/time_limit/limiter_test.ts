@@ -103,6 +103,15 @@ Deno.test("Limiter gives a message that keeps coming its whole limit for a tenth
   assertEquals([wholeRuns, time.watched], [10, 1]);
 });
 
+Deno.test("Limiter does not let a handler that loops for every key block its box", () => {
+  const { ask, ring, time } = newBox(10_000);
+  const blockedMs = Array.from({ length: 100 }, (_, id) => ask(Infinity, `key${id}`, id)[1]);
+  assertEquals(blockedMs, [...Array(6).fill(10_000), ...Array(94).fill(briefMs)]);
+  assertEquals([ask(10, "quick"), ring(900)], [["done", 10], ["done", 900]]);
+  time.now += 100_000;
+  assertEquals(ask(900, "slow"), ["done", 900]);
+});
+
 Deno.test("Limiter suspects work however late it comes again, but not its retry", () => {
   const { ring, time } = newBox();
   ring(Infinity);

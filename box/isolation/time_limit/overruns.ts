@@ -73,9 +73,9 @@ export class Overruns {
     this.#known = [...this.#known, { overrun, at }].slice(-overrunsMax);
   }
 
-  /** Whether the same code has overrun, for any key and message. */
-  hasCodeOf(agent: string, { kind, name }: LimitedCall): boolean {
-    return this.#known.some(({ overrun }) =>
+  /** The overruns of the same code, for any key and message, the oldest first. */
+  ofCode(agent: string, { kind, name }: LimitedCall): Known[] {
+    return this.#known.filter(({ overrun }) =>
       overrun.name === name && overrun.agent === agent && overrun.kind === kind
     );
   }
