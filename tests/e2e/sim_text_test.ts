@@ -6,11 +6,18 @@ import { ovid, projectPath, Workspace } from "./support.ts";
 const ofParts = /ovid\.[a-z]|\/at\/|\/r\dof\d|\/c\d|vr\./;
 
 /** Runs `ovid sim` on an example, with one piece of text of one file replaced. */
-function broken(example: string, file: string, right: string, wrong: string) {
+function broken(
+  example: string,
+  file: string,
+  right: string,
+  wrong: string,
+  { strict = true } = {},
+) {
   const workspace = new Workspace().copyAsIs("examples", example);
   const text = Deno.readTextFileSync(workspace.file(file));
   assert(text.includes(right));
-  Deno.writeTextFileSync(workspace.file(file), text.replace(right, wrong));
+  const edited = text.replace(right, wrong).replace("strict: true", `strict: ${strict}`);
+  Deno.writeTextFileSync(workspace.file(file), edited);
   return {
     sim: (...args: string[]) => ovid(["sim", "grid.json", "1", ...args], { cwd: workspace.path }),
     [Symbol.dispose]: () => workspace[Symbol.dispose](),
@@ -53,7 +60,8 @@ Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own 
 });
 
 Deno.test("ovid sim: a call without an answer is named, with what its agent did last", async () => {
-  using counter = broken("survivor", "counter.ts", "ctx.answer(", "void (");
+  // With `strict`, the step itself would fail.
+  using counter = broken("survivor", "counter.ts", "ctx.answer(", "void (", { strict: false });
   const { code, stdout } = await counter.sim("--set=clients=1", "--without=all");
   assertEquals(code, 11);
   assertMatch(stdout, /expected: an answer to each call within 60 s of the last fault\n/);
