@@ -2,6 +2,7 @@
 // protocol, and without a quorum it does not meet the fault `churn`.
 
 import type { Grid } from "../../core/grid/grid.ts";
+import { majorityOf } from "../../core/grid/majority.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import type { Stage } from "../search/scenario.ts";
 
@@ -34,7 +35,7 @@ export function quorumAdvice(
 ): string[] {
   const [, ids] = peers.entries().find(([type]) => isReached(markOf(type))) ?? [];
   if (ids === undefined) return [];
-  const size = Math.floor(ids.length / 2) + 1;
+  const size = majorityOf(ids.length);
   return [
     `${ids.join(", ")} talk to each other. To test them with many leaders, add to "simulation":`,
     `"faults": { "quorum": { "agents": ${JSON.stringify(ids)}, "size": ${size} } }`,

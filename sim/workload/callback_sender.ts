@@ -40,7 +40,7 @@ const boxOf = (standIn: string) => `${standIn.replace(/\W/g, "_").slice(0, 40)}-
 /** The askers on that box. The second plays an agent that forwards what clients may not send. */
 const askers = { client: 1, forwarder: 2 };
 
-/** The same workload if no stand-in calls back, or if it has the callbacks already. */
+/** Adds the stand-ins' callbacks to a workload, if any calls back and the workload lacks them. */
 export function withCallbacks(workload: Workload, options: CallbackOptions): Workload {
   const { definitions = [] } = workload;
   const type = callbackAskerType;
