@@ -1,10 +1,16 @@
-// Limits for the length of texts that boxes send each other. All limits follow from the length of a line, so that a
-// text within one limit also passes the next. Lengths are in characters of JSON, and are measured on the exact text.
+// Limits of size. A user's value has one limit, in bytes of JSON, and a line has room for any value.
+// Logs, snapshots and pages are cut into shorter parts, whose lengths are in characters of JSON.
 
 import { isWithinDepth, messageDepthMax } from "./data.ts";
 
-/** The longest line that a box reads, in bytes. */
-export const lineBytesMax = 1 << 20;
+/** The largest value, such as a request or an activity's result, in bytes of JSON in UTF-8. */
+export const valueBytesMax = 4 << 20;
+
+/** The longest line that a box reads, in bytes. It has room for a value and its envelope. */
+export const lineBytesMax = 8 << 20;
+
+/** The longest line that releases up to 0.3.0 read, in bytes. */
+export const oldLineBytesMax = 1 << 20;
 
 /** The limits of one grid. All boxes must have the same. */
 export interface Lengths {
@@ -34,8 +40,8 @@ export function lengthsOf(lineBytes: number): Lengths {
   return { part, operation, answer, page: within(answer) };
 }
 
-/** The limits of boxes. */
-export const lengths: Lengths = lengthsOf(lineBytesMax);
+/** The limits of boxes. Stored logs depend on them, and a part fits in a line of every release. */
+export const lengths: Lengths = lengthsOf(oldLineBytesMax);
 
 export function jsonLength(value: unknown): number {
   return JSON.stringify(value).length;
@@ -87,7 +93,7 @@ export function validateMessageBytes(message: unknown): string | undefined {
 
 /** About the length of a value's JSON, without encoding it. A long string costs no more time than a short one. */
 export function roughLength(value: unknown): number {
-  const room = 6 * 16 * lineBytesMax;
+  const room = 6 * 2 * lineBytesMax;
   return Math.ceil((room - roomAfter(value, room, 2 * messageDepthMax)) / 6);
 }
 
