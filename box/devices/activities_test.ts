@@ -97,6 +97,31 @@ Deno.test("an attempt goes on while its agent starts again after a fault", async
   }, [false]]);
 });
 
+Deno.test("an abort ends a streaming fetch whose Response was collected", async () => {
+  let isOpen = true;
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    () =>
+      new Response(
+        new ReadableStream({
+          start: (stream) => stream.enqueue(new Uint8Array(1)),
+          cancel: () => void (isOpen = false),
+        }),
+      ),
+  );
+  const bodyOf = async (signal: AbortSignal) =>
+    (await fetch(`http://127.0.0.1:${server.addr.port}`, { signal })).body ?? [];
+  const streaming = Promise.withResolvers<void>();
+  await using run = await start(async (_input, { signal }) => {
+    for await (const _ of await bodyOf(signal)) streaming.resolve();
+  });
+  await streaming.promise;
+  process.getBuiltinModule("node:v8").setFlagsFromString("--expose-gc");
+  await process.getBuiltinModule("node:vm").runInNewContext("gc")({ execution: "async" });
+  run.send("quit");
+  await run.clock.until("the server's stream is cancelled", () => !isOpen);
+});
+
 Deno.test("an activity that throws fails only itself", async () => {
   const cyclic: { self?: unknown } = {};
   cyclic.self = cyclic;

@@ -7,6 +7,7 @@
 import type { AsyncLocalStorage } from "node:async_hooks";
 import { importBlob } from "../plugins/import_blob.ts";
 import { isBrokenBelief } from "../../core/error.ts";
+import { keepFetchAbortable } from "./abortable_fetch.ts";
 
 export type Catcher = (error: unknown) => void;
 
@@ -88,6 +89,7 @@ function install(): Catchers {
   }
   followTimers(storage);
   followEmitters(storage);
+  keepFetchAbortable();
   for (const act of awaitingCode.splice(0)) act();
   return storage;
 }
