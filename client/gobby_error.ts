@@ -3,6 +3,7 @@
 import { overWhy } from "../agents/gobby/client/asks.ts";
 import { describeRefusal } from "../agents/gobby/machine/describe_refusal.ts";
 import type { Refusal } from "../agents/gobby/machine/result.ts";
+import { brandError } from "../core/error.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 
 /** Gobby has refused an operation, and changed nothing. */
@@ -14,12 +15,20 @@ export class RefusedError extends OperationError {
   ) {
     super(true, describeRefusal(refusal));
   }
+
+  static {
+    brandError(this, "RefusedError");
+  }
 }
 
 /** A lock did not become free in time. */
 export class NotFreeError extends OperationError {
   constructor(key: string, waitMs: number) {
     super(true, `Lock ${JSON.stringify(key)} was not free within ${waitMs} ms`);
+  }
+
+  static {
+    brandError(this, "NotFreeError");
   }
 }
 
@@ -48,7 +57,7 @@ export function isInterruption(error: unknown): boolean {
 
 /** A session that is needed is in doubt or over. */
 export class SessionError extends Error {
-  /** Tells it from other errors where `instanceof` cannot, as between two copies of this module. */
+  /** The name of the class, which logs show. */
   override readonly name = "SessionError";
 
   /** Made by the client, when the session's state changes. */
@@ -64,6 +73,10 @@ export class SessionError extends Error {
         : `Session ${session} is ${state}`,
     );
   }
+
+  static {
+    brandError(this, "SessionError");
+  }
 }
 
 /**
@@ -71,7 +84,7 @@ export class SessionError extends Error {
  * Read the keys again, and watch from there.
  */
 export class CompactedError extends Error {
-  /** Tells it from other errors where `instanceof` cannot, as between two copies of this module. */
+  /** The name of the class, which logs show. */
   override readonly name = "CompactedError";
 
   /** Made by the client, when a server says that it cannot go on. */
@@ -86,5 +99,9 @@ export class CompactedError extends Error {
         ? `The store has not reached revision ${from}, the next is ${oldest}: it has replaced another one`
         : `The events from revision ${from} on are no longer kept, the oldest is ${oldest}`,
     );
+  }
+
+  static {
+    brandError(this, "CompactedError");
   }
 }

@@ -1,8 +1,24 @@
 // Errors that callers act on, and assertions that are always on.
 
+/**
+ * Makes `instanceof` accept the instances of every copy of an error class. A bundler may put several
+ * copies of Ovid into one process, as Next.js does. `name` is given since minifiers rename classes.
+ */
+export function brandError(errorClass: { readonly prototype: Error }, name: string): void {
+  const brand = Symbol.for(`ovid.${name}`);
+  Object.defineProperty(errorClass.prototype, brand, { value: true });
+  Object.defineProperty(errorClass, Symbol.hasInstance, {
+    value(this: unknown, value: unknown): boolean {
+      // Subclasses inherit this method, and must not accept every instance of their base.
+      return Function.prototype[Symbol.hasInstance].call(this, value) ||
+        (this === errorClass && readField(value, brand) === true);
+    },
+  });
+}
+
 /** An error with a code that a program can act on. */
 export class OvidError extends Error {
-  /** Tells it from other errors where `instanceof` cannot, as between two copies of this module. */
+  /** The name of the class, which logs show. */
   override readonly name = "OvidError";
 
   /** Makes an error with a code, and perhaps with the error behind it as its `cause`. */
@@ -13,6 +29,10 @@ export class OvidError extends Error {
     options?: ErrorOptions,
   ) {
     super(message, options);
+  }
+
+  static {
+    brandError(this, "OvidError");
   }
 }
 
@@ -82,7 +102,7 @@ export function causeOf(
 }
 
 /** A field of any thrown value; undefined if its getter throws. */
-function readField(thrown: unknown, field: string): unknown {
+function readField(thrown: unknown, field: string | symbol): unknown {
   try {
     return typeof thrown === "object" && thrown !== null ? Reflect.get(thrown, field) : undefined;
   } catch {

@@ -1,5 +1,7 @@
 // The error of all clients for an operation that has no result.
 
+import { brandError } from "../error.ts";
+
 /**
  * Why an operation has failed.
  *
@@ -48,7 +50,7 @@ export type OperationErrorCode =
  * ```
  */
 export class OperationError extends Error {
-  /** Tells it from other errors where `instanceof` cannot, as between two copies of this module. */
+  /** The name of the class, which logs show. */
   override readonly name = "OperationError";
 
   /** Why it failed; missing for any other failure, as when a handler threw. */
@@ -77,6 +79,10 @@ export class OperationError extends Error {
     Object.defineProperty(this, "reasons", { value: { why } });
     if (code !== undefined) this.code = code;
     if (field !== undefined) this.field = field;
+  }
+
+  static {
+    brandError(this, "OperationError");
   }
 }
 
