@@ -21,6 +21,7 @@ export {
   type ActivityResult,
   NonRetryableError,
 } from "../core/contract/activity.ts";
+export { RetryAfterError } from "../core/contract/retry_after.ts";
 export type { Activities, ActivityContextOf } from "../core/contract/activity_types.ts";
 export { type AgentDefinition, defineAgent } from "../core/definitions/define.ts";
 export { defineWorkflow } from "../core/workflow/define.ts";

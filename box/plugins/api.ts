@@ -2,6 +2,7 @@
 // programs, which are not sandboxed.
 
 import { NonRetryableError } from "../../core/contract/activity.ts";
+import { RetryAfterError } from "../../core/contract/retry_after.ts";
 import { defineService } from "../../core/config/composite.ts";
 import { copyData, copyJson, decodeData, encodeData } from "../../core/data/data.ts";
 import { defineAgent, isAgentDefinition } from "../../core/definitions/define.ts";
@@ -48,6 +49,7 @@ export const pluginApi: { readonly [module: string]: { readonly [name: string]: 
     historyOf,
     NonRetryableError,
     randomInteger,
+    RetryAfterError,
     StepFailedError,
     text,
     virtualId,

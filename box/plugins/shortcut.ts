@@ -22,6 +22,7 @@ export const essentialNames: readonly string[] = [
   "NonRetryableError",
   "plainGrid",
   "randomInteger",
+  "RetryAfterError",
   "rig",
   "StepFailedError",
   "text",

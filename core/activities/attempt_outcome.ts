@@ -16,6 +16,7 @@ import {
 } from "../schema/schema.ts";
 import { quickCheck } from "../schema/quick_check.ts";
 import { trimResult } from "../schema/trim_result.ts";
+import { type RetryAfter, RetryAfterError } from "../contract/retry_after.ts";
 import { isWorkflow } from "../contract/is_workflow.ts";
 import { nullAsAbsent } from "../schema/absent.ts";
 
@@ -29,6 +30,7 @@ export type Outcome =
     readonly error: string;
     readonly verbatim?: string;
     readonly isFinal: boolean;
+    readonly retryAfter?: RetryAfter;
     readonly cause?: Cause;
   };
 
@@ -45,6 +47,7 @@ export function outcomeOfThrow(
     error: redact(messageWithCause(error)),
     ...wantsVerbatim && { verbatim: messageWithCause(error) },
     isFinal: isNonRetryable(error),
+    ...error instanceof RetryAfterError && error.retryAfter && { retryAfter: error.retryAfter },
     ...cause && { cause },
   };
 }

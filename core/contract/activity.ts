@@ -1,6 +1,8 @@
 // Activities: ordinary async code that an agent has run outside its handlers, such as a call to a payment API.
 
 import { decodeData, type Json } from "../data/data.ts";
+import { brandError } from "../error.ts";
+import type { RetryAfter } from "./retry_after.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { Infer, Schema } from "../schema/schema.ts";
 
@@ -99,16 +101,14 @@ export interface ActivityContext {
   readonly key: string | undefined;
 }
 
-/** Marks the class where `instanceof` cannot tell, as between two copies of this module. */
-const nonRetryable = Symbol.for("ovid.nonRetryable");
-
 /** Thrown by an activity to fail at once, since another attempt would do no better. A subclass does the same. */
 export class NonRetryableError extends Error {
   /** A subclass may have its own. */
   override name: string = "NonRetryableError";
 
   static {
-    Object.defineProperty(this.prototype, nonRetryable, { value: true });
+    // Earlier releases use this brand too.
+    brandError(this, "nonRetryable");
   }
 }
 
@@ -124,7 +124,7 @@ export function isNonRetryable(thrown: unknown): boolean {
       return false;
     }
   };
-  return nonRetryable in thrown || isNamed(thrown) || isNamed(thrown.constructor) ||
+  return thrown instanceof NonRetryableError || isNamed(thrown) || isNamed(thrown.constructor) ||
     isNonRetryable(Object.getPrototypeOf(thrown));
 }
 
@@ -179,6 +179,7 @@ export type ActivityEnd =
       /** The error with its secrets, for the handler alone. */
       readonly verbatim?: string;
       readonly isFinal: boolean;
+      readonly retryAfter?: RetryAfter;
       readonly cause?: { readonly name?: string; readonly code?: string | number };
     }
     /** Its box stops gracefully. It may still end, or may never have started. */

@@ -129,7 +129,7 @@ export class RetryWatch {
       for (const [id, work] of activitiesOf(runner)) {
         const key = `${runner.box} ${runner.term} ${id} ${work.at}`;
         const leftMs = work.at - world.timeOfDay(runner.box).agreed;
-        const limitMs = limitOf(runner, work);
+        const limitMs = limitOf(runner, work) + (work.requestedMs ?? 0);
         if (isQueued(work)) continue;
         if (work.isHeld || (!before.has(key) && leftMs <= limitMs + graceMs)) continue;
         const wait = before.get(key) ?? { endsAt: now + limitMs };

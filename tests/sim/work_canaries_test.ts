@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
+import { RetryAfterError } from "../../core/contract/retry_after.ts";
 import { vrClient } from "../../agents/group/client/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
@@ -77,6 +78,7 @@ function scenarioOf(
     faults = {},
     rules = {},
     queue = undefined,
+    standIn = bank,
   },
 ): Scenario {
   const place = isReplicated ? { boxes } : { box: boxes[0] };
@@ -96,7 +98,7 @@ function scenarioOf(
     definitions: withParts(types, grid),
     simulation: simulationSchema.parse({ workload: { type: "mail", to: "it", messages }, faults }),
     invariants: needsTime ? [{ name: "onTime", invariant: onTime }] : [],
-    standIns: { it: bank },
+    standIns: { it: standIn },
   });
   return { ...scenario, allowFaults: throwShare > 0 };
 }
@@ -156,6 +158,30 @@ for (const [where, place] of Object.entries(places)) {
     const { seed = "", failure = "" } = firstCaught(broken, seeds) ?? {};
     assertMatch(failure, /runs again, although onResult has had its result/);
     assertEquals(firstCaught(scenarioOf(parts), [BigInt(seed)]), undefined);
+  });
+
+  Deno.test(`a retry ${where} waits as long as its error asks, beyond retryMsMax`, () => {
+    const attempts: number[] = [];
+    const standIn = defineStandIn({
+      name: "busy",
+      agent: till,
+      state: () => ({ refusedAt: new Map<string, number>() }),
+      activities: {
+        charge({ refusedAt }, _bill, { idempotencyKey, attempt, wallNow }) {
+          const waitedMs = wallNow - refusedAt.getOrInsert(idempotencyKey, wallNow);
+          if (waitedMs < 3_600_000) throw new RetryAfterError("busy", "3600");
+          attempts.push(attempt);
+          return null;
+        },
+      },
+    });
+    const scenario = scenarioOf({ ...place, standIn });
+    const skewed = withWrongClock(scenario);
+    const among = seeds.filter((seed) => !skewed.includes(seed)).slice(0, 2);
+    assertEquals(firstCaught(scenario, among)?.failure, undefined);
+    assert(attempts.length > 0);
+    // Faults fail some attempts too. At `retryMsMax`, an hour would take thousands.
+    assertEquals(attempts.filter((attempt) => attempt > 20), []);
   });
 
   Deno.test(`canary: a retry that waits too long ${where} is noticed within 200 seeds`, () => {

@@ -10,7 +10,7 @@ import { commentOf, isOffered, statementsIn } from "./declarations.ts";
 const entryPoints: Readonly<Record<string, readonly [module: string, sections: string]>> = {
   ovid: [
     "mod.ts",
-    `defineAgent ActivityDeclaration ActivityQueue Activities ActivityContext ActivityContextOf ActivityResult NonRetryableError
+    `defineAgent ActivityDeclaration ActivityQueue Activities ActivityContext ActivityContextOf ActivityResult NonRetryableError RetryAfterError
     defineWorkflow Workflow Flow StepFailedError CancelledError`,
   ],
   client: [

@@ -82,6 +82,8 @@ export type Progress = {
   since: number;
   /** The time of day before which nothing is done for it. */
   at: number;
+  /** The length of the wait that ends at `at`, if a `RetryAfterError` has asked for it. */
+  requestedMs?: number;
   /** The time of day at which a question times out. */
   endsAt?: number;
   /** How many attempts of an activity have failed, or how often the receiver of a question has. */

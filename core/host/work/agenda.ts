@@ -23,7 +23,17 @@ import {
 } from "../rows/queues.ts";
 import type { WorkChange } from "../rows/stored_ledger.ts";
 import { Sweep } from "../store/sweep.ts";
-import { dueAtOnce, dueTimer, isDue, isHeld, latestEnd, lookMs, workTimer } from "./work.ts";
+import {
+  backoffEnd,
+  dueAtOnce,
+  dueTimer,
+  findWork,
+  isDue,
+  isHeld,
+  latestEnd,
+  lookMs,
+  workTimer,
+} from "./work.ts";
 import { isTaken } from "./probes.ts";
 import { pace } from "./repeats.ts";
 import { queueFormat } from "./queue_value.ts";
@@ -77,8 +87,10 @@ export class Agenda implements WorkAgenda {
   readonly #data: AgentData;
   readonly #touched = new Map<string, WorkChange>();
   readonly #cursors = new Map<string, Cursor>();
-  /** For a queue of failed work: none is due after this time of day. Missing if that is not known. */
+  /** For a queue of failed work: an upper bound of its `backoffEnd`s, if one is known. */
   readonly #lastAt = new Map<string, number>();
+  /** By queue: the limit with which an unfinished scan of `#limitWaits` began, and its next key. */
+  readonly #scans = new Map<string, { readonly latest: number; readonly from: string }>();
   /** The results of {@linkcode lowestTo}, until those questions end. */
   readonly #lowest = new Map<string, number>();
   /** The names of the activities that may have work in their queues. */
@@ -284,7 +296,8 @@ export class Agenda implements WorkAgenda {
     }
     if (key < cursor.from) cursor.from = key;
     cursor.nextAt = Math.min(cursor.nextAt, work.at);
-    if (work.at > (this.#lastAt.get(queue) ?? Infinity)) this.#lastAt.set(queue, work.at);
+    const end = backoffEnd(work);
+    if (end > (this.#lastAt.get(queue) ?? Infinity)) this.#lastAt.set(queue, end);
   }
 
   /** Ends the waits in a queue that a clock has set which was ahead. */
@@ -293,13 +306,20 @@ export class Agenda implements WorkAgenda {
     const latest = Math.min(Math.max(0, latestEnd(step, activity)), Number.MAX_SAFE_INTEGER - 1);
     if ((this.#lastAt.get(queue) ?? Infinity) <= latest) return;
     const prefix = prefixOf(queue);
-    const keys = this.#data.rows.keys("queue", prefix + sortable(latest + 1), changesAtOnce).filter(
-      (key) => key.startsWith(prefix),
-    );
+    const scan = this.#scans.get(queue) ?? { latest, from: prefix + sortable(latest + 1) };
+    const keys = this.#data.rows.keys("queue", scan.from, changesAtOnce)
+      .filter((key) => key.startsWith(prefix));
     for (const key of keys) {
-      step.appendToLedger(["amended", parseQueueKey(key).id, { at: Math.floor(step.wallNow) }]);
+      const { id } = parseQueueKey(key);
+      const work = findWork(step, id);
+      if (work === undefined || backoffEnd(work) <= latest) continue;
+      step.appendToLedger(["amended", id, { at: Math.floor(step.wallNow) }]);
     }
-    if (keys.length < changesAtOnce) this.#lastAt.set(queue, latest);
+    const last = keys[changesAtOnce - 1];
+    if (last !== undefined) return void this.#scans.set(queue, { ...scan, from: keyAfter(last) });
+    this.#scans.delete(queue);
+    // If the clock has gone back during the scan, this causes another.
+    this.#lastAt.set(queue, Math.max(latest, scan.latest));
   }
 
   #forget({ to, number }: Extract<Work, { kind: "question" }>): void {
