@@ -28,6 +28,7 @@ export type {
   ListOptions,
   NumberedEntry,
   Paging,
+  Preview,
   TimelineView,
   WorkAction,
   WorkView,

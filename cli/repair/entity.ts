@@ -2,9 +2,14 @@
 
 import { inColumns, quote } from "../../core/config/wording.ts";
 import { printable } from "../../core/text/escape.ts";
-import type { EntityView, NumberedEntry, TimelineView } from "../../core/messages/inspection.ts";
+import {
+  type EntityView,
+  type NumberedEntry,
+  runValueIds,
+  valueIdsOf,
+} from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
-import { type Command, exitCodes } from "../shell/command.ts";
+import { badValue, type Command, exitCodes } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
 import { exampleShop, type Inspector, inspectorFlags, openInspector } from "./inspector.ts";
 import { describeWork, timeOf } from "./work_text.ts";
@@ -19,10 +24,15 @@ export const command: Command = {
   doc:
     `Shows its durable state, and its alarms, activities and durable questions, each with the id that ovid work takes.
 Of a workflow, or another agent with a timeline, it shows the steps and where it waits; --json has the state too.
+Of a run it also shows the beginning of each value: its input, progress and output, and each step's input and result.
 It needs the right to control. Exit code 1 if there is no such entity.`,
   operands: [3, 3],
   hasDefaultGrid: true,
-  flags: inspectorFlags,
+  flags: {
+    "--value ID":
+      "Print one whole value of a run as JSON: input, progress, output, or a step's, such as 3.input or 3.result",
+    ...inspectorFlags,
+  },
   examples: {
     "ovid entity examples/shop/grid.json orders a1": {
       doc: "One order, and what it waits for",
@@ -31,15 +41,25 @@ It needs the right to control. Exit code 1 if there is no such entity.`,
   },
   async run(call) {
     const [, , key = ""] = call.operands;
+    const value = call.value("value");
+    if (
+      value !== undefined && !runValueIds.includes(value) && !/^\d+\.(input|result)$/.test(value)
+    ) {
+      throw badValue("--value", value, "input, progress, output, STEP.input or STEP.result");
+    }
     await using inspector = await openInspector(call, "show an entity of");
     const { agent, ask, lineOf } = inspector;
-    const view = await ask("ovid.entity", { key });
+    const view = await ask("ovid.entity", { key, ...value !== undefined && { value } });
     if (!view.exists && view.work.length === 0) {
       throw new Error(
         `Agent ${agent} has no entity ${quote(key)}\nTo list all: ${lineOf("entities")}`,
       );
     }
-    print(call.has("json") ? JSON.stringify(view) : describe(view, inspector).join("\n"));
+    if (value === undefined) {
+      print(call.has("json") ? JSON.stringify(view) : describe(view, inspector).join("\n"));
+    } else if (view.value === undefined) {
+      throw new Error(`Cannot show a value: the boxes of ${agent} need Ovid 0.4.0 or later`);
+    } else print(JSON.stringify(view.value, undefined, call.has("json") ? 0 : 2));
     return exitCodes.fine;
   },
 };
@@ -49,16 +69,20 @@ function describe(view: EntityView, { lineOf }: Inspector): string[] {
   const stuck = work.find(({ status, error, canRetry }) =>
     canRetry || status === "held" || (error !== undefined && status !== "givenUp")
   );
+  const own = describeValues(view, runValueIds);
+  const [cut] = Object.entries(view.previews ?? {}).findLast(([, { isCut }]) => isCut) ?? [];
   return [
     `key    ${pastable(key)}`,
     ...index === undefined ? [] : [`index  ${JSON.stringify(index)}`],
     ...describeState(view),
     ...timelineProblem === undefined ? [] : [`! ${printable(timelineProblem)}`],
+    ...own.length === 0 ? [] : ["", ...own],
     ...timeline.length === 0 ? [] : ["", ...describeTimeline(view, Date.now())],
     ...work.flatMap((each) => ["", ...describeWork(each)]),
     "",
     ...work.length === 0 ? ["It has no pending work"] : [],
     ...hasMoreWork ? [`It has more work than these ${work.length}`] : [],
+    ...cut ? [`To see a whole value: ${lineOf("entity", [key], ["--value", cut])}`] : [],
     stuck === undefined
       ? `To list the agent's work that fails: ${lineOf("work")}`
       : stuck.kind === "request"
@@ -82,14 +106,21 @@ function describeState({ exists, state, excerpt, problem, timeline = [] }: Entit
   ];
 }
 
+/** One line for each of these values that the run has. */
+function describeValues({ previews = {} }: EntityView, ids: readonly string[]): string[] {
+  return inColumns(ids.flatMap((id) => {
+    const { text, isCut } = previews[id] ?? {};
+    return text === undefined ? [] : [[id, isCut ? `${text}...` : text]];
+  }));
+}
+
 /** How many of the waiting steps are repeated below the table. */
 const waitsMax = 5;
 
-/** The timeline as a table of steps, and then where the entity waits. */
-function describeTimeline(
-  { timeline = [], timelineWaiting = 0 }: TimelineView,
-  now: number,
-): string[] {
+/** The timeline as a table of steps, their values, and then where the entity waits. */
+function describeTimeline(view: EntityView, now: number): string[] {
+  const { timeline = [], timelineWaiting = 0 } = view;
+  const values = describeValues(view, timeline.flatMap(valueIdsOf));
   const hasDetails = timeline.some(({ detail }) => detail !== undefined);
   const rows = timeline.flatMap(({ number, name, status, since, endedAt, detail = "" }, at) => {
     const omitted = number - 1 - (timeline[at - 1]?.number ?? 0);
@@ -100,6 +131,7 @@ function describeTimeline(
   const waits = timeline.filter(({ endedAt }) => endedAt === undefined).slice(0, waitsMax);
   return [
     ...inColumns([["#", "STEP", "STATUS", "BEGAN", "TOOK", hasDetails ? "DETAIL" : ""], ...rows]),
+    ...values.length === 0 ? [] : ["", ...values],
     ...waits.length === 0 ? [] : ["", ...waits.map((each) => describeWait(each, now))],
     ...timelineWaiting > waits.length
       ? [`       and at ${timelineWaiting - waits.length} more`]

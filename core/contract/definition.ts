@@ -9,7 +9,7 @@ import type { AgentId } from "../id.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { Difference } from "../schema/state/differences.ts";
 import type { IndexedFields } from "./index_fields.ts";
-import type { CodeLines, TimelineEntry } from "./timeline.ts";
+import type { CodeLines, RunValues, TimelineEntry } from "./timeline.ts";
 import type { Rules } from "./compatibility.ts";
 
 /**
@@ -241,6 +241,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~lines"?: (run: object, key: string) => CodeLines;
+  /**
+   * For a workflow: the inputs and results of a run. With `id`, only that value is needed.
+   *
+   * @internal
+   */
+  readonly "~values"?: (run: object, key: string, id?: string) => RunValues;
   /** See {@linkcode Agent.activities}. */
   readonly activities?: ActivityDeclarations;
   /** See {@linkcode Agent.onResult}. */

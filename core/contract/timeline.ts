@@ -1,5 +1,7 @@
 // What an entity has done and what it waits for, as an operator reads it.
 
+import type { Json } from "../data/data.ts";
+
 /** One line of a timeline, such as a step of a workflow. */
 export type TimelineEntry = {
   /** What it is, in a few words: `run pay`. */
@@ -15,6 +17,14 @@ export type TimelineEntry = {
   /** Anything else worth knowing, such as an error. */
   readonly detail?: string;
 };
+
+/**
+ * The values of a workflow's run, by their ids: `input`, `progress`, `output`, and `3.input` or
+ * `3.result` for entry 3 of its timeline. A value is undefined if it must be asked for by its id.
+ *
+ * @internal
+ */
+export type RunValues = ReadonlyMap<string, Json | undefined>;
 
 /**
  * Where a run of a workflow is in its code. A line reads `trip.ts:12:5`, and is undefined if no stack has it.

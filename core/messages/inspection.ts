@@ -85,7 +85,8 @@ export interface Inspections {
     /** Asks for the agent's `sortable` too, for a caller that has no definition. */
     readonly withSortable?: boolean;
   };
-  "ovid.entity": { readonly key: string };
+  /** With `value`, the id of a preview, the result has only that value, as a whole. */
+  "ovid.entity": { readonly key: string; readonly value?: string };
   /** The work that has an error, also of an agent without `keyedBy`. */
   "ovid.failing": Paging & { readonly name?: string };
   "ovid.work": {
@@ -170,6 +171,18 @@ export type TimelineView = {
   readonly timelineProblem?: string;
 };
 
+/** The beginning of a value's JSON. */
+export type Preview = { readonly text: string; readonly isCut?: true };
+
+/** The ids of a run's own values. */
+export const runValueIds = ["input", "progress", "output"];
+
+/** The ids of the values of one entry of a run's timeline. */
+export const valueIdsOf = ({ number }: NumberedEntry): string[] => [
+  `${number}.input`,
+  `${number}.result`,
+];
+
 /** An entity with its pending work, as an operator sees it. */
 export type EntityView = TimelineView & {
   readonly key: string;
@@ -180,6 +193,10 @@ export type EntityView = TimelineView & {
   readonly problem?: string;
   /** The beginning of the text of a state that is too large. */
   readonly excerpt?: string;
+  /** For a run: its `input`, `progress` and `output`, and `3.input` and `3.result` for step 3. */
+  readonly previews?: Readonly<Record<string, Preview>>;
+  /** The whole value, if the question has named one. */
+  readonly value?: Json;
   readonly index?: IndexedFields;
   /** That with an error comes first. */
   readonly work: readonly WorkView[];
@@ -243,7 +260,7 @@ export function validateInspection(message: AnyMessage): Invalid | undefined {
     return invalidAt("resume", "expected that of an earlier result");
   }
   const needed = type === "ovid.entity" ? "key" : type === "ovid.work" ? "work" : undefined;
-  const wrong = ["key", "work", "prefix", "name", "by"]
+  const wrong = ["key", "work", "prefix", "name", "by", ...type === "ovid.entity" ? ["value"] : []]
     .find((field) =>
       typeof message[field] !== "string" && (message[field] !== undefined || field === needed)
     );

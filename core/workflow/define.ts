@@ -22,7 +22,7 @@ import { applyToRun, newRun, type Run, runRecord, type RunStatus } from "./run.t
 import { requiredAlarms, runAlarms } from "./context.ts";
 import { Runner } from "./runner.ts";
 import { validateWorkflow } from "./validate.ts";
-import { asRun, timelineOf, verifyRun } from "./views.ts";
+import { asRun, timelineOf, valuesOf, verifyRun } from "./views.ts";
 import { strictParts } from "../definitions/strict.ts";
 
 /**
@@ -66,10 +66,11 @@ export function defineWorkflow<
   C extends Children = Nothing,
   // Otherwise a literal that `run` returns would be widened before `O` is known.
   const R extends RunResult<O> = never,
+  G extends Schema<unknown> = Schema<never>,
 >(
-  definition: Workflow<I, O, Act, Sig, P, Q, C, R>,
+  definition: Workflow<I, O, Act, Sig, P, Q, C, R, G>,
 ):
-  & Defined<RunState<O>, Nothing, WorkflowProtocol<I, O, Sig, P>, Act, "key">
+  & Defined<RunState<O>, Nothing, WorkflowProtocol<I, O, Sig, P, G>, Act, "key">
   & { readonly input: I; readonly output: O }
   & Indexed<{ status: RunStatus; startedAt: number }, "startedAt", { status: "run" }, "key"> {
   const workflow = definition as unknown as Workflow;
@@ -135,6 +136,7 @@ export function agentOf(workflow: Workflow): object {
     timeline: timelineOf,
     verify: (run: Run, key: string) => verifyRun(workflow, run, key),
     "~lines": (run: Run, key: string) => Execution.linesOf(workflow, run, key),
+    "~values": (run: Run, key: string, id?: string) => valuesOf(workflow, run, key, id),
     on: { ...on, ...parentHandlers(workflow, runner) },
     ...stepHandlers(workflow, asks, runner),
   };

@@ -37,6 +37,15 @@ const turnsMax = 50 * runLimits.steps;
 export const cannotBegin = (step: number, command: Command, problem: string): StuckError =>
   stuckAt(step, `Cannot begin step ${step + 1} (${nameOfStep(command)}): ${problem}`);
 
+/** What a replay collects on its way, at some cost. */
+export interface ReplayOptions {
+  readonly isTraced?: boolean;
+  /** The number of the replayed call of `flow.progress` to evaluate, from 1. */
+  readonly wantedProgress?: number;
+  /** Called for each recorded step that the code repeats. */
+  readonly onStep?: (step: number, command: Command) => void;
+}
+
 export class Execution implements Steps, GeneratorObserver {
   /** What is not recorded yet: steps, each with the time at which the code asked for it, and ends of steps. */
   readonly commands: (readonly [Command, at: number])[] = [];
@@ -45,6 +54,8 @@ export class Execution implements Steps, GeneratorObserver {
   readonly inbox: Inbox = new Inbox();
   readonly #workflow: Workflow;
   readonly #run: Readonly<Run>;
+  readonly #key: string;
+  readonly #onStep: ReplayOptions["onStep"];
   readonly #history: readonly RunEvent[];
   readonly #state: FlowState;
   /** The stack of the call of each step, if the execution is traced. */
@@ -60,17 +71,23 @@ export class Execution implements Steps, GeneratorObserver {
   /** The step that has ended last. */
   #latest: number | undefined;
 
-  constructor(workflow: Workflow, run: Readonly<Run>, key: string, isTraced = false) {
+  constructor(workflow: Workflow, run: Readonly<Run>, key: string, options: ReplayOptions = {}) {
+    const { isTraced = false, wantedProgress, onStep } = options;
     const { beginning } = run;
     assert(beginning !== undefined, "only a run that has begun is executed");
     this.#workflow = workflow;
     this.#run = run;
+    this.#key = key;
+    this.#onStep = onStep;
     this.#history = run.history;
     this.#state = {
       isReplaying: false,
       isFormat4: beginning.format === undefined,
       isTraced,
       events: [],
+      progress: beginning.progress,
+      skippedProgress: undefined,
+      wantedProgress,
       notice: (notice) => this.notice(notice),
       unused: new Map(),
       excused: new Map(),
@@ -88,14 +105,14 @@ export class Execution implements Steps, GeneratorObserver {
   ): string | undefined {
     const thrownAt = step === undefined ? lineOf(cause) : undefined;
     if (thrownAt !== undefined) return thrownAt;
-    const traced = new Execution(workflow, run, key, true);
+    const traced = new Execution(workflow, run, key, { isTraced: true });
     traced.findTrouble();
     return lineOf(traced.#traces[step ?? -1] ?? traced.#traces.at(-1));
   }
 
   /** Replays a run, to find the lines of its steps and of its end. */
   static linesOf(workflow: Workflow, run: Run, key: string): CodeLines {
-    const traced = new Execution(workflow, run, key, true);
+    const traced = new Execution(workflow, run, key, { isTraced: true });
     const stuck = traced.findTrouble();
     const { outcome } = traced.#scheduler;
     const thrownAt = outcome?.ok === false ? lineOf(outcome.error) : undefined;
@@ -132,6 +149,17 @@ export class Execution implements Steps, GeneratorObserver {
     return history === this.#history &&
       (this.isRecorded ? handled <= this.#position : handled < this.#position) &&
       steps.length === this.#count - this.commands.length;
+  }
+
+  /** The run's latest progress value. It takes a further replay if that call was only counted. */
+  findProgress(): Json | undefined {
+    const state = this.#state;
+    const wantedProgress = state.skippedProgress;
+    if (wantedProgress === undefined) return state.progress;
+    const replay = new Execution(this.#workflow, this.#run, this.#key, { wantedProgress });
+    replay.findTrouble();
+    state.skippedProgress = undefined;
+    return state.progress = replay.#state.progress;
   }
 
   awaits(step: number): boolean {
@@ -260,7 +288,7 @@ export class Execution implements Steps, GeneratorObserver {
       throw this.#otherPath(step, `has "${nameOfStep(command)}" in its place`);
     } else if (recorded.digest !== command.digest) {
       throw this.#otherPath(step, "gives it other arguments");
-    }
+    } else this.#onStep?.(step, command);
     this.#count++;
     if (command.kind === "child") command.isBegun = true;
     this.#open.set(step, command);

@@ -73,6 +73,7 @@ export interface Flow<
   P extends Protocol = Nothing,
   Q extends Asks<P> = Nothing,
   C extends Children = Nothing,
+  G = never,
 > {
   /** The key of this run. */
   readonly key: string;
@@ -132,6 +133,34 @@ export interface Flow<
   shield<T>(task: Task<T>): Task<T>;
   /** Sends a message of `protocol` to the run's subscribers; a replay does not. It needs no `yield*`. */
   publish(event: DirectMessage<P>): Task<void>;
+  /**
+   * Sets the value that `status` returns as `progress`, until the next call. It needs no `yield*`.
+   * It is not a step, so you can add, move or remove a call while runs are open. A value that the
+   * schema refuses, or one above 256 KiB of JSON, makes the run stuck.
+   *
+   * @example A mailing that reports how far it has come.
+   * ```ts
+   * import { defineWorkflow } from "ovid";
+   * import { z } from "zod";
+   *
+   * export default defineWorkflow({
+   *   type: "mailing",
+   *   strict: true,
+   *   input: z.array(z.email()),
+   *   output: z.null(),
+   *   progress: z.object({ sent: z.int(), total: z.int() }),
+   *   activities: { send: { input: z.email(), output: z.null() } },
+   *   *run(flow, addresses) {
+   *     for (const [index, address] of addresses.entries()) {
+   *       yield* flow.run("send", address);
+   *       flow.progress({ sent: index + 1, total: addresses.length });
+   *     }
+   *     return null;
+   *   },
+   * });
+   * ```
+   */
+  progress(value: DeepReadonly<Returned<G>>): Task<void>;
   /** Begins anew under the same key, once shielded tasks and `finally` blocks have ended. Kept signals and waiting callers stay. */
   restart(input: DeepReadonly<InferInput<I>>): Task<never>;
 }
@@ -144,7 +173,8 @@ export type FlowOf<S> = Omit<
     S extends { readonly input: infer I } ? I : never,
     ProtocolIn<S>,
     S extends { readonly asks: infer Q extends Asks<ProtocolIn<S>> } ? Q : Nothing,
-    S extends { readonly children: infer C extends Children } ? C : Nothing
+    S extends { readonly children: infer C extends Children } ? C : Nothing,
+    S extends { readonly progress: infer G } ? G : never
   >,
   MethodOfPart[Exclude<keyof MethodOfPart, keyof S>]
 >;
@@ -157,6 +187,7 @@ type MethodOfPart = {
   protocol: "publish";
   asks: "ask";
   children: "child";
+  progress: "progress";
 };
 
 /** @internal */
@@ -175,6 +206,7 @@ export interface Workflow<
   Q extends Asks<P> = Asks<P>,
   C extends Children = Children,
   R = RunResult<O>,
+  G extends Schema<unknown> = Schema<unknown>,
 > {
   /** The name that grid files use for this type. */
   readonly type: string;
@@ -186,6 +218,8 @@ export interface Workflow<
   readonly input: I;
   /** The schema of what `run` returns, which must be JSON. */
   readonly output: O;
+  /** The schema of what `flow.progress` sets and `status` returns, which must be JSON. */
+  readonly progress?: G;
   /** The activities that `flow.run` can run, declared as for any agent. */
   readonly activities?: Act | TypedQueues<Act>;
   /** For each signal the schema of its fields, without `key`. */
@@ -204,7 +238,7 @@ export interface Workflow<
   readonly strict?: boolean;
   /**
    * What becomes of fields that a schema does not name. `"drop"` drops them at every depth: from the input, signals,
-   * results, questions, answers, events and the output. Default: `"drop"` with `strict`; otherwise
+   * results, questions, answers, events, the progress and the output. Default: `"drop"` with `strict`; otherwise
    * as `"keep"`, with a warning.
    */
   readonly unknownFields?: "drop" | "keep";
@@ -212,7 +246,7 @@ export interface Workflow<
   readonly retentionMs?: number;
   /** The code of a run. It must depend on nothing but `flow` and its input. */
   run(
-    flow: Flow<Act, Sig, I, P, Q, C>,
+    flow: Flow<Act, Sig, I, P, Q, C, G>,
     input: Infer<I>,
   ): Generator<Instruction, R, unknown>;
 }

@@ -33,7 +33,11 @@ export function clientHandlers(
       else ctx.answer(answerOf(run, "clients", otherInput));
     },
     result: ({ durable: run }, _, ctx) => answerAtEnd(run, ctx, "clients"),
-    status: ({ durable: run }, _, ctx) => ctx.answer(answerOf(run)),
+    status({ durable: run }, _, ctx) {
+      // Only this query has the progress, because the answers to requests are stored.
+      const progress = runner.progressOf(run, ctx.key);
+      ctx.answer({ ...answerOf(run), ...progress !== undefined && { progress } });
+    },
     cancel({ durable: run }, { force }, ctx) {
       if (isOpen(run)) cancel(runner, run, ctx, force === true);
       else if (run.status === "unknown") report(run, ctx, [notices.cancelEarly()]);
@@ -85,7 +89,9 @@ export function parentHandlers(workflow: Workflow, runner: Runner): Record<strin
 }
 
 function cancel(runner: Runner, run: Run, ctx: RunContext, isForced: boolean): void {
-  if (isForced) return runner.end(run, ctx, failureOf(new CancelledError()));
+  if (isForced) {
+    return runner.end(run, ctx, failureOf(new CancelledError()), runner.progressOf(run, ctx.key));
+  }
   if (run.isCancelled && hasFormat4Rules(ctx)) return;
   if (run.history.filter(([kind]) => kind === "cancel").length >= runLimits.cancels) {
     throw new RangeError(

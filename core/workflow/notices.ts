@@ -53,6 +53,11 @@ export const notices = {
     status: "never ran",
     detail: "an error or a cancel came first, or the call lacks yield*",
   }),
+  progressDropped: (): Notice => ({
+    name: "progress",
+    status: "dropped",
+    detail: "together with the output, it is too large for one answer",
+  }),
   childEnded: (key: string, status: string, error: unknown): Notice => ({
     name: "cancelled child",
     status,

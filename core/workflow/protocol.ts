@@ -45,11 +45,11 @@ type Keyed<Fields = unknown> = Schema<
 >;
 
 /**
- * The protocol of a workflow with these schemas of its input, its output and its signals.
+ * The protocol of a workflow with these schemas of its input, its output, its signals and its progress.
  *
  * @internal
  */
-export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol> = Answering<
+export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol, G> = Answering<
   & {
     start: Keyed<
       undefined extends InferInput<I> ? { input?: InferInput<I>; wait?: boolean }
@@ -59,7 +59,13 @@ export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol> = A
     status: Keyed;
     cancel: Keyed<{ force?: boolean }>;
     "workflow.rewind": Keyed;
-    run: Schema<{ status: RunStatus; output?: Returned<O>; error?: string; otherInput?: true }>;
+    run: Schema<{
+      status: RunStatus;
+      output?: Returned<O>;
+      progress?: Returned<G>;
+      error?: string;
+      otherInput?: true;
+    }>;
   }
   & { [K in keyof Sig]: Keyed<InferInput<Sig[K]>> }
   & { [K in Exclude<keyof P, OwnRequest | "run" | keyof Sig>]: P[K] },
@@ -160,27 +166,28 @@ function flagIssues(message: unknown, flag: string): Issues {
     : [{ path: [flag], message: "expected true or false" }];
 }
 
-/** An object with a field that has a schema of the definition. Its references still lead to the same parts. */
+/** An object with fields that have the user's schemas, whose references keep their targets. */
 function objectWith(
-  properties: Fields,
+  fixed: Fields,
   required: string[],
-  field: string,
-  own: Fields = {},
+  fields: Readonly<Record<string, Fields | undefined>>,
 ): Fields {
-  const text = JSON.stringify(own).replace(
-    /"\$ref":"#(?!\/\$defs\/)/g,
-    () => `"$ref":"#/$defs/ovid.${field}`,
-  );
-  const { $schema: _, $id: _id, $defs, ...root } = readJson(text) as Fields;
-  const parts = text.includes(`#/$defs/ovid.${field}`)
-    ? { ...fieldsOf($defs), [`ovid.${field}`]: root }
-    : $defs;
-  return {
-    type: "object",
-    properties: { ...properties, [field]: root },
-    required,
-    ...parts !== undefined && { $defs: parts },
-  };
+  const properties = { ...fixed };
+  const parts: Record<string, unknown> = {};
+  for (const [field, own = {}] of Object.entries(fields)) {
+    // Two schemas may use one name for different parts.
+    const prefix = Object.keys(parts).length === 0 ? "" : `${field}.`;
+    const text = JSON.stringify(own).replace(
+      /"\$ref":"#(\/\$defs\/)?/g,
+      (_, isPart) => `"$ref":"#/$defs/${isPart ? prefix : `ovid.${field}`}`,
+    );
+    const { $schema: _, $id: _id, $defs, ...root } = readJson(text) as Fields;
+    properties[field] = root;
+    for (const [name, part] of Object.entries(fieldsOf($defs))) parts[prefix + name] = part;
+    if (text.includes(`#/$defs/ovid.${field}`)) parts[`ovid.${field}`] = root;
+  }
+  const hasParts = Object.keys(parts).length > 0;
+  return { type: "object", properties, required, ...hasParts && { $defs: parts } };
 }
 
 const key = { type: "string", description: "Names the run" };
@@ -207,8 +214,7 @@ function startSchema(input: Schema<unknown>): Schema<unknown> {
       objectWith(
         { key, wait },
         validate(input, undefined).ok ? ["key"] : ["key", "input"],
-        "input",
-        toJsonSchema(input),
+        { input: toJsonSchema(input) },
       ),
     keeping({ input, wait: anything }),
   );
@@ -248,8 +254,9 @@ function withKey(own: Fields): Fields {
   };
 }
 
-/** The output is checked when the run ends. It must stay readable if its schema changes after that. */
-function answerSchema(output?: Schema<unknown>): Schema<unknown> {
+/** The run checks its output and progress. They must stay readable if their schemas change later. */
+function answerSchema(output?: Schema<unknown>, progress?: Schema<unknown>): Schema<unknown> {
+  const schemas = { output, ...progress && { progress } };
   const properties = {
     status: { type: "string", enum: statuses },
     error: { type: "string" },
@@ -261,20 +268,27 @@ function answerSchema(output?: Schema<unknown>): Schema<unknown> {
   const issues = [{ path: ["status"], message: `expected one of ${statuses.join(", ")}` }];
   return schemaOf(
     (message) => statuses.some((each) => each === fieldsOf(message).status) ? undefined : issues,
-    () => objectWith(properties, ["status"], "output", output && toJsonSchema(output)),
-    (message) => {
-      const stored = fieldsOf(message).output;
-      const known = dropUnknown(output, stored);
-      // An output that an earlier schema has accepted must not lose what this one calls otherwise.
-      const isChanged = known !== stored && output !== undefined && validate(output, known).ok;
-      return isChanged ? { ...fieldsOf(message), output: known } : message;
-    },
+    () =>
+      objectWith(properties, ["status"], mapValues(schemas, (each) => each && toJsonSchema(each))),
+    (message) => dropWithin(dropWithin(message, "output", output), "progress", progress),
   );
+}
+
+function dropWithin(message: unknown, field: string, schema?: Schema<unknown>): unknown {
+  if (schema === undefined) return message;
+  const stored = fieldsOf(message)[field];
+  const known = dropUnknown(schema, stored);
+  // A value that an earlier schema has accepted must not lose a field that this one has renamed.
+  const isChanged = known !== stored && validate(schema, known).ok;
+  return isChanged ? { ...fieldsOf(message), [field]: known } : message;
 }
 
 /** The messages that every workflow has, and its signals. */
 export function ownProtocolOf(
-  { input, output, signals = {} }: Pick<Workflow, "input" | "output" | "signals">,
+  { input, output, progress, signals = {} }: Pick<
+    Workflow,
+    "input" | "output" | "progress" | "signals"
+  >,
 ): Protocol {
   const force = {
     type: "boolean",
@@ -286,12 +300,12 @@ export function ownProtocolOf(
     status: keyed(keeping({})),
     cancel: schemaOf(
       (message) => flagIssues(message, "force"),
-      () => objectWith({ key }, ["key"], "force", force),
+      () => objectWith({ key }, ["key"], { force }),
       keeping({ force: anything }),
     ),
     [rewindType]: keyed(keeping({})),
     ...mapValues(signals, signalSchema),
-    run: answerSchema(output),
+    run: answerSchema(output, progress),
     // Its input may be that of a child, so only the run that reads it drops fields.
     [childTypes.start]: keyed(),
     [childTypes.cancel]: keyed(),

@@ -83,6 +83,8 @@ export type Beginning = {
   readonly parsed?: Parsed;
   /** The digests of the input of the first start, as it was sent and as it was parsed. A restart keeps them. */
   readonly digests?: readonly number[];
+  /** The progress value from before a restart. */
+  readonly progress?: Json;
 };
 
 export type Ending =
@@ -117,6 +119,8 @@ export interface Run {
   /** The requests that wait for its end, oldest first. */
   readonly waiting: Record<Waiter, string[]>;
   output?: Json;
+  /** The last progress value of an ended run; see progress.ts. */
+  progress?: Json;
   error?: string;
   cause?: Cause;
   isUndoFailed?: true;
@@ -141,7 +145,7 @@ export type RunRecord =
   | readonly [kind: "began", at: number, Beginning, taken: readonly (readonly [string, number])[]]
   | readonly [kind: "stepped", at: number, readonly RunStep[], readonly Closing[], isAll: boolean]
   | readonly [kind: "stuck", at: number, error: string, line?: string]
-  | readonly [kind: "ended", at: number, Ending & { readonly keptMs?: number }]
+  | readonly [kind: "ended", at: number, Ending & Pick<Run, "keptMs" | "progress">]
   | readonly [kind: "noticed", at: number, Notice, count: number]
   | readonly [kind: "rewound", at: number, Divergence]
   | readonly [kind: "kept", ms: number]

@@ -9,7 +9,8 @@ import { cancelChildren } from "./children.ts";
 import { atOnce, hasFormat4Rules, isFormat4, nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
-import { report, untakenSignals } from "./notices.ts";
+import { notices, report, untakenSignals } from "./notices.ts";
+import { fitsBeside } from "./progress.ts";
 import { answerOf, rewindType } from "./protocol.ts";
 import { isAtRefusedChild, rewind, validateRewind } from "./rewind.ts";
 import { type Ending, isOpen, type Parsed, type Run, type RunEvent } from "./run.ts";
@@ -38,6 +39,10 @@ export class Runner {
    * `"stuck"` saves a replay for each event that a stuck run gets.
    */
   readonly #executions = weakField<Execution | "stuck">();
+  /** Caches the progress after so many events of a history, so that polling replays nothing. */
+  readonly #progress = weakField<
+    { history: RunEvent[]; events: number; value: Json | undefined }
+  >();
 
   constructor(workflow: Workflow) {
     this.#workflow = workflow;
@@ -57,6 +62,23 @@ export class Runner {
       !digestsOf(input, parseOnce(this.#workflow, inputSource, input)).some((each) =>
         digests.includes(each)
       );
+  }
+
+  /** The value of the run's latest call of `flow.progress`. */
+  progressOf(run: Run, key: string): Json | undefined {
+    if (this.#workflow.progress === undefined) return undefined;
+    if (!isOpen(run)) return run.progress;
+    const { history } = run;
+    const cached = this.#progress.get(run);
+    if (cached?.history === history && cached.events === history.length) return cached.value;
+    const known = this.#executions.get(run);
+    const isCurrent = known instanceof Execution && known.follows(run) &&
+      run.handled === history.length;
+    const execution = isCurrent ? known : new Execution(this.#workflow, run, key);
+    if (!isCurrent) execution.findTrouble();
+    const value = execution.findProgress();
+    this.#progress.set(run, { history, events: history.length, value });
+    return value;
   }
 
   /** Records an event, and lets an open run go on. */
@@ -98,16 +120,20 @@ export class Runner {
     ctx.delete();
   }
 
-  /** Ends a run without any more of its code. */
-  end(run: Run, ctx: RunContext, ending: Ending): void {
+  /** Ends a run without any further step. */
+  end(run: Run, ctx: RunContext, ending: Ending, progress: Json | undefined): void {
     if (ctx.tracing.spans) ctx.tracing.endWork(ctx.self, traceIdOf(run, ctx));
     this.#executions.set(run, undefined);
+    if (this.#workflow.progress) this.#progress.set(run, undefined);
     if (run.status === "stuck") ctx.clearAlarm("resume");
     for (const step of run.steps.keys()) stopStep(run, ctx, step);
     if (!ctx.instance.rules.keepsFormat4Runs) cancelChildren(run.steps, ctx);
     report(run, ctx, untakenSignals(run));
     const keptMs = this.#retentionOf(run);
-    ctx.append(["ended", nowOf(ctx), keptMs < Infinity ? { ...ending, keptMs } : ending]);
+    const hasRoom = progress !== undefined && fitsBeside(ending, progress);
+    if (progress !== undefined && !hasRoom) report(run, ctx, [notices.progressDropped()]);
+    const kept = { ...keptMs < Infinity && { keptMs }, ...hasRoom && { progress } };
+    ctx.append(["ended", nowOf(ctx), { ...ending, ...kept }]);
     this.#answerWaiting(run, ctx);
   }
 
@@ -122,10 +148,16 @@ export class Runner {
     ctx: RunContext,
     input: Json | undefined,
     taken: Execution["inbox"]["taken"],
+    progress?: Json,
   ): void {
     const { version = 1 } = this.#workflow;
     const seed = Math.floor(ctx.random() * 2 ** 48);
-    const beginning = { version, seed, ...input !== undefined && { input } };
+    const beginning = {
+      version,
+      seed,
+      ...input !== undefined && { input },
+      ...progress !== undefined && { progress },
+    };
     if (isFormat4(ctx)) return ctx.append(["began", nowOf(ctx), beginning, taken]);
     const parsed = parseOnce(this.#workflow, inputSource, input);
     const digests = run.beginning === undefined ? digestsOf(input, parsed) : run.beginning.digests;
@@ -169,12 +201,13 @@ export class Runner {
     // A step that stands for one which was set aside has its result at once.
     const hasNewEvents = !execution.isOver && run.handled < run.history.length;
     if (!execution.isRecorded || hasNewEvents) ctx.setAlarm("resume", ctx.wallNow);
-    else if (ending !== undefined) return this.end(run, ctx, ending);
+    else if (ending !== undefined) return this.end(run, ctx, ending, execution.findProgress());
     else if (execution.isOver && execution.restart !== undefined) {
       for (const step of run.steps.keys()) stopStep(run, ctx, step);
       cancelChildren(run.steps, ctx);
       if (ctx.tracing.spans) ctx.tracing.endWork(ctx.self, traceIdOf(run, ctx));
-      this.#begin(run, ctx, execution.restart.input, execution.inbox.taken);
+      const { restart, inbox } = execution;
+      this.#begin(run, ctx, restart.input, inbox.taken, execution.findProgress());
       // Each restart goes through all kept signals.
       if (restarts < atOnce.restarts && run.history.length <= atOnce.steps) {
         return this.#advance(run, ctx, restarts + 1);

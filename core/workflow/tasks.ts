@@ -13,6 +13,7 @@ import { describeJsonMismatch } from "../schema/quick_check.ts";
 import { describeMismatch } from "../schema/schema.ts";
 import { runChild } from "./children.ts";
 import type { Instruction, Task, Workflow } from "./flow.ts";
+import { checkedProgress } from "./progress.ts";
 import { childTypes } from "./protocol.ts";
 import type { Beginning, Notice, RunStep } from "./run.ts";
 import type { Fork } from "./scheduler.ts";
@@ -46,6 +47,14 @@ export interface FlowState {
   readonly isTraced: boolean;
   readonly events: AnyMessage[];
   notice(notice: Notice): void;
+  /** The latest progress value, unless `skippedProgress` is set. */
+  progress: Json | undefined;
+  /**
+   * The number of the latest call of `flow.progress`, if that was replayed. A replay only counts
+   * these calls, so they can neither fail nor slow it. It evaluates only the call `wantedProgress`.
+   */
+  skippedProgress: number | undefined;
+  readonly wantedProgress: number | undefined;
   /** The tasks that have not begun, each with the method that has made it. */
   readonly unused: Map<object, string>;
   /** The tasks that have not begun, and need not, since an error or a stop came after they were made. */
@@ -114,6 +123,17 @@ export function newFlow(
     shield: (shielded: unknown) => fork("shield", [shielded]),
     publish(event: AnyMessage) {
       if (!state.isReplaying) call("publish", () => state.events.push(eventOf(workflow, event)));
+      return done;
+    },
+    progress(value: unknown) {
+      const number = (state.skippedProgress ?? 0) + 1;
+      if (state.isReplaying && number !== state.wantedProgress) state.skippedProgress = number;
+      else {
+        call("progress", () => {
+          state.progress = checkedProgress(workflow, value);
+          state.skippedProgress = undefined;
+        });
+      }
       return done;
     },
     restart(input: unknown) {

@@ -76,6 +76,8 @@ defineWorkflow({
   input: z.null(),
   output: z.enum(["a", "b"]),
   *run(flow) {
+    // @ts-expect-error: it declares no progress
+    flow.progress(1);
     yield* flow.sleep(1);
     return "a";
   },
@@ -108,6 +110,34 @@ Deno.test("a typed workflow runs its helpers", () => {
   agent.request("ann", { type: "start", key: "k", input: { n: 1, d: 2 } });
   assertEquals(agent.activities.map(({ input }) => input), [1, 2]);
 });
+
+const counting = { progress: z.object({ step: z.enum(["a", "b"]) }) };
+
+function _report(flow: FlowOf<typeof counting>) {
+  flow.progress({ step: "b" });
+  // @ts-expect-error: there is no such step
+  flow.progress({ step: "c" });
+}
+
+const _counter = defineWorkflow({
+  ...counting,
+  type: "v",
+  input: z.null(),
+  output: z.null(),
+  *run(flow) {
+    _report(flow);
+    // @ts-expect-error: the step is missing
+    yield* flow.progress({});
+    return null;
+  },
+});
+
+async function _polls(client: AgentClient<typeof _counter>) {
+  const { progress } = await client.ask({ type: "status", key: "k" });
+  progress?.step satisfies "a" | "b" | undefined;
+  // @ts-expect-error: the step is a string
+  progress?.step satisfies number | undefined;
+}
 
 async function _calls(client: AgentClient<typeof workflow>) {
   (await client.ask({ type: "start", key: "k", input: { n: 1 }, wait: true })).output satisfies

@@ -14,6 +14,7 @@ const parts: readonly (keyof Workflow)[] = [
   "unknownFields",
   "input",
   "output",
+  "progress",
   "activities",
   "signals",
   "fromClients",
@@ -35,6 +36,9 @@ export function validateWorkflow(workflow: Workflow): string | undefined {
     return "run is not a generator function: write *run(flow, input), with yield* in place of await";
   }
   if (!hasSchemas(workflow)) return "it needs the schemas input and output";
+  if (workflow.progress !== undefined && !isSchema(workflow.progress)) {
+    return "progress is not a schema";
+  }
   if (typeof retentionMs !== "number" || !(retentionMs >= 0)) {
     return `retentionMs is ${retentionMs}, expected a number from 0`;
   }

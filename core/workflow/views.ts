@@ -1,7 +1,8 @@
 // What operators, checks and activities can learn of a run from its state.
 
 import type { Json } from "../data/data.ts";
-import type { TimelineEntry } from "../contract/timeline.ts";
+import { fieldsOf } from "../data/record.ts";
+import type { RunValues, TimelineEntry } from "../contract/timeline.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { isAtRefusedChild } from "./rewind.ts";
@@ -59,6 +60,53 @@ function endOf({ status, since, error, line }: Run): TimelineEntry[] {
   const last = status === "stuck" ? { name: "code" } : { name: "end", endedAt: since };
   const detail = line === undefined ? error : `${line}: ${error}`;
   return [{ ...last, status, since, ...detail !== undefined && { detail } }];
+}
+
+/** An overview replays a run only up to this size, since the console asks for one every second. */
+const overviewMax = { steps: 2000, historyLength: 2_000_000 };
+
+/**
+ * The values of a run and of its steps. Results are stored until the run ends or restarts. Inputs
+ * are not stored, so a replay finds them, as far as the code still repeats the recorded steps.
+ *
+ * @param wanted The id of the only value that the caller needs; undefined for an overview.
+ */
+export function valuesOf(workflow: Workflow, run: Run, key: string, wanted?: string): RunValues {
+  const values = new Map(storedValuesOf(run).filter(([, value]) => value !== undefined));
+  if (!isOpen(run) || values.has(wanted ?? "")) return values;
+  const { steps, size } = run;
+  const isLarge = steps.length > overviewMax.steps || size.length > overviewMax.historyLength;
+  if (wanted === undefined && isLarge) {
+    steps.forEach(({ kind }, step) => {
+      if (kind !== "sleep" && kind !== "signal") values.set(`${step + 1}.input`, undefined);
+    });
+    return workflow.progress ? values.set("progress", undefined) : values;
+  }
+  const execution = new Execution(workflow, run, key, {
+    onStep(step, { kind, body }) {
+      const input = kind === "child" ? fieldsOf(body).input : body;
+      if (input !== undefined) values.set(`${step + 1}.input`, input as Json);
+    },
+  });
+  execution.findTrouble();
+  const progress = values.has(wanted ?? "") ? undefined : execution.findProgress();
+  return progress === undefined ? values : values.set("progress", progress);
+}
+
+function* storedValuesOf(run: Run): Generator<[id: string, value: Json | undefined]> {
+  const { beginning, progress, output, history, steps, setAside = [] } = run;
+  yield* Object.entries({ input: beginning?.input, progress, output });
+  for (const event of history) if (event[0] === "done") yield [`${event[2] + 1}.result`, event[3]];
+  // The oldest signal of a name has gone to the oldest step that waited for it (inbox.ts).
+  const newestFirst = history.filter((event) => event[0] === "signal").reverse();
+  const signals = Map.groupBy(newestFirst, ([, , name]) => name);
+  for (const [step, { kind, name, end }] of steps.entries()) {
+    if (kind !== "signal" || end?.[0] !== "done") continue;
+    yield [`${step + 1}.result`, signals.get(name)?.pop()?.[3]];
+  }
+  for (const [index, { event }] of setAside.filter(({ isReused }) => !isReused).entries()) {
+    if (event?.[0] === "done") yield [`${steps.length + index + 1}.result`, event[3]];
+  }
 }
 
 /** Why a run would be stuck with this code; undefined if it would not. */

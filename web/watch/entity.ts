@@ -2,10 +2,11 @@
 
 import { type ComponentChild, h } from "preact";
 import { printableLines } from "../../core/text/escape.ts";
-import type { EntityView } from "../../core/messages/inspection.ts";
+import { type EntityView, runValueIds } from "../../core/messages/inspection.ts";
 import { useAnswer } from "./ask.ts";
 import { answered, link, quiet, userText } from "./elements.ts";
 import { stepTable, waitNote } from "./steps.ts";
+import { valueLines } from "./values.ts";
 import { type AgentProps, controlHint, workTable } from "./work.ts";
 
 export function Entity(props: AgentProps): ComponentChild {
@@ -28,6 +29,7 @@ export function Entity(props: AgentProps): ComponentChild {
       const hasSteps = timeline.length > 0;
       return [
         waitNote(entity),
+        valueLines(agent, entity, runValueIds),
         (others || !hasSteps) && [
           h("h3", null, "Work"),
           others ? workTable("Work", others, props) : quiet("No activity or question is pending."),
@@ -36,7 +38,7 @@ export function Entity(props: AgentProps): ComponentChild {
         entity.hasMoreWork &&
         quiet("It has more work than is shown. Work with an error comes first."),
         entity.work.length > 0 && controlHint(props),
-        hasSteps && [h("h3", null, "Steps"), stepTable(timeline)],
+        hasSteps && [h("h3", null, "Steps"), stepTable(agent, entity)],
         timelineProblem !== undefined &&
         h("p", { class: "note warned" }, userText(timelineProblem, Infinity)),
         h("h3", null, "State"),

@@ -1,8 +1,14 @@
 // The timeline of an entity: where it waits, and a table of its steps.
 
 import { type ComponentChild, h } from "preact";
-import type { NumberedEntry, TimelineView } from "../../core/messages/inspection.ts";
+import {
+  type EntityView,
+  type NumberedEntry,
+  type TimelineView,
+  valueIdsOf,
+} from "../../core/messages/inspection.ts";
 import { foldedText, formatDuration, formatNumber, moment, table, userText } from "./elements.ts";
+import { valueLines } from "./values.ts";
 
 /** How many of the waiting steps are named above the table. */
 const waitsMax = 3;
@@ -35,10 +41,12 @@ export function waitNote({ timeline = [], timelineWaiting = 0 }: TimelineView): 
   );
 }
 
-export function stepTable(timeline: readonly NumberedEntry[]): ComponentChild {
+export function stepTable(agent: string, view: EntityView): ComponentChild {
+  const { timeline = [] } = view;
   const rows = timeline.flatMap((entry, at) => {
     const omitted = entry.number - 1 - (timeline[at - 1]?.number ?? 0);
-    const row = { id: `${entry.number}`, cells: cellsOf(entry) };
+    const values = valueLines(agent, view, valueIdsOf(entry));
+    const row = { id: `${entry.number}`, cells: cellsOf(entry, values) };
     const gap = h("span", { class: "quiet" }, `${formatNumber(omitted)} not shown`);
     return omitted === 0
       ? [row]
@@ -47,7 +55,7 @@ export function stepTable(timeline: readonly NumberedEntry[]): ComponentChild {
   return table("Steps", ["Step", "Status", "Began", "Duration", "Detail"], rows);
 }
 
-function cellsOf(entry: NumberedEntry): ComponentChild[] {
+function cellsOf(entry: NumberedEntry, values: ComponentChild): ComponentChild[] {
   const { number, name, status, since, endedAt, dueAt, detail } = entry;
   const isOpen = endedAt === undefined;
   const ms = Math.max(0, (endedAt ?? Date.now()) - since);
@@ -61,6 +69,6 @@ function cellsOf(entry: NumberedEntry): ComponentChild[] {
       isOpen && " so far",
       isOpen && dueAt !== undefined && h("small", null, "due ", moment(dueAt)),
     ],
-    detail !== undefined && foldedText(detail),
+    [detail !== undefined && foldedText(detail), values],
   ];
 }

@@ -24,7 +24,7 @@ import { judgeFilter, refuseFieldsAsOptions } from "./filter_check.ts";
 import { listEntities } from "./lists.ts";
 import { type Found, mergeFound, pageOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
-import { listFailing, viewOfEntity } from "./views.ts";
+import { listFailing, viewOfEntity, viewOfValue } from "./views.ts";
 import { findWork } from "../work/work.ts";
 import { actOnRequest, findAbandoned } from "./abandoned_requests.ts";
 
@@ -72,7 +72,10 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
   if (step.instance.definition.keyedBy === undefined) {
     throw new Refusal("the agent has no keyedBy, and so no entities");
   }
-  if (question.type === "ovid.entity") return viewOfEntity(step, question.key);
+  if (question.type === "ovid.entity") {
+    const { key, value } = question;
+    return value === undefined ? viewOfEntity(step, key) : viewOfValue(step, key, value);
+  }
   if (question.type === "ovid.count") return countResult(step, question, relay);
   return listResult(step, question, relay);
 }

@@ -5,11 +5,16 @@ import { readJson } from "../../data/json.ts";
 import { jsonLength, lengths, validateSize } from "../../data/lengths.ts";
 import { messageOf } from "../../error.ts";
 import { indexFieldsOf } from "../../contract/index_fields.ts";
+import { pureCall, withinLimit } from "../../contract/time_limit.ts";
+import type { RunValues } from "../../contract/timeline.ts";
 import { parseCursor } from "../../messages/cursor.ts";
 import {
   type EntityView,
   type Inspections,
   pageLimits,
+  runValueIds,
+  type TimelineView,
+  valueIdsOf,
   type WorkView,
 } from "../../messages/inspection.ts";
 import type { Activity, Work } from "../records/ledger.ts";
@@ -21,6 +26,8 @@ import { findWork, isHeld, workOfEntity } from "../work/work.ts";
 import { queueFormat, queueRuleOf } from "../work/queue_value.ts";
 import { windowOf } from "../work/value_queues.ts";
 import { findItems, type Found } from "./pages.ts";
+import { previewOf, truncate } from "./previews.ts";
+import { Refusal } from "./refusal.ts";
 import { seekIn } from "./seeks.ts";
 import { viewOfTimeline } from "./timeline.ts";
 import { abandonedIn } from "../work/abandoned.ts";
@@ -98,6 +105,41 @@ export function viewOfEntity(step: Step, key: string): EntityView {
   return { key, ...stateOf(step, key), work, ...work.length < all.length && { hasMoreWork: true } };
 }
 
+/** @throws {Refusal} if the entity has no such value. */
+export function viewOfValue(step: Step, key: string, id: string): EntityView {
+  const durable = dataOf(step).entities.peek(key);
+  if (durable === undefined) throw new Refusal("there is no entity with this key");
+  const values = readValues(step, durable, key, id);
+  if (values === undefined) throw new Refusal("only the runs of a workflow have values");
+  const value = values.get(id);
+  if (value !== undefined) return { key, exists: true, value, work: [] };
+  const name = JSON.stringify(id.slice(0, 100));
+  throw new Refusal(
+    `the run has no value ${name}. The values of its steps are kept until it ends or restarts`,
+  );
+}
+
+function readValues(step: Step, run: unknown, key: string, id?: string): RunValues | undefined {
+  const { definition, definition: { "~values": read } } = step.instance;
+  return read && withinLimit(definition, pureCall("run", key), () => read(run as object, key, id));
+}
+
+function previewsOf(
+  step: Step,
+  run: unknown,
+  key: string,
+  { timeline = [] }: TimelineView,
+): Pick<EntityView, "previews" | "timelineProblem"> {
+  try {
+    const values = readValues(step, run, key);
+    if (values === undefined) return {};
+    const ids = [...runValueIds, ...timeline.flatMap(valueIdsOf)].filter((id) => values.has(id));
+    return { previews: Object.fromEntries(ids.map((id) => [id, previewOf(values.get(id))])) };
+  } catch (error) {
+    return { timelineProblem: `Cannot replay the run: ${messageOf(error)}`.slice(0, most.input) };
+  }
+}
+
 function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
   const { definition } = step.instance;
   let shown = {};
@@ -105,10 +147,14 @@ function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
     const durable = dataOf(step).entities.peek(key);
     if (durable === undefined) return { exists: false };
     shown = viewOfTimeline(definition, durable);
+    shown = { ...shown, ...previewsOf(step, durable, key, shown) };
     const room = most.state - (definition.timeline ? jsonLength(shown) : 0);
-    const text = encodeData(durable);
+    const isRun = definition["~values"] !== undefined;
+    const text = encodeData(isRun ? truncate(durable, room) : durable);
     const json = text.length > room ? null : readJson(text);
-    const problem = validateSize(json, room, text.length)?.replace("operation", "state");
+    const problem = isRun && json === null
+      ? `the state is shown only up to ${room} characters`
+      : validateSize(json, room, text.length)?.replace("operation", "state");
     shown = problem === undefined
       ? { ...shown, state: json }
       : { ...shown, problem, excerpt: text.slice(0, room) };

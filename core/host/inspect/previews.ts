@@ -1,0 +1,40 @@
+// The beginnings of a run's values, for an operator. A run can hold many values of megabytes, and
+// the console asks for its view every second, so no value is encoded as a whole.
+
+import { isFields, type Json } from "../../data/data.ts";
+import type { Preview } from "../../messages/inspection.ts";
+
+/** Two previews for each entry of a timeline must leave room for the state in one message. */
+const previewLength = 120;
+
+/** @param value Undefined if it exists, but is not at hand. */
+export function previewOf(value: Json | undefined): Preview {
+  if (value === undefined) return { text: "", isCut: true };
+  const text = JSON.stringify(truncate(value, previewLength));
+  if (text.length <= previewLength) return { text };
+  return { text: text.slice(0, previewLength).replace(/\p{Surrogate}$/u, ""), isCut: true };
+}
+
+/**
+ * A copy of the beginning of a value, whose JSON has the same first `length` characters. If
+ * anything is left out, the copy's JSON is longer than `length`.
+ */
+export function truncate(whole: unknown, length: number): unknown {
+  let room = length + 1;
+  function copy(value: unknown): unknown {
+    if (value !== undefined) room--;
+    if (typeof value === "string") {
+      const start = value.slice(0, Math.max(room, 0));
+      room -= start.length;
+      return start;
+    }
+    if (!Array.isArray(value) && !isFields(value)) return value;
+    const parts: [string | number, unknown][] = [];
+    for (const name of Array.isArray(value) ? value.keys() : Object.keys(value)) {
+      if (room <= 0) break;
+      parts.push([name, copy(Reflect.get(value, name))]);
+    }
+    return Array.isArray(value) ? parts.map(([, part]) => part) : Object.fromEntries(parts);
+  }
+  return copy(whole);
+}
