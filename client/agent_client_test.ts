@@ -77,7 +77,7 @@ virtualTimeTest(
     const closed = client.ask(question);
     abort.abort(new Error("enough"));
     await assertRejects(() => aborted, Error, "enough");
-    const long = { ...question, reason: "x".repeat(400_000) };
+    const long = { ...question, reason: "x".repeat(4 << 20) };
     await assertRejects(() => client.ask(long), OperationError, "expected at most");
     const rejected = assertRejects(() => closed, OperationError, "The client was closed");
     await client.close();

@@ -70,7 +70,7 @@ export const gateway = defineAgent({
     "Serves the requests, queries and events of other agents by HTTP and JSON, with an OpenAPI document.",
   start(state, ctx) {
     beginLife(state, ctx);
-    listen(ctx, { takesKeys: true, hasReserve: true });
+    listen(ctx, { takesKeys: true, hasReserve: true, bodyBytesMax: ctx.attrs.bodyBytesMax });
   },
   on: {},
   onTimer: {

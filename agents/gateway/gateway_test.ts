@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { parseGrid } from "../../core/config/parse.ts";
-import { lengths } from "../../core/data/lengths.ts";
+import { valueBytesMax } from "../../core/data/lengths.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { httpLimits } from "../../core/contract/devices.ts";
 import { ledgerOf } from "../../core/host/records/ledger.ts";
@@ -273,8 +273,8 @@ Deno.test("gateway refuses a wrong request, certainly, and names the field", () 
     [["/counter/add", "{"], 400],
     [["/counter/add", good, { "idempotency-key": "" }], 400],
     [["/counter/add", good, { "idempotency-key": "k".repeat(257) }], 400],
-    [["/counter/add", { ...good, x: "x".repeat(lengths.part) }], 413],
-    [["/counter/add", `{"x":[${Array(Math.ceil(lengths.part / 22)).fill("1e20")}]}`], 413],
+    [["/counter/add", { ...good, x: "x".repeat(valueBytesMax) }], 413],
+    [["/counter/add", `{"x":[${Array(Math.ceil(valueBytesMax / 22)).fill("1e20")}]}`], 413],
     [["/counter/add", good, { "content-type": "text/plain" }], 415],
     [["/counter/add", good, {}, { method: "PUT" }], 405],
     [["/counter/get", "", {}, { method: "GET" }], 405],
@@ -462,4 +462,15 @@ Deno.test("gateway serves /metrics only with its token, and unless that is turne
   assertEquals(statusOf({ token }), 401);
   assertEquals(statusOf({}, {}, "POST"), 405);
   assertEquals(statusOf({ metrics: false }), 404);
+});
+
+Deno.test("a gateway takes a body of up to 4 MiB, or of its own lower limit", () => {
+  const bodyOf = (bytes: number) => `${'{"name":"a","x":"'.padEnd(bytes - 2, "x")}"}`;
+  assertEquals(site().post("/counter/get", bodyOf(valueBytesMax - 20))[0], 200);
+  const { post } = site(homes["one box"], { bodyBytesMax: 100 });
+  assertEquals(post("/counter/get", bodyOf(100))[0], 200);
+  assertEquals(post("/counter/get", bodyOf(101)), [413, {
+    error: "The body is too large: it has 101 bytes, expected at most 100",
+    certain: true,
+  }]);
 });

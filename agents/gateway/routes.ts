@@ -4,7 +4,7 @@ import { isBounded, quickCheck } from "../../core/schema/quick_check.ts";
 import { Interruption, withinLimit } from "../../core/contract/time_limit.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { checkedJson } from "../../core/data/data.ts";
-import { jsonLength, lengths, validateSize } from "../../core/data/lengths.ts";
+import { isWithinBytes, validateRequestSize, valueBytesMax } from "../../core/data/lengths.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
@@ -116,13 +116,11 @@ function refuseForm(fields: AnyMessage, type: string, body: string): GatewayAnsw
     if (!field.startsWith("ovid.")) continue;
     return invalid("body", `${field}: names that begin with "ovid." are reserved`, field);
   }
-  // Encoded again, a text grows at most sixfold, as 1e20 nearly does. So only a long body needs its exact length.
   const written = body.length + `{"type":"${type}"}`.length;
-  const length = 6 * written <= lengths.part ? written : jsonLength(fields);
-  const problem = validateSize(fields, lengths.part, length);
+  const problem = validateRequestSize(fields, written);
   if (problem !== undefined) {
-    const error = `The body is too large: ${problem}`;
-    if (length > lengths.part) return errorAnswer(413, error, true);
+    const error = `The request is ${problem}`;
+    if (!isWithinBytes(fields, valueBytesMax)) return errorAnswer(413, error, true);
     return errorAnswer(400, error, true, { code: "invalid" });
   }
   try {

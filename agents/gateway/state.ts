@@ -32,6 +32,9 @@ const attrs = z.strictObject({
   queueMs: z.int().min(1).optional().describe(
     "New calls get 503 while the wait for an agent stays above this, in milliseconds; by default only once most callers hang up",
   ),
+  bodyBytesMax: z.int().min(1).max(httpLimits.bodyBytes).optional().describe(
+    "A request with a larger body gets 413, in bytes; by default 4 MiB, the limit of all values",
+  ),
   metrics: z.boolean().default(true).describe(
     "Whether it serves the metrics of its box at /metrics",
   ),

@@ -67,7 +67,7 @@ export const loopbackUnlessPublic = z.refine<Pick<PortAttrs, "public" | "hostnam
 
 export function listen(
   ctx: PortContext & { readonly attrs: PortAttrs },
-  own?: Pick<PortRules, "takesKeys" | "hasReserve">,
+  own?: Pick<PortRules, "takesKeys" | "hasReserve" | "bodyBytesMax">,
 ): void {
   const { hostname, port, origins, allowCredentials } = ctx.attrs;
   const rules: PortRules = {

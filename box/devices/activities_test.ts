@@ -4,7 +4,6 @@ import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/
 import { z } from "zod";
 import { attemptsMsMax } from "../../core/host/drain.ts";
 import { NonRetryableError } from "../../core/contract/activity.ts";
-import { resultLengthMax } from "../../core/activities/attempt_outcome.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { Box } from "../box.ts";
@@ -12,6 +11,7 @@ import { silent } from "../telemetry/logger.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { type ActivityCode, ActivityRunner } from "./activities.ts";
 import { type AttemptRequest, remoteCode } from "./attempt.ts";
+import { valueBytesMax } from "../../core/data/lengths.ts";
 
 const caller = (timeoutMs = 60_000) =>
   defineAgent({
@@ -147,12 +147,12 @@ Deno.test("an activity that throws fails only itself", async () => {
 Deno.test("a result that cannot be stored is logged as a success that needs repair", async () => {
   const cyclic: { self?: unknown } = {};
   cyclic.self = cyclic;
-  for (const value of [new Date(), 1n, cyclic, "x".repeat(resultLengthMax - 1)]) {
+  for (const value of [new Date(), 1n, cyclic]) {
     await using run = await start(() => value);
     await run.clock.until("the warning", () => run.warnings.length > 0);
     assertStringIncludes(run.warnings.join(), "it does not run again by itself");
   }
-  await using run = await start(() => "x".repeat(resultLengthMax - 2));
+  await using run = await start(() => "x".repeat(valueBytesMax - 2));
   assert((await run.result()).ok);
 });
 

@@ -4,7 +4,7 @@
 import { fieldsOf } from "../../core/data/record.ts";
 import type { HttpEvent, HttpLimits, HttpOutput } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
-import type { PortRules } from "../../core/contract/http_rules.ts";
+import { limitsOfPort, type PortRules } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
@@ -51,6 +51,7 @@ export class HttpServers {
       ...this.#options,
       capacity: this.#capacity ??= new HttpCapacity(limits, filesMax ?? openFilesMax()),
       address: formatAddress(output),
+      limits: limitsOfPort(limits, output),
       rules: output,
       event: (event) => {
         if (this.#servers.get(agent) === server) this.#options.event(agent, event);

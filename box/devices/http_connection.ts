@@ -222,7 +222,9 @@ export class HttpConnection {
   #takeBody(bytes: Uint8Array): void {
     const { limits, rules, bodies } = this.#port;
     const length = this.#bodyBytes + bytes.length;
-    if (length > limits.bodyBytes) return this.#refuse(httpProblems.longBody(limits.bodyBytes));
+    if (length > limits.bodyBytes) {
+      return this.#refuse(httpProblems.longBody(limits.bodyBytes, `at least ${length}`));
+    }
     if (!bodies.take(bytes.length, rules)) return this.#refuseAsFull(bodies);
     if (length > this.#body.length) {
       const larger = Buffer.allocUnsafe(Math.max(length, 2 * this.#body.length));

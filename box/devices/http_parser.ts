@@ -162,8 +162,8 @@ function validateHead(
     const error = `The Transfer-Encoding is ${JSON.stringify(encoding)}, expected chunked`;
     return { status: 501, error };
   }
-  const isLong = Number(headers["content-length"] ?? 0) > bodyBytes;
-  return isLong ? httpProblems.longBody(bodyBytes) : undefined;
+  const size = Number(headers["content-length"] ?? 0);
+  return size > bodyBytes ? httpProblems.longBody(bodyBytes, size) : undefined;
 }
 
 function bad(error: string): HttpProblem {

@@ -161,8 +161,8 @@ const refused: readonly [number, string][] = [
   [400, `${chunked}\r\n-1\r\n\r\n`],
   [400, `${chunked}\r\n2\nab\n0\n\n`],
   [501, "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n"],
-  [413, `${chunked}\r\n100001\r\n${"x".repeat(0x100001)}`],
-  [413, "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1048577\r\n\r\n"],
+  [413, `${chunked}\r\n400001\r\n${"x".repeat(0x400001)}`],
+  [413, "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4194305\r\n\r\n"],
   [431, `GET / HTTP/1.1\r\nHost: a\r\nX: ${"x".repeat(20_000)}\r\n\r\n`],
   [431, `GET / HTTP/1.1\r\nHost: a\r\n${"x: 1\r\n".repeat(200)}\r\n`],
 ];
@@ -206,7 +206,7 @@ Deno.test("HttpServers reads a body in chunks, however it arrives", async () => 
 
 Deno.test("HttpServers lets a sender that is refused read why, with all of its body on the way", async () => {
   await using a = await bench();
-  const response = await fetch(a.url, { method: "POST", body: "x".repeat(3_000_000) });
+  const response = await fetch(a.url, { method: "POST", body: "x".repeat(6_000_000) });
   assertEquals(response.status, 413);
   await response.body?.cancel();
 });

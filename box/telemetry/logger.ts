@@ -23,6 +23,7 @@ import { diskEvents } from "../../core/host/disk/disk_watch.ts";
 import { unknownFieldEvent } from "../../core/host/unknown_fields.ts";
 import { redact } from "../../transport/redaction.ts";
 import { abandonedEvent } from "../../core/host/reports.ts";
+import { largeValueEvent } from "../../core/data/lengths.ts";
 
 /** A log that discards everything. */
 export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
@@ -76,6 +77,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
   [overloadedEvent]:
     "it gets more calls than it can answer, so they wait or are refused. See docs/reference/overload.md",
   "answer.too_large": "its caller gets an error",
+  [largeValueEvent]: "it is accepted here. Split it, or store it elsewhere and pass a reference",
   "state.likely_rename":
     'the new field shows its default, and the old value stays stored. If the field was renamed, read "Repair a rename" in docs/reference/stored_data.md',
   "state.transform_skipped":
@@ -109,6 +111,7 @@ const frequent: ReadonlySet<string> = new Set([
   "activity.unfit",
   "activity.unusable",
   "answer.too_large",
+  largeValueEvent,
   "request.held_back",
   abandonedEvent,
   overloadedEvent,

@@ -1,5 +1,6 @@
 // `ovid send`: sends one message to an agent of a running grid, and prints the answer.
 
+import { text as textOf } from "node:stream/consumers";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { isRepair } from "../../core/contract/is_workflow.ts";
 import { show } from "../../core/config/wording.ts";
@@ -22,6 +23,8 @@ import type { GridFile } from "../../admin/grid_file.ts";
 import { bodyFor } from "../../core/schema/fields/message.ts";
 import { accessAs } from "../grid/access.ts";
 import { fieldsOf, isObject } from "../../core/data/record.ts";
+import { validateRequestSize } from "../../core/data/lengths.ts";
+import { standardInput } from "../shell/terminal.ts";
 
 const timeoutMsDefault = 5000;
 
@@ -30,6 +33,7 @@ export const command: Command = {
   synopsis: "GRID AGENT MESSAGE",
   doc:
     `MESSAGE is JSON with the message's type and its fields. It is checked as the agent would check it.
+With - as MESSAGE, it is read from standard input, and may have up to 4 MiB.
 A request or a query is repeated, through each box in turn, until it is answered; a request takes effect once.
 To repeat a request in another run, give both the same --key KEY, or the same --as NAME and the same number as id.
 Any other message is sent once, and its answer is the first message that the agent sends back, as with ctx.reply().
@@ -52,7 +56,7 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     },
   },
   async run(call) {
-    const [path = "", name = "", text = ""] = call.operands;
+    const [path = "", name = "", operand = ""] = call.operands;
     const { grid, draft, problems, loaded } = await readForSender(path, call);
     if (grid === undefined) throw refused("send to", path, problems);
     const agents = [...grid.agents.values()];
@@ -65,7 +69,10 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     if (first === undefined) {
       throw new UsageError(unknownWord(`agent ${name}`, name, agents.map(({ id }) => id)));
     }
-    const message = readMessage(text);
+    const text = operand === "-" ? await textOf(standardInput()) : operand;
+    const message = readMessage(text, operand === "-" ? "standard input" : text);
+    const excess = validateRequestSize(message, text.length);
+    if (excess) throw new UsageError(printable(`Cannot send ${message.type}, which is ${excess}`));
     const own = written?.type ?? first.type;
     const definition = loaded.types.get(own)?.definition;
     const key = call.value("key");
@@ -118,14 +125,14 @@ function readClient(name: string | undefined, agents: readonly AgentId[]): Agent
   return agentId(name);
 }
 
-function readMessage(text: string): AnyMessage {
+function readMessage(text: string, source: string): AnyMessage {
   const wanted = `expected JSON such as '{"type":"add","amount":2}'`;
   let message: unknown;
   try {
     message = readJsonInput(text);
   } catch (error) {
     const why = `it is not valid JSON: ${messageOf(error)}`;
-    throw new UsageError(printable(`Cannot send ${text}: ${why}; ${wanted}`));
+    throw new UsageError(printable(`Cannot send ${source}: ${why}; ${wanted}`));
   }
   if (typeof fieldsOf(message).type === "string") return message as AnyMessage;
   const hasFields = isObject(message) && !Array.isArray(message);

@@ -2,7 +2,7 @@
 
 import { type ActivityStart, declarationOf, isNonRetryable } from "../contract/activity.ts";
 import { copyJson, isWithinDepth, type Json, messageDepthMax } from "../data/data.ts";
-import { jsonLength } from "../data/lengths.ts";
+import { isWithinBytes, jsonLength, validateValueBytes, valueBytesMax } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import { type Redactor, withoutCredentials } from "../text/redact.ts";
 import type { Emitter } from "./emitted.ts";
@@ -20,8 +20,8 @@ import { type RetryAfter, RetryAfterError } from "../contract/retry_after.ts";
 import { isWorkflow } from "../contract/is_workflow.ts";
 import { nullAsAbsent } from "../schema/absent.ts";
 
-/** The longest result, in characters of JSON. An agent with `boxes` can append that in one step, however it is escaped. */
-export const resultLengthMax = 64 * 1024;
+/** A result with more characters of JSON is stored without the fields that its `output` drops. */
+const untrimmedLengthMax = 64 * 1024;
 
 export type Outcome =
   | { readonly type: "done"; readonly value?: Json; readonly unstorable?: string }
@@ -52,7 +52,11 @@ export function outcomeOfThrow(
   };
 }
 
-/** The activity has acted, so it is done whatever it has returned. The fields that its `output` drops need not be storable. */
+/**
+ * The outcome of an attempt that has returned. The fields that its `output` drops need not be
+ * storable. A result that is too large is a final failure: its size depends on the data, so a
+ * caller cannot wait for a repair of the code.
+ */
 export function outcomeWith(
   result: unknown,
   agent: Emitter | undefined,
@@ -60,15 +64,39 @@ export function outcomeWith(
   redact: Redactor = withoutCredentials,
 ): Outcome {
   if (result === undefined) return { type: "done" };
+  let whole: { readonly value: Json } | undefined;
+  let thrown: unknown;
   try {
-    return { type: "done", value: copyResult(result) };
+    whole = { value: copyResult(result) };
+    if (jsonLength(whole.value) <= untrimmedLengthMax) return { type: "done", ...whole };
   } catch (error) {
-    const schema = agent && declarationOf(agent, name)?.output;
-    const trimmed = schema && trimResult(schema, result, copyResult);
-    if (trimmed !== undefined) return { type: "done", ...trimmed };
-    const what = (schema && describeKept(schema, result)) ?? messageOf(error);
+    thrown = error;
+  }
+  const schema = agent && declarationOf(agent, name)?.output;
+  const kept = (schema && shortenResult(schema, result)) ?? whole;
+  if (kept === undefined) {
+    const what = (schema && describeKept(schema, result)) ?? messageOf(thrown);
     return { type: "done", unstorable: `it returned ${redact(what)}` };
   }
+  const problem = validateValueBytes(kept.value);
+  if (problem === undefined) return { type: "done", ...kept };
+  const cause = agent && isWorkflow(agent) && { name: "RangeError", code: "tooLarge" };
+  return {
+    type: "failed",
+    error: `its result is ${problem}`,
+    isFinal: true,
+    ...cause && { cause },
+  };
+}
+
+/** Trims a result, to a form within the limit if there is one, as when a transform cuts a text. */
+function shortenResult(schema: Schema<unknown>, result: unknown): { value: Json } | undefined {
+  const copyWithinLimit = (candidate: unknown) => {
+    const value = copyResult(candidate);
+    if (isWithinBytes(value, valueBytesMax)) return value;
+    throw new RangeError("Cannot store so large a result");
+  };
+  return trimResult(schema, result, copyWithinLimit) ?? trimResult(schema, result, copyResult);
 }
 
 /** Why a host would refuse the result of an attempt by its `output`, if it would. */
@@ -104,10 +132,6 @@ function copyResult(result: unknown): Json {
     value = copyJson(result) as Json;
   } catch (error) {
     throw new TypeError(`what is not JSON: ${messageWithCause(error)}`);
-  }
-  const length = jsonLength(value);
-  if (length > resultLengthMax) {
-    throw new RangeError(`${length} characters of JSON, expected at most ${resultLengthMax}`);
   }
   if (isWithinDepth(value, messageDepthMax)) return value;
   throw new RangeError(`data nested deeper than ${messageDepthMax} levels`);

@@ -3,6 +3,7 @@
 
 import type { ActivityEvent, ActivityOutput } from "./activity.ts";
 import { fieldsOf } from "../data/record.ts";
+import { valueBytesMax } from "../data/lengths.ts";
 
 /** The commands that each device takes from an agent. */
 export interface DeviceOutputs {
@@ -156,7 +157,7 @@ export const httpLimits = {
   connections: 16_384,
   headers: 100,
   headBytes: 16_384,
-  bodyBytes: 1024 * 1024,
+  bodyBytes: valueBytesMax,
   /** The bodies of all requests to one agent that are not answered yet. */
   allBodiesBytes: 128 * 1024 * 1024,
   /** How much of a stream may wait for a slow reader before it is cut off. */

@@ -1,6 +1,6 @@
 // The rules of the device `http` that its real driver and its simulated one share: which headers pass, and what is refused.
 
-import { corsHeaders } from "./devices.ts";
+import { corsHeaders, type HttpLimits } from "./devices.ts";
 
 /** Headers by their names in lower case. */
 export type HttpHeaders = { readonly [name: string]: string };
@@ -93,7 +93,11 @@ export interface HttpProblem {
 /** The driver's refusals that do not depend on how a request was framed. */
 export const httpProblems = {
   twice: (name: string) => ({ status: 400, error: `The header ${name} comes twice` }),
-  longBody: (max: number) => ({ status: 413, error: `The body has more than ${max} bytes` }),
+  /** The size of a body that comes in chunks is not known when it is refused. */
+  longBody: (max: number, size: number | `at least ${number}`) => ({
+    status: 413,
+    error: `The body is too large: it has ${size} bytes, expected at most ${max}`,
+  }),
   longHead: (max: number) => ({ status: 431, error: `The head has more than ${max} bytes` }),
   manyHeaders: (max: number) => ({ status: 431, error: `There are more than ${max} headers` }),
   full: (max: number, what: string): HttpProblem => ({
@@ -113,6 +117,16 @@ export interface PortRules {
   readonly takesKeys?: boolean;
   /** Whether it has a reserve beyond its limits on requests and their bodies. The agent decides who may wait there. */
   readonly hasReserve?: boolean;
+  /** A limit for bodies that is lower than the driver's. */
+  readonly bodyBytesMax?: number | undefined;
+}
+
+/** The driver's limits as they apply to one port. */
+export function limitsOfPort(
+  limits: HttpLimits,
+  { bodyBytesMax = Infinity }: PortRules,
+): HttpLimits {
+  return bodyBytesMax < limits.bodyBytes ? { ...limits, bodyBytes: bodyBytesMax } : limits;
 }
 
 /** A limit together with the reserve of a port, which is as large again. */

@@ -71,24 +71,57 @@ export function validateSize(
   if (length > lengthMax) {
     return `the operation has ${length} characters, expected at most ${lengthMax}`;
   }
-  // Each level has two brackets, so most operations are too short. A message may be one level more.
-  const depthMax = messageDepthMax - 1;
-  if (length <= 2 * depthMax || isWithinDepth(operation, depthMax)) return undefined;
-  return `the operation is nested deeper than ${depthMax} levels`;
+  const problem = validateDepth(operation, length);
+  return problem && `the operation is ${problem}`;
 }
 
-/** The longest message, in bytes of JSON. The rest of a line has its addresses, also those that a proxy adds. */
-export const messageBytesMax = lineBytesMax - 2048;
+function validateDepth(value: unknown, length: number): string | undefined {
+  // Each level has two brackets, so most values are too short. A message may be one level more.
+  const depthMax = messageDepthMax - 1;
+  if (length <= 2 * depthMax || isWithinDepth(value, depthMax)) return undefined;
+  return `nested deeper than ${depthMax} levels`;
+}
 
-/** No message of at most this rough length is too long. */
-export const roughLengthSafe: number = Math.floor(messageBytesMax / 6) - 1;
+/** The largest message in which Ovid wraps a value, as with tags or with the key of a run. */
+export const messageBytesMax = valueBytesMax + 65_536;
 
-/** Why no link can carry a message, as in "the answer is ..."; undefined if it fits. */
+/** No value of at most this rough length is too large. */
+export const roughLengthSafe: number = Math.floor(valueBytesMax / 6) - 1;
+
+/** The note of a value above the limit that is accepted, since it crosses no link as one message. */
+export const largeValueEvent = "value.too_large";
+
+/** Whether a value has at most this many bytes of JSON. A small value is not encoded. */
+export function isWithinBytes(value: unknown, bytesMax: number): boolean {
+  return roomAfter(value, bytesMax, messageDepthMax) >= 0 || jsonBytes(value) <= bytesMax;
+}
+
+/** Why a value is refused, as in "the answer is ..."; undefined if it is within the limit. */
+export function validateValueBytes(value: unknown): string | undefined {
+  if (isWithinBytes(value, valueBytesMax)) return undefined;
+  return `too large: it has ${jsonBytes(value)} bytes of JSON, expected at most ${valueBytesMax}`;
+}
+
+/** Like {@linkcode validateValueBytes}, for a message in which Ovid has wrapped a value. */
 export function validateMessageBytes(message: unknown): string | undefined {
-  if (roomAfter(message, messageBytesMax, messageDepthMax) >= 0) return undefined;
-  const bytes = new TextEncoder().encode(JSON.stringify(message)).length;
-  if (bytes <= messageBytesMax) return undefined;
-  return `too large: it has ${bytes} bytes of JSON, expected at most ${messageBytesMax}`;
+  return isWithinBytes(message, messageBytesMax) ? undefined : validateValueBytes(message);
+}
+
+/**
+ * Why no client may send a message, as in "the request is ..."; undefined if it may.
+ *
+ * @param length The length of any JSON for it. Encoded again, that grows at most sixfold.
+ */
+export function validateRequestSize(
+  message: unknown,
+  length: number = jsonLength(message),
+): string | undefined {
+  return validateDepth(message, length) ??
+    (length <= roughLengthSafe ? undefined : validateValueBytes(message));
+}
+
+function jsonBytes(value: unknown): number {
+  return new TextEncoder().encode(JSON.stringify(value)).length;
 }
 
 /** About the length of a value's JSON, without encoding it. A long string costs no more time than a short one. */

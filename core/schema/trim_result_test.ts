@@ -4,6 +4,7 @@ import * as v from "valibot";
 import { z } from "zod";
 import { outcomeWith } from "../activities/attempt_outcome.ts";
 import type { Schema } from "./schema.ts";
+import { valueBytesMax } from "../data/lengths.ts";
 
 class Row {
   readonly #total = 7;
@@ -73,11 +74,25 @@ Deno.test("a result is unstorable if its schema keeps what cannot be stored", ()
     [z.object({ at: z.date() }), "a Date"],
     [z.object({ at: z.unknown() }), "a Date"],
     [z.object({ at: z.string() }), "output.at"],
-    [z.object({ raw: z.string() }), "expected at most 65536"],
     [z.looseObject({ id: z.string() }), "not JSON"],
     [z.any(), "a Row"],
   ];
   for (const [schema, words] of cases) {
     assertStringIncludes(Object(outcomeBy(schema)).unstorable, words);
   }
+});
+
+Deno.test("only the fields that a schema keeps count towards the size of a result", () => {
+  const outcomeOf = (output: Schema<unknown>, length: number) => {
+    const agent = { type: "a", protocol: {}, activities: { call: { input: z.null(), output } } };
+    return outcomeWith({ id: 1, raw: "x".repeat(length) }, agent, "call");
+  };
+  for (const length of [100_000, valueBytesMax]) {
+    assertEquals(outcomeOf(z.object({ id: z.int() }), length), { type: "done", value: { id: 1 } });
+  }
+  assertEquals(outcomeOf(z.object({ raw: z.string() }), valueBytesMax), {
+    type: "failed",
+    error: "its result is too large: it has 4194314 bytes of JSON, expected at most 4194304",
+    isFinal: true,
+  });
 });

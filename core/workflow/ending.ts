@@ -1,31 +1,38 @@
 // How a run ends, by what its code has returned or thrown.
 
 import { copyJson, type Json } from "../data/data.ts";
-import { validateMessageBytes } from "../data/lengths.ts";
+import { isWithinBytes, oldLineBytesMax, validateValueBytes } from "../data/lengths.ts";
 import { causeOf, errorLengthMax, messageOf } from "../error.ts";
 import { dropUnknown } from "../schema/fields/unknown.ts";
 import { describeJsonMismatch } from "../schema/quick_check.ts";
 import { trimResult } from "../schema/trim_result.ts";
 import { CancelledError, StepFailedError, type Workflow } from "./flow.ts";
-import { childTypes } from "./protocol.ts";
 import type { Ending } from "./run.ts";
+
+/** A larger output loses the fields that its schema drops, so that older clients may still get it. */
+const untrimmedBytesMax = oldLineBytesMax - 2048;
 
 /** The end of a run that has returned a value. The fields that its schema drops need not be storable. */
 export function endingWith({ output: schema, unknownFields }: Workflow, returned: unknown): Ending {
   const store = (output: unknown) => {
     const ending = copyJson({ status: "done" as const, output: output as Json });
     const problem = describeJsonMismatch(schema, ending.output, "output") ??
-      validateMessageBytes({ type: childTypes.answer, ...ending });
+      validateValueBytes(ending.output);
     if (problem !== undefined) throw new TypeError(`Cannot return this: ${problem}`);
     const known = unknownFields === "drop" ? dropUnknown(schema, ending.output) : ending.output;
     return known === ending.output ? ending : { ...ending, output: known as Json };
   };
-  try {
-    return store(returned);
-  } catch (error) {
+  const trim = () => {
     const trimmed = trimResult(schema, returned, (candidate) => store(candidate).output);
+    return trimmed && store(trimmed.value);
+  };
+  try {
+    const whole = store(returned);
+    return isWithinBytes(whole, untrimmedBytesMax) ? whole : trim() ?? whole;
+  } catch (error) {
+    const trimmed = trim();
     if (trimmed === undefined) throw error;
-    return store(trimmed.value);
+    return trimmed;
   }
 }
 

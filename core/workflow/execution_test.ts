@@ -5,7 +5,7 @@ import { type } from "arktype";
 import * as v from "valibot";
 import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
-import { messageBytesMax } from "../data/lengths.ts";
+import { valueBytesMax } from "../data/lengths.ts";
 import { runLimits } from "./run.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
@@ -147,7 +147,7 @@ Deno.test("a task may begin later, or never after a failure", () => {
 
 Deno.test("a run is stuck if no caller could get its output", () => {
   const outputs = {
-    "too large": () => "x".repeat(messageBytesMax - 30),
+    "too large": () => "x".repeat(valueBytesMax - 1),
     "write return yield*": inTurn(a),
   };
   for (const [words, outputOf] of Object.entries(outputs)) {
@@ -157,6 +157,24 @@ Deno.test("a run is stuck if no caller could get its output", () => {
     });
     assertStringIncludes(String(run.request("start").answer?.error), words);
   }
+});
+
+Deno.test("a run returns a result of the largest size, and can catch a larger one", () => {
+  const endWith = (result: string) => {
+    const run = flowRig(function* (flow) {
+      try {
+        return yield* a(flow);
+      } catch (error) {
+        return error.cause.code;
+      }
+    });
+    run.request("start");
+    run.finish("a", result);
+    return run.status();
+  };
+  const largest = "x".repeat(valueBytesMax - 2);
+  assertEquals(endWith(largest), { status: "done", output: largest });
+  assertEquals(endWith(`${largest}x`), { status: "done", output: "tooLarge" });
 });
 
 Deno.test("the note of a bug names its line", () => {

@@ -2,7 +2,7 @@
 // stored, replicated and shown whatever that code does.
 
 import { copyJson, type DeepReadonly, type Json } from "../data/data.ts";
-import { jsonLength } from "../data/lengths.ts";
+import { jsonLength, valueBytesMax } from "../data/lengths.ts";
 import { assert, type Cause } from "../error.ts";
 import { withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
@@ -16,7 +16,7 @@ export const runLimits = {
   steps: 20_000,
   signals: 20_000,
   /** The characters of all outputs, answers and signals. */
-  historyLength: 16_000_000,
+  historyLength: 16 * valueBytesMax,
   waitingClients: 1000,
   waitingParents: 20_000,
   cancels: 1000,

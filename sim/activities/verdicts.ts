@@ -99,8 +99,7 @@ export function requireUsable(trial: Trial): void {
   if (!trial.results.some((result) => result.type === "done" && result.unstorable)) return;
   // Without the definition, nothing tells which fields `output` drops.
   if (trial.run.agent?.activities === undefined) return;
-  const cause =
-    "its result and `output` disagree, or a field that `output` keeps is too long or not JSON";
+  const cause = "its result and `output` disagree, or a field that `output` keeps is not JSON";
   throw failure(trial, "returns a result that would wait for repair", cause);
 }
 

@@ -61,6 +61,7 @@ import { ownBox, peerBox, peersIn, rigGrid } from "./rig_grid.ts";
 import type { RigOptions, RigPage, RigRequest } from "./rig_types.ts";
 import { addEffects, type Effects, noEffects, type Sent, type Written } from "./rig_effects.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
+import { validateValueBytes } from "../../core/data/lengths.ts";
 
 export type { Effects, RigOptions, RigRequest, Sent, Written };
 
@@ -215,6 +216,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
    * @param options `key`: an idempotency key, which makes requests with the same key count as one.
    */
   request(from: string, message: AnyMessage, options: { readonly key?: string } = {}): RigRequest {
+    const excess = validateValueBytes(message);
+    if (excess) throw new RangeError(`Cannot ask ${message.type}, which is ${excess}`);
     this.#addPeer(from);
     const answers = this.#answers;
     const number = answers.size + 1;

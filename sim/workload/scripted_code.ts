@@ -22,6 +22,7 @@ import { placeOfThrow, type StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import type { ScriptedClient, ScriptedContext, ScriptedStep } from "./scripted_client.ts";
 import type { ScriptedTargets } from "./scripted_targets.ts";
+import { validateRequestSize } from "../../core/data/lengths.ts";
 
 /** What the code of a client waits for. The first two are resumed with the reply. */
 export type Instruction =
@@ -205,6 +206,8 @@ export class ScriptedCode {
     }
     const problem = targets.validateRequest(agent, message);
     if (problem !== undefined) this.#refuse(problem);
+    const excess = validateRequestSize(message);
+    if (excess) throw new OperationError(true, `Cannot ask ${message.type}, which is ${excess}`);
     const reply = yield* this.#await({ kind: "ask", agent, message });
     if (reply.type !== failureType) return copyJson(reply);
     const kind = targets.isQuery(agent, message.type) ? "query" : "request";

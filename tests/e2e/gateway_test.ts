@@ -111,7 +111,7 @@ async function refuseStrangers(gateway: Gateway): Promise<void> {
     [403, { ...write, headers: { origin: "https://foreign.example" } }],
     [415, { ...write, headers: { "content-type": form } }],
     [415, { ...write, headers: { "content-type": "text/plain" } }],
-    [413, { ...write, body: "x".repeat(1024 * 1024 + 1) }],
+    [413, { ...write, body: "x".repeat(4 * 1024 * 1024 + 1) }],
   ];
   for (const [wanted, init] of strangers) {
     const [status, { certain, error }] = await gateway.ask("/v1/ask", init);

@@ -247,7 +247,7 @@ browserTest(
           }).then(({ status }) => status, () => "blocked");
         const statuses = [
           await pay("traceparent"),
-          await pay("traceparent", "x".repeat(1 << 20)),
+          await pay("traceparent", "x".repeat(4 << 20)),
           await pay("x-other"),
         ];
         return [...statuses, statuses[0] === 200 && await event];

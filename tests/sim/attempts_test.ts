@@ -8,7 +8,6 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { World } from "../../sim/world/world.ts";
-import { resultLengthMax } from "../../core/activities/attempt_outcome.ts";
 import { messageDepthMax } from "../../core/data/data.ts";
 import { rig } from "../../sim/rig/rig.ts";
 import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
@@ -20,6 +19,7 @@ import { Plans, RunCourse } from "../../sim/rehearsal/change/course.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { applierName } from "../../sim/world/staging.ts";
 import { a, b, c, d, written } from "../rigs/change.ts";
+import { valueBytesMax } from "../../core/data/lengths.ts";
 
 /** Runs three activities, one after another. */
 const chain = defineAgent({
@@ -52,9 +52,11 @@ const standInOf = (link: (input: number) => unknown) =>
   });
 
 Deno.test("stand-ins and rig.finish() have the limits of a real result", () => {
+  const tooLarge =
+    "its result is too large: it has 4194305 bytes of JSON, expected at most 4194304";
   const cases: [unknown, string][] = [
-    ["x".repeat(resultLengthMax - 2), "ok"],
-    ["x".repeat(resultLengthMax - 1), "it returned 65537 characters of JSON"],
+    ["x".repeat(valueBytesMax - 2), "ok"],
+    ["x".repeat(valueBytesMax - 1), tooLarge],
     [
       JSON.parse("[".repeat(messageDepthMax + 1) + "]".repeat(messageDepthMax + 1)),
       "nested deeper",
@@ -65,7 +67,7 @@ Deno.test("stand-ins and rig.finish() have the limits of a real result", () => {
     const [played, steered] = [rig(chain, { standIn: standInOf(() => value) }), rig(chain)];
     steered.finish("link", value);
     for (const { appended, notes } of [played, steered]) {
-      assertEquals(appended[1], said === "ok" ? said : undefined);
+      assertEquals(appended[1], said === "ok" || said === tooLarge ? said : undefined);
       if (said !== "ok") assertStringIncludes(JSON.stringify(notes), said);
     }
   }

@@ -12,9 +12,13 @@ import { oneLine, portMax } from "../../../core/contract/text.ts";
 import type { Compatibility } from "../../../core/contract/compatibility.ts";
 import { unlessThrown } from "../../../core/error.ts";
 import type { AgentEntry, Target } from "../../../core/grid/grid.ts";
+import { valueBytesMax } from "../../../core/data/lengths.ts";
 
-/** The longest answer of a sandbox, in bytes: everything that its agent asks for in one step. */
-export const answerBytesMax = 16 * 1024 * 1024;
+/**
+ * The longest answer of a sandbox, in bytes: everything that its agent asks for in one step. A step
+ * may store a value, remember it as an answer and send it, and records are escaped a second time.
+ */
+export const answerBytesMax = 32 * valueBytesMax;
 
 /** How much untrusted text is shown, in characters. */
 export const textLengthMax = 4000;

@@ -5,7 +5,13 @@ import type { AnyMessage } from "../../contract/agent.ts";
 import type { SubscriberTable } from "../subscriber_table.ts";
 import type { AgentInstance } from "./instance.ts";
 import { checkedJson, copyJson, copyJsonAt, type Json, type Tally } from "../../data/data.ts";
-import { roughLength, roughLengthSafe, validateMessageBytes } from "../../data/lengths.ts";
+import {
+  largeValueEvent,
+  roughLength,
+  roughLengthSafe,
+  validateMessageBytes,
+  validateValueBytes,
+} from "../../data/lengths.ts";
 import type { DeviceOutput } from "../../contract/devices.ts";
 import type {
   Append,
@@ -40,7 +46,8 @@ import type { HostOptions } from "../options.ts";
 import type { Attempts } from "../step.ts";
 import { TraceContext } from "../../messages/trace_context.ts";
 import { readRecord } from "../records/stored_state.ts";
-import { withoutTags } from "../../contract/tags.ts";
+import { requestField, withoutTags } from "../../contract/tags.ts";
+import { isWorkflow } from "../../contract/is_workflow.ts";
 
 /** What a host has counted since it was made. */
 export interface HostCounters {
@@ -192,8 +199,8 @@ export class Effects {
   }
 
   /**
-   * See `Step.validateLength`. Mail within a process needs no link, except that an agent's mail to itself may leave its shard.
-   * The length also counts against the budget.
+   * See `Step.validateLength`. Mail within a process needs no link, and gets only a warning. An
+   * agent's mail to itself may leave its shard. The length also counts against the budget.
    */
   validateLength(
     from: AgentId,
@@ -203,10 +210,24 @@ export class Effects {
   ): string | undefined {
     this.budget?.chargeMail(length);
     if (length <= roughLengthSafe) return undefined;
+    const problem = this.#isWrapper(from, message)
+      ? validateMessageBytes(message)
+      : validateValueBytes(message);
+    if (problem === undefined) return undefined;
     const isLocal = from === to
       ? !this.options.checks && this.options.shard === undefined
       : this.host.instanceOf(to) !== undefined || this.options.isInProcess?.(to);
-    return isLocal ? undefined : validateMessageBytes(message);
+    if (!isLocal) return problem;
+    const why = `${message.type} is ${problem}. It would be refused between boxes`;
+    this.note(from, largeValueEvent, { to, why });
+  }
+
+  /** Whether Ovid has put fields of its own around the user's value in a message. */
+  #isWrapper(from: AgentId, { type, [requestField]: tag }: AnyMessage): boolean {
+    if (type.startsWith("ovid.") || tag !== undefined) return true;
+    const sender = this.host.instanceOf(from);
+    return sender !== undefined && isWorkflow(sender.definition) &&
+      (type === "run" || type.startsWith("workflow."));
   }
 
   /** Begins a step. Empties the reused batch, if there is one. */

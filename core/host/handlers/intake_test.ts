@@ -2,7 +2,7 @@ import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { rig } from "../../../sim/rig/rig.ts";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
-import { messageBytesMax } from "../../data/lengths.ts";
+import { valueBytesMax } from "../../data/lengths.ts";
 import { defineAgent } from "../../definitions/define.ts";
 
 const doubled = z.coerce.number().transform((n) => 2 * n);
@@ -58,9 +58,14 @@ Deno.test("a repetition gets its first answer after its schema has changed", () 
 Deno.test("an answer that no link could carry is an error for its caller, by its bytes", () => {
   const agent = start();
   const say = (text: string) => agent.request("ann", { type: "say", key: "a", n: 1, text }).answer;
-  const room = messageBytesMax - JSON.stringify(say("")).length;
+  const room = valueBytesMax - JSON.stringify(say("")).length;
   assertEquals(say("x".repeat(room)).type, "said");
-  for (const text of ["x".repeat(room + 1), "€".repeat(room / 2), "\0".repeat(room / 5)]) {
+  assertThrows(
+    () => say("x".repeat(valueBytesMax)),
+    RangeError,
+    "Cannot ask say, which is too large",
+  );
+  for (const text of ["x".repeat(room + 1), "€".repeat(room / 3 + 1), "\0".repeat(room / 6 + 1)]) {
     assertEquals(say(text).code, "tooLarge");
     agent.deliver("ann", { type: "plain", key: "a", id: 1, text: text + text });
     assertMatch(agent.sent.at(-1).message.why, /too large: it has \d+ bytes/);
@@ -68,7 +73,7 @@ Deno.test("an answer that no link could carry is an error for its caller, by its
 });
 
 Deno.test("a question that no link could carry throws, and is not asked for ever", () => {
-  const pass = { type: "pass", key: "a", durable: true, text: "x".repeat(messageBytesMax) };
+  const pass = { type: "pass", key: "a", durable: true, text: "x".repeat(valueBytesMax) };
   assertThrows(
     () => start().deliver("ann", pass),
     RangeError,

@@ -1,6 +1,6 @@
 // Lists the entities of an agent or a shard.
 
-import { jsonLength, lengths, validateMessageBytes } from "../../data/lengths.ts";
+import { isWithinBytes, messageBytesMax, validateValueBytes } from "../../data/lengths.ts";
 import { parseCursor } from "../../messages/cursor.ts";
 import { type EntitySummary, type Inspections, pageLimits } from "../../messages/inspection.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
@@ -125,21 +125,17 @@ function withPrefix(scan: Scan<string>, { prefix = "" }: Question): Scan<string>
   };
 }
 
-/** One answer must leave room in the message for its key and its fields, or it would block the entities behind it. */
+/** Turns an answer that is too large into a failure, so that it does not block the entities behind it. */
 function withinPage(item: EntitySummary): EntitySummary {
-  const { answer = null, ...rest } = item;
-  const length = jsonLength(answer);
-  if (length <= lengths.answer) return item;
-  const why = `the answer has ${length} characters, expected at most ${lengths.answer} in a list`;
-  return { ...rest, error: { code: "tooLarge", why } };
+  const { answer, ...rest } = item;
+  const problem = validateValueBytes(answer);
+  return problem ? { ...rest, error: { code: "tooLarge", why: `the answer is ${problem}` } } : item;
 }
 
 /** Turns an entity that no message can hold into a failure, so that its long key does not block the entities behind it. */
 function withinMessage(item: EntitySummary, { where, ask }: Question): EntitySummary {
   const { key } = item;
-  if (key.length <= placeLength) return item;
-  const fits = (part: unknown) =>
-    validateMessageBytes([part, where, ask, " ".repeat(marginBytes)]) === undefined;
+  const fits = (part: unknown) => isWithinBytes([part, where, ask], messageBytesMax - marginBytes);
   if (fits(item)) return item;
   const why = `with its key of ${key.length} characters, the entity is too large for a list`;
   return {

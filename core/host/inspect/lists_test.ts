@@ -4,6 +4,7 @@ import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { advanceList, beginList } from "../../messages/list_steps.ts";
 import { keysIn, rowKeyOf } from "../../store.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
+import { messageBytesMax, valueBytesMax } from "../../data/lengths.ts";
 
 const indexes = [
   ({ notes }) => ({ last: notes.at(-1), count: notes.length % 3 }),
@@ -239,9 +240,18 @@ Deno.test("a page of long keys ends where a message does", () => {
   assertEquals(new Set(keysOf(listAll(agent, { limit: 1000 }))).size, 300);
 });
 
+Deno.test("a list has the answers that its query would give alone", () => {
+  const agent = filled(0, indexes[0]);
+  for (const [key, length] of Object.entries({ a: -200, b: 0, c: -200 })) {
+    agent.act(key, `note:${"x".repeat(valueBytesMax + length)}`, "note:x");
+  }
+  const items = listAll(agent, { ask: { type: "get" } });
+  assertEquals(items.map(({ error }) => error?.code), [undefined, "tooLarge", undefined]);
+});
+
 Deno.test("a long key with a long answer does not block the entities behind it", () => {
   const agent = filled(0, indexes[0]);
-  agent.act("€".repeat(250_000), `note:${"€".repeat(150_000)}`, "note:x");
+  agent.act("€".repeat(250_000), `note:${"€".repeat(1_200_000)}`, "note:x");
   agent.act("\uffff", "note:x");
   const items = listAll(agent, { ask: { type: "get" } });
   assertEquals(items.map(({ error }) => error?.code), ["tooLarge", undefined]);
@@ -249,7 +259,7 @@ Deno.test("a long key with a long answer does not block the entities behind it",
 
 Deno.test("a key that fills a whole message is named in failed, and the list goes on", () => {
   const agent = filled(0, indexes[0]);
-  const keys = ["a".repeat(1_046_000), "b".repeat(1_000_000), "c"];
+  const keys = ["a".repeat(messageBytesMax - 500), "b".repeat(valueBytesMax), "c"];
   for (const key of keys) agent.act(key, "note:x");
   const progress = beginList({});
   while (progress.question) advanceList(progress, agent.inspect("list", progress.question));

@@ -100,7 +100,7 @@ export type Merged<Item> = { readonly found: Found<Item>; readonly texts: readon
  * One page of what this shard and the earlier ones have found, as far as all of them cover it, and a message can hold it.
  *
  * @param complete Is called only for the items that are within the limit, since it may run a query.
- * @param shorten Is called for an item that is longer than an answer may be.
+ * @param shorten Is called for an item that may be too large for a message.
  */
 export function mergeFound<Own, Item>(
   earlier: Found<Item> | undefined,

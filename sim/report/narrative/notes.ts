@@ -21,6 +21,7 @@ const warnings = [
   "activity.unfit",
   "activity.unusable",
   "answer.too_large",
+  "value.too_large",
   "snapshot.differs",
   "state.misfit",
   "state.nan",

@@ -20,6 +20,7 @@ import {
   isAnswerHeader,
   isHeaderValue,
   joinHeaders,
+  limitsOfPort,
   type PortRules,
   refusalOf,
   withReserve,
@@ -146,7 +147,7 @@ export class SimulatedHttp {
     const lines = Object.entries(headers).flat();
     const { headers: told, twice } = joinHeaders(lines);
     const open = { exchange, method, headers: told };
-    const problem = validateSize([path, query], lines, body) ??
+    const problem = validateSize([path, query], lines, body, port.rules) ??
       (twice === undefined ? this.#validateRoom(port, told) : httpProblems.twice(twice));
     if (problem !== undefined) {
       refuse(port, open, problem, true);
@@ -257,12 +258,13 @@ function validateSize(
   target: readonly string[],
   lines: readonly string[],
   body: string,
+  rules: PortRules,
 ): HttpProblem | undefined {
-  const { headers, headBytes, bodyBytes } = httpLimits;
+  const { headers, headBytes, bodyBytes } = limitsOfPort(httpLimits, rules);
   if ([...target, ...lines].join("").length > headBytes) return httpProblems.longHead(headBytes);
   if (lines.length > 2 * headers) return httpProblems.manyHeaders(headers);
-  const isLong = new TextEncoder().encode(body).length > bodyBytes;
-  return isLong ? httpProblems.longBody(bodyBytes) : undefined;
+  const size = new TextEncoder().encode(body).length;
+  return size > bodyBytes ? httpProblems.longBody(bodyBytes, size) : undefined;
 }
 
 /** An agent's answer as a client gets it, but for the headers that the driver adds. */
