@@ -53,7 +53,11 @@ export function judgeStep(step: Step, scope: Scope, caller: Caller): void {
   // A later step is retried while its request waits, so an operator must be able to end that wait.
   if (!definition.strict || !isFirst) report(step, { caller, type, key: scope.key });
   if (!definition.strict) return;
-  throw new TypeError(`Cannot leave ${type} with no way to an answer: ${adviceFor(step, scope)}`);
+  const error = new TypeError(
+    `Cannot leave ${type} with no way to an answer: ${adviceFor(step, scope)}`,
+  );
+  // The handler has returned, so the stack would show only Ovid's own frames.
+  throw Object.assign(error, { stack: String(error) });
 }
 
 /** Whether the step's own work or questions will run a handler. That spares most steps a search. */
