@@ -29,8 +29,23 @@ export type Data =
   | ReadonlySet<Data>
   | { readonly [key: string]: Data };
 
-/** `T` with everything in it read-only. `Json` is read-only already, and expanding it would never end. */
+/** The type of `z.json()`. @internal */
+type MutableJson = null | boolean | number | string | MutableJson[] | {
+  [key: string]: MutableJson;
+};
+
+/** The read-only form of `MutableJson`. Unlike `Json`, it has no undefined fields. @internal */
+type FrozenJson =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly FrozenJson[]
+  | { readonly [key: string]: FrozenJson };
+
+/** `T` with everything in it read-only. The types of JSON are not expanded, which would never end. */
 export type DeepReadonly<T> = Json extends T ? T
+  : [MutableJson, T] extends [T, FrozenJson | undefined] ? FrozenJson | Extract<T, undefined>
   : T extends (...args: never[]) => unknown ? never
   : T extends string | number | boolean | bigint | null | undefined | symbol ? T
   : T extends Uint8Array ? Readonly<Uint8Array>
