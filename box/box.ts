@@ -160,7 +160,7 @@ export class Box {
       links: this.#links,
       time: this.#time,
       clients: () => this.#clients,
-      mail: (peer, envelope) => this.#post.receive(peer, envelope),
+      post: () => this.#post,
       dropped,
       failed,
     });

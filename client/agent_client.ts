@@ -74,6 +74,7 @@ import type {
   ProtocolOf,
 } from "../core/messages/client_types.ts";
 import { queuedIn, reserveMsMax } from "../core/messages/deadline.ts";
+import { bulkReserveMs } from "../core/messages/bulk.ts";
 
 export type { AgentAnswer, AgentClientOptions, AgentEvent, AgentQuestion, QuestionOptions };
 
@@ -152,6 +153,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       backoff: () => isHurried() ? hurried : usual,
       linkedFrom: (first) => this.#links.usableFrom(first)[0],
       send: (place, question) => this.#send(question, place),
+      isTransferring: (place) => this.#links.all[place]?.link?.isTransferring === true,
       wake: (at) => this.#wake(at),
     };
     this.#lanes = [new Lane(this.#laneLinks)];
@@ -491,7 +493,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const now = this.#clock.now();
     question.refused++;
     this.#lanes[question.shard]?.refused(question, place, now);
-    if (isRefused(question) && question.dueAt + reserveMsMax >= question.endsAt) {
+    const reserveMs = reserveMsMax + bulkReserveMs(question.json.length, Infinity);
+    if (isRefused(question) && question.dueAt + reserveMs >= question.endsAt) {
       this.#fail(question, errorOfOverload(this.#options.agent, question));
     } else this.#wake(question.dueAt);
   }

@@ -8,11 +8,17 @@
 //                                             the same box, in case its answer was lost.
 //   the agent says that questions are queued  The box is not silent, so nothing is repeated.
 //   the agent is overloaded, and refuses one  It is repeated alone, through the same box, after a wait that grows.
+//   a large value is still in transit         Questions and answers wait behind it, so nothing is repeated.
 //   the link breaks                           All questions are repeated through the next box, at once.
 //
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
 
-import { bulkDelayMs } from "../core/data/lengths.ts";
+import {
+  bulkDelayMs,
+  bulkReserveMs,
+  largeValueLength,
+  requestDelayMs,
+} from "../core/messages/bulk.ts";
 import { type Backoff, backoffMs } from "../core/messages/retry.ts";
 import { enterWindow, leaveWindow, newWindow, windowLimits } from "../core/messages/send_window.ts";
 
@@ -53,6 +59,8 @@ export interface Links<Q> {
   linkedFrom(place: number): number | undefined;
   /** Returns whether the link has taken the question. */
   send(place: number, question: Q): boolean;
+  /** Whether the link is still sending or receiving a large value; default: never. */
+  isTransferring?(place: number): boolean;
   /** Asks for a call of {@linkcode Lane.runDue} at that time or earlier. */
   wake(at: number): void;
 }
@@ -123,12 +131,13 @@ export class Lane<Q extends Asked> {
     this.#heardAt = this.#queuedAt = now;
     // The box was only slow, so its next answer must not make the lane repeat all other questions.
     this.#probing = undefined;
-    this.#window.opensAt = now + windowLimits.stallMs;
+    this.#window.opensAt = Math.max(this.#window.opensAt, now + windowLimits.stallMs);
   }
 
   /** The agent has refused a copy of a question. Earlier questions may still be queued, so they are not overtaken. */
   refused(question: Q, place: number, now: number): void {
-    question.dueAt = now + backoffMs(this.#links.backoff(), question.sent - 1);
+    question.dueAt = now + backoffMs(this.#links.backoff(), question.sent - 1) +
+      bulkReserveMs(question.json.length, Infinity) / 2;
     this.#setAside(question);
     this.#hear(place, now);
     this.#moveIfSettled(now);
@@ -186,6 +195,10 @@ export class Lane<Q extends Asked> {
     this.#sendNew(now);
     const place = this.#place;
     if (place === undefined) return;
+    if (this.#links.isTransferring?.(place)) {
+      this.queued(place, now);
+      return wake(now + retryMs);
+    }
     const underWay = this.#questions.slice(0, this.#next).filter(({ isOpen }) => isOpen);
     for (const question of underWay) {
       if (!question.isDeferred || question.dueAt > now) continue;
@@ -193,10 +206,12 @@ export class Lane<Q extends Asked> {
     }
     const awaited = underWay.filter(({ isDeferred }) => !isDeferred);
     const late = awaited.filter(({ dueAt }) => dueAt <= now);
+    const longest = awaited.reduce((most, { json }) => Math.max(most, json.length), 0);
+    const bulkMs = Math.max(bulkDelayMs(this.#window.length), requestDelayMs(longest));
     // After an answer or a round of repetitions, the agent gets some time.
     const silentAt =
       Math.max(this.#heardAt, this.#probing?.at ?? -Infinity, this.#queuedAt + busyMs) + retryMs +
-      bulkDelayMs(this.#window.length);
+      bulkMs;
     if (now >= silentAt && late.length > 0) this.#probe(awaited, place, now);
     else {
       for (const question of late) {
@@ -226,7 +241,9 @@ export class Lane<Q extends Asked> {
   #send(question: Q, place: number, now: number): boolean {
     if (!this.#links.send(place, question)) return false;
     question.dueAt = now + backoffMs(this.#links.backoff(), question.sent++) +
-      bulkDelayMs(question.json.length);
+      requestDelayMs(question.json.length);
+    // Later questions wait behind a large value, so its time counts from now for them too.
+    if (question.json.length >= largeValueLength) this.#heardAt = now;
     this.#resume(question);
     return true;
   }

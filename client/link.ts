@@ -8,13 +8,15 @@ import type { Json } from "../core/data/data.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
 import type { AgentId } from "../core/id.ts";
 import { lineBytesMax } from "../core/data/lengths.ts";
+import { requestTagOf } from "../core/contract/tags.ts";
+import { failureOf, failureSender } from "../core/messages/failure.ts";
 import type { Random } from "../core/random.ts";
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
 import { dialFromFreePort, keepDialling } from "../transport/dial.ts";
 import { Link } from "../transport/mesh/link.ts";
 import { pause } from "../transport/pause.ts";
 import type { Connection, Transport } from "../transport/transport.ts";
-import { formatFrame, FrameReader, wireVersion } from "../transport/wire.ts";
+import { formatFrame, FrameReader, parseFrame, wireVersion } from "../transport/wire.ts";
 import { messageOf } from "../core/error.ts";
 import { isRefused } from "../transport/address.ts";
 
@@ -86,6 +88,7 @@ export class ClientLink {
   #link: Link | undefined;
   /** Whether the box answers pings. One that does not may stay silent when it has nothing to send. */
   #answersPings = false;
+  #wasGreeted = false;
   #missedGreetings = 0;
 
   constructor(options: ClientLinkOptions) {
@@ -111,12 +114,36 @@ export class ClientLink {
 
   /** Sends mail, if there is a link. */
   send(envelope: Envelope): void {
-    this.#link?.send(formatFrame({ kind: "mail", envelope }, "grid"));
+    if (this.#link !== undefined) this.sendLine(formatFrame({ kind: "mail", envelope }, "grid"));
   }
 
-  /** Sends a line of mail. Returns whether there is a link, and room in its queue. */
+  /** Whether a large value is still being sent or received. */
+  get isTransferring(): boolean {
+    return this.#link?.isTransferring === true;
+  }
+
+  /**
+   * Sends a line of mail. Returns whether there is a link, and room in its queue. A line that is
+   * too long for the box is answered with a failure, as if the box had refused it.
+   */
   sendLine(line: string): boolean {
-    return this.#link !== undefined && this.#link.send(line) === undefined;
+    if (this.#link === undefined) return false;
+    const refusal = this.#link.send(line);
+    if (refusal !== "the line is too long") return refusal === undefined;
+    // Until the box has greeted, its limit is unknown.
+    if (!this.#wasGreeted) return false;
+    this.#refuse(line, this.#link.describeExcess(line, `box ${this.#options.address}`));
+    return true;
+  }
+
+  #refuse(line: string, why: string): void {
+    const frame = parseFrame(line.slice(line.indexOf("\n") + 1), "grid");
+    if (frame.kind !== "mail") return;
+    const { from, to, message: question } = frame.envelope;
+    const failure = failureOf(requestTagOf(question)?.[0] ?? question.id, `the request is ${why}`);
+    const message = { ...failure, code: "invalid" };
+    // The sender must count this copy before it learns of its failure.
+    queueMicrotask(() => this.#options.receive({ from: failureSender(to), to: from, message }));
   }
 
   async close(): Promise<void> {
@@ -130,7 +157,7 @@ export class ClientLink {
     if (this.#end.signal.aborted) return connection.close();
     const ping = formatFrame({ kind: "ping", box: client }, "grid");
     const frames = new FrameReader("grid");
-    let wasGreeted = false;
+    this.#wasGreeted = false;
     let wasRefused = false;
     let unanswered = 0;
     let timer: ClockTimer | undefined;
@@ -138,8 +165,9 @@ export class ClientLink {
     const watch = () => {
       const most = pings * 2 ** Math.min(this.#missedGreetings, doublingsMax);
       // Counts pings, not time: a program that was held up reads what has arrived before the next check.
-      if (unanswered++ >= most && (this.#answersPings || !wasGreeted)) {
-        if (!wasGreeted) this.#missedGreetings++;
+      if (link.isPeerBusy) unanswered = 0;
+      if (unanswered++ >= most && (this.#answersPings || !this.#wasGreeted)) {
+        if (!this.#wasGreeted) this.#missedGreetings++;
         return link.close(`it has been silent for ${most * pingMs} ms`);
       }
       link.beat(ping);
@@ -149,7 +177,7 @@ export class ClientLink {
       lines: (lines) => {
         unanswered = 0;
         for (const line of lines) {
-          if (!wasGreeted && line.startsWith("HTTP/")) {
+          if (!this.#wasGreeted && line.startsWith("HTTP/")) {
             return link.close(
               "it speaks HTTP; use the address of a box, not the port of a gateway",
             );
@@ -159,7 +187,8 @@ export class ClientLink {
             const { refused } = frame.hello;
             wasRefused = typeof refused === "string";
             if (typeof refused === "string") return link.close(refused);
-            wasGreeted = true;
+            this.#wasGreeted = true;
+            link.identified(frame.hello.lineBytes);
             this.#missedGreetings = 0;
             up(frame.hello["box"], frame.hello);
           } else if (frame.kind === "ping") this.#answersPings = true;
@@ -172,9 +201,8 @@ export class ClientLink {
       closed: (reason) => down(reason, wasRefused ? "refused" : "lost"),
     }, clock);
     this.#link = link;
-    link.send(
-      formatFrame({ kind: "hello", hello: { ...hello, ovid: wireVersion, client } }, "grid"),
-    );
+    const greeting = { ...hello, ovid: wireVersion, client, lineBytes: lineBytesMax };
+    link.send(formatFrame({ kind: "hello", hello: greeting }, "grid"));
     link.send(ping);
     timer = clock.startTimer(pingMs, watch);
     await link.run();

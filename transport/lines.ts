@@ -28,7 +28,8 @@ const nothing = new Uint8Array(0);
  * ```
  */
 export class LineDecoder {
-  readonly #lineBytesMax: number;
+  /** The longest line, in bytes. */
+  lineBytesMax: number;
   // The beginning of the incomplete line. Its buffer doubles, so that many small pieces of one long line cost no more
   // than one large piece.
   #kept = nothing;
@@ -39,7 +40,12 @@ export class LineDecoder {
   #last: Lines = { lines: [], problem: undefined };
 
   constructor(lineBytesMax: number = lineBytesMaxDefault) {
-    this.#lineBytesMax = lineBytesMax;
+    this.lineBytesMax = lineBytesMax;
+  }
+
+  /** How many bytes of an incomplete line have arrived. */
+  get keptBytes(): number {
+    return this.#keptBytes;
   }
 
   /** Whether the input so far ends inside a line. */
@@ -87,11 +93,11 @@ export class LineDecoder {
   #keep(bytes: Uint8Array): void {
     if (this.#problem !== undefined || bytes.length === 0) return;
     const total = this.#keptBytes + bytes.length;
-    if (total > this.#lineBytesMax) return this.#failLong();
+    if (total > this.lineBytesMax) return this.#failLong();
     if (total > this.#kept.length) {
       const larger = new Uint8Array(Math.max(total, keptBytesMin, 2 * this.#kept.length));
       assert(
-        larger.length <= Math.max(keptBytesMin, 2 * this.#lineBytesMax),
+        larger.length <= Math.max(keptBytesMin, 2 * this.lineBytesMax),
         "the buffer of a line is bounded",
       );
       larger.set(this.#kept.subarray(0, this.#keptBytes));
@@ -109,7 +115,7 @@ export class LineDecoder {
   // Decodes whole lines, the last one without its line feed, so no character is cut in two.
   #decode(bytes: Uint8Array, lines: string[]): void {
     if (this.#problem !== undefined) return;
-    if (bytes.length > this.#lineBytesMax) return this.#decodeEach(bytes, lines);
+    if (bytes.length > this.lineBytesMax) return this.#decodeEach(bytes, lines);
     const text = decodeUtf8(bytes);
     if (text === undefined) return this.#decodeEach(bytes, lines);
     const first = lines.length;
@@ -124,7 +130,7 @@ export class LineDecoder {
     for (let start = 0; start <= bytes.length;) {
       const found = bytes.indexOf(lineFeed, start);
       const end = found < 0 ? bytes.length : found;
-      if (end - start > this.#lineBytesMax) return this.#failLong();
+      if (end - start > this.lineBytesMax) return this.#failLong();
       const line = decodeUtf8(bytes.subarray(start, end));
       if (line === undefined) return this.#fail("a line is not UTF-8 text");
       lines.push(withoutReturn(line));
@@ -133,7 +139,7 @@ export class LineDecoder {
   }
 
   #failLong(): void {
-    this.#fail(`a line is longer than ${this.#lineBytesMax} bytes`);
+    this.#fail(`a line is longer than ${this.lineBytesMax} bytes`);
   }
 
   #fail(problem: string): void {

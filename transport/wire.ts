@@ -4,6 +4,7 @@
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { type Json, parseJson } from "../core/data/data.ts";
+import { fieldsOf } from "../core/data/record.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
 import { resultType } from "../core/messages/inspection.ts";
 import { type AgentId, isToken } from "../core/id.ts";
@@ -52,6 +53,12 @@ export function validateWireVersion(theirs: unknown, ours = wireVersion): string
   if (typeof theirs !== "number" || Math.abs(theirs - ours) <= 1) return undefined;
   const between = theirs > ours ? theirs - 1 : ours - 1;
   return `peer speaks version ${theirs} of the wire, and this box version ${ours}: upgrade by version ${between} first`;
+}
+
+/** The message that a proxy or an executor has wrapped in this one, or else this one. */
+export function payloadOf(message: AnyMessage): AnyMessage {
+  const isWrapper = message.type === "ovid.mail" || message.type === "ovid.hand";
+  return isWrapper ? fieldsOf(message.message) as AnyMessage : message;
 }
 
 /** Whether a line is the first of an HTTP request. Its sender must not get to send another line. */

@@ -10,7 +10,8 @@ import { assert } from "../../core/error.ts";
 import { type FailureCode, failureType, readFailure } from "../../core/messages/failure.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
-import { bulkDelayMs, roughLength, validateMessageBytes } from "../../core/data/lengths.ts";
+import { roughLength, validateMessageBytes } from "../../core/data/lengths.ts";
+import { bulkReserveMs, requestDelayMs } from "../../core/messages/bulk.ts";
 import {
   backoffMs,
   clientRetryMs,
@@ -205,11 +206,15 @@ function sendReport({ sessions }: Gateway, ctx: GatewayContext, receipt: AnyMess
 /** Repeats the calls that are late, and ends those whose time is over. */
 export function lookAtCalls(state: Gateway, ctx: GatewayContext): void {
   for (const call of state.calls.values()) {
-    if (call.endsAt <= ctx.now) endCall(state, ctx, call, timeoutAnswer(call));
+    if (isOutOfTime(call, ctx)) endCall(state, ctx, call, timeoutAnswer(call));
     else if (call.repeatAt <= ctx.now) offerCopy(state, ctx, call);
   }
   state.isLooking = state.calls.size > 0;
   if (state.isLooking) ctx.setTimer("look", lookMs);
+}
+
+function isOutOfTime({ sent, length, endsAt }: Call, { now, attrs }: GatewayContext): boolean {
+  return endsAt <= now + (sent === 0 ? bulkReserveMs(length, attrs.timeoutMs) : 0);
 }
 
 /** The HTTP client has gone. A copy that is on its way may still take effect. */
@@ -249,7 +254,7 @@ function offerCopy(state: Gateway, ctx: GatewayContext, call: Call): void {
 
 function sendWaiting(state: Gateway, ctx: GatewayContext, large: LargeCalls): void {
   for (const call of large.waiting) {
-    if (call.endsAt <= ctx.now) continue;
+    if (isOutOfTime(call, ctx)) continue;
     const weight = Math.ceil((shardingOf(call.agent, ctx)?.into ?? 1) / windowsMax);
     if (!enterWindow(large.window, call.number, weight * call.length, ctx.now)) return;
     large.waiting.delete(call);
@@ -258,7 +263,7 @@ function sendWaiting(state: Gateway, ctx: GatewayContext, large: LargeCalls): vo
 }
 
 function sendCopy(state: Gateway, ctx: GatewayContext, call: Call): void {
-  call.repeatAt = ctx.now + backoffMs(backoff, call.sent++) + bulkDelayMs(call.length);
+  call.repeatAt = ctx.now + backoffMs(backoff, call.sent++) + requestDelayMs(call.length);
   const { tracing } = internalsOf(ctx);
   const previous = tracing.enter(call.trace);
   internalsOf(ctx).sendUnchecked(call.agent, copyOf(state, ctx, call));
@@ -324,7 +329,7 @@ function noteQueued(
 ): void {
   for (const call of sessions.get(from)?.open.values() ?? []) {
     if (call.number < first || call.number > last) continue;
-    call.repeatAt = Math.max(call.repeatAt, now + queuedMs);
+    call.repeatAt = Math.max(call.repeatAt, now + Math.max(queuedMs, requestDelayMs(call.length)));
     call.wasQueued = true;
     patience.getOrInsertComputed(from, newPatience);
   }

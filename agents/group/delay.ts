@@ -8,7 +8,8 @@
 // Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996, section 9.1). The silence of
 // a leader that has crashed never ends, so a crash does not make the next failover slower.
 
-import { bulkDelayMs, roughLength } from "../../core/data/lengths.ts";
+import { roughLength } from "../../core/data/lengths.ts";
+import { bulkDelayMs } from "../../core/messages/bulk.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Step } from "./step.ts";
 

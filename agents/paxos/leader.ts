@@ -3,7 +3,8 @@
 // at once, and each can hold many commands.
 
 import { passTo } from "../../core/host/handlers/context.ts";
-import { bulkDelayMs, roughLength } from "../../core/data/lengths.ts";
+import { roughLength } from "../../core/data/lengths.ts";
+import { bulkDelayMs } from "../../core/messages/bulk.ts";
 import type { AgentId } from "../../core/id.ts";
 import { beginPatience } from "../group/leader/leader.ts";
 import { leaseStamp, promisedMs, takeGrant } from "../group/lease.ts";

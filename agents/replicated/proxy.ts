@@ -12,12 +12,14 @@ import type { KnownExecutor } from "../../core/grid/proxies.ts";
 import { eventProtocol, type Subscribe, subscribeType } from "../../core/messages/events.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import type { AgentId } from "../../core/id.ts";
-import { jsonLength, roughLength } from "../../core/data/lengths.ts";
+import { jsonLength, oldLineBytesMax, roughLength } from "../../core/data/lengths.ts";
 import { groupOf, partType, shardIn } from "../../core/grid/parts.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { scaledIntervalMs, scaledMs } from "../../core/grid/timing.ts";
 import { askingShardOf, receiptType, requestTagOf } from "../../core/contract/tags.ts";
 import { deadlineIn, withDeadline } from "../../core/messages/deadline.ts";
+import { largeValueLength } from "../../core/messages/bulk.ts";
+import { failureTo } from "../../core/host/requests/requests.ts";
 import { agentIdAttr } from "../ids.ts";
 import { setNewest } from "../maps.ts";
 import { proxyProtocol } from "./protocol.ts";
@@ -32,7 +34,7 @@ import { withTrace } from "./with_trace.ts";
 /** How many messages wait until it is known who runs the agent. */
 const heldMax = 20_000;
 
-/** How many held messages may have any length. Further ones, and all requests, count towards `extraLengthMax`. */
+/** How many held messages may have up to 1 MiB. Further or longer ones, and all requests, count towards `extraLengthMax`. */
 const heldMin = 1000;
 const extraLengthMax = 16 << 20;
 
@@ -401,14 +403,24 @@ function holdMail(proxy: ShardProxy, mail: Mail, ctx: ProxyContext): void {
   }
   if (proxy.held.length >= heldMax) return;
   const isLate = proxy.held.length >= heldMin;
-  if (isLate || requestTagOf(mail.message) !== undefined) {
-    proxy.extraLength += (isLate ? jsonLength : roughLength)(mail.message);
+  const length = (isLate ? jsonLength : roughLength)(mail.message);
+  const isLarge = length >= largeValueLength &&
+    deadlineIn(requestTagOf(mail.message)) !== undefined;
+  if (isLate || length > oldLineBytesMax || requestTagOf(mail.message) !== undefined) {
+    // A large value leaves room for short requests, and its caller need not wait for a timeout.
+    if (isLarge && proxy.extraLength >= extraLengthMax / 2) return refuseHeld(mail, ctx);
+    proxy.extraLength += length;
     if (proxy.extraLength > extraLengthMax) return;
   }
   const place = proxy.held.findLastIndex(({ number }) => number < mail.number) + 1;
   const deadline = deadlineIn(requestTagOf(mail.message));
   proxy.held.splice(place, 0, deadline ? { endsAt: ctx.now + deadline.leftMs, ...mail } : mail);
   assert(proxy.held.length <= heldMax, "the mail that waits at a proxy is bounded");
+}
+
+function refuseHeld({ from, message }: Mail, ctx: ProxyContext): void {
+  const caller = { number: requestTagOf(message)?.[0] };
+  passTo(ctx, from, failureTo(caller, "it is overloaded; try again later", { code: "overloaded" }));
 }
 
 /**

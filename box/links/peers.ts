@@ -1,7 +1,7 @@
 // The other boxes as one box sees them: its links to them, and which of them it considers alive.
 
+import { lineBytesMax } from "../../core/data/lengths.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { Envelope } from "../../core/messages/envelope.ts";
 import { type Answer, Membership } from "../../core/messages/membership.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { Mesh } from "../../transport/mesh/mesh.ts";
@@ -12,6 +12,7 @@ import type { Garbage } from "../garbage.ts";
 import type { Lineage } from "./lineage.ts";
 import type { LinksAwaited } from "./links_awaited.ts";
 import { linksOf, type Network } from "./network.ts";
+import type { Post } from "./post.ts";
 import { wholeGridOf } from "../regrid.ts";
 import type { TimeOfDay } from "../time_of_day.ts";
 
@@ -25,7 +26,7 @@ export interface PeersOptions {
   readonly links: LinksAwaited;
   readonly time: TimeOfDay;
   readonly clients: () => Clients;
-  readonly mail: (peer: BoxId, envelope: Envelope) => void;
+  readonly post: () => Post;
   /** Logs that something was dropped, which may happen often. */
   readonly dropped: (text: string) => void;
   /** Ends the box. */
@@ -59,6 +60,8 @@ export class Peers {
         ...version && { version },
         spans: true, // It takes mail that names its span.
         flowControl: true,
+        fragments: true,
+        lineBytes: lineBytesMax,
         ...this.#parts.lineage.origin.hello,
       },
       greeting: () => ({ ...this.#parts.lineage.hello, ...stageDriver?.greeting }),
@@ -74,8 +77,10 @@ export class Peers {
         down: (peer, reason) => this.#onDown(peer, reason),
         time: (peer, wallNow) => this.#parts.time.heard(peer, wallNow),
         mail: (peer, envelope) => {
-          if (!limiter?.receive(peer, envelope)) this.#parts.mail(peer, envelope);
+          if (!limiter?.receive(peer, envelope)) this.#parts.post().receive(peer, envelope);
         },
+        tooLong: (envelope, why) => this.#parts.post().failTooLong(envelope, why),
+        noRoom: (envelope) => this.#parts.post().failNoRoom(envelope),
         broadcast: (peer, text) => this.#onBroadcast(peer, text),
         clientCame: (client, caller) => this.#parts.clients().admit(client, caller),
         clientMail: (client, envelope) => this.#parts.clients().hear(client, envelope),
@@ -114,6 +119,7 @@ export class Peers {
     const { ping, drop, nextAt } = this.#membership.tick(
       this.#parts.time.machineNow,
       !this.#parts.garbage.wasActive,
+      (peer) => this.mesh.isBusy(peer),
     );
     for (const peer of drop) this.mesh.drop(peer, "it has been silent for too long");
     if (ping.length > 0) this.mesh.ping(ping);

@@ -14,10 +14,15 @@ import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { ClientTable } from "./client_table.ts";
 import type { Lineage } from "./lineage.ts";
+import { failureOfLength, failureOfRoom } from "./undeliverable.ts";
+import { roughLength } from "../../core/data/lengths.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 
 /** How many early messages wait; further ones push out the oldest. */
 export const earlyMailMax = 256;
+
+/** How many characters the early messages may have together. */
+const earlyLengthMax = 32 << 20;
 
 /** How long an early message waits. */
 export const earlyMsMax = 2000;
@@ -44,7 +49,12 @@ export class Post {
   readonly #parts: PostParts;
   readonly #late: LateMail;
   #grid: Grid;
-  #early: { readonly peer: BoxId; readonly envelope: Envelope; readonly at: number }[] = [];
+  #early: {
+    readonly peer: BoxId;
+    readonly envelope: Envelope;
+    readonly at: number;
+    readonly length: number;
+  }[] = [];
 
   constructor(parts: PostParts, grid: Grid) {
     this.#parts = parts;
@@ -73,6 +83,19 @@ export class Post {
     if (outcome !== "sent" && debug) log?.debug(`mail.${outcome} ${from} -> ${to} ${message.type}`);
   }
 
+  /** Tells the caller that its question, or the answer to it, is too long for a link. */
+  failTooLong(envelope: Envelope, why: string): void {
+    const { box, clientTable } = this.#parts;
+    const failure = failureOfLength(envelope, why, (id) => clientTable.has(id));
+    if (failure !== undefined) this.send({ ...failure, box });
+  }
+
+  /** Tells the caller that a link has no room for its request. */
+  failNoRoom(envelope: Envelope): void {
+    const failure = failureOfRoom(envelope);
+    if (failure !== undefined) this.#parts.deliver(failure);
+  }
+
   /** Whether the link that leads to an agent or a client has much to write. */
   isCongested(receiver: AgentId): boolean {
     const { mesh } = this.#parts;
@@ -83,15 +106,10 @@ export class Post {
 
   /** Takes what has come by the link to `peer`. */
   receive(peer: BoxId, envelope: Envelope): void {
-    const { lineage, stageDriver, clock, deliver, dropped, failed } = this.#parts;
+    const { lineage, stageDriver, deliver, dropped, failed } = this.#parts;
     if (lineage.objections.has(peer) || this.#late.isLate(peer, envelope)) return;
     if (!this.#fits(peer, envelope)) {
-      if (stageDriver?.isUnsettled) {
-        if (this.#early.push({ peer, envelope, at: clock.now() }) > earlyMailMax) {
-          this.#early.shift();
-        }
-        return;
-      }
+      if (stageDriver?.isUnsettled) return this.#holdEarly(peer, envelope);
       const { from } = envelope;
       // A link may only carry mail from agents that live on its own box.
       if (this.#grid.agents.get(from)?.box !== peer) {
@@ -105,6 +123,20 @@ export class Post {
       return failed(error);
     }
     deliver(envelope);
+  }
+
+  #holdEarly(peer: BoxId, envelope: Envelope): void {
+    const early = this.#early;
+    early.push({
+      peer,
+      envelope,
+      at: this.#parts.clock.now(),
+      length: roughLength(envelope.message),
+    });
+    let length = early.reduce((sum, each) => sum + each.length, 0);
+    while (early.length > earlyMailMax || length > earlyLengthMax) {
+      length -= early.shift()?.length ?? 0;
+    }
   }
 
   /** Goes by another grid from now on, and delivers the mail that has waited for it. */

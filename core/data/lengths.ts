@@ -130,14 +130,6 @@ export function roughLength(value: unknown): number {
   return Math.ceil((room - roomAfter(value, room, 2 * messageDepthMax)) / 6);
 }
 
-/**
- * How much longer than usual a busy box may take to carry and sync this many characters. A sender that repeated them
- * sooner would only slow it further.
- */
-export function bulkDelayMs(length: number): number {
-  return length < 32_768 ? 0 : Math.min(500, Math.floor(length / 500));
-}
-
 /** At least how many bytes are left after a value, without encoding it. An escaped character takes six. */
 function roomAfter(value: unknown, room: number, depth: number): number {
   if (typeof value === "string") return room - 6 * value.length - 3;

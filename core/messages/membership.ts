@@ -86,8 +86,11 @@ export class Membership {
     this.#silent.delete(peer);
   }
 
-  /** What is due now. Set `isIdle` if nothing but heartbeats happened since the last tick. */
-  tick(now: number, isIdle = false): Upkeep {
+  /**
+   * What is due now. Set `isIdle` if nothing but heartbeats happened since the last tick. A silent
+   * peer keeps its link while `isBusy` holds for it, though it does not count as alive.
+   */
+  tick(now: number, isIdle = false, isBusy?: (peer: BoxId) => boolean): Upkeep {
     const drop: BoxId[] = [];
     let nextAt = Infinity;
     for (const [peer, heardAt] of this.#heardAt) {
@@ -98,7 +101,7 @@ export class Membership {
         nextAt = Math.min(nextAt, lookFrom);
         continue;
       }
-      const looks = (this.#silent.get(peer) ?? 0) + 1;
+      const looks = isBusy?.(peer) ? 0 : (this.#silent.get(peer) ?? 0) + 1;
       this.#silent.set(peer, looks);
       if (looks >= looksMin && now >= silentAt) drop.push(peer);
       else nextAt = Math.min(nextAt, Math.max(now + lookMs, looks + 1 < looksMin ? 0 : silentAt));

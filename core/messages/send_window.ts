@@ -1,6 +1,8 @@
 // Limits the large requests that a client or a gateway has under way to one agent. The rest wait with their sender, where
 // they are not copied, repeated or dropped by a full link.
 
+import { requestDelayMs } from "./bulk.ts";
+
 export const windowLimits = {
   /** Shorter requests do not count, in characters. */
   largeLength: 8192,
@@ -38,7 +40,7 @@ export function enterWindow(
   }
   window.lengths.set(number, length);
   window.length += length;
-  window.opensAt = now + windowLimits.stallMs;
+  window.opensAt = now + Math.max(windowLimits.stallMs, requestDelayMs(length));
   return true;
 }
 

@@ -3,17 +3,23 @@
 //
 // Lines leave in order until the link is congested. Ordinary lines then wait, and urgent ones overtake them. The system's
 // buffers hold megabytes, where nothing can overtake, so two boxes also tell each other how much they have read.
+//
+// A link begins with the line limit of 0.3.0 in both directions. The peer's hello raises it.
 
+import { oldLineBytesMax } from "../../core/data/lengths.ts";
+import { largeValueLength } from "../../core/messages/bulk.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { Backlog, type Share } from "./backlog.ts";
 import type { Clock, ClockTimer } from "../clock.ts";
 import { blockCharacters, LineQueue } from "./line_queue.ts";
 import { LineDecoder } from "../lines.ts";
+import { fragmentsOf, Reassembly } from "./fragments.ts";
+import type { LongReads } from "./long_reads.ts";
 import type { Pace } from "./read_pacer.ts";
 import type { Connection } from "../transport.ts";
 
 export interface LinkLimits {
-  /** The longest line, in bytes, sent or received. */
+  /** The longest line, in bytes, sent or received, once the peer has said hello. */
   readonly lineBytesMax: number;
   /**
    * How many characters may wait to be written. When the queue is full, the newest line is refused, so accepted lines
@@ -40,6 +46,12 @@ export type LinkRefusal = "the queue is full" | "the line is too long" | "the li
 export const windowBytes = 512 << 10;
 const acknowledgedEveryBytes = windowBytes / 4;
 
+/** How long a peer may be silent after it has sent or received a long line, and how long that holds. */
+export const bulkGrace = { silenceMs: 5000, forMs: 10_000 } as const;
+
+/** How often a link that waits to read a long line checks for its turn. */
+const turnMs = 10;
+
 // Three records of TLS. Each write costs Deno's TLS much, and a larger one takes several slow steps; TCP does not care.
 const writeBytes = 3 << 14;
 // Up to this length, a text is encoded here; the encoder is faster for longer ones.
@@ -56,6 +68,8 @@ export class Link {
   readonly remote: string;
   /** Set if the reader takes turns with others. */
   pace: Pace | undefined;
+  /** Set if the reader shares a limit on long lines with others. */
+  longReads: LongReads | undefined;
   readonly #connection: Connection;
   readonly #limits: LinkLimits;
   readonly #events: LinkEvents;
@@ -65,6 +79,17 @@ export class Link {
   #heardAt: number;
   #bytesIn = 0;
   #bytesOut = 0;
+  readonly #decoder: LineDecoder;
+  /** The longest line that the peer reads, in bytes. */
+  #peerBytesMax: number;
+  /** Set if long lines travel in fragments. */
+  #reassembly: Reassembly | undefined;
+  /** When a long line was last under way, in either direction. */
+  #bulkAt = -Infinity;
+  /** The long lines in the queue that need no second copy, each with the value of `#written` at its end. */
+  #repeatable: { readonly line: string; readonly end: number }[] = [];
+  /** How many characters have left the queue. */
+  #written = 0;
 
   /** The lines whose order is settled. */
   readonly #ready = new LineQueue();
@@ -94,6 +119,8 @@ export class Link {
     this.#events = events;
     this.#clock = clock;
     this.#heardAt = clock.now();
+    this.#peerBytesMax = Math.min(limits.lineBytesMax, oldLineBytesMax);
+    this.#decoder = new LineDecoder(this.#peerBytesMax);
     this.#backlog = limits.backlog ?? new Backlog();
     this.#share = this.#backlog.join(() => this.#dropNewest());
   }
@@ -105,6 +132,22 @@ export class Link {
   /** Milliseconds since anything arrived, or since the link began. */
   get silentMs(): number {
     return this.#clock.now() - Math.max(this.#heardAt, this.#connection.aliveAt ?? 0);
+  }
+
+  /** Whether the peer's silence may be due to its work on a large value. */
+  get isPeerBusy(): boolean {
+    return this.#clock.now() - this.#bulkAt < bulkGrace.forMs &&
+      this.silentMs < bulkGrace.silenceMs;
+  }
+
+  /** Whether a long line has begun to arrive, and is incomplete. */
+  get isReadingBulk(): boolean {
+    return this.#decoder.keptBytes >= blockCharacters;
+  }
+
+  /** Whether a large value is still being sent or received. */
+  get isTransferring(): boolean {
+    return this.isReadingBulk || this.#share.size >= largeValueLength;
   }
 
   get queuedCharacters(): number {
@@ -127,6 +170,28 @@ export class Link {
     await this.#writer;
   }
 
+  /** The peer has identified itself, with this `lineBytes` in its hello. It may send long lines now. */
+  identified(lineBytes: unknown): void {
+    const { lineBytesMax } = this.#limits;
+    this.#decoder.lineBytesMax = lineBytesMax;
+    if (typeof lineBytes !== "number") return;
+    this.#peerBytesMax = Math.min(lineBytesMax, Math.max(lineBytes, oldLineBytesMax));
+  }
+
+  /** Sends long ordinary lines in fragments from now on. The peer must do the same. */
+  useFragments(): void {
+    this.#reassembly = new Reassembly();
+  }
+
+  /** Why `line` is too long for the peer, as in "the answer is ...". */
+  describeExcess(line: string, peer: string): string {
+    const remedy = this.#peerBytesMax < this.#limits.lineBytesMax
+      ? `upgrade ${peer} to Ovid 0.4.0 or later`
+      : "send it in parts";
+    const bytes = encoder.encode(line).length;
+    return `too large for ${peer}: it has ${bytes} bytes, expected at most ${this.#peerBytesMax}; ${remedy}`;
+  }
+
   /** Turns on flow control. The peer must do the same, and pass the number in each such line to `acknowledged`. */
   controlFlow(formatAcknowledgement: (bytesIn: number) => string): void {
     this.#formatAcknowledgement = formatAcknowledgement;
@@ -143,20 +208,34 @@ export class Link {
   send(line: string, isUrgent = false): LinkRefusal | undefined {
     if (this.#closed) return "the link is closed";
     // A character takes at most three bytes, so most lines need no exact count.
-    const { lineBytesMax, queueCharactersMax } = this.#limits;
-    if (3 * line.length > lineBytesMax && encoder.encode(line).length > lineBytesMax) {
+    if (3 * line.length > this.#peerBytesMax && encoder.encode(line).length > this.#peerBytesMax) {
       return "the line is too long";
     }
     const ahead = isUrgent ? this.#ready.characters : this.queuedCharacters;
-    if (ahead + line.length >= queueCharactersMax) return "the queue is full";
-    while (!this.#backlog.reserve(this.#share, line.length + 1)) {
+    if (ahead + line.length >= this.#limits.queueCharactersMax) return "the queue is full";
+    const isCut = line.length >= largeValueLength && !isUrgent && this.#reassembly !== undefined;
+    const fragments = isCut ? fragmentsOf(line) : undefined;
+    const length = fragments?.reduce((sum, each) => sum + each.length, 0) ?? line.length + 1;
+    while (!this.#backlog.reserve(this.#share, length)) {
       if (!isUrgent || this.#waiting.characters === 0) return "the queue is full";
       this.#dropNewest();
     }
     const mustWait = !isUrgent && (this.#waiting.characters > 0 || !this.#hasRoom);
-    (mustWait ? this.#waiting : this.#ready).push(line);
+    if (fragments === undefined) (mustWait ? this.#waiting : this.#ready).push(line);
+    else for (const fragment of fragments) this.#waiting.pushBlock(fragment);
+    if (length >= blockCharacters) this.#bulkAt = this.#clock.now();
     this.#wake();
     return undefined;
+  }
+
+  /** Like `send` for an ordinary line, but does nothing while an equal line is in the queue. */
+  sendOnce(line: string): LinkRefusal | undefined {
+    if (this.#repeatable.some((queued) => queued.line === line)) return undefined;
+    const refusal = this.send(line);
+    if (refusal === undefined) {
+      this.#repeatable.push({ line, end: this.#written + this.#share.size });
+    }
+    return refusal;
   }
 
   /** Sends a heartbeat ahead of the queue. Replaces one that has not left yet. */
@@ -174,6 +253,8 @@ export class Link {
     this.#acknowledgementTimer?.stop();
     this.#ready.clear();
     this.#waiting.clear();
+    this.#repeatable = [];
+    this.longReads?.leave(this);
     this.#backlog.leave(this.#share);
     this.#events.closed(reason);
   }
@@ -188,7 +269,7 @@ export class Link {
   }
 
   async #read(): Promise<void> {
-    const decoder = new LineDecoder(this.#limits.lineBytesMax);
+    const decoder = this.#decoder;
     while (!this.#closed) {
       let bytes: Uint8Array | undefined;
       try {
@@ -205,13 +286,36 @@ export class Link {
       const turn = this.pace?.(bytes.length);
       if (turn !== undefined) await turn;
       if (this.#closed) return;
+      const arrivedBytes = decoder.keptBytes + bytes.length;
       const { lines, problem } = decoder.push(bytes);
-      this.#events.lines(lines);
+      this.#deliver(lines);
       if (problem !== undefined) return this.close(problem);
+      if (arrivedBytes > blockCharacters) await this.#admitBulk(lines);
       if (this.#bytesIn - this.#acknowledgedIn >= acknowledgedEveryBytes) this.#acknowledgeSoon();
       // What these lines have caused is written in the second microtask from now. The next read would hold it up.
       await undefined;
       await undefined;
+    }
+  }
+
+  #deliver(lines: readonly string[]): void {
+    this.#events.lines(this.#reassembly?.push(lines) ?? lines);
+    const length = this.#reassembly?.length ?? 0;
+    if (length === 0) return;
+    this.#bulkAt = this.#heardAt;
+    const { lineBytesMax } = this.#limits;
+    if (length > lineBytesMax) this.close(`a line is longer than ${lineBytesMax} bytes`);
+  }
+
+  // Resolves when the link may read on. `lines` are those that the last read has completed.
+  async #admitBulk([first]: readonly string[]): Promise<void> {
+    if (first !== undefined) this.longReads?.leave(this);
+    if (first === undefined || first.length >= blockCharacters) this.#bulkAt = this.#heardAt;
+    if (this.#decoder.keptBytes <= oldLineBytesMax) return;
+    while (!this.#closed && this.longReads?.enter(this) === false) {
+      await new Promise<void>((resume) => this.#clock.startTimer(turnMs, resume));
+      // The peer is not silent: this end does not read.
+      this.#heardAt = this.#bulkAt = this.#clock.now();
     }
   }
 
@@ -256,6 +360,8 @@ export class Link {
         }
         await this.#writeText(block);
         this.#backlog.release(this.#share, block.length);
+        this.#written += block.length;
+        while ((this.#repeatable[0]?.end ?? Infinity) <= this.#written) this.#repeatable.shift();
       }
     } catch (error) {
       this.close(`writing failed: ${messageOf(error)}`);
@@ -302,6 +408,7 @@ export class Link {
     const block = this.#waiting.pop() ?? this.#ready.pop();
     if (block === undefined) return this.close("it does not read, and other readers need the room");
     this.#backlog.release(this.#share, block.length);
+    this.#repeatable = [];
     this.#events.dropped?.(block.split("\n").length - 1);
   }
 }

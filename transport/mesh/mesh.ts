@@ -6,6 +6,9 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
+import { answerField, requestField } from "../../core/contract/tags.ts";
+import { largeValueLength } from "../../core/messages/bulk.ts";
+import { LongReads } from "./long_reads.ts";
 import { Backlog } from "./backlog.ts";
 import { type Clock, systemClock } from "../clock.ts";
 import { dialFromFreePort, DialTurns, keepDialling } from "../dial.ts";
@@ -23,7 +26,13 @@ import { newPeer, type Peer, statusOf } from "./peer.ts";
 import { ReadPacer } from "./read_pacer.ts";
 import type { Connection, Listener, Transport } from "../transport.ts";
 import { NoteThrottle } from "../throttle.ts";
-import { formatClientMail, formatFrame, type Frame, validateForeignMail } from "../wire.ts";
+import {
+  formatClientMail,
+  formatFrame,
+  type Frame,
+  payloadOf,
+  validateForeignMail,
+} from "../wire.ts";
 
 const noteEveryMs = 1000;
 const leftRedialMsMax = 1000;
@@ -59,6 +68,7 @@ export class Mesh {
   readonly #tasks = new Set<Promise<void>>();
   readonly #end = new AbortController();
   readonly #clientReads = new ReadPacer();
+  readonly #longReads = new LongReads();
   readonly #turns: DialTurns;
   readonly #notes: NoteThrottle;
   readonly #pingLine: string;
@@ -96,6 +106,7 @@ export class Mesh {
       greeted: ({ link, hello }) => {
         if (options.hello["flowControl"] !== true || fieldsOf(hello).flowControl !== true) return;
         link.controlFlow((read) => this.#hello({ read }));
+        if (options.hello["fragments"] && fieldsOf(hello).fragments === true) link.useFragments();
       },
       pingedByClient: ({ link }) => link.beat(this.#pingLine),
       up: (session) => this.#up(session),
@@ -186,7 +197,11 @@ export class Mesh {
   sendToClient(client: AgentId, envelope: Envelope): "sent" | "down" | "refused" {
     const session = this.#clients.get(client);
     if (session === undefined) return "down";
-    const problem = session.link.send(formatClientMail(envelope, this.#options.dialect));
+    const problem = this.#sendMail(
+      session,
+      envelope,
+      formatClientMail(envelope, this.#options.dialect),
+    );
     if (problem === undefined) return "sent";
     this.#note("mail.refused", undefined, { to: client, reason: problem });
     return "refused";
@@ -264,6 +279,11 @@ export class Mesh {
       this.#clock.now() < until &&
       waiting.some(({ up, roundTripMs }) => up && roundTripMs === undefined)
     ) await pause(1, this.#end.signal, this.#clock);
+  }
+
+  /** Whether the silence of `box` may be due to its work on a large value. */
+  isBusy(box: BoxId): boolean {
+    return this.#peers.get(box)?.session?.link.isPeerBusy === true;
   }
 
   /** Closes the link to `box`, if there is one. Calls `down` before this returns. */
@@ -452,6 +472,7 @@ export class Mesh {
     this.#strangers.delete(session);
     session.client = client;
     session.link.pace = this.#clientReads.join();
+    session.link.longReads = this.#longReads;
     session.link.send(this.#hello(this.#options.welcome?.(hello)));
     return undefined;
   }
@@ -546,8 +567,29 @@ export class Mesh {
     const { dialect } = this.#options;
     const problem =
       (session.kind === "foreign" ? validateForeignMail(frame, dialect) : undefined) ??
-        session.link.send(before + formatFrame(frame, dialect), isUrgent);
+        (frame.kind === "mail"
+          ? this.#sendMail(session, frame.envelope, before + formatFrame(frame, dialect), isUrgent)
+          : session.link.send(formatFrame(frame, dialect)));
     if (problem !== undefined) peer.counts.refused++;
     return problem;
+  }
+
+  #sendMail(
+    { link, box }: Session,
+    mail: Envelope,
+    line: string,
+    isUrgent = false,
+  ): string | undefined {
+    if (line.length < largeValueLength) return link.send(line, isUrgent);
+    const { events } = this.#options;
+    // A caller repeats its question while a large answer is under way, and each copy is answered.
+    const payload = payloadOf(mail.message);
+    const isRepeatable = !isUrgent && (payload[answerField] ?? payload[requestField]) !== undefined;
+    const refusal = isRepeatable ? link.sendOnce(line) : link.send(line, isUrgent);
+    if (refusal === "the queue is full") events.noRoom?.(mail);
+    if (refusal !== "the line is too long") return refusal;
+    const why = link.describeExcess(line, box === undefined ? "the client" : `box ${box}`);
+    events.tooLong?.(mail, why);
+    return `the message is ${why}`;
   }
 }

@@ -80,6 +80,10 @@ export interface MeshEvents {
   clientCame(client: AgentId, caller: ClientCaller): string | undefined;
   clientMail(client: AgentId, envelope: Envelope): void;
   clientLeft(client: AgentId): void;
+  /** Mail was refused as too long for its box or client. `why` continues "the answer is ...". */
+  tooLong?(envelope: Envelope, why: string): void;
+  /** A large value was refused because the queue of its link is full. */
+  noRoom?(envelope: Envelope): void;
   /** A log line; at most one a second for each peer and event, with the number of those dropped. */
   note(event: string, detail: Json): void;
 }

@@ -230,7 +230,9 @@ export class Session {
   #watchSilence(bytesIn: number, look: number): void {
     const { clientSilenceMs } = this.#owner.limits;
     this.#within(clientSilenceMs / (silentLooks + 1), () => {
-      const isSilent = this.link.bytesIn === bytesIn;
+      // The client's pings wait behind its long line, but it expects their answers.
+      if (this.link.isReadingBulk) this.#owner.pingedByClient(this);
+      const isSilent = this.link.bytesIn === bytesIn && !this.link.isPeerBusy;
       if (isSilent && look === silentLooks) {
         return this.link.close("it has been silent for too long");
       }
@@ -255,6 +257,7 @@ export class Session {
     }
     if (this.#hello === undefined) {
       this.#hello = hello;
+      this.link.identified(hello.lineBytes);
       this.#owner.greeted(this);
     }
     this.#decide("ovid");
@@ -266,11 +269,12 @@ export class Session {
   }
 
   // A client says hello once, before anything else, and always speaks Ovid.
-  #greetedByClient(client: string, hello: Json): void {
+  #greetedByClient(client: string, hello: { readonly [key: string]: Json | undefined }): void {
     this.#hello ??= hello;
     const taken = this.box !== undefined || this.client !== undefined || this.#early.length > 0;
     const problem = taken ? "it said who it is already" : this.#owner.admitClient(this, client);
     if (problem !== undefined) return this.#refuse(problem);
+    this.link.identified(hello.lineBytes);
     this.#kind = "ovid";
     this.#timer?.stop();
   }

@@ -3,13 +3,8 @@
 
 import { passTo } from "../../../core/host/handlers/context.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
-import {
-  bulkDelayMs,
-  jsonLength,
-  lengths,
-  roughLength,
-  validateSize,
-} from "../../../core/data/lengths.ts";
+import { jsonLength, lengths, roughLength, validateSize } from "../../../core/data/lengths.ts";
+import { bulkDelayMs } from "../../../core/messages/bulk.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { cancelInquiry, endInquiry } from "./client_inquiries.ts";
 import {

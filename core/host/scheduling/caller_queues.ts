@@ -19,6 +19,7 @@ import {
   queuedReceipt,
   reserveMsMax,
 } from "../../messages/deadline.ts";
+import { bulkReserveMs, largeValueLength } from "../../messages/bulk.ts";
 import { Queue } from "../queue.ts";
 import { failureTo } from "../requests/requests.ts";
 import { assert } from "../../error.ts";
@@ -30,6 +31,10 @@ export const callerLimits = {
   /** How many messages may wait for an agent, and how many characters they may have. */
   count: 200_000,
   length: 128 << 20,
+  /** A large value with a deadline is refused from this length on, which keeps room for the rest. */
+  lengthForLarge: 24 << 20,
+  /** How many short messages of other callers may run between two large values. */
+  shortTurns: 256,
   /** How many copies of a queued request are counted. Further ones are lost, as mail may be. */
   copies: 64,
   /** A shorter queue is never too slow: its handlers are. */
@@ -98,6 +103,8 @@ export class CallerQueues<T> {
   #size = 0;
   #length = 0;
   #reviewAt = 0;
+  /** How many short messages may still run ahead of the next large value. */
+  #shortTurns = 0;
 
   constructor(events: CallerEvents<T>) {
     this.#events = events;
@@ -134,15 +141,17 @@ export class CallerQueues<T> {
       if (deadline !== undefined && earlier.copies < callerLimits.copies) earlier.copies++;
       return true;
     }
+    const length = roughLength(message);
+    const isCrowded = length >= largeValueLength && this.#length >= callerLimits.lengthForLarge;
     if (deadline === undefined) {
       if (isFull) return false;
-    } else if (isFull || isTooSlow(known, deadline, now)) {
+    } else if (isFull || isCrowded || isTooSlow(known, deadline, now)) {
       this.#refuse(item, number, "it is overloaded; try again later");
       return true;
     }
     const queue = known ?? this.#open(caller, now);
-    const length = roughLength(message);
-    const endsAt = now + (deadline?.leftMs ?? Infinity);
+    const leftMs = deadline?.leftMs ?? Infinity;
+    const endsAt = now + leftMs - bulkReserveMs(length, leftMs);
     const entry = { item, copies: 1, since: now, number, identity, endsAt, length };
     queue.entries.push(entry);
     if (identity !== undefined) queue.requests.set(identity, entry);
@@ -154,7 +163,13 @@ export class CallerQueues<T> {
 
   /** The next item that is still worth running. With `skipsBlocked`, not one whose answer would wait in a link. */
   shift(now: number, skipsBlocked = false): T | undefined {
-    return this.#next(now, skipsBlocked)?.item;
+    const short = this.#shortTurns > 0
+      ? this.#next(now, skipsBlocked, largeValueLength)
+      : undefined;
+    const entry = short ?? this.#next(now, skipsBlocked);
+    if (short !== undefined) this.#shortTurns--;
+    else if ((entry?.length ?? 0) >= largeValueLength) this.#shortTurns = callerLimits.shortTurns;
+    return entry?.item;
   }
 
   /** Takes out all items, each as often as it has arrived, so that the next queue can refuse every copy. */
@@ -164,10 +179,11 @@ export class CallerQueues<T> {
     }
   }
 
-  #next(now: number, skipsBlocked: boolean): Entry<T> | undefined {
+  #next(now: number, skipsBlocked: boolean, lengthMax = Infinity): Entry<T> | undefined {
     for (let queue, left = this.#turns.size; left > 0 && (queue = this.#turns.shift()); left--) {
       this.#expire(queue, now);
-      if (skipsBlocked && this.#isBlocked(queue)) {
+      const isTooLong = lengthMax < Infinity && (queue.entries.first?.length ?? 0) >= lengthMax;
+      if (isTooLong || (skipsBlocked && this.#isBlocked(queue))) {
         this.#turns.push(queue);
         continue;
       }

@@ -1,0 +1,23 @@
+// How much time large messages get. A sender that repeated them as soon as small ones would only
+// add to the load that delays them.
+
+/** From this many characters on, a message is a large value. No part of a log is as long. */
+export const largeValueLength = 300_000;
+
+/** How much longer than usual a busy box may take to carry and sync this many characters. */
+export function bulkDelayMs(length: number): number {
+  return length < 32_768 ? 0 : Math.min(500, Math.floor(length / 500));
+}
+
+/** The same for one request. A group commits a large value in many rounds. */
+export function requestDelayMs(length: number): number {
+  return length < largeValueLength ? bulkDelayMs(length) : Math.min(4000, Math.floor(length / 350));
+}
+
+/**
+ * How long before its deadline a request that still waits is refused, if it had `totalMs` in all.
+ * A large value that began later would time out, and leave its caller uncertain.
+ */
+export function bulkReserveMs(length: number, totalMs: number): number {
+  return length < largeValueLength ? 0 : Math.min(totalMs / 2, requestDelayMs(length));
+}
