@@ -8,7 +8,7 @@
 //                                             the same box, in case its answer was lost.
 //   the agent says that questions are queued  The box is not silent, so nothing is repeated.
 //   the agent is overloaded, and refuses one  It is repeated alone, through the same box, after a wait that grows.
-//   a large value is still in transit         Questions and answers wait behind it, so nothing is repeated.
+//   a large value is still in transit         Questions and answers wait behind it, so the box does not count as silent.
 //   the link breaks                           All questions are repeated through the next box, at once.
 //
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
@@ -195,10 +195,7 @@ export class Lane<Q extends Asked> {
     this.#sendNew(now);
     const place = this.#place;
     if (place === undefined) return;
-    if (this.#links.isTransferring?.(place)) {
-      this.queued(place, now);
-      return wake(now + retryMs);
-    }
+    if (this.#links.isTransferring?.(place)) this.queued(place, now);
     const underWay = this.#questions.slice(0, this.#next).filter(({ isOpen }) => isOpen);
     for (const question of underWay) {
       if (!question.isDeferred || question.dueAt > now) continue;

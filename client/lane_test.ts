@@ -6,12 +6,13 @@ function setUp(retryMs = 250) {
   const linked = new Set([0, 1, 2]);
   const questions = new Map<number, Asked>();
   const clock = { now: 0, wakeAt: Infinity };
-  const queue = { room: Infinity };
+  const queue = { room: Infinity, isTransferring: false };
   const sent: string[] = [];
   const lane = new Lane<Asked>({
     backoff: () => ({ retryMs }),
     linkedFrom: (first) => [0, 1, 2].map((step) => (first + step) % 3).find((at) => linked.has(at)),
     send: (place, { id }) => queue.room-- > 0 && sent.push(`${id}>${place}`) > 0,
+    isTransferring: () => queue.isTransferring,
     wake: (at) => clock.wakeAt = Math.min(clock.wakeAt, at),
   }, 0);
   return {
@@ -199,4 +200,25 @@ Deno.test("a lane sends large questions as earlier ones end, in order, and waits
   assertEquals(sent(), through(0, [9, 10]));
   advance(1);
   assertEquals(sent(), through(0, [11, 12]));
+});
+
+Deno.test("a lane gives a large value seconds, also if a short question behind it is late", () => {
+  const { ask, advance, sent } = setUp();
+  ask(1, "x".repeat(1_400_000));
+  ask();
+  advance(4000);
+  assertEquals(sent(), through(0, [1, 2]));
+  advance(1000);
+  assertEquals(sent(), through(1, [1, 2]));
+});
+
+Deno.test("a lane stays with its box while a large answer is arriving", () => {
+  const { ask, advance, sent, queue } = setUp();
+  ask();
+  queue.isTransferring = true;
+  advance(20_000);
+  assertEquals(sent(), ["1>0"]);
+  queue.isTransferring = false;
+  advance(1000);
+  assertEquals(sent()[0], "1>1");
 });

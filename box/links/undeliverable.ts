@@ -26,7 +26,8 @@ export function failureOfLength(
   if (isFromClient || requestTagOf(payload) !== undefined) {
     return refusalOf(envelope, `the request is ${why}`, "invalid");
   }
-  const [number, id] = [numberIn(payload[answerField]), numberIn(payload.id)];
+  const number = numberIn(payload[answerField]);
+  const id = numberIn(payload.id);
   if (number === undefined && id === undefined) return undefined;
   const caller = { number, id, shard: askingShardOf(payload) };
   const failure = failureTo(caller, `the answer is ${why}`, { code: "tooLarge" });

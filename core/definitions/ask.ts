@@ -12,6 +12,7 @@
 import type { AnyMessage, AskOptions, Done } from "../contract/agent.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import { causeOfFailure, endsQuestion, type Failure } from "../messages/failure.ts";
+import { retryMsMinOf } from "../messages/bulk.ts";
 import type { AgentId } from "../id.ts";
 import {
   answeredNumberOf,
@@ -183,7 +184,7 @@ function withIdentity(message: AnyMessage, questions: Questions, ctx: AskingCont
 function send(question: Question, ctx: AskingContext): void {
   const { id, to, answers, message } = question;
   for (const agent of to) if (!answers.has(agent)) ctx.sendPlain(agent, message);
-  const waitMs = backoffMs(question, question.sent++);
+  const waitMs = Math.max(backoffMs(question, question.sent++), retryMsMinOf(message));
   if (waitMs !== Infinity) ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(id));
 }
 

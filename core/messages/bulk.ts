@@ -1,6 +1,8 @@
 // How much time large messages get. A sender that repeated them as soon as small ones would only
 // add to the load that delays them.
 
+import { roughLength } from "../data/lengths.ts";
+
 /** From this many characters on, a message is a large value. No part of a log is as long. */
 export const largeValueLength = 300_000;
 
@@ -12,6 +14,12 @@ export function bulkDelayMs(length: number): number {
 /** The same for one request. A group commits a large value in many rounds. */
 export function requestDelayMs(length: number): number {
   return length < largeValueLength ? bulkDelayMs(length) : Math.min(4000, Math.floor(length / 350));
+}
+
+/** The shortest wait before an agent repeats this question. Only a large value has one. */
+export function retryMsMinOf(question: unknown): number {
+  const length = roughLength(question);
+  return length < largeValueLength ? 0 : requestDelayMs(length);
 }
 
 /**

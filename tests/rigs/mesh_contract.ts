@@ -2,6 +2,8 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Transport } from "../../transport/transport.ts";
+import { lineBytesMax, valueBytesMax } from "../../core/data/lengths.ts";
+import { textsOf } from "../e2e/large_texts.ts";
 import { Rig, textMail, typedMail, withRig } from "./mesh_rig.ts";
 
 /** Registers the tests for the transport that `open` makes. */
@@ -30,6 +32,21 @@ export function testMesh(name: string, open: () => Transport): void {
           ]);
         }
       }
+    });
+  });
+
+  Deno.test(`Mesh over ${name}: large values arrive in order, and urgent mail passes them`, async () => {
+    await withRig(new Rig(["a", "b"], open()), async (rig) => {
+      const hello = { flowControl: true, fragments: true, lineBytes: lineBytesMax };
+      const [a, b] = await rig.startAll({ hello });
+      const texts = [...Object.values(textsOf(valueBytesMax)), "😀x".repeat(200_000), "short"];
+      for (const text of texts) assertEquals(a.mesh.send(b.box, typedMail(text)), "sent");
+      // The first value has begun to leave.
+      await undefined;
+      a.mesh.send(b.box, typedMail("urgent"), true);
+      await rig.until("all mail has arrived", () => b.count("mail") === 6);
+      const order = b.log.slice(1).map((entry) => texts.indexOf(entry.slice("mail a put ".length)));
+      assertEquals(order, [-1, 0, 1, 2, 3, 4]);
     });
   });
 

@@ -147,7 +147,7 @@ export class Link {
 
   /** Whether a large value is still being sent or received. */
   get isTransferring(): boolean {
-    return this.isReadingBulk || this.#share.size >= largeValueLength;
+    return this.isReadingBulk || (this.#share.size >= largeValueLength && this.isPeerBusy);
   }
 
   get queuedCharacters(): number {

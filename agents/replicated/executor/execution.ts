@@ -16,7 +16,7 @@ import { isOn, sandboxBox } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
-import { jsonLength, lengths, listedLength } from "../../../core/data/lengths.ts";
+import { jsonLength, lengths, listedLength, roughLength } from "../../../core/data/lengths.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
 import {
   type Executor,
@@ -45,8 +45,9 @@ const uncommittedLengthMax = 1 << 20;
 
 const resumedAtOnce = 128;
 
-/** How many messages may wait for the store or the group. */
+/** How many messages may wait for the store or the group, and how many characters. */
 const waitingMailMax = 10_000;
+const waitingLengthMax = 128 << 20;
 
 /** For how many clients an executor remembers the proxy. */
 const proxiesMax = 10_000;
@@ -61,7 +62,10 @@ export function takeMail(step: ExecutorStep, mail: Mail): void {
   }
   if (state.waiting === undefined && !isBehind(state)) return stepAgent(step, mail);
   if (state.waiting === undefined) ctx.setTimer("resume", behindMs);
-  if ((state.waiting ??= []).length < waitingMailMax) state.waiting.push(mail);
+  const waiting = state.waiting ??= [];
+  if (waiting.length >= waitingMailMax || state.waitingLength >= waitingLengthMax) return;
+  waiting.push(mail);
+  state.waitingLength += roughLength(mail.message);
 }
 
 /** Whether mail must wait for the store or the group. */
@@ -85,6 +89,7 @@ export function resumeMail(step: ExecutorStep): void {
     if (count === resumedAtOnce || isOutOfTime) return ctx.setTimer("resume", 0);
     const mail = state.waiting?.shift();
     if (mail === undefined) return state.waiting = undefined;
+    state.waitingLength -= roughLength(mail.message);
     stepAgent(step, mail);
   }
 }
@@ -93,6 +98,7 @@ export function resumeMail(step: ExecutorStep): void {
 export function returnWaiting({ state, ctx }: ExecutorStep): void {
   for (const mail of state.waiting ?? []) sendBack(mail, ctx);
   state.waiting = undefined;
+  state.waitingLength = 0;
 }
 
 /** A client gets its mail through the proxy that it has used last. */

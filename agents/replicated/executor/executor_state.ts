@@ -189,6 +189,8 @@ export interface Executor {
   uncommitted: { mail: number; timers: number };
   /** The mail after that of `held`, which waits while the store or the group is behind; at most `waitingMailMax`. */
   waiting: Mail[] | undefined;
+  /** The rough length of `waiting`. */
+  waitingLength: number;
   /** Whether the held steps wait for more mail, which the box is about to deliver. The timer `commit` is then set. */
   gathers: boolean;
   /** The number of the latest request to the group or the replica. Of earlier ones, only `committing` is awaited. */
@@ -254,6 +256,7 @@ export function newExecutor(): Executor {
     held: [],
     uncommitted: { mail: 0, timers: 0 },
     waiting: undefined,
+    waitingLength: 0,
     gathers: false,
     committing: undefined,
     request: 0,

@@ -10,8 +10,8 @@ function start() {
     reply: (number, { code }) => void (code === "overloaded" && refused.push(number)),
     overloaded() {},
   });
-  const add = (number: number, more: object, text = "") =>
-    queues.add(number, agentId("ann"), {
+  const add = (number: number, more: object, text = "", caller = "ann") =>
+    queues.add(number, agentId(caller), {
       type: "put",
       text,
       [requestField]: [number, 0, 0, { ...more }],
@@ -30,16 +30,16 @@ Deno.test("CallerQueues lets only requests with a deadline expire, and no report
 
 Deno.test("CallerQueues refuses requests while too many bytes wait", () => {
   const { queues, refused, add } = start();
-  const text = "x".repeat(callerLimits.length / 128);
-  for (let number = 1; number <= 129; number++) add(number, { leftMs: 100 }, text);
+  const text = "x".repeat(callerLimits.length / 512);
+  for (let number = 1; number <= 513; number++) add(number, { leftMs: 100 }, text);
   assertEquals(
-    add(130, {}, text),
+    add(514, {}, text),
     false,
     "mail without a deadline is dropped, or it would have no bound",
   );
   queues.shift(0);
-  add(131, { leftMs: 100 }, text);
-  assertEquals([refused, queues.size], [[129], 128]);
+  add(515, { leftMs: 100 }, text);
+  assertEquals([refused, queues.size], [[513], 512]);
 });
 
 slow.test("CallerQueues holds a limited number of messages", () => {
@@ -82,4 +82,30 @@ Deno.test("CallerQueues tells the copies of a question from reports and from oth
   const distinct = [{}, { shard: 1 }, { session: "1" }];
   for (const more of [...distinct, ...distinct, { report: [0, 1, []] }]) add(1, more);
   assertEquals(queues.size, 4);
+});
+
+const large = "x".repeat(4 << 20);
+
+Deno.test("CallerQueues refuses large values while short requests still have room", () => {
+  const { refused, add } = start();
+  const count = callerLimits.lengthForLarge / large.length;
+  for (let number = 1; number <= count + 1; number++) add(number, { leftMs: 100 }, large);
+  add(100, { leftMs: 100 });
+  assertEquals(refused, [count + 1]);
+});
+
+Deno.test("CallerQueues refuses a large value that has too little time left for its commit", () => {
+  const { queues, refused, add } = start();
+  add(1, { leftMs: 10_000 }, large);
+  add(2, { leftMs: 10_000 });
+  assertEquals([queues.shift(7000), refused], [2, [1]]);
+});
+
+Deno.test("CallerQueues runs a limited number of short requests between two large values", () => {
+  const { queues, add } = start();
+  for (const number of [1, 2, 3]) add(number, {}, large, `large${number}`);
+  for (let number = 4; number < 1000; number++) add(number, {});
+  const order = Array.from({ length: 999 }, () => queues.shift(0) ?? 0);
+  const turns = order.flatMap((number, turn) => number <= 3 ? turn : []);
+  assertEquals(turns, [0, 1, 2].map((count) => count * (callerLimits.shortTurns + 1)));
 });

@@ -8,6 +8,7 @@ import { failureHandlerOf, readQuestion } from "../../definitions/ask.ts";
 import { copyJson } from "../../data/data.ts";
 import { errorLengthMax, messageOf } from "../../error.ts";
 import { causeOfFailure, endsQuestion, type Failure } from "../../messages/failure.ts";
+import { retryMsMinOf } from "../../messages/bulk.ts";
 import type { AgentId } from "../../id.ts";
 import { agentRetryMs, backoffMs, jitter, requestTag } from "../../messages/retry.ts";
 import { requestField, withoutTags } from "../../contract/tags.ts";
@@ -239,7 +240,8 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
   if (tries === 0 || retryMs !== null) sendCopy(step, question);
   const waitMs = retryMs === null
     ? Infinity
-    : backoffMs({ retryMs }, tries) * (1 + jitter * step.random());
+    : Math.max(backoffMs({ retryMs }, tries), retryMsMinOf(question.message)) *
+      (1 + jitter * step.random());
   if (!isTimed || (waitMs === Infinity && endsAt === Infinity)) return;
   const leftMs = Math.max(0, Math.ceil(endsAt - step.wallNow));
   step.armTimer(
