@@ -147,6 +147,7 @@ export class Box {
     const network: Network = {
       transport: this.#garbage.counting(options.transport ?? tcp),
       backlog: new Backlog(),
+      warnOfBulk: () => this.#mesh.warnOfBulk(),
       clock,
       note: (event, detail) => log.info(`${event} ${detail}`),
     };
@@ -277,6 +278,8 @@ export class Box {
       dropLost: this.#options.dropLost,
       nameOption: this.#options.nameOption,
       send: (outgoing) => this.#post.send(outgoing),
+      isBusy: (agent) => this.#post.isBusy(agent),
+      warnOfBulk: () => this.#mesh.warnOfBulk(),
       isCongested: (receiver) => this.#post.isCongested(receiver),
       output: ({ agent, output }) => {
         // It has waited for the disk while its agent left the box.

@@ -55,6 +55,9 @@ export interface DriverOptions
   readonly stepped?: ((begunAt: number, endedAt: number) => void) | undefined;
   /** Called with the duration of each sync of the journal. */
   readonly synced?: (ms: number) => void;
+  /** See `Backpressure` for both. */
+  readonly isBusy?: Backpressure["isBusy"];
+  readonly warnOfBulk?: Backpressure["warnOfBulk"];
   /** See `Backpressure.isCongested`; default: no link is. */
   readonly isCongested?: (receiver: AgentId) => boolean;
   /** Default: the disk never fills. */
@@ -151,6 +154,8 @@ export class Driver {
     host.limitBy(
       this.#budget = new Budget(budgetClock, {
         isDiskBehind: (writers) => this.isDiskBehind(writers),
+        isBusy: options.isBusy,
+        warnOfBulk: options.warnOfBulk,
         isCongested: (receiver) => this.#recheckIf(options.isCongested?.(receiver) ?? false),
       }),
     );

@@ -16,7 +16,7 @@ import { dialFromFreePort, keepDialling } from "../transport/dial.ts";
 import { Link } from "../transport/mesh/link.ts";
 import { pause } from "../transport/pause.ts";
 import type { Connection, Transport } from "../transport/transport.ts";
-import { formatFrame, FrameReader, parseFrame, wireVersion } from "../transport/wire.ts";
+import { bulkLine, formatFrame, FrameReader, parseFrame, wireVersion } from "../transport/wire.ts";
 import { messageOf } from "../core/error.ts";
 import { isRefused } from "../transport/address.ts";
 
@@ -193,6 +193,7 @@ export class ClientLink {
             up(frame.hello["box"], frame.hello);
           } else if (frame.kind === "ping") this.#answersPings = true;
           else if (frame.kind === "mail") receive(frame.envelope);
+          else if (line === bulkLine) link.expectBulk();
           else if (frame.kind !== "unknown") {
             link.close(`it said ${JSON.stringify(line.slice(0, 80))}`);
           }

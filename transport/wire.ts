@@ -31,6 +31,9 @@ export type NoFrame =
 /** The largest agent id and port that GoOvid can read: it parses them as signed numbers of 16 bits. */
 export const foreignNumberMax = 32767;
 
+/** The line by which a box warns a client that it works on large values. */
+export const bulkLine = "bulk on";
+
 /** How a broadcast begins on the wire of a grid. GoOvid and Ovid also read `msg chatroom`. */
 const broadcastVerb = "chatroom";
 /** A `traceparent` of W3C Trace Context. */

@@ -2,6 +2,8 @@
 // their own.
 
 import { type DeviceEvent, type DeviceOutput, httpLimits } from "../../core/contract/devices.ts";
+import { roughLength } from "../../core/data/lengths.ts";
+import { bulkGrace } from "../../core/messages/bulk.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";
@@ -146,7 +148,10 @@ export class Devices {
     this.activities = new ActivityRunner({
       ...options.activities,
       clock: options.clock,
-      event: (agent, event) => options.event(agent, { device: "activity", event }),
+      event: (agent, event) => {
+        if (roughLength(event) >= bulkGrace.length) options.warnOfBulk?.();
+        options.event(agent, { device: "activity", event });
+      },
     });
   }
 

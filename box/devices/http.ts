@@ -23,6 +23,8 @@ export interface HttpServersOptions {
   readonly filesMax?: number;
   /** Shared with the box's other queues of unread output. */
   readonly backlog: Backlog;
+  /** A large value is arriving. */
+  readonly warnOfBulk?: () => void;
   readonly event: (agent: AgentId, event: HttpEvent) => void;
   readonly note: (event: string, detail: string) => void;
 }

@@ -12,6 +12,7 @@ import {
   type PortRules,
   refusalOf,
 } from "../../core/contract/http_rules.ts";
+import { bulkGrace } from "../../core/messages/bulk.ts";
 import type { Backlog } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import { Deadline } from "../../transport/deadline.ts";
@@ -28,6 +29,8 @@ export interface HttpPort {
   readonly clock: Clock;
   readonly limits: HttpLimits;
   readonly backlog: Backlog;
+  /** A large body is arriving. */
+  readonly warnOfBulk?: () => void;
   readonly capacity: HttpCapacity;
   readonly requests: Quota;
   /** The bytes of the bodies that are arriving, or wait for an answer. */
@@ -226,6 +229,7 @@ export class HttpConnection {
       return this.#refuse(httpProblems.longBody(limits.bodyBytes, `at least ${length}`));
     }
     if (!bodies.take(bytes.length, rules)) return this.#refuseAsFull(bodies);
+    if (length >= bulkGrace.length) this.#port.warnOfBulk?.();
     if (length > this.#body.length) {
       const larger = Buffer.allocUnsafe(Math.max(length, 2 * this.#body.length));
       larger.set(this.#body);

@@ -33,5 +33,7 @@ export interface Network {
   readonly transport: Transport;
   readonly backlog: Backlog;
   readonly clock: Clock;
+  /** A large value is arriving. */
+  readonly warnOfBulk: () => void;
   readonly note: (event: string, detail: string) => void;
 }

@@ -33,7 +33,7 @@ const congestedLength = 2 << 20;
 /** The parts of a box that carry its mail. */
 export interface PostParts extends Pick<BoxOptions, "box" | "debug" | "log" | "stageDriver"> {
   readonly host: Pick<Host, "observer" | "meter" | "instanceOf">;
-  readonly mesh: Pick<Mesh, "send" | "queuedFor" | "queuedForClient">;
+  readonly mesh: Pick<Mesh, "send" | "isBusy" | "queuedFor" | "queuedForClient">;
   readonly clientTable: Pick<ClientTable, "has" | "tell">;
   readonly lineage: Pick<Lineage, "objections" | "heard" | "outdated">;
   readonly clock: Clock;
@@ -102,6 +102,12 @@ export class Post {
     const box = this.#grid.agents.get(receiver)?.box;
     return (box === undefined ? mesh.queuedForClient(receiver) : mesh.queuedFor(box)) >=
       congestedLength;
+  }
+
+  /** See `Backpressure.isBusy`. */
+  isBusy(agent: AgentId): boolean {
+    const box = this.#grid.agents.get(agent)?.box;
+    return box !== undefined && this.#parts.mesh.isBusy(box);
   }
 
   /** Takes what has come by the link to `peer`. */

@@ -15,6 +15,10 @@ export interface Backpressure {
   isDiskBehind(writers: keyof typeof unsyncedLengthMax): boolean;
   /** Whether answers for this agent or client would only pile up in a link. */
   isCongested(receiver: AgentId): boolean;
+  /** Whether an agent's box is linked, and may be held up by large values. See `bulkGrace`. */
+  readonly isBusy?: ((agent: AgentId) => boolean) | undefined;
+  /** Tells the other boxes that this one works on a large value. */
+  readonly warnOfBulk?: (() => void) | undefined;
 }
 
 export const noBackpressure: Backpressure = { isDiskBehind: () => false, isCongested: () => false };

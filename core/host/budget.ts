@@ -4,6 +4,7 @@
 // Time without a processor is refunded. Otherwise a box on a busy machine would cut its batches short, and pay for more
 // commits just when it can least afford them.
 
+import { bulkGrace } from "../messages/bulk.ts";
 import { type Backpressure, noBackpressure } from "./backpressure.ts";
 
 /** How long the handlers of agents may run between two renewals. The last one may run over. */
@@ -109,6 +110,7 @@ export class Budget {
   /** Counts the time that mail of this length will take after the step. Short mail is not worth counting. */
   chargeMail(length: number): void {
     if (length < charactersPerMs / 25) return;
+    if (length >= bulkGrace.length) this.backpressure.warnOfBulk?.();
     const ms = Math.min(length / charactersPerMs, Math.max(0, this.#leftMs));
     this.#leftMs -= ms;
     this.#endsAt -= ms;

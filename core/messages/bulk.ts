@@ -6,6 +6,19 @@ import { roughLength } from "../data/lengths.ts";
 /** From this many characters on, a message is a large value. No part of a log is as long. */
 export const largeValueLength = 300_000;
 
+/**
+ * One step with a large value can hold up a busy box for longer than an election timeout. So a box
+ * warns the others as such a value begins to arrive, and they all tolerate longer silences.
+ */
+export const bulkGrace = {
+  /** The characters or bytes from which on a box warns. */
+  length: 1 << 19,
+  /** How long a box may be silent then, while its link is open. */
+  silenceMs: 5000,
+  /** How long a warning holds. */
+  forMs: 30_000,
+} as const;
+
 /** How much longer than usual a busy box may take to carry and sync this many characters. */
 export function bulkDelayMs(length: number): number {
   return length < 32_768 ? 0 : Math.min(500, Math.floor(length / 500));

@@ -137,7 +137,7 @@ async function load(name: string, texts: readonly string[], pauseMs: number): Pr
       return answer;
     };
     // All callers share this thread, which must not stand still while they encode their first texts.
-    await delay(30 * index);
+    await delay(50 * index);
     while (performance.now() < endsAt) {
       try {
         await roundTrip(timed, `${name}${index}`, text);
@@ -145,7 +145,7 @@ async function load(name: string, texts: readonly string[], pauseMs: number): Pr
       } catch (error) {
         if (error instanceof OperationError && error.certain && error.code === "overloaded") {
           refused++;
-        } else others.push(messageOf(error));
+        } else others.push(messageOf(error).replace(/;.*;/, ";"));
         // As `Retry-After` asks.
         await delay(1000);
       }

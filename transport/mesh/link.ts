@@ -7,7 +7,7 @@
 // A link begins with the line limit of 0.3.0 in both directions. The peer's hello raises it.
 
 import { oldLineBytesMax } from "../../core/data/lengths.ts";
-import { largeValueLength } from "../../core/messages/bulk.ts";
+import { bulkGrace, largeValueLength } from "../../core/messages/bulk.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { Backlog, type Share } from "./backlog.ts";
 import type { Clock, ClockTimer } from "../clock.ts";
@@ -36,6 +36,8 @@ export interface LinkEvents {
   dropped?(lines: number): void;
   /** Lines that arrived together; empty if only the middle of a line arrived. */
   lines(lines: readonly string[]): void;
+  /** A further part of a long line has arrived. */
+  bulk?(): void;
   closed(reason: string): void;
 }
 
@@ -45,9 +47,6 @@ export type LinkRefusal = "the queue is full" | "the line is too long" | "the li
 /** With flow control: how many bytes may be unacknowledged before ordinary lines wait. */
 export const windowBytes = 512 << 10;
 const acknowledgedEveryBytes = windowBytes / 4;
-
-/** How long a peer may be silent after it has sent or received a long line, and how long that holds. */
-export const bulkGrace = { silenceMs: 5000, forMs: 10_000 } as const;
 
 /** How often a link that waits to read a long line checks for its turn. */
 const turnMs = 10;
@@ -178,6 +177,11 @@ export class Link {
     this.#peerBytesMax = Math.min(lineBytesMax, Math.max(lineBytes, oldLineBytesMax));
   }
 
+  /** Large values may hold up the peer for a while, though this link carries none. */
+  expectBulk(): void {
+    this.#bulkAt = this.#clock.now();
+  }
+
   /** Sends long ordinary lines in fragments from now on. The peer must do the same. */
   useFragments(): void {
     this.#reassembly = new Reassembly();
@@ -223,7 +227,7 @@ export class Link {
     const mustWait = !isUrgent && (this.#waiting.characters > 0 || !this.#hasRoom);
     if (fragments === undefined) (mustWait ? this.#waiting : this.#ready).push(line);
     else for (const fragment of fragments) this.#waiting.pushBlock(fragment);
-    if (length >= blockCharacters) this.#bulkAt = this.#clock.now();
+    if (length >= largeValueLength) this.#bulkAt = this.#clock.now();
     this.#wake();
     return undefined;
   }
@@ -290,7 +294,7 @@ export class Link {
       const { lines, problem } = decoder.push(bytes);
       this.#deliver(lines);
       if (problem !== undefined) return this.close(problem);
-      if (arrivedBytes > blockCharacters) await this.#admitBulk(lines);
+      if (arrivedBytes >= bulkGrace.length) await this.#admitBulk(lines.length > 0);
       if (this.#bytesIn - this.#acknowledgedIn >= acknowledgedEveryBytes) this.#acknowledgeSoon();
       // What these lines have caused is written in the second microtask from now. The next read would hold it up.
       await undefined;
@@ -301,16 +305,15 @@ export class Link {
   #deliver(lines: readonly string[]): void {
     this.#events.lines(this.#reassembly?.push(lines) ?? lines);
     const length = this.#reassembly?.length ?? 0;
-    if (length === 0) return;
-    this.#bulkAt = this.#heardAt;
     const { lineBytesMax } = this.#limits;
     if (length > lineBytesMax) this.close(`a line is longer than ${lineBytesMax} bytes`);
   }
 
-  // Resolves when the link may read on. `lines` are those that the last read has completed.
-  async #admitBulk([first]: readonly string[]): Promise<void> {
-    if (first !== undefined) this.longReads?.leave(this);
-    if (first === undefined || first.length >= blockCharacters) this.#bulkAt = this.#heardAt;
+  // Resolves when the link may read on. `isComplete` says that the long line has ended.
+  async #admitBulk(isComplete: boolean): Promise<void> {
+    if (isComplete) this.longReads?.leave(this);
+    else this.#events.bulk?.();
+    this.#bulkAt = this.#heardAt;
     if (this.#decoder.keptBytes <= oldLineBytesMax) return;
     while (!this.#closed && this.longReads?.enter(this) === false) {
       await new Promise<void>((resume) => this.#clock.startTimer(turnMs, resume));

@@ -7,7 +7,7 @@ import type { Envelope } from "../../core/messages/envelope.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { answerField, requestField } from "../../core/contract/tags.ts";
-import { largeValueLength } from "../../core/messages/bulk.ts";
+import { bulkGrace, largeValueLength } from "../../core/messages/bulk.ts";
 import { LongReads } from "./long_reads.ts";
 import { Backlog } from "./backlog.ts";
 import { type Clock, systemClock } from "../clock.ts";
@@ -27,6 +27,7 @@ import { ReadPacer } from "./read_pacer.ts";
 import type { Connection, Listener, Transport } from "../transport.ts";
 import { NoteThrottle } from "../throttle.ts";
 import {
+  bulkLine,
   formatClientMail,
   formatFrame,
   type Frame,
@@ -35,6 +36,7 @@ import {
 } from "../wire.ts";
 
 const noteEveryMs = 1000;
+const warnEveryMs = 1000;
 const leftRedialMsMax = 1000;
 /** A beat shows that a peer lives, but only a ping shows that each link to it does. */
 const beatsPerPing = 20;
@@ -78,6 +80,9 @@ export class Mesh {
   #isDialling = false;
   #beats = 0;
   #pingedAt = -Infinity;
+  /** When this box last warned of large values, and when any box did. */
+  #warnedAt = -Infinity;
+  #bulkAt = -Infinity;
 
   constructor(options: MeshOptions) {
     const { self, boxes, dialect, events, clock = systemClock } = options;
@@ -109,6 +114,8 @@ export class Mesh {
         if (options.hello["fragments"] && fieldsOf(hello).fragments === true) link.useFragments();
       },
       pingedByClient: ({ link }) => link.beat(this.#pingLine),
+      bulk: () => this.warnOfBulk(),
+      warnedOfBulk: () => this.#bulkAt = clock.now(),
       up: (session) => this.#up(session),
       heard: (session) => this.#heard(session),
       content: (session, content) => this.#content(session, content),
@@ -283,7 +290,22 @@ export class Mesh {
 
   /** Whether the silence of `box` may be due to its work on a large value. */
   isBusy(box: BoxId): boolean {
-    return this.#peers.get(box)?.session?.link.isPeerBusy === true;
+    if (this.#clock.now() - this.#bulkAt >= bulkGrace.forMs) return false;
+    const session = this.#peers.get(box)?.session;
+    return box === this.#options.self ||
+      (session?.up === true && session.link.silentMs < bulkGrace.silenceMs);
+  }
+
+  /** Tells all linked boxes and clients that this box works on large values. See `bulkGrace`. */
+  warnOfBulk(): void {
+    const now = this.#bulkAt = this.#clock.now();
+    if (now - this.#warnedAt < warnEveryMs) return;
+    this.#warnedAt = now;
+    for (const { link } of this.#ovidSessions()) link.send(this.#hello({ bulk: true }), true);
+    for (const { link, hello } of this.#clients.values()) {
+      link.expectBulk();
+      if (fieldsOf(hello).lineBytes !== undefined) link.send(bulkLine, true);
+    }
   }
 
   /** Closes the link to `box`, if there is one. Calls `down` before this returns. */

@@ -72,6 +72,10 @@ export interface SessionOwner {
   time(session: Session, wallNow: number): void;
   /** A client outside the grid has sent a ping and expects an answer. */
   pingedByClient(session: Session): void;
+  /** A large value is arriving from a client. */
+  bulk(): void;
+  /** A box warns that it works on large values. */
+  warnedOfBulk(): void;
   up(session: Session): void;
   heard(session: Session): void;
   content(session: Session, content: Content): void;
@@ -117,6 +121,7 @@ export class Session {
     this.#pingFrom = held ? clock.now() + limits.foreignPingMs : 0;
     this.link = new Link(connection, limits, {
       lines: (lines) => this.#lines(lines),
+      bulk: () => void (this.client !== undefined && owner.bulk()),
       closed: (reason) => this.#end(reason),
       dropped: (lines) => this.#owner.dropped(this, lines),
     }, clock);
@@ -261,7 +266,8 @@ export class Session {
       this.#owner.greeted(this);
     }
     this.#decide("ovid");
-    const { time, read, echo, echoed } = hello;
+    const { time, read, echo, echoed, bulk } = hello;
+    if (bulk === true) this.#owner.warnedOfBulk();
     if (this.up && Number.isSafeInteger(time)) this.#owner.time(this, Number(time));
     if (typeof read === "number") this.link.acknowledged(read);
     if (typeof echo === "number") this.#owner.echo(this, echo);

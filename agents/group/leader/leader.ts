@@ -10,6 +10,7 @@
 // so one that can decide nothing soon falls silent and is missed. Safety does not depend on any of this.
 
 import { internalsOf } from "../../../core/host/handlers/context.ts";
+import { bulkGrace } from "../../../core/messages/bulk.ts";
 import { noteDelay, silenceMsMin } from "../delay.ts";
 import { isNextLeader } from "./leader_order.ts";
 import { promisedMs } from "../lease.ts";
@@ -85,6 +86,7 @@ export function onPatienceEnd(step: Step): void {
   const restMs = Math.max(endsAt - ctx.now, promisedMs(step));
   if (restMs > 0) waitFor(step, restMs);
   else if (mayHaveUnreadMail(step)) waitFor(step, readMs);
+  else if (isExcusedByBulk(step, heardAt)) waitFor(step, ctx.attrs.heartbeatMs);
   else if (leads) consensus.resign(step);
   else askForPreVotes(step);
 }
@@ -98,6 +100,13 @@ function mayHaveUnreadMail({ state, ctx }: Step): boolean {
   if (state.extendedUntil === state.patienceEndsAt) return false;
   state.extendedUntil = ctx.now + readMs;
   return true;
+}
+
+/** Whether large values may explain the silence. A crash closes the leader's link, which ends this wait. */
+function isExcusedByBulk(step: Step, heardAt: number): boolean {
+  const { ctx, consensus } = step;
+  return ctx.now - heardAt < bulkGrace.silenceMs &&
+    internalsOf(ctx).budget?.backpressure.isBusy?.(consensus.leader(step)) === true;
 }
 
 /** The timer is late, so this box has stood still. It could hear nothing meanwhile, and that is no silence of others. */
