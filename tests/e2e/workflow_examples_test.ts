@@ -6,7 +6,7 @@ import { ovid, projectPath } from "./support.ts";
 
 const runs = searchSize("5", "20");
 
-for (const name of ["saga", "approval", "fan_out", "daily"]) {
+for (const name of ["saga", "approval", "fan_out", "daily", "assistant"]) {
   Deno.test(`ovid sim passes examples/workflows/${name}, and reaches all its steps`, async () => {
     const grid = projectPath("examples", "workflows", name, "grid.json");
     const { code, stdout } = await ovid(["sim", grid, "1", "--runs", runs, "--jobs", "1"]);

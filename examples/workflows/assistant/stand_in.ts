@@ -1,8 +1,9 @@
 // Plays the model and the tools in simulations and tests.
 
 import { defineStandIn } from "ovid/sim";
-import { callTool, messagesOf } from "./conversation.ts";
-import { complete } from "./mock_model.ts";
+import { lastNumber } from "./conversation.ts";
+import { replyTo } from "./mock_model.ts";
+import { callTool } from "./tools.ts";
 import assistant from "./workflow.ts";
 
 export default defineStandIn({
@@ -10,10 +11,10 @@ export default defineStandIn({
   agent: assistant,
   state: () => null,
   activities: {
-    model(_model, _input, { emit, state }) {
-      const { tokens, calls } = complete(messagesOf(state()));
-      for (const text of tokens) emit({ type: "token", text });
-      return { text: tokens.join(""), calls };
+    model(_model, messages, { emit }) {
+      const reply = replyTo(messages);
+      emit({ type: "draft", after: lastNumber(messages), offset: 0, text: reply.text });
+      return reply;
     },
     tool: (_model, call) => callTool(call),
   },
