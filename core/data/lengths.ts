@@ -120,7 +120,7 @@ export function validateRequestSize(
     (length <= roughLengthSafe ? undefined : validateValueBytes(message));
 }
 
-function jsonBytes(value: unknown): number {
+export function jsonBytes(value: unknown): number {
   return new TextEncoder().encode(JSON.stringify(value)).length;
 }
 

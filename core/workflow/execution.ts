@@ -140,6 +140,11 @@ export class Execution implements Steps, GeneratorObserver {
     return this.#scheduler.outcome !== undefined || (this.isFormat4 && this.restart !== undefined);
   }
 
+  /** Whether {@linkcode findProgress} needs no further replay. */
+  get knowsProgress(): boolean {
+    return this.#state.skippedProgress === undefined;
+  }
+
   get isRecorded(): boolean {
     return this.commands.length + this.closings.length === 0;
   }

@@ -4,7 +4,7 @@
 // state unread, so all replicas keep equal states without a new format.
 
 import { copyJson, type Json } from "../data/data.ts";
-import { valueBytesMax } from "../data/lengths.ts";
+import { isWithinBytes, jsonBytes, valueBytesMax } from "../data/lengths.ts";
 import { dropUnknown } from "../schema/fields/unknown.ts";
 import { describeJsonMismatch } from "../schema/quick_check.ts";
 import type { Workflow } from "./flow.ts";
@@ -12,8 +12,6 @@ import type { Ending } from "./run.ts";
 
 /** The largest progress value, in bytes of JSON. Clients of every release can read that much. */
 export const progressBytesMax = 256 << 10;
-
-const bytesOf = (value: unknown): number => new TextEncoder().encode(JSON.stringify(value)).length;
 
 /**
  * A copy of the argument of `flow.progress`, as `status` returns it.
@@ -27,8 +25,8 @@ export function checkedProgress(workflow: Workflow, given: unknown): Json | unde
   const problem = describeJsonMismatch(schema, progress, "progress");
   if (problem !== undefined) throw new TypeError(problem);
   const known = unknownFields === "drop" ? dropUnknown(schema, progress) : progress;
-  const bytes = bytesOf(known);
-  if (bytes <= progressBytesMax) return known as Json | undefined;
+  if (isWithinBytes(known, progressBytesMax)) return known as Json | undefined;
+  const bytes = jsonBytes(known);
   throw new TypeError(
     `the value has ${bytes} bytes of JSON, expected at most ${progressBytesMax}. Report a summary, and return large data as the output`,
   );
@@ -36,4 +34,4 @@ export function checkedProgress(workflow: Workflow, given: unknown): Json | unde
 
 /** Whether one answer to `status` has room for both the run's output and its progress. */
 export const fitsBeside = (ending: Ending, progress: Json): boolean =>
-  bytesOf({ type: "run", ...ending, progress }) <= valueBytesMax;
+  isWithinBytes({ ...ending, progress }, valueBytesMax);

@@ -76,8 +76,12 @@ export class Runner {
       run.handled === history.length;
     const execution = isCurrent ? known : new Execution(this.#workflow, run, key);
     if (!isCurrent) execution.findTrouble();
+    return this.#cacheProgress(run, execution);
+  }
+
+  #cacheProgress(run: Run, execution: Execution): Json | undefined {
     const value = execution.findProgress();
-    this.#progress.set(run, { history, events: history.length, value });
+    this.#progress.set(run, { history: run.history, events: run.history.length, value });
     return value;
   }
 
@@ -216,6 +220,9 @@ export class Runner {
     }
     const isCheap = Math.max(run.history.length, run.steps.length) <= shortHistory;
     if (run.pending !== null || !isCheap) this.#executions.set(run, execution);
+    else if (this.#workflow.progress && execution.knowsProgress && !hasNewEvents) {
+      this.#cacheProgress(run, execution);
+    }
   }
 
   #stick(run: Run, ctx: RunContext, stuck: StuckError): void {

@@ -1,12 +1,14 @@
 // What operators, checks and activities can learn of a run from its state.
 
 import type { Json } from "../data/data.ts";
+import { roughLength } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { RunValues, TimelineEntry } from "../contract/timeline.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { isAtRefusedChild } from "./rewind.ts";
 import { isOpen, nameOfStep, type Run, type RunStep } from "./run.ts";
+import { StuckError } from "./stuck.ts";
 
 /** The steps of a run, what it has set aside or reported, and its cancel; then its end, or why it is stuck. */
 export function timelineOf(run: Run): TimelineEntry[] {
@@ -62,8 +64,8 @@ function endOf({ status, since, error, line }: Run): TimelineEntry[] {
   return [{ ...last, status, since, ...detail !== undefined && { detail } }];
 }
 
-/** An overview replays a run only up to this size, since the console asks for one every second. */
-const overviewMax = { steps: 2000, historyLength: 2_000_000 };
+/** An overview replays a run only this far, since the console asks for one every second. */
+const overviewMax = { steps: 2000, length: 2_000_000 };
 
 /**
  * The values of a run and of its steps. Results are stored until the run ends or restarts. Inputs
@@ -74,22 +76,27 @@ const overviewMax = { steps: 2000, historyLength: 2_000_000 };
 export function valuesOf(workflow: Workflow, run: Run, key: string, wanted?: string): RunValues {
   const values = new Map(storedValuesOf(run).filter(([, value]) => value !== undefined));
   if (!isOpen(run) || values.has(wanted ?? "")) return values;
-  const { steps, size } = run;
-  const isLarge = steps.length > overviewMax.steps || size.length > overviewMax.historyLength;
-  if (wanted === undefined && isLarge) {
-    steps.forEach(({ kind }, step) => {
-      if (kind !== "sleep" && kind !== "signal") values.set(`${step + 1}.input`, undefined);
-    });
-    return workflow.progress ? values.set("progress", undefined) : values;
-  }
+  let length = 0;
+  let isStopped = wanted === undefined && roughLength(values.get("input")) > overviewMax.length;
   const execution = new Execution(workflow, run, key, {
     onStep(step, { kind, body }) {
       const input = kind === "child" ? fieldsOf(body).input : body;
       if (input !== undefined) values.set(`${step + 1}.input`, input as Json);
+      length += roughLength([input, values.get(`${step + 1}.result`)]);
+      isStopped = wanted === undefined
+        ? step >= overviewMax.steps || length > overviewMax.length
+        : values.has(wanted);
+      if (isStopped) throw new StuckError("The replay has gone far enough");
     },
   });
-  execution.findTrouble();
-  const progress = values.has(wanted ?? "") ? undefined : execution.findProgress();
+  if (!isStopped) execution.findTrouble();
+  if (isStopped) {
+    run.steps.forEach(({ kind }, step) => {
+      if (kind !== "sleep" && kind !== "signal") values.getOrInsert(`${step + 1}.input`, undefined);
+    });
+    return workflow.progress ? values.set("progress", undefined) : values;
+  }
+  const progress = execution.findProgress();
   return progress === undefined ? values : values.set("progress", progress);
 }
 

@@ -6,7 +6,7 @@ import { type EntityView, runValueIds } from "../../core/messages/inspection.ts"
 import { useAnswer } from "./ask.ts";
 import { answered, link, quiet, userText } from "./elements.ts";
 import { stepTable, waitNote } from "./steps.ts";
-import { valueLines } from "./values.ts";
+import { shownLengthMax, valueLines } from "./values.ts";
 import { type AgentProps, controlHint, workTable } from "./work.ts";
 
 export function Entity(props: AgentProps): ComponentChild {
@@ -52,9 +52,11 @@ export function Entity(props: AgentProps): ComponentChild {
   ];
 }
 
-function stateOf({ exists, state, problem, excerpt }: EntityView): ComponentChild {
+function stateOf({ exists, state, problem, excerpt, previews }: EntityView): ComponentChild {
   if (!exists) return quiet("Nothing is stored under this key.");
-  const text = state === undefined ? excerpt && `${excerpt}…` : JSON.stringify(state, null, 2);
+  // The values of a large run are shown with its steps.
+  const start = previews ? excerpt?.slice(0, shownLengthMax) : excerpt;
+  const text = state === undefined ? start && `${start}…` : JSON.stringify(state, null, 2);
   return [
     problem !== undefined && h("p", { class: "note warned" }, userText(problem, Infinity)),
     text !== undefined && h("pre", { class: "state" }, printableLines(text)),

@@ -11,8 +11,8 @@ import { button } from "../viewer/view.ts";
 import { ask } from "./ask.ts";
 import { formatNumber, quiet, userText } from "./elements.ts";
 
-/** A browser takes seconds to lay out megabytes of text, so the rest is only in the download. */
-const shownLengthMax = 50_000;
+/** How much of a value is shown. A browser can take many seconds to lay out one long line. */
+export const shownLengthMax = 10_000;
 
 type ValueProps = { readonly agent: string; readonly entity: string; readonly id: string };
 
@@ -42,16 +42,23 @@ function FoldedValue({ preview, ...props }: ValueProps & { preview: Preview }): 
 
 function WholeValue({ agent, entity, id }: ValueProps): ComponentChild {
   const [{ json, problem }, setFound] = useState<{ json?: string; problem?: string }>({});
-  useEffect(() => {
+  function load(): void {
     ask({ type: "entity", agent, key: entity, value: id }).then(
-      ({ value }) => setFound({ json: JSON.stringify(value, null, 2) }),
+      ({ value }) =>
+        setFound(
+          value === undefined
+            ? { problem: "This value is no longer available." }
+            : { json: JSON.stringify(value, null, 2) },
+        ),
       (error) => setFound({ problem: messageOf(error) }),
     );
-  }, [agent, entity, id]);
+  }
+  useEffect(load, [agent, entity, id]);
   if (problem !== undefined) return h("p", { class: "note failed" }, userText(problem, 2000));
   if (json === undefined) return quiet("Loading…");
   return [
     h("pre", { tabIndex: 0 }, printableLines(json.slice(0, shownLengthMax))),
+    id === "progress" && button("Refresh", load),
     json.length > shownLengthMax && quiet(
       `These are the first ${formatNumber(shownLengthMax)} of `,
       `${formatNumber(json.length)} characters. `,

@@ -51,3 +51,13 @@ Deno.test("a run shows its steps' values, but no input that changed code makes u
   run.finish("b", 7);
   assertEquals(textsOf(run), { ...own, output: "7" });
 });
+
+Deno.test("an overview replays no large result, and later inputs can still be asked for", () => {
+  const large = "x".repeat(3_000_000);
+  const run = atLastStep(large);
+  const texts = textsOf(run);
+  assertEquals([texts["1.input"], texts["1.result"].length, texts["5.input"]], ['"x"', 120, ""]);
+  const whole = (id) => run.definition["~values"](run.state(), "k", id).get(id);
+  assert(whole("5.input")[1] === large);
+  assertEquals(whole("progress"), 1);
+});

@@ -62,7 +62,8 @@ export function viewOfWork(step: Step, id: string, work: Work): WorkView {
     ...work.queue && { queue: work.queue.value },
     ...waitsFor !== undefined && { waitsFor },
     ...kind === "question" && { to: work.to },
-    ...input !== null && validateSize([[[input]]], most.input) === undefined && { input },
+    ...input !== null &&
+      validateSize([[[truncate(input, most.input)]]], most.input) === undefined && { input },
   };
 }
 
@@ -108,7 +109,7 @@ export function viewOfEntity(step: Step, key: string): EntityView {
 /** @throws {Refusal} if the entity has no such value. */
 export function viewOfValue(step: Step, key: string, id: string): EntityView {
   const durable = dataOf(step).entities.peek(key);
-  if (durable === undefined) throw new Refusal("there is no entity with this key");
+  if (durable === undefined) return { key, exists: false, work: [] };
   const values = readValues(step, durable, key, id);
   if (values === undefined) throw new Refusal("only the runs of a workflow have values");
   const value = values.get(id);
@@ -153,7 +154,7 @@ function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
     const text = encodeData(isRun ? truncate(durable, room) : durable);
     const json = text.length > room ? null : readJson(text);
     const problem = isRun && json === null
-      ? `the state is shown only up to ${room} characters`
+      ? "the state is too large to show as a whole"
       : validateSize(json, room, text.length)?.replace("operation", "state");
     shown = problem === undefined
       ? { ...shown, state: json }
