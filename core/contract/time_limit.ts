@@ -14,12 +14,14 @@ export interface LimitedCall {
   /** The key of its entity. */
   readonly key?: string | undefined;
   readonly message?: AnyMessage;
+  /** The other values that the code gets, such as the input and the result of an activity. */
+  readonly values?: readonly unknown[];
   /** A 32-bit number that all runs for one request share, or for work until it fails. */
   readonly id?: number | undefined;
   /** Set for the query of a list. All lists with the same query share an `id`. */
   readonly isListed?: boolean;
   /** The running agent. Each takeover makes a new one. */
-  readonly instance?: object | undefined;
+  readonly instance?: { lengthOfEntity(key: string): number } | undefined;
   /** Whether the call changes nothing, and so can be made again. */
   readonly isPure?: boolean;
   /** How many times the limit it may take; default 1. */

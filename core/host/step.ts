@@ -140,6 +140,7 @@ export interface Step {
     isNumbered(question: AnyMessage): boolean;
     /** Warns that handlers get a stored value which does not fit the schema. */
     noteMisfit(misfit: string): void;
+    lengthOfEntity(key: string): number;
   };
   /** The agent's shard; undefined if it has none. */
   readonly shard: number | undefined;

@@ -25,6 +25,7 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { Envelope } from "../../../core/messages/envelope.ts";
 import { isOverrun, type Overrun, overrunOf, Overruns, overrunsMax } from "./overruns.ts";
 import { rulesOf } from "../../../core/contract/compatibility.ts";
+import { roughLength } from "../../../core/data/lengths.ts";
 
 /** What a limiter needs of its process. */
 export interface LimiterRuntime {
@@ -53,6 +54,9 @@ export interface LimitedGrid {
 
 /** The limit of a call that is suspected not to return. It is well below the election timeout. */
 export const briefMs = 50;
+
+/** That limit grows by a millisecond for so many characters that a call must read, copy or store. */
+const charactersPerMs = 5000;
 
 /** How many times longer that limit may become on a box that is short of processor time. */
 const slowdownMax = 16;
@@ -284,7 +288,7 @@ export class Limiter implements TimeLimits {
     if (maySkip && isWaiting && !isSuspected && this.#deferred.of(overrun, since).length > 0) {
       throw deferral(attempt, silentPeer, false);
     }
-    const givenMs = isSuspected || isWaiting ? Math.min(ms, briefMs * this.#slowdown) : ms;
+    const givenMs = isSuspected || isWaiting ? Math.min(ms, briefMsOf(call) * this.#slowdown) : ms;
     const usedBeforeMs = runtime.processorMs();
     const outcome = runtime.runFor(givenMs, act);
     if (outcome !== undefined) return outcome.value;
@@ -339,6 +343,13 @@ interface Attempt {
   readonly call: LimitedCall;
   readonly isWaiting: boolean;
   readonly maySkip: boolean;
+}
+
+/** The brief limit of a call. Ovid's own work on a large value is no sign of a loop. */
+function briefMsOf({ message, values, key, instance, isPure }: LimitedCall): number {
+  // A pure call, such as a schema's check, does not load its entity.
+  const stored = key === undefined || isPure ? 0 : instance?.lengthOfEntity(key) ?? 0;
+  return briefMs + Math.floor((stored + roughLength([message, values])) / charactersPerMs);
 }
 
 const silentPeer = `it took over ${briefMs} ms while the former leader was silent`;

@@ -48,7 +48,7 @@ function newBox(handlerMs = 1000) {
   const agents = new Map([a, b].map((box) => [agentId(box), { ...entry, id: agentId(box), box }]));
   const definitions = new Map([["t", { type: "t" }]]);
   limiter.follow({ grid: { agents }, definitions, sources: definitions });
-  const instance = {};
+  const instance = { lengthOfEntity: (key) => key === "large" ? 4_000_000 : 0 };
   /** How a call ends whose handler needs `ms`, and how long it blocks the box. */
   const run = (ms: number, call) => {
     const begunAt = time.now;
@@ -66,7 +66,7 @@ function newBox(handlerMs = 1000) {
     return run(ms, { kind: "message", name: "m", key, message, id, instance });
   };
   const ring = (ms: number, id = 1) => run(ms, { kind: "alarm", name: "m", id, instance });
-  return { limiter, time, ask, ring };
+  return { limiter, time, ask, ring, run, instance };
 }
 
 /** A box that takes over while box `a` is silent. */
@@ -85,6 +85,18 @@ Deno.test("Limiter gives the same call its whole limit once, and spares a slow o
   assertEquals(ask(Infinity), ["failed", 0]);
   assertEquals(ask(Infinity, "k", 2), ["failed", briefMs]);
   assertEquals(ask(900, "k", 3), ["done", 900]);
+});
+
+Deno.test("Limiter defers no call for the time that its large values take", () => {
+  const { ask, run, instance } = newSuccessor();
+  const message = { type: "m", text: "x".repeat(4_000_000) };
+  assertEquals(ask(500, "large", 2), ["done", 500]);
+  assertEquals(run(500, { kind: "message", name: "m", message, instance }), ["done", 500]);
+  assertEquals(run(500, { kind: "result of", name: "m", values: [message], instance }), [
+    "done",
+    500,
+  ]);
+  assertEquals(ask(Infinity, "large", 3), ["deferred", briefMs + 800]);
 });
 
 Deno.test("Limiter blames no other request or key for overruns", () => {

@@ -262,6 +262,11 @@ export class AgentInstance {
     this.durable.attachTo(this.state);
   }
 
+  /** About how many characters an entity has, for the time limit. */
+  lengthOfEntity(key: string): number {
+    return this.data?.entities.lengthOf(key) ?? 0;
+  }
+
   /** Makes fresh volatile state. */
   #begin(stored: unknown, data: AgentData | undefined): void {
     const { definition, attrs, entry } = this;

@@ -31,6 +31,7 @@ import { noteUnknownField, warnsOfUnknownFields } from "../unknown_fields.ts";
 interface Owner {
   readonly entry: { readonly id: string };
   readonly definition: AgentDefinition;
+  lengthOfEntity(key: string): number;
 }
 
 /** The intakes of one agent, each made when it is first needed. */

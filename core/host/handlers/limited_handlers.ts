@@ -48,6 +48,7 @@ export function limitedMail(
   if (typeof asked === "number") {
     return limitedWork(step, limit, handler, {
       id: questionId(asked),
+      outcome: message,
       otherwise: call,
       defer() {},
     });
@@ -81,7 +82,7 @@ export function limitedEvent(step: Step, handler: Handler, event: DeviceEvent): 
   const limit = limitOf(step);
   if (limit === undefined) return handler;
   return event.device === "activity"
-    ? limitedWork(step, limit, handler, { id: event.event.id })
+    ? limitedWork(step, limit, handler, { id: event.event.id, outcome: event.event })
     : limited(limit, { kind: "device", name: event.device }, handler);
 }
 
@@ -100,6 +101,8 @@ function callOfTimer({ instance }: Step, name: string, key?: string): LimitedCal
 
 interface WorkOptions {
   readonly id: string;
+  /** The answer or the result that has arrived for the work. */
+  readonly outcome?: unknown;
   /** The call if there is no such work. */
   readonly otherwise?: LimitedCall;
   /** Takes the place of a handler that may not run yet. */
@@ -117,7 +120,7 @@ function limitedWork(
   const { id, otherwise = { kind: "work", name: "ended", instance }, defer } = options;
   return (state, second, third) => {
     const work = findWork(step, id);
-    const call = work === undefined ? otherwise : callOfWork(step, id, work);
+    const call = work === undefined ? otherwise : callOfWork(step, id, work, options.outcome);
     try {
       return limit.run(call, () => handler(state, second, third), defer !== undefined);
     } catch (error) {
@@ -130,12 +133,12 @@ function limitedWork(
   };
 }
 
-function callOfWork({ instance }: Step, workId: string, work: Work): LimitedCall {
+function callOfWork({ instance }: Step, workId: string, work: Work, outcome: unknown): LimitedCall {
   const kind = work.kind === "alarm" ? "alarm" : "result of";
   const name = work.kind === "question" ? work.message.type : work.name;
   // An interruption counts as a throw, so work that an operator retries gets its whole limit.
   const id = hashText(Math.imul(work.throws ?? 0, spread) ^ work.since, workId);
-  return { kind, name, key: work.origin.entity, id, instance };
+  return { kind, name, key: work.origin.entity, id, instance, values: [work, outcome] };
 }
 
 /** @param skip Takes the place of a handler that is known not to return. */

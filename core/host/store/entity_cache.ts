@@ -166,6 +166,12 @@ export class EntityCache {
       loadEntity(this.#code, key, this.#rowOf(rowKey), entry?.records);
   }
 
+  /** About how many characters an entity has. This runs none of the agent's code. */
+  lengthOf(key: string): number {
+    const rowKey = rowKeyOf(key);
+    return (this.#find(key, rowKey) ?? this.#rows.get("entity", rowKey))?.length ?? 0;
+  }
+
   /** A new object with the state that an entity would have after some further records. It changes nothing. */
   peekAfter(key: string, later: readonly string[]): unknown {
     const rowKey = rowKeyOf(key);

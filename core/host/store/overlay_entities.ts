@@ -74,6 +74,11 @@ export class OverlayEntities {
     return this.#changed.get(key)?.exists ?? this.#cache.has(key);
   }
 
+  /** See {@linkcode EntityCache.lengthOf}. Uncommitted changes do not count. */
+  lengthOf(key: string): number {
+    return this.#cache.lengthOf(key);
+  }
+
   peek(key: string): unknown {
     const changed = this.#changed.get(key);
     return changed === undefined
