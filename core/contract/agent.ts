@@ -499,8 +499,8 @@ export interface Agent<
   };
   /**
    * Called when `timeoutMs` have passed without enough answers; `ctx.from` is as in `onAnswer`. Without `onFailure`, it is
-   * also called when an operator cancels a durable question, or the receiver refuses it as `taken`. Only then does it get
-   * `why`. Default: nothing.
+   * also called when an operator cancels a durable question, the receiver refuses it as `taken`, or its answer is
+   * too large. Only then does it get `why`. Default: nothing.
    */
   readonly onTimeout?: {
     readonly [K in keyof Q & keyof P]?: (
@@ -514,7 +514,8 @@ export interface Agent<
   /**
    * Called when handlers of the asked agents have thrown for a question, so that too few are left to answer it; `why` is
    * the last error's message, and `ctx.from` is as in `onAnswer`. If the question was refused, `refusal` has the code,
-   * and for `taken` the unique field. Default: the question is repeated, as if it was lost, unless the code is `taken`.
+   * and for `taken` the unique field. Default: the question is repeated, as if it was lost, unless the code is `taken`
+   * or the answer is above 4 MiB.
    */
   readonly onFailure?: {
     readonly [K in keyof Q & keyof P]?: (

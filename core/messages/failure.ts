@@ -44,14 +44,15 @@ export interface Failure {
   readonly isLater?: boolean;
   /**
    * With the code `diskFull`: set if the refusal is recorded, so that no copy of the request can
-   * take effect. With `later`: set if an operator has cancelled the request.
+   * take effect. With `later`: set if an operator has cancelled the request. With `tooLarge`: set
+   * if the answer is above the limit of all values, so that no upgrade of a box would help.
    */
   readonly isFinal?: boolean;
 }
 
 /** Whether a failure ends a question even if the asking agent has no `onFailure`. */
 export const endsQuestion = ({ code, isFinal }: Failure): boolean =>
-  code === "taken" || (code === "later" && isFinal === true);
+  code === "taken" || ((code === "later" || code === "tooLarge") && isFinal === true);
 
 /** What the handler of a failed question learns beside `why`; undefined if the receiver has thrown. */
 export function causeOfFailure(

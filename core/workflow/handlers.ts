@@ -172,7 +172,7 @@ export function stepHandlers(
     else if (step >= 0) runner.add(run, ctx, ["refused", nowOf(ctx), step]);
   };
   // Without `onFailure`, a question whose receiver throws is repeated. So a bug there ends no run.
-  // The refusal `taken` is final, and comes here with a cause.
+  // A final failure, such as `taken` or `tooLarge`, comes here with a cause.
   const onTimeout = (state: State, _: AnyMessage, ctx: RunContext, why?: string, cause?: Cause) => {
     // The wait for a child has no timeout, so an operator has cancelled it.
     const step = state.durable.steps[completedStep(state.durable, ctx)];

@@ -279,7 +279,9 @@ export function refuseLargeAnswer(
   if (problem === undefined) return false;
   const why = `the answer is ${problem}. Answer in pages`;
   step.note("answer.too_large", { type: answer.type, why });
-  step.sendUnchecked(caller.agent, failureTo(caller, why, { code: "tooLarge" }));
+  // Without `isLater`, a client would take a final failure for one without an effect.
+  const failure = failureTo(caller, why, { code: "tooLarge", isLater: true, isFinal: true });
+  step.sendUnchecked(caller.agent, failure);
   return true;
 }
 
@@ -339,7 +341,7 @@ function addWaiter(step: Step, slot: Slot, caller: Caller): void {
 export function failureTo(
   { number, shard, id }: { readonly [K in "number" | "shard" | "id"]?: number | undefined },
   error: unknown,
-  more?: Pick<Failure, "code" | "field">,
+  more?: Pick<Failure, "code" | "field" | "isLater" | "isFinal">,
 ): AnyMessage {
   const failure = { ...failureOf(number ?? id, error), ...more };
   return number === undefined ? failure : withAnswerTag(failure, number, shard);

@@ -1,0 +1,95 @@
+// Questions and answers have the same limit of size wherever their agents are. Within one box, a
+// larger one only causes a warning.
+
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { defineAgent } from "ovid";
+import { z } from "zod";
+import { vrClient } from "../../agents/group/client/client.ts";
+import { asNew } from "../../agents/new_group.ts";
+import { withParts } from "../../agents/replicated/definitions.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { largeValueEvent, valueBytesMax } from "../../core/data/lengths.ts";
+import { rig } from "../../sim/rig/rig.ts";
+import { makeAsker } from "../../sim/workload/asker.ts";
+import { World } from "../../sim/world/world.ts";
+
+const key = z.string();
+
+const talker = defineAgent({
+  type: "talker",
+  keyedBy: "key",
+  protocol: {
+    go: z.object({ key, out: z.int(), back: z.int() }),
+    fill: z.object({ key, text: z.string(), back: z.int() }),
+    filled: z.object({ text: z.string() }),
+    said: z.object({ what: z.string() }),
+  },
+  durable: z.object({}),
+  routes: ["ann"],
+  requests: { fill: "filled" },
+  asks: { fill: "filled" },
+  on: {
+    go(_, { key, out, back }, ctx) {
+      try {
+        const question = { type: "fill", key, text: "x".repeat(out), back };
+        ctx.ask("second", question, { durable: true, timeoutMs: Infinity });
+      } catch (error) {
+        ctx.send("ann", { type: "said", what: error.message });
+      }
+    },
+    fill: (_, { back }, ctx) => ctx.answer({ type: "filled", text: "x".repeat(back) }),
+  },
+  onAnswer: {
+    fill: (_, [{ text }], ctx) => ctx.send("ann", { type: "said", what: `got ${text.length}` }),
+  },
+  onTimeout: { fill: (_, _question, ctx, why) => ctx.send("ann", { type: "said", what: why }) },
+});
+
+/** A world in which `first` asks `second`. `exchange` takes the lengths of the two texts. */
+function worldAt(place: object) {
+  const entry = { type: "talker", routes: { ann: ["ann"] }, ...place };
+  const agents = { first: entry, second: entry, ann: { type: "asker", box: "127.0.0.1:4" } };
+  const { grid } = parseGrid(JSON.stringify({ agents }), "");
+  assert(grid !== undefined);
+  const types = [talker, vrClient, makeAsker("asker", ["go"], ["said"])];
+  const definitions = withParts(new Map(types.map((each) => [each.type, each])), grid);
+  const notes: string[] = [];
+  const world = new World({ grid: asNew(grid, definitions), definitions, seed: 1n });
+  world.observe((event) => void (event.kind === "note" && notes.push(event.note.event)));
+  world.start();
+  world.runFor(500);
+  const exchange = (out: number, back: number) => {
+    const { length } = world.printed("ann");
+    world.line("ann", `first go ${JSON.stringify({ key: "k", out, back })}`);
+    world.runUntil(() => world.printed("ann").length > length, { withinMs: 20_000 });
+    return world.printed("ann")[length];
+  };
+  return { notes, exchange };
+}
+
+const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
+
+Deno.test("shards exchange values up to the limit, and a larger one ends its question", () => {
+  const { exchange } = worldAt({ boxes, shard: { by: "key", into: 2 } });
+  const most = valueBytesMax - 64;
+  assertStringIncludes(exchange(most, most), `got ${most}`);
+  assertStringIncludes(exchange(valueBytesMax, 0), "Cannot ask fill, which is too large");
+  assertStringIncludes(exchange(0, valueBytesMax), "the answer is too large: it has 4194331 bytes");
+});
+
+Deno.test("agents of one box exchange larger values, with a warning for each", () => {
+  const { notes, exchange } = worldAt({ box: boxes[0] });
+  assertStringIncludes(exchange(valueBytesMax, valueBytesMax), `got ${valueBytesMax}`);
+  assertEquals(notes.filter((event) => event === largeValueEvent).length, 2);
+});
+
+Deno.test("an activity runs with an input above the limit, with a warning", () => {
+  const { notes } = rig(defineAgent({
+    type: "sender",
+    protocol: {},
+    activities: { send: { input: z.string(), output: z.null() } },
+    start: (_, ctx) => void ctx.run("send", "x".repeat(valueBytesMax)),
+    on: {},
+  }));
+  assertEquals(notes.filter(({ event }) => event === largeValueEvent).length, 1);
+});
