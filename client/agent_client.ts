@@ -74,7 +74,9 @@ import type {
   ProtocolOf,
 } from "../core/messages/client_types.ts";
 import { queuedIn, reserveMsMax } from "../core/messages/deadline.ts";
-import { bulkReserveMs } from "../core/messages/bulk.ts";
+import { reservedType } from "../core/messages/reservations.ts";
+import { ReservedRoom } from "./reserved_room.ts";
+import { bulkReserveMs, largeValueLength } from "../core/messages/bulk.ts";
 
 export type { AgentAnswer, AgentClientOptions, AgentEvent, AgentQuestion, QuestionOptions };
 
@@ -125,6 +127,9 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   readonly #warnings = new Set<string>();
   readonly #questions = new ById<Question>();
   readonly #session = newSession(this.#questions);
+  readonly #room = new ReservedRoom((place, message) =>
+    this.#links.all[place]?.link?.sendLine(this.#head + JSON.stringify(message))
+  );
   readonly #subscriptions: Subscriptions;
   /** One for each shard, and the field that divides them, once a box has told. */
   #lanes: Lane<Question>[];
@@ -154,6 +159,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       linkedFrom: (first) => this.#links.usableFrom(first)[0],
       send: (place, question) => this.#send(question, place),
       isTransferring: (place) => this.#links.all[place]?.link?.isTransferring === true,
+      isBusy: (place) => this.#links.all[place]?.link?.isBoxBusy === true,
       wake: (at) => this.#wake(at),
     };
     this.#lanes = [new Lane(this.#laneLinks)];
@@ -169,11 +175,15 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
         else if (from === failureSender(self)) this.#takeFailure(message, through.place);
         else if (message.type === whereaboutsType && from === through.box) {
           this.#followAgent(message as AnyMessage & Whereabouts, through);
+        } else if (message.type === reservedType && from === through.box) {
+          this.#room.granted(message.asked, through.place);
+          this.#wake(clock.now());
         }
       },
       up: ({ place }, welcome) => this.#linked(place, welcome),
       down: ({ place }) => {
         this.#served.delete(place);
+        this.#room.lost(place);
         this.#uninspectable.delete(place);
         this.#linksChanged();
         this.#failIfAbsent();
@@ -343,6 +353,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       this.#refuseInspection(type, true);
     if (refusal !== undefined) throw refusal;
     const now = this.#clock.now();
+    const totalMs = possibleMs(options?.deadlineMs ?? deadlineMs) || 1;
     const question: Question = {
       id: ++this.#session.last,
       isOpen: true,
@@ -357,7 +368,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       kind: undefined,
       stamp: 0,
       refused: 0,
-      endsAt: now + (possibleMs(options?.deadlineMs ?? deadlineMs) || 1),
+      endsAt: now + totalMs,
+      refusedAt: now + totalMs - bulkReserveMs(json.length, totalMs),
       shard: this.#shardOf(message, this.#lanes.length),
       answer,
       fail,
@@ -365,7 +377,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     };
     if (signal !== undefined) this.#listen(question, signal);
     this.#questions.add(question);
-    this.#wake(question.endsAt);
+    this.#wake(question.refusedAt);
     this.#lanes[question.shard]?.add(question, now);
     if (this.#served.size === 0) this.#failIfAbsent();
   }
@@ -405,7 +417,10 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const served = this.#served.get(place);
     if (link === undefined || served === undefined) return false;
     const kind = kindOf(question.type, served);
+    const leftMs = question.endsAt - this.#clock.now();
     if (question.sent === 0) {
+      const needsRoom = question.json.length >= largeValueLength && welcome?.reserves === true;
+      if (needsRoom && !this.#room.reserve(question, place, leftMs)) return false;
       question.kind = question.idempotencyKey === undefined ? kind : "request";
       if (question.kind !== "plain") question.stamp = this.#clock.wallNow();
     }
@@ -418,7 +433,6 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (kind !== question.kind) return true;
     if (this.#uninspectable.has(place) && isInspection(question.type)) return true;
     const acked = acknowledge(this.#session, question.id);
-    const leftMs = question.endsAt - this.#clock.now();
     return link.sendLine(head + formatTagged(question, served, acked, leftMs));
   }
 
@@ -435,6 +449,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   #end(question: Question, now: number): void {
     this.#questions.delete(question);
     question.unlisten?.();
+    this.#room.release(question.id);
     this.#lanes[question.shard]?.end(question, now);
   }
 
@@ -465,6 +480,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const id = isReceipt ? message.asked : message.id;
     const question = typeof id === "number" ? this.#questions.get(id) : undefined;
     if (question === undefined) return;
+    this.#room.release(question.id);
     const wanted = isReceipt ? wantedBy(message) : undefined;
     if (wanted !== undefined) this.#sendReport(question, place, wanted);
     else if (isReceipt) this.#lanes[question.shard]?.defer(question, place, this.#clock.now());
@@ -492,9 +508,9 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (question === undefined) return;
     const now = this.#clock.now();
     question.refused++;
+    this.#room.release(question.id);
     this.#lanes[question.shard]?.refused(question, place, now);
-    const reserveMs = reserveMsMax + bulkReserveMs(question.json.length, Infinity);
-    if (isRefused(question) && question.dueAt + reserveMs >= question.endsAt) {
+    if (isRefused(question) && question.dueAt + reserveMsMax >= question.refusedAt) {
       this.#fail(question, errorOfOverload(this.#options.agent, question));
     } else this.#wake(question.dueAt);
   }
@@ -569,8 +585,12 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     let endsAt = Infinity;
     this.#timerAt = Infinity;
     for (const question of this.#questions.all()) {
-      if (question.endsAt <= now) this.#fail(question, this.#late(question));
-      else endsAt = Math.min(endsAt, question.endsAt);
+      const at = question.sent === 0 && this.#served.size > 0
+        ? question.refusedAt
+        : question.endsAt;
+      if (at > now) endsAt = Math.min(endsAt, at);
+      else if (at === question.endsAt) this.#fail(question, this.#late(question));
+      else this.#fail(question, errorOfOverload(this.#options.agent, question));
     }
     this.#wake(endsAt);
     for (const lane of this.#lanes) lane.runDue(now);

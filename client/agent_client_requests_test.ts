@@ -1,6 +1,6 @@
 // An AgentClient with requests and queries, on real boxes in this process.
 
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertNotEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { vrClient } from "../agents/group/client/client.ts";
 import { asNew } from "../agents/new_group.ts";
@@ -19,6 +19,9 @@ import { type TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
 import { FaultyTransport } from "../tests/rigs/faulty_transport.ts";
 import { AgentClient, type AgentClientOptions } from "./agent_client.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
+import { bulkGrace } from "../core/messages/bulk.ts";
+import { wrapAccepted } from "../transport/opening.ts";
+import type { Transport } from "../transport/transport.ts";
 import { errorOfFailure } from "./question.ts";
 
 const till = defineAgent({
@@ -74,12 +77,23 @@ async function start(clock: TestClock, count: number) {
   const transport = new MemoryNetwork();
   /** The messages of clients, with the box that they went through. */
   const seen: { box: string; message: AnyMessage }[] = [];
+  /** The first box, which all others dial, writes nothing until then. */
+  const silence = { until: Promise.resolve() };
+  const silenced: Transport = {
+    dial: (address, signal) => transport.dial(address, signal),
+    listen: async (address) =>
+      wrapAccepted(await transport.listen(address), (connection) => {
+        const write = connection.write.bind(connection);
+        connection.write = (bytes) => silence.until.then(() => write(bytes));
+        return connection;
+      }),
+  };
   const boxes = await Promise.all(grid.boxes.map(async (box) => {
     const started = await Box.start({
       box,
       grid: asNew(grid, definitions),
       definitions,
-      transport,
+      transport: box === addresses[0] ? silenced : transport,
       clock,
     });
     started.host.observer = ({ from, message }) => {
@@ -90,6 +104,7 @@ async function start(clock: TestClock, count: number) {
   const clients: { close(): Promise<void> }[] = [];
   return {
     seen,
+    silence,
     boxes,
     /** A network on which answers take some milliseconds. */
     slowNetwork: new FaultyTransport(transport, seededRandom(1n), { delayMsMax: 20 }, clock),
@@ -239,5 +254,39 @@ virtualTimeTest(
     await client.ask({ type: "release" });
     assertEquals(new Set((await waiting).map(({ total }) => total)), new Set([2]));
     assertEquals(new Set(grid.seen.map(({ box }) => box)).size, 1);
+  },
+);
+
+virtualTimeTest("AgentClient sends a large value only when its box has room", async (clock) => {
+  await using grid = await start(clock, 1);
+  const question = { type: "find", id: "x".repeat(1_100_000) } as const;
+  // These read their answers so slowly that they keep their room.
+  grid.slowNetwork.faults = { delayMsMax: 200, pieceBytesMax: 1000 };
+  const slow = [1, 2].map(() => grid.connect({ transport: grid.slowNetwork }).ask(question));
+  await clock.eventually("both are sent", () => grid.seen.length >= 2);
+  const client = grid.connect();
+  assertEquals(await failure(client.ask(question, { deadlineMs: 2000 })), [true, "overloaded"]);
+  assertEquals(grid.seen.length, 2);
+  assertEquals((await client.ask({ type: "get" })).total, 0);
+  const waiting = client.ask(question);
+  grid.slowNetwork.faults = {};
+  for (const { id } of await Promise.all([...slow, waiting])) assert(id === `<${question.id}>`);
+});
+
+virtualTimeTest(
+  "a group keeps a leader that is silent for 3 s after a large value",
+  async (clock) => {
+    await using grid = await start(clock, 3);
+    const views = () => JSON.stringify(grid.boxes.map((box) => box.status())).match(/"view":\d+/g);
+    const viewsAfterSilence = async () => {
+      grid.silence.until = clock.sleep(3000);
+      await clock.sleep(6000);
+      return views();
+    };
+    await grid.connect().ask({ type: "find", id: "x".repeat(1_100_000) });
+    const before = views();
+    assertEquals(await viewsAfterSilence(), before);
+    await clock.sleep(2 * bulkGrace.forMs);
+    assertNotEquals(await viewsAfterSilence(), before, "without large values it is replaced");
   },
 );

@@ -13,12 +13,7 @@
 //
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
 
-import {
-  bulkDelayMs,
-  bulkReserveMs,
-  largeValueLength,
-  requestDelayMs,
-} from "../core/messages/bulk.ts";
+import { bulkDelayMs, largeValueLength, requestDelayMs } from "../core/messages/bulk.ts";
 import { type Backoff, backoffMs } from "../core/messages/retry.ts";
 import { enterWindow, leaveWindow, newWindow, windowLimits } from "../core/messages/send_window.ts";
 
@@ -28,14 +23,17 @@ export const probesMin = 64;
 /** How long a lane that moves waits for the next answer at most, before it repeats the open questions. */
 const settleMsMax = 50;
 
-/** When to try again if a link's queue is full. */
-const fullMs = 5;
+/** When to try again if a link's queue is full, or a large value has no room yet. */
+const fullMs = { small: 5, large: 100 } as const;
 
 /** For how long a lane ignores where the agent runs, after it has left a silent box. */
 const distrustMs = 2000;
 
 /** How much longer a box may be silent if it has queued questions. Repeating them all would double its load. */
 const busyMs = 750;
+
+/** The same if the box works on large values, behind which any question may wait. */
+const bulkBusyMs = 3000;
 
 /** What a lane needs to know of a question. */
 export interface Asked {
@@ -61,6 +59,8 @@ export interface Links<Q> {
   send(place: number, question: Q): boolean;
   /** Whether the link is still sending or receiving a large value; default: never. */
   isTransferring?(place: number): boolean;
+  /** Whether large values may hold up the box; default: never. */
+  isBusy?(place: number): boolean;
   /** Asks for a call of {@linkcode Lane.runDue} at that time or earlier. */
   wake(at: number): void;
 }
@@ -83,6 +83,8 @@ export class Lane<Q extends Asked> {
   /** When the last answer came, and the latest question that has one. */
   #heardAt = -Infinity;
   #lastAnswered = 0;
+  /** When a question was last sent while no other was awaited. */
+  #begunAt = -Infinity;
   /** When the lane's box last said that questions are queued. */
   #queuedAt = -Infinity;
   /** The repetitions since the last answer: how many rounds, when and where the last one was, and if it left any out. */
@@ -137,7 +139,7 @@ export class Lane<Q extends Asked> {
   /** The agent has refused a copy of a question. Earlier questions may still be queued, so they are not overtaken. */
   refused(question: Q, place: number, now: number): void {
     question.dueAt = now + backoffMs(this.#links.backoff(), question.sent - 1) +
-      bulkReserveMs(question.json.length, Infinity) / 2;
+      (question.json.length < largeValueLength ? 0 : requestDelayMs(question.json.length));
     this.#setAside(question);
     this.#hear(place, now);
     this.#moveIfSettled(now);
@@ -209,11 +211,13 @@ export class Lane<Q extends Asked> {
     const silentAt =
       Math.max(this.#heardAt, this.#probing?.at ?? -Infinity, this.#queuedAt + busyMs) + retryMs +
       bulkMs;
-    if (now >= silentAt && late.length > 0) this.#probe(awaited, place, now);
+    const graceMs = this.#probing === undefined && this.#links.isBusy?.(place) ? bulkBusyMs : 0;
+    const probesAt = Math.max(silentAt, this.#begunAt) + graceMs;
+    if (now >= probesAt && late.length > 0) this.#probe(awaited, place, now);
     else {
       for (const question of late) {
         const isOvertaken = this.#probing === undefined && question.id < this.#lastAnswered;
-        if (!isOvertaken || !this.#send(question, place, now)) question.dueAt = silentAt;
+        if (!isOvertaken || !this.#send(question, place, now)) question.dueAt = probesAt;
       }
     }
     wake(underWay.reduce((at, { dueAt }) => Math.min(at, dueAt), Infinity));
@@ -274,8 +278,11 @@ export class Lane<Q extends Asked> {
       if (isWanted && !enterWindow(this.#window, next.id, next.json.length, now)) {
         return wake(this.#window.opensAt);
       }
-      if (isWanted && !this.#send(next, place, now)) return wake(now + fullMs);
+      if (isWanted && !this.#send(next, place, now)) {
+        return wake(now + (next.json.length < largeValueLength ? fullMs.small : fullMs.large));
+      }
       if (isWanted) wake(next.dueAt);
+      if (this.#underWay === this.#deferred) this.#begunAt = now;
       this.#pass(next);
     }
   }

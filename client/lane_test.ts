@@ -6,13 +6,14 @@ function setUp(retryMs = 250) {
   const linked = new Set([0, 1, 2]);
   const questions = new Map<number, Asked>();
   const clock = { now: 0, wakeAt: Infinity };
-  const queue = { room: Infinity, isTransferring: false };
+  const queue = { room: Infinity, isTransferring: false, isBusy: false };
   const sent: string[] = [];
   const lane = new Lane<Asked>({
     backoff: () => ({ retryMs }),
     linkedFrom: (first) => [0, 1, 2].map((step) => (first + step) % 3).find((at) => linked.has(at)),
     send: (place, { id }) => queue.room-- > 0 && sent.push(`${id}>${place}`) > 0,
     isTransferring: () => queue.isTransferring,
+    isBusy: () => queue.isBusy,
     wake: (at) => clock.wakeAt = Math.min(clock.wakeAt, at),
   }, 0);
   return {
@@ -221,4 +222,14 @@ Deno.test("a lane stays with its box while a large answer is arriving", () => {
   queue.isTransferring = false;
   advance(1000);
   assertEquals(sent()[0], "1>1");
+});
+
+Deno.test("a lane waits longer for a box that works on large values, but not for ever", () => {
+  const { ask, advance, sent, queue } = setUp();
+  queue.isBusy = true;
+  ask();
+  advance(2999);
+  assertEquals(sent(), ["1>0"]);
+  advance(1);
+  assertEquals(sent(), ["1>1"]);
 });

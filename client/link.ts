@@ -117,6 +117,11 @@ export class ClientLink {
     if (this.#link !== undefined) this.sendLine(formatFrame({ kind: "mail", envelope }, "grid"));
   }
 
+  /** Whether large values may hold up the box. */
+  get isBoxBusy(): boolean {
+    return this.#link?.isPeerBusy === true;
+  }
+
   /** Whether a large value is still being sent or received. */
   get isTransferring(): boolean {
     return this.#link?.isTransferring === true;

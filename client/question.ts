@@ -26,6 +26,8 @@ export interface Question extends Asked {
   readonly trace?: string | undefined;
   /** When it fails. */
   readonly endsAt: number;
+  /** When it is refused if it still waits for room. Only for a large value is that before `endsAt`. */
+  readonly refusedAt: number;
   /** Undefined until it is first sent. */
   kind: "request" | "query" | "plain" | undefined;
   /** The time of day when it was first sent. */

@@ -186,6 +186,7 @@ class HttpServer {
       ...this.#options,
       requests: capacity.requests(),
       bodies: new Quota(limits.allBodiesBytes, "bytes of bodies"),
+      largeBodies: new Quota(limits.allBodiesBytes / 2, "bytes of large bodies"),
       ask: (request, connection) => {
         this.#exchanges.set(request.id, connection);
         event({ type: "request", ...request });

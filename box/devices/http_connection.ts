@@ -35,6 +35,8 @@ export interface HttpPort {
   readonly requests: Quota;
   /** The bytes of the bodies that are arriving, or wait for an answer. */
   readonly bodies: Quota;
+  /** The same for large bodies alone, which count with their whole length while they arrive. */
+  readonly largeBodies: Quota;
   readonly rules: PortRules;
   nextId(): number;
   /** A complete request has arrived. */
@@ -51,6 +53,12 @@ export interface HttpPort {
  * rest is being written; `lingering`: a refusal is written, and what the client still sends is discarded.
  */
 type Phase = "idle" | "reading" | "asked" | "streaming" | "answered" | "lingering" | "closed";
+
+/** A longer body is a large one. */
+const largeBodyBytes = 1 << 20;
+
+/** So much of a large body arrives before it takes room, which a head alone must not do. */
+const uncheckedBytes = 1 << 16;
 
 const empty = Buffer.alloc(0);
 
@@ -74,6 +82,10 @@ export class HttpConnection {
   #body: Buffer = empty;
   /** The length of the body so far, all of which is taken from the port's quota. */
   #bodyBytes = 0;
+  /** What the body has taken from the quota of large ones. */
+  #largeBytes = 0;
+  /** Whether that had no room. The refusal waits for the body's end, since many clients read no answer before. */
+  #isDiscarding = false;
   /** The request that the agent works on, and the quota in which it counts. */
   #exchange: { readonly id: number; quota: Quota } | undefined;
   /** Whether the current stream is sent in chunks. Otherwise it ends with the connection, or has no body. */
@@ -168,7 +180,7 @@ export class HttpConnection {
     if (this.#isReading || this.#phase === "closed" || this.#next < this.#parts.length) return;
     this.#isReading = true;
     this.#connection.read().then((bytes) => {
-      const turn = this.#pace(bytes?.length ?? 0);
+      const turn = this.#isDiscarding ? undefined : this.#pace(bytes?.length ?? 0);
       if (turn === undefined) this.#receive(bytes);
       else void turn.then(() => this.#receive(bytes));
     }, () => this.cut());
@@ -200,7 +212,9 @@ export class HttpConnection {
       if (part.kind === "head") this.#takeHead(part.head);
       else if (part.kind === "body") this.#takeBody(part.bytes);
       else if (part.kind === "problem") this.#refuse(part.problem);
-      else if (this.#head !== undefined) this.#askAgent(this.#head);
+      else if (this.#isDiscarding) {
+        this.#refuseAsFull(this.#port.largeBodies, this.#head?.keepsAlive);
+      } else if (this.#head !== undefined) this.#askAgent(this.#head);
     }
     if (this.#then !== "idle" || this.#next === this.#parts.length) this.#parts = [];
     this.#read();
@@ -228,8 +242,12 @@ export class HttpConnection {
     if (length > limits.bodyBytes) {
       return this.#refuse(httpProblems.longBody(limits.bodyBytes, `at least ${length}`));
     }
+    if (length > uncheckedBytes && this.#largeBytes === 0 && !this.#isDiscarding) {
+      this.#admitLargeBody(length);
+    }
     if (!bodies.take(bytes.length, rules)) return this.#refuseAsFull(bodies);
     if (length >= bulkGrace.length) this.#port.warnOfBulk?.();
+    if (this.#isDiscarding) return void (this.#bodyBytes = length);
     if (length > this.#body.length) {
       const larger = Buffer.allocUnsafe(Math.max(length, 2 * this.#body.length));
       larger.set(this.#body);
@@ -237,6 +255,18 @@ export class HttpConnection {
     }
     this.#body.set(bytes, this.#bodyBytes);
     this.#bodyBytes = length;
+  }
+
+  #admitLargeBody(arrivedBytes: number): void {
+    const { largeBodies, limits } = this.#port;
+    const declared = this.#head?.headers["content-length"];
+    if (Number(declared ?? arrivedBytes) <= largeBodyBytes) return;
+    const bytes = Number(declared ?? limits.bodyBytes);
+    if (largeBodies.take(bytes)) this.#largeBytes = bytes;
+    else {
+      this.#isDiscarding = true;
+      this.#body = empty;
+    }
   }
 
   #askAgent({ method, target, headers, keepsAlive }: RequestHead): void {
@@ -274,8 +304,10 @@ export class HttpConnection {
 
   #releaseBody(): void {
     this.#port.bodies.release(this.#bodyBytes);
+    this.#port.largeBodies.release(this.#largeBytes);
     this.#body = empty;
-    this.#bodyBytes = 0;
+    this.#bodyBytes = this.#largeBytes = 0;
+    this.#isDiscarding = false;
   }
 
   #finishExchange(isComplete: boolean): void {

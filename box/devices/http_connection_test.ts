@@ -224,3 +224,16 @@ Deno.test("HttpConnection tells an idle client that its agent has stopped", asyn
   await a.servers.close();
   assertMatch(await readAll(connection), /^HTTP\/1\.1 503 .*"certain":true/s);
 });
+
+Deno.test("HttpConnection refuses large bodies while there is still room for small ones", async () => {
+  await using a = await bench({ allBodiesBytes: 6_000_000, lingerMs: 0 });
+  const post = (length: number) =>
+    `POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: ${length}\r\n\r\n${
+      "x".repeat(length)
+    }`;
+  using first = await ask(a, post(2_000_000));
+  assertStringIncludes(await refusalOf(a, post(2_000_000)), "3000000 bytes of large bodies");
+  using _small = await ask(a, post(1 << 20));
+  respond(a, first.id, "1");
+  using _second = await ask(a, post(2_000_000));
+});

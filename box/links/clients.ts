@@ -7,6 +7,7 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
+import { releaseType, Reservations, reserveType } from "../../core/messages/reservations.ts";
 import { validateBox, validateOperator } from "../../transport/identity.ts";
 import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { ClientCaller } from "../../transport/mesh/mesh_options.ts";
@@ -52,6 +53,7 @@ export class Clients {
   readonly #services: { readonly [flag: string]: OperatorService };
   readonly #sessions = new Map<AgentId, OperatorSession>();
   readonly #followers = new Map<AgentId, Follower>();
+  readonly #reservations = new Reservations((client, message) => this.#tell(client, message));
   /** Those that may apply changes. */
   readonly #appliers = new Set<AgentId>();
   /** Starting boxes that ask for the running version, and have proved who they are. */
@@ -124,6 +126,7 @@ export class Clients {
     const { box, grid: { boxes }, stageDriver, addressOf = (id) => id } = options;
     const isMember = stageDriver?.standsBy === false;
     return {
+      reserves: true,
       ...welcomeFollower(hello, options, this.#parts.restored()),
       ...steward === true && { steward, at: addressOf(box) },
       ...steward === true && describes === true && isMember &&
@@ -145,7 +148,10 @@ export class Clients {
   hear(client: AgentId, envelope: Envelope): void {
     const session = this.#sessions.get(client);
     if (session !== undefined) return session.hear(envelope.message);
-    const { options, clientTable, deliver } = this.#parts;
+    const { options, clientTable, deliver, clock } = this.#parts;
+    if (envelope.message.type === reserveType || envelope.message.type === releaseType) {
+      return this.#reservations.hear(envelope, clock.now());
+    }
     if (!this.#appliers.has(client)) return clientTable.hear(envelope);
     const { box, stageDriver } = options();
     const { to, message } = envelope;
@@ -156,6 +162,7 @@ export class Clients {
 
   leave(client: AgentId): void {
     this.#parts.clientTable.leave(client);
+    this.#reservations.leave(client);
     this.#followers.delete(client);
     this.#appliers.delete(client);
     this.#boxes.delete(client);
@@ -178,6 +185,7 @@ export class Clients {
     for (const follower of this.#followers.values()) {
       if (follower.isOutdated) follower.follow(this.#parts.restored());
     }
+    this.#reservations.grant(this.#parts.clock.now());
     this.#tracing.tick();
     void this.lastPoint.tick();
   }

@@ -40,5 +40,5 @@ export function retryMsMinOf(question: unknown): number {
  * A large value that began later would time out, and leave its caller uncertain.
  */
 export function bulkReserveMs(length: number, totalMs: number): number {
-  return length < largeValueLength ? 0 : Math.min(totalMs / 2, requestDelayMs(length));
+  return length < largeValueLength ? 0 : Math.min(totalMs / 2, 2 * requestDelayMs(length));
 }

@@ -1,0 +1,50 @@
+// The room that a client has reserved for its large questions: see core/messages/reservations.ts.
+
+import type { AnyMessage } from "../core/contract/agent.ts";
+import { wholeMs } from "../core/messages/deadline.ts";
+import { releaseType, reserveType } from "../core/messages/reservations.ts";
+import type { Asked } from "./lane.ts";
+
+export class ReservedRoom {
+  readonly #send: (place: number, message: AnyMessage) => void;
+  /** By the id of the question. */
+  readonly #reservations = new Map<unknown, { readonly place: number; isGranted: boolean }>();
+
+  constructor(send: (place: number, message: AnyMessage) => void) {
+    this.#send = send;
+  }
+
+  /** Returns whether the box at `place` has granted room for a question. Asks for it once. */
+  reserve({ id, json }: Asked, place: number, leftMs: number): boolean {
+    const known = this.#reservations.get(id);
+    if (known?.place === place) return known.isGranted;
+    this.release(id);
+    this.#reservations.set(id, { place, isGranted: false });
+    this.#send(place, {
+      type: reserveType,
+      asked: id,
+      length: json.length,
+      leftMs: wholeMs(leftMs),
+    });
+    return false;
+  }
+
+  granted(id: unknown, place: number): void {
+    const known = this.#reservations.get(id);
+    if (known?.place === place) known.isGranted = true;
+  }
+
+  release(id: number): void {
+    const known = this.#reservations.get(id);
+    if (known === undefined) return;
+    this.#reservations.delete(id);
+    this.#send(known.place, { type: releaseType, asked: id });
+  }
+
+  /** A link has closed, and its box has forgotten these reservations. */
+  lost(place: number): void {
+    for (const [id, known] of this.#reservations) {
+      if (known.place === place) this.#reservations.delete(id);
+    }
+  }
+}
