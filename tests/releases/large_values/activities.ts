@@ -1,0 +1,3 @@
+// The activity of runs.ts.
+
+export default { echo: (text: string): string => text };
