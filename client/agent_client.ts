@@ -42,6 +42,7 @@ import {
   kindOf,
   listError,
   type Question,
+  refuseKeyed,
 } from "./question.ts";
 import type { SubscribeOptions, Subscription } from "./subscription.ts";
 import { Subscriptions } from "./subscriptions.ts";
@@ -349,7 +350,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (excess) throw new OperationError(true, `Cannot ask ${type}, which is ${excess}`);
     const problem = isFirst ? undefined : validateIdempotencyKey(idempotencyKey);
     if (problem !== undefined) throw new OperationError(true, problem);
-    const refusal = this.#refuseKeyed({ type, idempotencyKey }) ??
+    const refusal = refuseKeyed(this.#options.agent, this.#served, { type, idempotencyKey }) ??
       this.#refuseInspection(type, true);
     if (refusal !== undefined) throw refusal;
     const now = this.#clock.now();
@@ -389,18 +390,6 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     for (const question of this.#questions.all()) {
       this.#fail(question, new OperationError(hadNoEffect(question), why));
     }
-  }
-
-  /** Refuses an idempotency key unless the boxes call the message a request. Before an upgrade they may have. */
-  #refuseKeyed(
-    { type, idempotencyKey }: Pick<Question, "type" | "idempotencyKey">,
-  ): OperationError | undefined {
-    if (idempotencyKey === undefined) return undefined;
-    const told = [...this.#served.values()];
-    if (told.length === 0 || told.some(({ requests }) => requests.includes(type))) return undefined;
-    const why = `${this.#options.agent} does not declare it in requests`;
-    const isQuery = told.every(({ queries }) => queries.includes(type));
-    return new OperationError(isQuery, `Cannot ask ${type} with an idempotency key: ${why}`);
   }
 
   /** Refuses an inspection once all boxes have told that they cannot answer it. */
@@ -542,7 +531,9 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     for (const question of this.#questions.all()) {
       const refusal =
         this.#refuseInspection(question.type, question.sent === 0 || question.kind === "query") ??
-          (question.sent === 0 ? this.#refuseKeyed(question) : undefined);
+          (question.sent === 0
+            ? refuseKeyed(this.#options.agent, this.#served, question)
+            : undefined);
       if (refusal !== undefined) this.#fail(question, refusal);
     }
     // First, so that a subscription hears what the questions after it cause.

@@ -130,3 +130,17 @@ export function errorOfFailure(
   if (isRefusal(failure.code)) error.reasons.refusal = String(failure.why);
   return error;
 }
+
+/** Refuses an idempotency key unless the boxes call the message a request. Before an upgrade they may have. */
+export function refuseKeyed(
+  agent: string,
+  served: ReadonlyMap<number, Served>,
+  { type, idempotencyKey }: Pick<Question, "type" | "idempotencyKey">,
+): OperationError | undefined {
+  if (idempotencyKey === undefined) return undefined;
+  const told = [...served.values()];
+  if (told.length === 0 || told.some(({ requests }) => requests.includes(type))) return undefined;
+  const why = `${agent} does not declare it in requests`;
+  const isQuery = told.every(({ queries }) => queries.includes(type));
+  return new OperationError(isQuery, `Cannot ask ${type} with an idempotency key: ${why}`);
+}

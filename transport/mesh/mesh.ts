@@ -6,8 +6,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { answerField, requestField } from "../../core/contract/tags.ts";
-import { bulkGrace, largeValueLength } from "../../core/messages/bulk.ts";
+import { bulkGrace } from "../../core/messages/bulk.ts";
 import { LongReads } from "./long_reads.ts";
 import { Backlog } from "./backlog.ts";
 import { type Clock, systemClock } from "../clock.ts";
@@ -23,6 +22,7 @@ import {
 import { pause } from "../pause.ts";
 import { type Claim, type Content, Session, type SessionOwner } from "./session.ts";
 import { newPeer, type Peer, statusOf } from "./peer.ts";
+import { sendMail } from "./send_mail.ts";
 import { ReadPacer } from "./read_pacer.ts";
 import type { Connection, Listener, Transport } from "../transport.ts";
 import { NoteThrottle } from "../throttle.ts";
@@ -31,7 +31,6 @@ import {
   formatClientMail,
   formatFrame,
   type Frame,
-  payloadOf,
   validateForeignMail,
 } from "../wire.ts";
 
@@ -204,8 +203,9 @@ export class Mesh {
   sendToClient(client: AgentId, envelope: Envelope): "sent" | "down" | "refused" {
     const session = this.#clients.get(client);
     if (session === undefined) return "down";
-    const problem = this.#sendMail(
+    const problem = sendMail(
       session,
+      this.#options.events,
       envelope,
       formatClientMail(envelope, this.#options.dialect),
     );
@@ -590,28 +590,15 @@ export class Mesh {
     const problem =
       (session.kind === "foreign" ? validateForeignMail(frame, dialect) : undefined) ??
         (frame.kind === "mail"
-          ? this.#sendMail(session, frame.envelope, before + formatFrame(frame, dialect), isUrgent)
+          ? sendMail(
+            session,
+            this.#options.events,
+            frame.envelope,
+            before + formatFrame(frame, dialect),
+            isUrgent,
+          )
           : session.link.send(formatFrame(frame, dialect)));
     if (problem !== undefined) peer.counts.refused++;
     return problem;
-  }
-
-  #sendMail(
-    { link, box }: Session,
-    mail: Envelope,
-    line: string,
-    isUrgent = false,
-  ): string | undefined {
-    if (line.length < largeValueLength) return link.send(line, isUrgent);
-    const { events } = this.#options;
-    // A caller repeats its question while a large answer is under way, and each copy is answered.
-    const payload = payloadOf(mail.message);
-    const isRepeatable = !isUrgent && (payload[answerField] ?? payload[requestField]) !== undefined;
-    const refusal = isRepeatable ? link.sendOnce(line) : link.send(line, isUrgent);
-    if (refusal === "the queue is full") events.noRoom?.(mail);
-    if (refusal !== "the line is too long") return refusal;
-    const why = link.describeExcess(line, box === undefined ? "the client" : `box ${box}`);
-    events.tooLong?.(mail, why);
-    return `the message is ${why}`;
   }
 }
