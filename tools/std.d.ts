@@ -97,6 +97,8 @@ declare module "@std/net" {
 }
 
 declare module "@std/path" {
+  export const SEPARATOR: string;
+  export function extname(path: string): string;
   export function globToRegExp(glob: string): RegExp;
   export function basename(path: string | URL, suffix?: string): string;
   export function dirname(path: string | URL): string;

@@ -2,21 +2,21 @@
 // again, and sandboxes because they cannot read files. The host's own modules are left out, so that there is only one
 // instance of them. So are packages, wherever the runtime can import them.
 
-import { dirname, join, resolve, toFileUrl } from "@std/path";
+import { dirname, extname, join, resolve, SEPARATOR, toFileUrl } from "@std/path";
 import type {
   BuildOptions,
   Loader,
-  Message,
   OnLoadResult,
   OnResolveArgs,
   OnResolveResult,
   Plugin,
+  PluginBuild,
 } from "esbuild";
-import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { foldersAbove, ifThere } from "../if_there.ts";
 import { hostModules } from "./api.ts";
 import {
+  describeBuildError,
   included,
   leftOut,
   loadModules,
@@ -26,10 +26,13 @@ import {
   runBundler,
 } from "./bundled_imports.ts";
 import { wantsDebugger } from "../debugger.ts";
+import { loadCompiled, scripts } from "./compile/transform.ts";
 import { jsrUrl } from "./deno_cache.ts";
 import { pinnedFiles } from "./pinned.ts";
-import { isRemote, MissingPackage, Resolver, urlOf, withPlace } from "./resolver.ts";
+import { isRemote, MissingPackage, Resolver, urlOf } from "./resolver.ts";
+import { withInlineMap } from "./rewriting.ts";
 import { shortcut } from "./shortcut.ts";
+import { sourceUrl } from "./own_files.ts";
 
 /**
  * A bundled plugin.
@@ -72,17 +75,6 @@ export class BundleError extends Error {
   }
 }
 
-/** How the bundler reads each kind of script. Users lack its types, so no export names one. */
-export const scripts: Readonly<Record<string, "ts" | "tsx" | "js" | "jsx">> = {
-  ".ts": "ts",
-  ".mts": "ts",
-  ".tsx": "tsx",
-  ".js": "js",
-  ".mjs": "js",
-  ".cjs": "js",
-  ".jsx": "jsx",
-};
-
 /**
  * Bundles the plugin at `path`.
  *
@@ -96,11 +88,12 @@ export async function bundlePlugin(
   const file = resolve(path);
   const inputs = new Set<string>();
   const packages = new Set<string>();
-  const resolver = new Resolver();
+  const pinned = Array.from(pinnedFiles(file) ?? [], ([path, { text }]) => [path, text] as const);
+  const resolver = new Resolver(new Map([...pinned, ...texts ?? []]));
   try {
     const { outputFiles = [] } = await runBundler({
       ...settings(file, confined !== undefined),
-      plugins: [importsOf({ file, resolver, inputs, packages, texts, modules: confined })],
+      plugins: [importsOf({ file, resolver, inputs, packages, modules: confined })],
     });
     const text = (end: string) => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
     const code = text(".js");
@@ -111,6 +104,14 @@ export async function bundlePlugin(
     const read = new Set([file, ...inputs, ...resolver.projects.files]);
     throw new BundleError(describeBuildError(error, dirname(file)), [...read]);
   }
+}
+
+/** A new URL for a bundle's code and source map, by which stacks name the author's files. */
+export function blobUrlOf({ file, code, map }: PluginBundle): string {
+  const parsed: { sources: string[] } = JSON.parse(map);
+  const sources = parsed.sources.map((path) => sourceUrl(path, file));
+  const mapped = withInlineMap({ code, map: JSON.stringify({ ...parsed, sources }) });
+  return URL.createObjectURL(new Blob([mapped], { type: "text/javascript" }));
 }
 
 // All files of a bundle run under one URL. So each gets an `import.meta` of its own, from a module that it imports.
@@ -136,7 +137,6 @@ interface Bundling {
   readonly file: string;
   readonly resolver: Resolver;
   readonly modules: BundleOptions["confined"];
-  readonly texts: BundleOptions["texts"];
   /** Collects the files that are read. */
   readonly inputs: Set<string>;
   /** Collects the URLs of packages that are left out. */
@@ -166,11 +166,15 @@ function importsOf(bundling: Bundling): Plugin {
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
         if (modules !== undefined && !resolver.isPackaged(path)) {
-          return read(path, bundling, scripts);
+          return read(build, path, bundling, scripts);
         }
-        const others = type === "text" ? { [extensionOf(path)]: "text" } as const : {};
-        return read(path, bundling, { ...scripts, ".json": "json", ...others });
+        const others = type === "text" ? { [extname(path)]: "text" } as const : {};
+        return read(build, path, bundling, { ...scripts, ".json": "json", ...others });
       });
+      build.onLoad({ filter: /.*/, namespace: "in-place" }, ({ path }) => ({
+        contents: `const path = ${JSON.stringify(path)};
+module.exports = globalThis.process.getBuiltinModule("node:module").createRequire(path)(path);`,
+      }));
       build.onLoad({ filter: /.*/, namespace: "meta" }, ({ path }) => ({
         contents: metaOf(path),
         loader: "js",
@@ -191,10 +195,20 @@ function follow(args: OnResolveArgs, { file, resolver, packages }: Bundling): On
   if (target !== undefined && pinned?.has(target)) return included(resolver, args, target);
   const { module, external } = resolveImport(resolver, args, "node");
   if (module === undefined) return leftOut(args, shortcut(external, args.importer) ?? external);
+  if (args.kind === "require-call" && isRequiredInPlace(module, resolver)) {
+    packages.add(urlOf(module));
+    return { path: module, namespace: "in-place" };
+  }
   const isKept = args.kind === "require-call";
   if (isKept || !resolver.isPackaged(module)) return included(resolver, args, module);
   packages.add(urlOf(module));
   return { path: urlOf(module), external: true };
+}
+
+/** Whether the runtime requires a module, which then finds its own files and keeps its state. */
+function isRequiredInPlace(module: string, resolver: Resolver): boolean {
+  return extname(module) === ".node" ||
+    (resolver.isPackaged(module) && resolver.isCommonJs(module));
 }
 
 /** Where a confined plugin finds what it imports, if it may import that. */
@@ -231,42 +245,43 @@ function mayRead(folder: string, module: string, resolver: Resolver): boolean {
   if (isRemote(module)) return module.startsWith(jsrUrl());
   // A link that leads elsewhere would at least leak the contents of forbidden files through error messages.
   const path = ifThere(() => Deno.realPathSync(module));
-  if (path === undefined) return module.startsWith(`${folder}/`);
+  if (path === undefined) return module.startsWith(join(folder, SEPARATOR));
   const home = Deno.realPathSync(folder);
-  if (path.startsWith(`${home}/`) || resolver.isCached(path)) return true;
+  if (path.startsWith(join(home, SEPARATOR)) || resolver.isCached(path)) return true;
   // Hidden folders hold the caches of tools, except where they hold another node_modules, as those of pnpm do.
-  const isHidden = path.split("/node_modules/").at(-1)?.startsWith(".");
+  const isHidden = path.split(join(SEPARATOR, "node_modules", SEPARATOR)).at(-1)?.startsWith(".");
   return !isHidden &&
     foldersAbove(home).some((above) => path.startsWith(join(above, "node_modules/")));
 }
 
 async function read(
+  build: PluginBuild,
   path: string,
-  { file, inputs, texts }: Bundling,
+  { inputs, resolver }: Bundling,
   loaders: { readonly [extension: string]: Loader },
 ): Promise<OnLoadResult> {
   inputs.add(path);
-  const loader = loaders[extensionOf(path)];
+  const loader = loaders[extname(path)];
   if (loader === undefined) {
     return {
       errors: [{ text: `Cannot import ${path}, expected ${Object.keys(scripts).join(", ")}` }],
     };
   }
   try {
-    const text = texts?.get(path) ?? pinnedFiles(file)?.get(path)?.text ??
-      await Deno.readTextFile(path);
-    const needsMeta = loader !== "text" && text.includes("import.meta");
+    const plan = loader === "text" ? undefined : resolver.planFor(path);
+    for (const config of plan?.configs ?? []) inputs.add(config);
+    const loaded = plan === undefined
+      ? { contents: resolver.read(path) ?? await Deno.readTextFile(path), loader }
+      : await loadCompiled(build, plan);
+    const text = String(loaded.contents ?? "");
+    const needsMeta = extname(path) in scripts && loader !== "text" && text.includes("import.meta");
     // At the end, where it moves no line. Imports come first wherever they stand.
     const meta = needsMeta ? `\nimport ${metaName} from ${JSON.stringify(metaModule + path)};` : "";
-    return { contents: text + meta, loader, resolveDir: dirname(path) };
+    return { ...loaded, contents: text + meta, resolveDir: dirname(path) };
   } catch (error) {
     const why = error instanceof Deno.errors.NotFound ? "there is no such file" : messageOf(error);
     return { errors: [{ text: `Cannot read ${path}: ${why}` }] };
   }
-}
-
-export function extensionOf(path: string): string {
-  return /\.[^./]*$/.exec(path)?.[0] ?? "";
 }
 
 /** A module with the `import.meta` of a file. */
@@ -286,18 +301,4 @@ function takeFromHost(module: string, names: readonly string[]): string {
     return `const v${index} = host[${quoted}]; export { v${index} as ${quoted} };`;
   });
   return [`const host = globalThis[Symbol.for(${symbol})][${key}];`, ...lines].join("\n");
-}
-
-/** What the bundler threw, with a line for each problem; it names files relative to `folder`. */
-export function describeBuildError(error: unknown, folder: string): string {
-  const { errors } = fieldsOf(error) as { errors?: readonly Message[] };
-  if (errors === undefined || errors.length === 0) return messageOf(error);
-  return errors.map(({ text, detail, location }) => {
-    if (location === null) return text;
-    const { file, line, column, lineText } = location;
-    // The bundler counts columns from 0; everyone else counts from 1.
-    const place = `${resolve(folder, file)}:${line}:${column + 1}`;
-    const caret = `${" ".repeat(column)}^`;
-    return `${withPlace(detail ?? text, place)}\n  ${lineText}\n  ${caret}`;
-  }).join("\n");
 }

@@ -5,14 +5,17 @@ import { fromFileUrl } from "@std/path";
 import type {
   BuildOptions,
   BuildResult,
+  Message,
   OnResolveArgs,
   OnResolveResult,
   Plugin,
   PluginBuild,
 } from "esbuild";
 import { messageOf } from "../../core/error.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { loadCompiled, originalLocation } from "./compile/transform.ts";
 import { cachedText } from "./deno_cache.ts";
-import { isRemote, type Resolved, Resolver } from "./resolver.ts";
+import { isRemote, type Resolved, Resolver, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
 
 // The whole program shares one bundler process. It is stopped when idle, so that it does not keep a box alive.
@@ -23,19 +26,44 @@ const commonOptions: BuildOptions = {
   write: false,
   format: "esm",
   platform: "neutral",
-  // Ignore any tsconfig.json nearby, as Deno does.
+  // compile/plan.ts decides what applies of a tsconfig.json.
   tsconfigRaw: {},
   logLevel: "silent",
 };
 
-/** Bundles into memory, after all earlier builds. */
-export function runBundler(options: BuildOptions): Promise<BuildResult> {
+type Esbuild = typeof import("esbuild");
+
+/** Uses esbuild, after all earlier uses. */
+export function withEsbuild<T>(use: (esbuild: Esbuild) => Promise<T>): Promise<T> {
   const result = builds.then(async () => {
-    const esbuild = await import("esbuild");
-    return await esbuild.build({ ...commonOptions, ...options }).finally(() => esbuild.stop());
+    // For synchronous calls, esbuild would keep a thread, which does not find our executable.
+    const name = "ESBUILD_WORKER_THREADS";
+    const isSet = Deno.env.has(name);
+    if (!isSet) Deno.env.set(name, "0");
+    const esbuild = await import("esbuild").finally(() => isSet || Deno.env.delete(name));
+    return await use(esbuild).finally(() => esbuild.stop());
   });
   builds = result.catch(() => {});
   return result;
+}
+
+/** Bundles into memory. */
+export function runBundler(options: BuildOptions): Promise<BuildResult> {
+  return withEsbuild((esbuild) => esbuild.build({ ...commonOptions, ...options }));
+}
+
+/** What the bundler threw, with a line for each problem; it names files relative to `folder`. */
+export function describeBuildError(error: unknown, folder: string): string {
+  const { errors } = fieldsOf(error) as { errors?: readonly Message[] };
+  if (errors === undefined || errors.length === 0) return messageOf(error);
+  return errors.map(({ text, detail, location }) => {
+    if (location === null) return text;
+    const { file, line, column, lineText } = originalLocation(location, folder);
+    // The bundler counts columns from 0; everyone else counts from 1.
+    const place = `${file}:${line}:${column + 1}`;
+    const caret = `${" ".repeat(column)}^`;
+    return `${withPlace(detail ?? text, place)}\n  ${lineText}\n  ${caret}`;
+  }).join("\n");
 }
 
 /** Where code runs, as packages name it in their `exports`. */
@@ -109,7 +137,7 @@ module.exports = {};`,
 export function importsForPage(files: readonly string[]): Plugin {
   const resolver = new Resolver();
   const known = new Set(files);
-  const resolve = (build: PluginBuild, args: OnResolveArgs) => {
+  const follow = (build: PluginBuild, args: OnResolveArgs) => {
     const { module, external } = resolveImport(resolver, args, "browser");
     if (module !== undefined) {
       known.add(module);
@@ -123,9 +151,14 @@ export function importsForPage(files: readonly string[]): Plugin {
     name: "project",
     setup(build) {
       loadModules(build);
+      build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
+        const plan = known.has(path) && type === undefined ? resolver.planFor(path) : undefined;
+        // A page has no files, and must not show the paths of its author's.
+        return plan && loadCompiled(build, { ...plan, variables: [] });
+      });
       build.onResolve({ filter: /.*/ }, (args) => {
         try {
-          return known.has(args.importer) ? resolve(build, args) : undefined;
+          return known.has(args.importer) ? follow(build, args) : undefined;
         } catch (error) {
           return notFound(args, error);
         }

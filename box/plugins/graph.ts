@@ -1,10 +1,19 @@
 // Finds all modules that a user's files import, those of packages too, without running any.
 
-import { dirname } from "@std/path";
+import { dirname, extname } from "@std/path";
 import type { Loader, OnResolveArgs, OnResolveResult, Plugin } from "esbuild";
-import { BundleError, describeBuildError, extensionOf, scripts } from "./bundle.ts";
-import { loadModules, notFound, resolveImport, runBundler } from "./bundled_imports.ts";
+import { BundleError } from "./bundle.ts";
+import { loadCompiled, scripts } from "./compile/transform.ts";
+import {
+  describeBuildError,
+  loadModules,
+  notFound,
+  resolveImport,
+  runBundler,
+} from "./bundled_imports.ts";
 import { isRemote, requireModule, type Resolved, Resolver } from "./resolver.ts";
+
+const loaders: Readonly<Record<string, Loader>> = { ...scripts, ".json": "json" };
 
 /** Who imports what. */
 export interface ImportGraph {
@@ -44,8 +53,9 @@ export async function importGraph(files: readonly string[]): Promise<ImportGraph
         }
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
-        const loader: Loader = (type === undefined && scripts[extensionOf(path)]) || "text";
-        return { contents: Deno.readFileSync(path), loader };
+        const loader: Loader = (type === undefined && loaders[extname(path)]) || "text";
+        const plan = loader === "text" ? undefined : resolver.planFor(path);
+        return plan ? loadCompiled(build, plan) : { contents: Deno.readFileSync(path), loader };
       });
     },
   };

@@ -7,17 +7,21 @@ import Module, {
   registerHooks,
   stripTypeScriptTypes,
 } from "node:module";
-import { fromFileUrl } from "@std/path";
+import { dirname, fromFileUrl, isAbsolute, resolve } from "@std/path";
 import { unlessThrown } from "../../core/error.ts";
-import { exists } from "../if_there.ts";
+import { exists, isFolder } from "../if_there.ts";
+import { blobUrlOf, bundlePlugin } from "./bundle.ts";
+import { HookCompiler } from "./hook_compiler.ts";
+import { isTypeScript } from "./compile/scan.ts";
 import { cachedText } from "./deno_cache.ts";
 import { isInstalled, positionIn, realPath } from "./project.ts";
 import { isOvids, isRemote, requireModule, Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
-import { isPath } from "./own_files.ts";
+import { isPath, scriptAt } from "./own_files.ts";
 
 // The runtime has one list of modules for the whole process, and so have we.
 const resolver = new Resolver();
+const compiler = new HookCompiler(resolver);
 /** The URLs of the users' modules and of their packages. Ovid's own imports pass the hooks unchanged. */
 const known = new Set<string>();
 let hooks: { deregister(): void } | undefined;
@@ -25,8 +29,14 @@ let hooks: { deregister(): void } | undefined;
 let isResolving = false;
 /** Loads the modules that the runtime can import as they are, while an import rewrites them. */
 let rewriting: LoadHookSync | undefined;
-/** CommonJS files, by the URL of the ES module that stands for each. */
+/**
+ * CommonJS and compiled files, by the URL of the ES module that stands for each. That URL ends in
+ * ".mjs", since the runtime skips the load hook for a file that it might take for CommonJS.
+ */
 const wrapped = new Map<string, string>();
+/** The modules that run as bundles, by their files. */
+const bundled = new Map<string, Promise<{ default?: unknown }>>();
+let isExtended = false;
 
 // `require` cannot load every ES module. It runs without the hooks, which the module's imports may need. And for a
 // module outside node_modules, Deno 2.9.5 blocks until it has the lock of its module graph, which an import in progress
@@ -46,7 +56,8 @@ export async function importWithPackages(
   url: string,
   packages: readonly string[] = [url],
 ): Promise<{ default?: unknown }> {
-  if (known.size === 0) {
+  if (!isExtended) {
+    isExtended = true;
     register();
     extendRequire();
   }
@@ -55,10 +66,22 @@ export async function importWithPackages(
   return await import(url);
 }
 
-/** Imports a module as {@linkcode importWithPackages} does, with a load hook. Only one such import runs at a time. */
-export function importRewriting(url: string, hook: LoadHookSync): Promise<{ default?: unknown }> {
+/** Compiles what a user's file needs, and imports it as {@linkcode importWithPackages} does. */
+export async function importCompiled(file: string): Promise<{ default?: unknown }> {
+  const { requiresModule } = await compiler.prepare(file);
+  if (!requiresModule) return await importWithPackages(urlOf(file));
+  // Only in a bundle can `require` run an ES module when it is called, and share it with imports.
+  return await bundled.getOrInsertComputed(file, async () => {
+    const bundle = await bundlePlugin(file);
+    const url = blobUrlOf(bundle);
+    return await importWithPackages(url, bundle.packages).finally(() => URL.revokeObjectURL(url));
+  });
+}
+
+/** Imports a file as {@linkcode importCompiled} does, with a load hook. Only one such import runs at a time. */
+export function importRewriting(file: string, hook: LoadHookSync): Promise<{ default?: unknown }> {
   rewriting = hook;
-  return importWithPackages(url).finally(() => rewriting = undefined);
+  return importCompiled(file).finally(() => rewriting = undefined);
 }
 
 /** Loads a module and its imports, and runs only the CommonJS files. It leaves errors to the import that follows. */
@@ -92,8 +115,8 @@ async function importForRequire(url: string): Promise<() => object> {
 
 /** Notes a file that `require` cannot load, if it is an ES module and `loadAll` can import it. */
 function miss(file: string): void {
-  if (loads === 0 || !/^\/.*\.m?[jt]s$/.test(file) || importedFirst.has(urlOf(file))) return;
-  if (!resolver.isCommonJs(file)) missed ??= urlOf(file);
+  if (loads === 0 || !isAbsolute(file) || !/\.m?[jt]sx?$/.test(file)) return;
+  if (!importedFirst.has(urlOf(file)) && !resolver.isCommonJs(file)) missed ??= urlOf(file);
 }
 
 function register(): void {
@@ -104,7 +127,9 @@ function register(): void {
       isResolving = true;
       try {
         if (known.has(parentURL)) {
-          return { url: imported(specifier, moduleAt(parentURL), byRuntime), shortCircuit: true };
+          const url = imported(specifier, moduleAt(parentURL), byRuntime);
+          const isData = context.importAttributes?.type !== undefined && wrapped.has(url);
+          return { url: isData ? urlOf(moduleAt(url)) : url, shortCircuit: true };
         }
         // The first module, or a package of a bundle.
         if (known.has(specifier)) return { url: admit(moduleAt(specifier)), shortCircuit: true };
@@ -114,10 +139,20 @@ function register(): void {
       }
     },
     load(url, context, next) {
-      const isScript = known.has(url) && context.importAttributes?.type === undefined;
-      const source = isScript ? sourceOf(url) : undefined;
+      const type = context.importAttributes?.type;
+      // Beside a load hook, the runtime would compile TypeScript that is imported as text.
+      if (type === "text" && url.startsWith("file:") && isTypeScript(url)) {
+        return {
+          format: "module",
+          source: Deno.readTextFileSync(new URL(url)),
+          shortCircuit: true,
+        };
+      }
+      const source = known.has(url) && type === undefined ? sourceOf(url) : undefined;
       if (source === undefined) return rewriting?.(url, context, next) ?? next(url, context);
-      return { format: "module", source, shortCircuit: true };
+      const loaded = { format: "module", source, shortCircuit: true };
+      if (rewriting === undefined || !isCompiledModule(moduleAt(url))) return loaded;
+      return rewriting(urlOf(moduleAt(url)), context, () => loaded);
     },
   });
 }
@@ -148,11 +183,13 @@ type RequireStep = (
 function extendRequire(): void {
   const load: (file: string) => void = Reflect.get(Module.prototype, "load");
   Reflect.set(Module.prototype, "load", function (this: Module, file: string) {
-    const exports = file.startsWith("/") ? importedFirst.get(urlOf(file))?.() : undefined;
+    const exports = isAbsolute(file) ? importedFirst.get(urlOf(file))?.() : undefined;
     if (exports !== undefined) return void Object.assign(this, { exports, loaded: true });
     if (!isInstalled(file)) miss(file);
     try {
-      if (missed === undefined) setHooks(false, () => load.call(this, file));
+      if (missed === undefined) {
+        setHooks(false, () => runCompiled(this, file) || load.call(this, file));
+      }
     } catch (error) {
       miss(file);
       throw error;
@@ -171,18 +208,31 @@ function extendRequire(): void {
   const extended: RequireStep = (specifier, parent, ...rest) =>
     setHooks(false, () => {
       const byRuntime = () => find.call(Module, specifier, parent, ...rest);
-      const importer = parent?.filename;
-      if (isResolving || !importer?.startsWith("/")) return byRuntime();
+      const importer = parent?.filename ?? "";
+      if (isResolving || !isAbsolute(importer)) return byRuntime();
       const file = required(specifier, importer, byRuntime);
-      if (file.startsWith("/") && !isOvids(specifier)) known.add(urlOf(file));
+      if (isAbsolute(file) && !isOvids(specifier)) known.add(urlOf(file));
       return file;
     });
   Reflect.set(Module, "_resolveFilename", extended);
 }
 
+/** Runs a file if it is CommonJS in TypeScript, and tells whether it is. */
+function runCompiled(module: Module, file: string): boolean {
+  if (!compiler.compiles(file) || isCompiledModule(file)) return false;
+  module.filename = file;
+  module.paths = Reflect.get(Module, "_nodeModulePaths")(dirname(file));
+  Reflect.get(module, "_compile").call(module, compiler.codeOf(file), file, "commonjs");
+  module.loaded = true;
+  return true;
+}
+
 function required(specifier: string, importer: string, byRuntime: () => string): string {
   if (isOvids(specifier)) return fromFileUrl(ownUrl(specifier, undefined));
-  if (isPath(specifier)) return byRuntime();
+  if (isPath(specifier)) {
+    const file = unlessThrown(byRuntime) ?? scriptAt(resolve(dirname(importer), specifier));
+    return exists(file) && !isFolder(file) ? file : byRuntime();
+  }
   if (resolver.isLeftToRuntime(specifier, importer)) {
     const file = unlessThrown(byRuntime);
     if (file !== undefined && isInstalled(file)) return file;
@@ -215,8 +265,9 @@ function imported(specifier: string, importer: string, byRuntime: () => string):
 /** Notes a module as a user's, and returns the URL under which it runs. */
 function admit(module: string, query = ""): string {
   let url = urlOf(isInstalled(module) ? realPath(module) : module);
-  if (resolver.isCommonJs(module)) {
-    url += ".mjs";
+  const isCommonJs = resolver.isCommonJs(module);
+  if (isCommonJs || compiler.compiles(module)) {
+    url += isCommonJs ? ".mjs" : `.mjs${query}`;
     wrapped.set(url, module);
   } else url += query;
   // For a URL with "/node_modules/", Deno compiles no TypeScript. An escape names the same file.
@@ -225,6 +276,10 @@ function admit(module: string, query = ""): string {
   }
   known.add(url);
   return url;
+}
+
+function isCompiledModule(file: string): boolean {
+  return compiler.compiles(file) && !resolver.isCommonJs(file);
 }
 
 function moduleAt(url: string): string {
@@ -250,13 +305,16 @@ function sourceOf(url: string): string | undefined {
     const text = cachedText(url) ?? "";
     return /\.m?ts$/.test(url) ? stripTypeScriptTypes(text, { mode: "transform" }) : text;
   }
-  const file = wrapped.get(url);
-  return file === undefined ? undefined : commonJsSource(file);
+  // JSON that is imported without its type is read as `require` reads it.
+  const file = url.endsWith(".json") ? fromFileUrl(url) : wrapped.get(url);
+  if (file === undefined) return undefined;
+  return isCompiledModule(file) ? compiler.codeOf(file) : commonJsSource(file);
 }
 
 /** A module that exports what a CommonJS file does. Only running the file tells all the names: the runtime's search misses lodash's. */
 function commonJsSource(file: string): string {
-  const names = Object.keys(createRequire(file)(file) ?? {}).filter((name) => name !== "default");
+  const all = createRequire(file)(file) ?? {};
+  const names = Object.keys(all).filter((name) => name !== "default" && !/^\d+$/.test(name));
   const path = JSON.stringify(file);
   return [
     'import { createRequire } from "node:module";',

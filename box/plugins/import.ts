@@ -2,13 +2,15 @@
 // load, so a look at the text comes first: most plugins import only Ovid, zod and each other.
 
 import { fromFileUrl, toFileUrl } from "@std/path";
-import { isScript, type OwnFile, ownFiles, pathOf } from "./own_files.ts";
+import { planFor } from "./compile/plan.ts";
+import { followPath, isScript, type OwnFile, ownFiles, pathOf } from "./own_files.ts";
 import { pinnedFiles } from "./pinned.ts";
 import { isInstalled, Projects } from "./project.ts";
 import type { Rewriter } from "./rewriter.ts";
-import { essentials, mapped, needsOnlyEssentials, shortcut, whole } from "./shortcut.ts";
+import { essentials, mapped, needsOnlyEssentials, shortcut, textOf, whole } from "./shortcut.ts";
 
 const unreadableImport = /\bimport\(\s*[^\s"')]|\brequire\(["']|\bmodule\.exports\b/;
+const jsonWithoutType = /\b(?:from|import)[\s(]*["'][^"']*\.json["'](?!\s*(?:with\b|,))/;
 const alwaysThere = /^(?:ovid(?:\/\w+)?|@std\/assert|node:.*)$/;
 
 /** The imports that rewrite, which take turns: the runtime's hooks are those of the whole process. */
@@ -34,7 +36,7 @@ async function importRewritten(file: string, rewriter: Rewriter): Promise<{ defa
   }
   const load = rewritingHook(file, rewriter);
   if (needsOf(file).packages) {
-    return await (await import("./hooks.ts")).importRewriting(toFileUrl(file).href, load);
+    return await (await import("./hooks.ts")).importRewriting(file, load);
   }
   const hooks = (await import("node:module")).registerHooks({ load });
   return await importWithHooks(file).finally(() => hooks.deregister());
@@ -46,7 +48,7 @@ async function importWithHooks(file: string): Promise<{ default?: unknown }> {
   // Another program's runtime has that program's configuration, and finds its packages by itself.
   if (usual === undefined) return await import(url);
   const { packages, allOfOvid } = needsOf(file);
-  if (packages) return await (await import("./hooks.ts")).importWithPackages(url);
+  if (packages) return await (await import("./hooks.ts")).importCompiled(file);
   if (usual === (allOfOvid ? whole : essentials)) return await import(url);
   const { registerHooks } = await import("node:module");
   const hooks = registerHooks({
@@ -78,7 +80,11 @@ export function needsOf(first: string): { packages: boolean; allOfOvid: boolean 
       if (found !== undefined) return !files.has(pathOf(name, file));
       return name === "zod" ? projects.mayHaveOwnZod(file) : !alwaysThere.test(name);
     };
-    if (isInstalled(file) || unreadableImport.test(text) || [...imports].some(needsResolver)) {
+    if (
+      isInstalled(file) || unreadableImport.test(text) || jsonWithoutType.test(text) ||
+      [...imports].some(needsResolver) ||
+      planFor(file, { projects, read: textOf, follow: followPath }) !== undefined
+    ) {
       return { packages: true, allOfOvid: true };
     }
     allOfOvid ||= !needsOnlyEssentials(text);
@@ -86,7 +92,10 @@ export function needsOf(first: string): { packages: boolean; allOfOvid: boolean 
   return { packages: false, allOfOvid };
 }
 
-/** The project's files that `first` imports, by paths or aliases, and the manifests of the packages that these import. */
+/**
+ * The project's files that `first` imports, by paths or aliases, with each tsconfig.json by which
+ * they are compiled; and the manifests of the packages that they import.
+ */
 export async function readImports(
   first: string,
 ): Promise<{ files: Map<string, OwnFile>; manifests: Set<string> }> {
@@ -102,5 +111,11 @@ export async function readImports(
     const above = resolver.projects.above(module, "package.json");
     for (const path of above) if (resolver.isPackaged(path)) manifests.add(path);
   });
+  for (
+    const path of new Set(files.keys().flatMap((file) => resolver.planFor(file)?.configs ?? []))
+  ) {
+    const text = textOf(path);
+    if (text !== undefined) files.set(path, { text, imports: new Map() });
+  }
   return { files: pinned ?? files, manifests };
 }

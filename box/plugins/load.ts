@@ -1,7 +1,7 @@
 // Runs a plugin's code and takes its default export, a definition made by `defineAgent`.
 
 import { stripAnsiCode } from "@std/fmt/colors";
-import { basename, dirname, resolve, toFileUrl } from "@std/path";
+import { basename } from "@std/path";
 import {
   type AgentDefinition,
   isAgentDefinition,
@@ -123,8 +123,7 @@ export async function importFile(
 
 /** Runs a bundle; `what` is how error messages refer to it. */
 export async function importBundle(bundle: PluginBundle, what: string): Promise<ImportedModule> {
-  const code = await mappedCode(bundle);
-  const url = URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
+  const url = (await import("./bundle.ts")).blobUrlOf(bundle);
   const source = new PluginSource(bundle.file, { url, bundle });
   try {
     const { packages = [] } = bundle;
@@ -137,14 +136,6 @@ export async function importBundle(bundle: PluginBundle, what: string): Promise<
   } finally {
     URL.revokeObjectURL(url);
   }
-}
-
-/** A bundle's code with its source map, by which stacks and a debugger name the author's files. */
-async function mappedCode({ file, code, map }: PluginBundle): Promise<string> {
-  const { withInlineMap } = await import("./rewriting.ts");
-  const parsed: { sources: string[] } = JSON.parse(map);
-  const sources = parsed.sources.map((path) => toFileUrl(resolve(dirname(file), path)).href);
-  return withInlineMap({ code, map: JSON.stringify({ ...parsed, sources }) });
 }
 
 /** Where else a name may be that `ovid` does not have. */

@@ -1,6 +1,6 @@
 // Follows the imports of a user's file by searching its text, which is much faster than starting the bundler.
 
-import { fromFileUrl, toFileUrl } from "@std/path";
+import { dirname, fromFileUrl, join, resolve, toFileUrl } from "@std/path";
 import { exists, isFolder } from "../if_there.ts";
 import { textOf } from "./shortcut.ts";
 import { unlessThrown } from "../../core/error.ts";
@@ -32,11 +32,11 @@ export interface OwnFile {
  *
  * @param follow Finds the user's file that an import means. By default, only paths are followed.
  */
-export function ownFiles(first: string, follow = followPath): Map<string, OwnFile> {
+export function ownFiles(first: string, follow = followPath, read = textOf): Map<string, OwnFile> {
   const files = new Map<string, OwnFile>();
   const paths = new Set([first]);
   for (const path of paths) {
-    const text = textOf(path);
+    const text = read(path);
     if (text === undefined) continue;
     const specifiers = isScript(path) ? importsIn(text) : [];
     const imports = new Map(
@@ -48,7 +48,7 @@ export function ownFiles(first: string, follow = followPath): Map<string, OwnFil
   return files;
 }
 
-function followPath(specifier: string, importer: string): string | undefined {
+export function followPath(specifier: string, importer: string): string | undefined {
   return isPath(specifier) ? scriptAt(pathOf(specifier, importer)) : undefined;
 }
 
@@ -66,10 +66,28 @@ export function pathOf(specifier: string, importer: string): string {
   return fromFileUrl(new URL(specifier, toFileUrl(importer)));
 }
 
+/** The URL of a file that the source map of a plugin's bundle names. */
+export function sourceUrl(source: string, plugin: string): string {
+  return source.startsWith("file:") ? source : toFileUrl(resolve(dirname(plugin), source)).href;
+}
+
 /** The file that a path means. TypeScript projects write `./lib.js` or `./lib` for `./lib.ts`. */
 export function scriptAt(path: string): string {
-  const own = path.includes("/node_modules/") ? [] : [".ts", ".tsx", "/index.ts"];
-  const ends = [...own, ".js", ".json", "/index.js"];
-  return [path, path.replace(/\.([cm]?)js(x?)$/, ".$1ts$2"), ...ends.map((end) => path + end)]
-    .find((file) => exists(file) && !isFolder(file)) ?? path;
+  const isFile = (file: string) => exists(file) && !isFolder(file);
+  if (isFile(path)) return path;
+  const typed = path.replace(/\.([cm]?)js(x?)$/, ".$1ts$2");
+  const index = join(path, "index");
+  const isOwn = !/[\\/]node_modules[\\/]/.test(path);
+  return [
+    typed,
+    ...isOwn ? [`${path}.ts`, `${path}.tsx`, `${index}.ts`] : [],
+    `${path}.js`,
+    `${path}.json`,
+    `${index}.js`,
+    `${typed}x`,
+    `${path}.jsx`,
+    `${index}.tsx`,
+    `${index}.jsx`,
+    `${index}.json`,
+  ].find(isFile) ?? path;
 }

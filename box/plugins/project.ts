@@ -6,7 +6,7 @@ import { parse, type ParseError, printParseErrorCode } from "jsonc-parser";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { foldersAbove, ifThere, isFolder, textIfThere } from "../if_there.ts";
-import { type Aliases, readAliases } from "./tsconfig.ts";
+import { readTsconfig, type Tsconfig } from "./tsconfig.ts";
 import { filesForZod4 } from "./legacy/zod_4.ts";
 
 /** The version of the zod that Ovid contains. */
@@ -27,7 +27,7 @@ export interface Mapping {
 
 /** Whether a file belongs to an installed package. */
 export function isInstalled(file: string): boolean {
-  return file.includes("/node_modules/");
+  return /[\\/]node_modules[\\/]/.test(file);
 }
 
 /** Where the links in a path lead; the path itself if nothing is there. */
@@ -44,11 +44,14 @@ export class Projects {
   /** What is wrong with the files that could not be read. A plugin that needs nothing of them must still load. */
   readonly problems: string[] = [];
 
+  /** @param texts Texts to take in place of what the files have now, by their paths. */
+  constructor(readonly texts?: ReadonlyMap<string, string>) {}
+
   /** The object in a file of JSON with comments; empty if it cannot be read, undefined if there is no such file. */
   read(file: string): Fields | undefined {
     if (this.#read.has(file)) return this.#read.get(file);
     try {
-      this.#read.set(file, readObject(file));
+      this.#read.set(file, parseObject(this.texts?.get(file) ?? textIfThere(file)));
     } catch (error) {
       this.problems.push(`Cannot read ${file}: ${messageOf(error)}`);
       this.#read.set(file, {});
@@ -102,10 +105,10 @@ export class Projects {
     }
   }
 
-  /** The aliases of the tsconfig.json nearest to a user's file. */
-  aliases(importer: string): Aliases | undefined {
+  /** The tsconfig.json nearest to a user's file. */
+  tsconfig(importer: string): Tsconfig | undefined {
     const [config] = this.above(importer, "tsconfig.json", "jsconfig.json");
-    return config === undefined ? undefined : readAliases(config, this);
+    return config === undefined ? undefined : readTsconfig(config, this);
   }
 
   /** Takes note of a user's file before those that it imports, since it may decide which zod they get. */
@@ -149,8 +152,8 @@ function lookUp(specifier: string, map: Fields): string | undefined {
   }
 }
 
-function readObject(file: string): Fields | undefined {
-  const text = textIfThere(file)?.replace(/^\ufeff/, "");
+function parseObject(saved: string | undefined): Fields | undefined {
+  const text = saved?.replace(/^\ufeff/, "");
   if (text === undefined) return undefined;
   const errors: ParseError[] = [];
   const value = parse(text, errors, { allowTrailingComma: true, allowEmptyContent: true });

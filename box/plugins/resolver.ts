@@ -6,7 +6,7 @@ import { dirname, fromFileUrl, join, toFileUrl } from "@std/path";
 import { moduleResolve } from "import-meta-resolve";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
-import { exists, foldersAbove, isFolder, textIfThere } from "../if_there.ts";
+import { exists, foldersAbove, isFolder } from "../if_there.ts";
 import {
   cachedJsrModule,
   cachedPackage,
@@ -17,8 +17,11 @@ import {
   type PackageRequest,
   parseRequest,
 } from "./deno_cache.ts";
-import { isPath, scriptAt } from "./own_files.ts";
-import { type Aliases, matchAlias } from "./tsconfig.ts";
+import { type Plan, planFor } from "./compile/plan.ts";
+import { isTypedCommonJs, isTypeScript } from "./compile/scan.ts";
+import { textOf } from "./shortcut.ts";
+import { isPath, type OwnFile, ownFiles, scriptAt } from "./own_files.ts";
+import { matchAlias, type Tsconfig } from "./tsconfig.ts";
 import { type Fields, isInstalled, Projects, realPath, zodVersion } from "./project.ts";
 
 /** What an import means. */
@@ -49,7 +52,34 @@ const locksOfCached = new Map<string, Fields>();
 
 /** Resolves the imports of users' files, and of the packages that they import. */
 export class Resolver {
-  readonly projects: Projects = new Projects();
+  readonly projects: Projects;
+
+  /** @param texts Texts to take in place of what the files have now, by their paths. */
+  constructor(texts?: ReadonlyMap<string, string>) {
+    this.projects = new Projects(texts);
+  }
+
+  /** The text of a file; undefined if it cannot be read. */
+  readonly read = (file: string): string | undefined =>
+    this.projects.texts?.get(file) ?? textOf(file);
+
+  /** The module that an import means; undefined if it is the runtime's, or is not found. */
+  readonly follow = (specifier: string, importer: string): string | undefined =>
+    unlessThrown(() => this.resolve(specifier, importer, ["node", "import"]).module);
+
+  /** A script and the user's files that it imports. */
+  ownFiles(first: string): Map<string, OwnFile> {
+    return ownFiles(
+      first,
+      this.follow,
+      (file) => this.isPackaged(file) ? undefined : this.read(file),
+    );
+  }
+
+  /** How a module is compiled; undefined if it runs as it is, as those of packages do. */
+  planFor(module: string): Plan | undefined {
+    return this.isPackaged(module) ? undefined : planFor(module, this);
+  }
 
   /**
    * Resolves `specifier` for the module `importer`. A file that a path names need not exist.
@@ -73,8 +103,8 @@ export class Resolver {
       this.#aliased(specifier, importer) === undefined;
   }
 
-  #aliases(importer: string): Aliases | undefined {
-    return this.isPackaged(importer) ? undefined : this.projects.aliases(importer);
+  #aliases(importer: string): Tsconfig | undefined {
+    return this.isPackaged(importer) ? undefined : this.projects.tsconfig(importer);
   }
 
   /** The file that the `paths` of a tsconfig.json give for a specifier. */
@@ -93,6 +123,14 @@ export class Resolver {
     if (file !== undefined || pattern === "*") return file;
     const why = `${JSON.stringify(pattern)} in the "paths" of ${config} leads to no file`;
     throw new MissingPackage(specifier, `${why}; correct the import or the alias`);
+  }
+
+  /** A module that a tool has written into node_modules, such as `.prisma/client`. */
+  #generated(specifier: string, importer: string): string | undefined {
+    const [name = "", ...rest] = specifier.split("/");
+    const folder = this.projects.installed(name, importer);
+    if (folder === undefined) return undefined;
+    return unlessThrown(() => createRequire(importer).resolve(join(folder, ...rest)));
   }
 
   /** The file that a package's field `browser` puts in the place of another. */
@@ -128,7 +166,7 @@ export class Resolver {
     const request = parseRequest(target);
     if (request === undefined) {
       if (URL.canParse(target)) return this.#byUrl(new URL(target), importer);
-      const module = this.#belowBaseUrl(specifier, importer);
+      const module = this.#belowBaseUrl(specifier, importer) ?? this.#generated(target, importer);
       if (module !== undefined) return { module };
       throw new ImportError(target, "it names no package");
     }
@@ -168,16 +206,23 @@ export class Resolver {
 
   /** Whether a file is CommonJS. As in Node, its syntax decides if neither its name nor its package does. */
   isCommonJs(file: string): boolean {
+    if (isTypeScript(file)) {
+      return !this.isPackaged(file) && isTypedCommonJs(file, this.read(file) ?? "");
+    }
     if (isRemote(file) || !file.endsWith(".js")) return file.endsWith(".cjs");
     const [manifest] = this.projects.above(file, "package.json");
     if (manifest !== undefined && this.projects.read(manifest)?.type === "module") return false;
-    const text = textIfThere(file) ?? "";
+    const text = this.read(file) ?? "";
     if (!this.isPackaged(file) && !/\b(?:require|exports)\b/.test(text)) return false;
     return unlessThrown(() => new Function(text.replace(/^#!/, "//"))) !== undefined;
   }
 
   #byUrl(url: URL, importer: string): Resolved {
-    if (url.protocol === "file:") return { module: scriptAt(fromFileUrl(url)) };
+    if (url.protocol === "file:") {
+      const path = scriptAt(fromFileUrl(url));
+      const { main } = isFolder(path) ? this.projects.manifest(path) : {};
+      return { module: typeof main === "string" ? scriptAt(join(path, main)) : path };
+    }
     if (!isRemote(url.href)) return { external: url.href };
     if (cachedText(url.href) === undefined) {
       throw new ImportError(url.href, `Deno has not downloaded it; run \`deno cache ${importer}\``);
@@ -346,6 +391,10 @@ function exported(specifier: string, importer: string, wanted: Conditions): stri
   try {
     return fromFileUrl(moduleResolve(specifier, toFileUrl(importer), new Set(wanted), false));
   } catch (error) {
+    // As in an import, `./lib.js` may stand for `./lib.ts`.
+    const { url } = fieldsOf(error);
+    const file = typeof url === "string" ? firstScript([fromFileUrl(url)]) : undefined;
+    if (file !== undefined) return file;
     throw new ImportError(specifier, messageOf(error).replace(/ imported from .*/s, ""));
   }
 }

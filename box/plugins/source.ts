@@ -1,9 +1,10 @@
 // Maps errors from a plugin's code to the author's own file, line and column.
 
 import type { SourceMap } from "node:module";
-import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
+import { dirname, fromFileUrl, SEPARATOR } from "@std/path";
 import { messageOf, stackOf, unlessThrown } from "../../core/error.ts";
 import type { PluginBundle } from "./bundle.ts";
+import { sourceUrl } from "./own_files.ts";
 import { isInstalled } from "./project.ts";
 
 const sending = /\b(?:send|sendTo|reply)\(|\btype\b/;
@@ -73,7 +74,7 @@ export class PluginSource {
       if (found === null || !place || !("originalSource" in place)) {
         return index === 0 ? part : `${url}${part}`;
       }
-      const file = toFileUrl(resolve(this.#folder, place.originalSource)).href;
+      const file = sourceUrl(place.originalSource, this.file);
       const position = `${place.originalLine + 1}:${place.originalColumn + 1}`;
       return `${file}:${position}${part.slice(found[0].length)}`;
     }).join("");
@@ -95,7 +96,7 @@ export class PluginSource {
     for (const [, url = "", position = ""] of stack.matchAll(/\b(file:\/\/\/.+?)(:\d+:\d+)/g)) {
       // A plugin can put any text into its stacks, so the URL may be invalid.
       const file = unlessThrown(() => fromFileUrl(url));
-      if (!file?.startsWith(`${this.#folder}/`)) continue;
+      if (!file?.startsWith(this.#folder + SEPARATOR)) continue;
       if (!isInstalled(file.slice(this.#folder.length))) return file + position;
     }
   }

@@ -1,6 +1,6 @@
-// Reads the aliases of a tsconfig.json: its `paths` and `baseUrl`, with what it `extends`.
+// Reads a tsconfig.json, with what it `extends`.
 
-import { dirname, join, resolve } from "@std/path";
+import { dirname, join, resolve, SEPARATOR } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
 import { isFolder } from "../if_there.ts";
 
@@ -10,23 +10,27 @@ export interface ConfigReader {
   installed(name: string, importer: string): string | undefined;
 }
 
-/** What a tsconfig.json says about imports. All paths are absolute. */
-export interface Aliases {
+/** What a tsconfig.json says. All paths are absolute. */
+export interface Tsconfig {
   /** Each pattern, such as `@lib/*`, and the places to try for it. */
   readonly paths: ReadonlyMap<string, readonly string[]>;
   readonly baseUrl: string | undefined;
   /** The tsconfig.json, and the files that it extends. */
   readonly files: readonly string[];
+  /** Its `compilerOptions`. */
+  readonly options: Readonly<Record<string, unknown>>;
+  /** Whether its `files`, `include` and `exclude` take in a file. */
+  includes(file: string): boolean;
 }
 
-/** The aliases of the file `config`. */
-export function readAliases(config: string, reader: ConfigReader): Aliases {
+/** Reads the file `config`. */
+export function readTsconfig(config: string, reader: ConfigReader): Tsconfig {
   const files = withExtended(config, reader);
-  const option = (name: string) =>
-    files.map((file) => ({
-      folder: dirname(file),
-      value: fieldsOf(reader.read(file)?.compilerOptions)[name],
-    })).find(({ value }) => value !== undefined) ?? { folder: "", value: undefined };
+  const optionsIn = (file: string) => fieldsOf(reader.read(file)?.compilerOptions);
+  const option = (name: string, fieldsIn = optionsIn) =>
+    files.map((file) => ({ folder: dirname(file), value: fieldsIn(file)[name] })).find((
+      { value },
+    ) => value !== undefined) ?? { folder: "", value: undefined };
   const at = (folder: string, path: unknown) =>
     resolve(folder, String(path).replace("${configDir}", () => dirname(config)));
   const base = option("baseUrl");
@@ -38,13 +42,31 @@ export function readAliases(config: string, reader: ConfigReader): Aliases {
       [targets].flat().map((target) => at(baseUrl ?? folder, target)),
     ]),
   );
-  return { paths, baseUrl, files };
+  const lists = (name: string, file: string) => {
+    const { folder, value } = option(name, (each) => reader.read(each) ?? {});
+    if (!Array.isArray(value)) return undefined;
+    return value.some((pattern) => covers(at(folder, pattern), file));
+  };
+  const includes = (file: string) => {
+    const isNamed = lists("files", file);
+    return isNamed || ((lists("include", file) ?? isNamed ?? true) && !lists("exclude", file));
+  };
+  const options = Object.assign({}, ...files.toReversed().map(optionsIn));
+  return { paths, baseUrl, files, options, includes };
+}
+
+/** Whether a pattern with the wildcards `*`, `?` and `**` fits a file, or a folder above it. */
+function covers(pattern: string, file: string): boolean {
+  const sourceOf = (char: string) => ({ "*": "[^/]*", "?": "[^/]" })[char] ?? RegExp.escape(char);
+  const parts = pattern.split(SEPARATOR)
+    .map((part) => part === "**" ? "(?:.*/)?" : `${Array.from(part, sourceOf).join("")}/`);
+  return new RegExp(`^${parts.join("")}`).test(`${file.replaceAll(SEPARATOR, "/")}/`);
 }
 
 /** The pattern that fits a specifier best, and its places: an exact one, or else that with the longest prefix. */
 export function matchAlias(
   specifier: string,
-  { paths }: Aliases,
+  { paths }: Tsconfig,
 ): { pattern: string; places: readonly string[] } | undefined {
   const exact = paths.get(specifier);
   if (exact !== undefined) return { pattern: specifier, places: exact };
@@ -69,7 +91,10 @@ function findExtended(name: string, file: string, reader: ConfigReader): string 
   const [, packageName, subpath = name] = /^((?:@[^/]+\/)?[^./][^/]*)\/?(.*)/.exec(name) ?? [];
   const folder = packageName === undefined ? dirname(file) : reader.installed(packageName, file);
   if (folder === undefined) return undefined;
-  const path = resolve(folder, subpath);
+  const manifest = packageName === undefined ? {} : reader.read(join(folder, "package.json"));
+  const exported = fieldsOf(manifest?.exports)[subpath === "" ? "." : `./${subpath}`];
+  const isExported = typeof exported === "string" && exported.endsWith(".json");
+  const path = resolve(folder, isExported ? exported : subpath);
   return isFolder(path)
     ? join(path, "tsconfig.json")
     : path.replace(/(\.jsonc?)?$/, (end: string) => end || ".json");

@@ -2,14 +2,15 @@
 // and caches, so none of that is copied. Each package gets a folder node_modules/NAME@VERSION, and import maps record what
 // each import meant in the project.
 
-import { dirname, join, relative, toFileUrl } from "@std/path";
+import { basename, dirname, join, relative, SEPARATOR, toFileUrl } from "@std/path";
+import { isFolder } from "../../box/if_there.ts";
 import { cachedFile, cachedText, parseRequest } from "../../box/plugins/deno_cache.ts";
 import type { ImportGraph } from "../../box/plugins/graph.ts";
 import { isInstalled, zodVersion } from "../../box/plugins/project.ts";
 import { isRemote, type Resolved } from "../../box/plugins/resolver.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { backupOf, isBackupMarker } from "./backup_files.ts";
-import { isPath } from "../../box/plugins/own_files.ts";
+import { isPath, pathOf, scriptAt } from "../../box/plugins/own_files.ts";
 
 const packageName = /^(?:@[\w.-]+\/)?[\w-][\w.-]*$/;
 
@@ -28,6 +29,31 @@ function needsMapping([specifier, { external }]: [string, Resolved]): boolean {
 /** The user's own modules, and those of linked packages. */
 export function ownModules({ modules, resolver }: ImportGraph): string[] {
   return modules.keys().filter((module) => !resolver.isPackaged(module)).toArray();
+}
+
+/**
+ * A tsconfig.json for each folder whose modules need one, by its path. The project's own may lie
+ * outside the export, or extend a package that is not in it.
+ */
+function tsconfigsOf({ modules, resolver }: ImportGraph): Map<string, string> {
+  const plans = [...modules.keys()].flatMap((module) => resolver.planFor(module) ?? []);
+  if (plans.every(({ configs }) => configs.length === 0)) return new Map();
+  const byPath = Map.groupBy(plans, ({ file }) => join(dirname(file), "tsconfig.json"));
+  return new Map(Array.from(byPath, ([path, plans]) => {
+    const compilerOptions = Object.assign({}, ...plans.map((plan) => plan.compilerOptions));
+    const exclude = plans.filter((plan) => !plan.compilerOptions.experimentalDecorators)
+      .map(({ file }) => basename(file));
+    return [path, `${JSON.stringify({ compilerOptions, exclude }, undefined, 2)}\n`];
+  }));
+}
+
+/** The package.json of each of the user's folders that is imported for its `main`, by its path. */
+function mainsOf(graph: ImportGraph): [string, string][] {
+  return ownModules(graph).flatMap((module) =>
+    [...graph.modules.get(module)?.keys() ?? []].filter(isPath)
+      .map((specifier) => scriptAt(pathOf(specifier, module)))
+  ).filter(isFolder).map((folder) => join(folder, "package.json"))
+    .map((file) => [file, Deno.readTextFileSync(file)]);
 }
 
 /** The packages of a graph, in their new places. */
@@ -83,23 +109,26 @@ export class CarriedPackages {
     for (const manifest of new Set(own.flatMap(nearest))) follow(manifest, ".");
     for (const [folder, name] of this.#names) {
       follow(join(folder, "package.json"), join(name, "node_modules"));
+      // No package declares a generated folder, such as .prisma.
+      if (basename(folder).startsWith(".")) links.getOrInsert(basename(folder), name);
     }
     return { added: [...this.#names.values()].slice(before), links };
   }
 
   /**
-   * The import map for the user's files below `root`, by its path; none if they need none.
+   * The import map and other configuration that the user's files below `root` need, by path.
    *
    * @param home The folder that will have the packages; by default node_modules in `root`.
    */
   ownMap(root: string, home?: string): Map<string, string> {
-    if (!needsProject(this.#graph)) return new Map();
+    const configs = new Map([...tsconfigsOf(this.#graph), ...mainsOf(this.#graph)]);
+    if (!needsProject(this.#graph)) return configs;
     const map = this.#importMap(ownModules(this.#graph), (module) => {
       if (!this.#graph.resolver.isPackaged(module)) return pathUrl(relative(root, module));
       const path = join(home ?? "node_modules", this.#placeOf(module));
       return home === undefined ? pathUrl(path) : toFileUrl(path).href;
     });
-    return new Map([[join(root, mapName), map]]);
+    return configs.set(join(root, mapName), map);
   }
 
   /** The modules that are imported, with their package.json and their import map, by their paths below `root`. */
@@ -185,7 +214,8 @@ export class CarriedPackages {
 
 function pathUrl(path: string): string {
   return `./${
-    path.split("/").map((part) => encodeURI(part).replaceAll(/[#?]/g, encodeURIComponent)).join("/")
+    path.split(SEPARATOR).map((part) => encodeURI(part).replaceAll(/[#?]/g, encodeURIComponent))
+      .join("/")
   }`;
 }
 
@@ -200,10 +230,12 @@ function filesOfPackage(folder: string): string[] {
 
 /** What a container must mount to find the packages where they are: files and folders of projects, and of Deno's cache. */
 export function placesOfPackages(graph: ImportGraph): { project: string[]; cached: string[] } {
-  if (!needsProject(graph)) return { project: [], cached: [] };
   const { modules, resolver } = graph;
   const { projects } = resolver;
-  const project = new Set<string>();
+  const configs = modules.keys().flatMap((module) => resolver.planFor(module)?.configs ?? []);
+  const project = new Set(configs.filter((file) => projects.read(file) !== undefined));
+  for (const [file] of mainsOf(graph)) project.add(file);
+  if (!needsProject(graph)) return { project: [...project], cached: [] };
   const cached = new Set<string>();
   for (const [module, imports] of modules) {
     if (isRemote(module)) cached.add(dirname(cachedFile(module)));
@@ -212,7 +244,7 @@ export function placesOfPackages(graph: ImportGraph): { project: string[]; cache
     else {
       const nearest = (name: string) => projects.above(module, name).slice(0, 1);
       for (const file of [...nearest("package.json"), ...nearest("deno.lock")]) project.add(file);
-      const aliases = projects.aliases(module);
+      const aliases = projects.tsconfig(module);
       if (aliases?.paths.size || aliases?.baseUrl) {
         for (const file of aliases.files) if (projects.read(file) !== undefined) project.add(file);
       }

@@ -2,6 +2,7 @@
 // that are imported, without their comments and white space.
 
 import { basename } from "@std/path";
+import { withEsbuild } from "../../box/plugins/bundled_imports.ts";
 import type { ImportGraph } from "../../box/plugins/graph.ts";
 import { BadGridError } from "../shell/command.ts";
 import { printable } from "../../core/text/escape.ts";
@@ -44,9 +45,8 @@ export async function podFiles(
 
 async function shortened(files: ReadonlyMap<string, Uint8Array>): Promise<[string, string][]> {
   if (files.size === 0) return [];
-  const esbuild = await import("esbuild");
-  try {
-    return await Promise.all(Array.from(files, async ([path, bytes]): Promise<[string, string]> => {
+  return await withEsbuild((esbuild) =>
+    Promise.all(Array.from(files, async ([path, bytes]): Promise<[string, string]> => {
       const text = new TextDecoder().decode(bytes);
       if (!/\.[cm]?js$/.test(path)) return [path, text];
       const { code } = await esbuild.transform(text, {
@@ -54,8 +54,6 @@ async function shortened(files: ReadonlyMap<string, Uint8Array>): Promise<[strin
         minifySyntax: true,
       });
       return [path, code];
-    }));
-  } finally {
-    await esbuild.stop();
-  }
+    }))
+  );
 }

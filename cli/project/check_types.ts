@@ -3,12 +3,17 @@
 import { dirname, join, toFileUrl } from "@std/path";
 import { foldersAbove, isFolder } from "../../box/if_there.ts";
 import { type Fields, Projects } from "../../box/plugins/project.ts";
+import { Resolver } from "../../box/plugins/resolver.ts";
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import { isPath } from "../../box/plugins/own_files.ts";
 
 /** Writes a configuration for `file` and its project into an empty folder, and returns its path. */
-export async function writeTypesConfig(file: string, folder: string): Promise<string> {
+export async function writeTypesConfig(
+  file: string,
+  scripts: readonly string[],
+  folder: string,
+): Promise<string> {
   const projects = new Projects();
   // With a node_modules, the compiler insists on Node's types, and looks for them beside its configuration.
   const nodeTypes = join(folder, "node_modules/@types/node");
@@ -21,11 +26,11 @@ export async function writeTypesConfig(file: string, folder: string): Promise<st
     await Deno.writeTextFile(join(nodeTypes, "index.d.ts"), 'declare module "node:*";');
   }
   const config = join(folder, "deno.json");
-  await Deno.writeTextFile(config, configText(projects, file));
+  await Deno.writeTextFile(config, configText(projects, file, scripts));
   return config;
 }
 
-function configText(projects: Projects, file: string): string {
+function configText(projects: Projects, file: string, scripts: readonly string[]): string {
   const ours = isBuilt ? typesConfig() : configFile();
   const importsOf = (config: string) =>
     mapValues(fieldsOf(projects.read(config)?.imports), (target) => absolute(target, config));
@@ -46,6 +51,7 @@ function configText(projects: Projects, file: string): string {
     scopes: { [toFileUrl(`${dirname(ours)}/${isBuilt ? "source/" : ""}`).href]: importsOf(ours) },
     compilerOptions: {
       ...options,
+      ...syntaxOptions(scripts),
       types: [options.types].flat().map((path) => absolute(path, ours)),
     },
     nodeModulesDir: isManual ? "manual" : "none",
@@ -53,10 +59,20 @@ function configText(projects: Projects, file: string): string {
   });
 }
 
+/** The options for JSX and decorators with which these scripts and their imports run. */
+function syntaxOptions(scripts: readonly string[]): Fields {
+  const resolver = new Resolver();
+  const files = new Set(scripts.flatMap((script) => [...resolver.ownFiles(script).keys()]));
+  const options = [...files].flatMap((file) =>
+    Object.entries(resolver.planFor(file)?.compilerOptions ?? {})
+  );
+  return Object.fromEntries(options.filter(([name]) => /^(?:jsx|experimental)/.test(name)));
+}
+
 /** An import map for the `paths` of the project's tsconfig.json. It can express only a `*` at the end, and one place. */
 function aliasMap(projects: Projects, file: string): Fields {
   const entries = Array.from(
-    projects.aliases(file)?.paths ?? [],
+    projects.tsconfig(file)?.paths ?? [],
     ([pattern, [place = "/"]]) =>
       [pattern, toFileUrl(place).href].map((text) => text.replace(/\/\*(?:\.\w+)?$/, "/")),
   );

@@ -79,7 +79,7 @@ async function checkTypes(paths: readonly string[]): Promise<number> {
   const user = scripts.find((file) => needsOf(file).packages);
   if (user === undefined) return await runTool(checkCommand(paths));
   return await inDraft({ dir: tmpdir(), prefix: "ovid-types-" }, async (folder) => {
-    return await runTool(checkCommand(scripts, await writeTypesConfig(user, folder)));
+    return await runTool(checkCommand(scripts, await writeTypesConfig(user, scripts, folder)));
   });
 }
 

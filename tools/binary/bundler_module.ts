@@ -33,4 +33,4 @@ function load() {
   }
 }
 
-export const { build, context, formatMessages, stop, transform, version } = load();
+export const { build, context, formatMessages, stop, transform, transformSync, version } = load();

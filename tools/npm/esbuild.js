@@ -6,8 +6,9 @@ const name = "ESBUILD_BINARY_PATH";
 const executable = Deno.env.has(name) ? undefined : Deno.env.get("OVID_ESBUILD");
 if (executable) Deno.env.set(name, executable);
 
-export const { build, context, formatMessages, stop, transform, version } = createRequire(
-  import.meta.url,
-)("./commonjs/esbuild/lib/main.js");
+export const { build, context, formatMessages, stop, transform, transformSync, version } =
+  createRequire(
+    import.meta.url,
+  )("./commonjs/esbuild/lib/main.js");
 
 if (executable) Deno.env.delete(name);

@@ -133,7 +133,9 @@ export class ModuleCopies implements Disposable {
 
   #rewritten(file: string): string {
     const name = basename(file);
-    if (!/\.m?[jt]s$/.test(file) || this.#resolver.isCommonJs(file)) {
+    if (
+      !/\.m?[jt]s$/.test(file) || this.#resolver.isCommonJs(file) || this.#resolver.planFor(file)
+    ) {
       throw new Error(`${name} is no plain ES module`);
     }
     const text = Deno.readTextFileSync(file);

@@ -11,7 +11,8 @@ import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as esbuild from "esbuild";
 import { exists } from "../../../box/if_there.ts";
-import { describeBuildError } from "../../../box/plugins/bundle.ts";
+import { describeBuildError } from "../../../box/plugins/bundled_imports.ts";
+import { loadCompiled } from "../../../box/plugins/compile/transform.ts";
 import { isInstalled } from "../../../box/plugins/project.ts";
 import { Resolver } from "../../../box/plugins/resolver.ts";
 import type { Rewriter } from "../../../box/plugins/rewriter.ts";
@@ -103,7 +104,7 @@ class CompiledModules implements UserModules {
         "import.meta.filename": JSON.stringify(file),
         "import.meta.dirname": JSON.stringify(dirname(file)),
       },
-      // Ignore any tsconfig.json nearby, as a box does.
+      // The plan of each file decides what applies of a tsconfig.json, as in a box.
       tsconfigRaw: {},
       logLevel: "silent",
       plugins: [importsByUrl(this.#resolver, urlOf)],
@@ -142,6 +143,10 @@ function importsByUrl(resolver: Resolver, urlOf: (file: string) => string): esbu
   return {
     name: "imports by URL",
     setup(build) {
+      build.onLoad({ filter: /./ }, ({ path, with: { type } }) => {
+        const plan = type === undefined ? resolver.planFor(path) : undefined;
+        return plan && loadCompiled(build, plan);
+      });
       build.onResolve({ filter: /./ }, ({ path, importer, kind, with: { type } }) => {
         try {
           return kind === "entry-point" ? { path } : place(path, importer, type !== undefined);
