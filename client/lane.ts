@@ -176,6 +176,10 @@ export class Lane<Q extends Asked> {
   /** The agent runs on the box at this place. */
   followAgent(place: number, now: number): void {
     if (place === this.#place || this.#moving !== undefined || now < this.#distrustsUntil) return;
+    // A move would send a large value that is under way a second time.
+    const isLarge = ({ isOpen, sent, isDeferred, json }: Q) =>
+      isOpen && sent > 0 && !isDeferred && json.length >= largeValueLength;
+    if (this.#questions.some(isLarge)) return;
     if (this.#links.linkedFrom(place) === place) this.#beginMove(place, now);
   }
 

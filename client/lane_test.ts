@@ -233,3 +233,13 @@ Deno.test("a lane waits longer for a box that works on large values, but not for
   advance(1);
   assertEquals(sent(), ["1>1"]);
 });
+
+Deno.test("a lane follows its agent only when no large value is under way", () => {
+  const { ask, answer, advance, sent, lane, clock } = setUp();
+  ask(1, "x".repeat(1_400_000));
+  lane.followAgent(1, clock.now);
+  advance(1000);
+  answer(0, 1);
+  lane.followAgent(1, clock.now);
+  assertEquals([sent(), lane.place], [["1>0"], 1]);
+});

@@ -53,7 +53,11 @@ export class Clients {
   readonly #services: { readonly [flag: string]: OperatorService };
   readonly #sessions = new Map<AgentId, OperatorSession>();
   readonly #followers = new Map<AgentId, Follower>();
-  readonly #reservations = new Reservations((client, message) => this.#tell(client, message));
+  readonly #reservations = new Reservations((client, message) => {
+    // A client that learns of the agent's box reserves there instead, so one box admits for all.
+    this.#followers.get(client)?.guide();
+    this.#tell(client, message);
+  });
   /** Those that may apply changes. */
   readonly #appliers = new Set<AgentId>();
   /** Starting boxes that ask for the running version, and have proved who they are. */

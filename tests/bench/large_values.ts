@@ -47,6 +47,7 @@ type Ask = (question: AnyMessage) => Promise<Record<string, unknown>>;
 await using boxes = new RealBoxes({ supervised: true });
 const [port] = freePorts(1);
 let serial = 0;
+let encoding = Promise.resolve();
 
 async function start(): Promise<void> {
   const { addresses } = boxes;
@@ -108,7 +109,7 @@ async function measureLone(): Promise<number> {
   let worst = 0;
   for (const [kind, text] of Object.entries(textsOf(textBytes))) {
     const [tenths, wholes]: number[][] = [[], []];
-    for (let turn = 0; turn < 3; turn++) {
+    for (let turn = 0; turn < 5; turn++) {
       tenths.push(await roundTrip(ask, "tenth", text.slice(0, text.length / 10)));
       wholes.push(await roundTrip(ask, "whole", text));
       // The stores write the value after its answer, which must not slow the next tenth.
@@ -136,9 +137,9 @@ async function load(name: string, texts: readonly string[], pauseMs: number): Pr
       waits.push(performance.now() - sentAt);
       return answer;
     };
-    // All callers share this thread, which must not stand still while they encode their first texts.
-    await delay(50 * index);
     while (performance.now() < endsAt) {
+      // All callers share this thread. It must serve its sockets between two texts that it encodes.
+      if (text.length > 1) await (encoding = encoding.then(() => delay(0)).then(() => delay(30)));
       try {
         await roundTrip(timed, `${name}${index}`, text);
         await delay(pauseMs);
