@@ -82,8 +82,11 @@ function validateDepth(value: unknown, length: number): string | undefined {
   return `nested deeper than ${depthMax} levels`;
 }
 
+/** The largest request, question or answer. Its type and its key count as part of the value. */
+export const messageBytesMax = valueBytesMax;
+
 /** The largest message in which Ovid wraps a value, as with tags or with the key of a run. */
-export const messageBytesMax = valueBytesMax + 65_536;
+export const wrapperBytesMax = valueBytesMax + 65_536;
 
 /** No value of at most this rough length is too large. */
 export const roughLengthSafe: number = Math.floor(valueBytesMax / 6) - 1;
@@ -104,7 +107,7 @@ export function validateValueBytes(value: unknown): string | undefined {
 
 /** Like {@linkcode validateValueBytes}, for a message in which Ovid has wrapped a value. */
 export function validateMessageBytes(message: unknown): string | undefined {
-  return isWithinBytes(message, messageBytesMax) ? undefined : validateValueBytes(message);
+  return isWithinBytes(message, wrapperBytesMax) ? undefined : validateValueBytes(message);
 }
 
 /**

@@ -1,6 +1,6 @@
 // Lists the entities of an agent or a shard.
 
-import { isWithinBytes, messageBytesMax, validateValueBytes } from "../../data/lengths.ts";
+import { isWithinBytes, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
 import { parseCursor } from "../../messages/cursor.ts";
 import { type EntitySummary, type Inspections, pageLimits } from "../../messages/inspection.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
@@ -135,7 +135,7 @@ function withinPage(item: EntitySummary): EntitySummary {
 /** Turns an entity that no message can hold into a failure, so that its long key does not block the entities behind it. */
 function withinMessage(item: EntitySummary, { where, ask }: Question): EntitySummary {
   const { key } = item;
-  const fits = (part: unknown) => isWithinBytes([part, where, ask], messageBytesMax - marginBytes);
+  const fits = (part: unknown) => isWithinBytes([part, where, ask], wrapperBytesMax - marginBytes);
   if (fits(item)) return item;
   const why = `with its key of ${key.length} characters, the entity is too large for a list`;
   return {

@@ -4,7 +4,7 @@ import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { advanceList, beginList } from "../../messages/list_steps.ts";
 import { keysIn, rowKeyOf } from "../../store.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
-import { messageBytesMax, valueBytesMax } from "../../data/lengths.ts";
+import { valueBytesMax, wrapperBytesMax } from "../../data/lengths.ts";
 
 const indexes = [
   ({ notes }) => ({ last: notes.at(-1), count: notes.length % 3 }),
@@ -259,7 +259,7 @@ Deno.test("a long key with a long answer does not block the entities behind it",
 
 Deno.test("a key that fills a whole message is named in failed, and the list goes on", () => {
   const agent = filled(0, indexes[0]);
-  const keys = ["a".repeat(messageBytesMax - 500), "b".repeat(valueBytesMax), "c"];
+  const keys = ["a".repeat(wrapperBytesMax - 500), "b".repeat(valueBytesMax), "c"];
   for (const key of keys) agent.act(key, "note:x");
   const progress = beginList({});
   while (progress.question) advanceList(progress, agent.inspect("list", progress.question));
