@@ -38,7 +38,7 @@ function productImports(sources: string, tests: readonly string[]): Record<strin
       const [, relative = ""] of text.matchAll(/^(?:import (?!type).*|\}) from "(\..*\.ts)";$/gm)
     ) {
       const path = join(dirname(file), relative);
-      if (/^(tests|examples)\//.test(path)) own.add(path);
+      if (/^(tests|examples|tools)\//.test(path)) own.add(path);
       else imports[urlOf(sources, path)] ??= urlOf(projectPath(), presentPathOf(path));
     }
   }
