@@ -89,9 +89,8 @@ export function parentHandlers(workflow: Workflow, runner: Runner): Record<strin
 }
 
 function cancel(runner: Runner, run: Run, ctx: RunContext, isForced: boolean): void {
-  if (isForced) {
-    return runner.end(run, ctx, failureOf(new CancelledError()), runner.progressOf(run, ctx.key));
-  }
+  // A forced cancel must end even a run whose code loops, so it does not replay for the progress.
+  if (isForced) return runner.end(run, ctx, failureOf(new CancelledError()), undefined);
   if (run.isCancelled && hasFormat4Rules(ctx)) return;
   if (run.history.filter(([kind]) => kind === "cancel").length >= runLimits.cancels) {
     throw new RangeError(

@@ -24,12 +24,11 @@ for (const replays of [false, true]) {
     return run;
   };
 
-  test("status has the latest progress, however the run ends", () => {
+  test("status has the latest progress, however its code ends", () => {
     const endings = [
       ["done", (run) => run.finish("y", 1)],
       ["failed", (run) => run.fail("y", "no")],
       ["cancelled", (run) => run.request("cancel")],
-      ["cancelled", (run) => run.request("cancel", { force: true })],
     ] as const;
     for (const [status, end] of endings) {
       const run = started(reporting(0, 1));
@@ -38,6 +37,17 @@ for (const replays of [false, true]) {
       end(run);
       assertEquals([run.status().status, run.status().progress], [status, 1]);
     }
+  });
+
+  test("a forced cancel runs none of the code, and leaves no progress", () => {
+    let starts = 0;
+    const run = started(function* (flow) {
+      starts++;
+      return yield* reporting(0, 1)(flow);
+    });
+    starts = 0;
+    run.request("cancel", { force: true });
+    assertEquals([run.status().status, run.status().progress, starts], ["cancelled", undefined, 0]);
   });
 
   test("progress is a copy without unknown fields, and outlasts flow.restart", () => {
