@@ -1,6 +1,11 @@
 // How an attempt ends, by what its code has returned or thrown. Boxes, the simulator and the rig share these rules.
 
-import { type ActivityStart, declarationOf, isNonRetryable } from "../contract/activity.ts";
+import {
+  type ActivityStart,
+  declarationOf,
+  isNonRetryable,
+  optionOf,
+} from "../contract/activity.ts";
 import { copyJson, isWithinDepth, type Json, messageDepthMax } from "../data/data.ts";
 import { isWithinBytes, jsonLength, validateValueBytes, valueBytesMax } from "../data/lengths.ts";
 import { fieldsOf } from "../data/record.ts";
@@ -54,7 +59,7 @@ export function outcomeOfThrow(
 
 /**
  * The outcome of an attempt that has returned. The fields that its `output` drops need not be
- * storable. A result that is too large is a final failure: its size depends on the data, so a
+ * storable. A result that is too large is usually a final failure: its size depends on the data, so a
  * caller cannot wait for a repair of the code.
  */
 export function outcomeWith(
@@ -80,6 +85,10 @@ export function outcomeWith(
   }
   const problem = validateValueBytes(kept.value);
   if (problem === undefined) return { type: "done", ...kept };
+  // With endless attempts, a program may take a failure to mean that the activity has not acted.
+  if (agent && optionOf(agent, name, "attempts") === Infinity) {
+    return { type: "done", unstorable: `its result is ${problem}` };
+  }
   const cause = agent && isWorkflow(agent) && { name: "RangeError", code: "tooLarge" };
   return {
     type: "failed",

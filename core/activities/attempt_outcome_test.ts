@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
+import { z } from "zod";
 import { isNonRetryable, NonRetryableError } from "../contract/activity.ts";
-import { messageWithCause, outcomeOfThrow } from "./attempt_outcome.ts";
+import { messageWithCause, outcomeOfThrow, outcomeWith } from "./attempt_outcome.ts";
 
 Deno.test("an error derived from NonRetryableError is final, whatever its name and its copy of the class", async () => {
   const copy = await import(`${import.meta.resolve("../contract/activity.ts")}?copy`);
@@ -39,4 +40,16 @@ Deno.test("messageWithCause() names the errors of an AggregateError, also if tha
   const cause = new AggregateError([new Error("refused"), new Error("refused"), "too late"]);
   assertEquals(messageWithCause(cause), "AggregateError: refused; too late");
   assertEquals(messageWithCause(new Error("no mail", { cause })), "no mail: refused; too late");
+});
+
+Deno.test("a result that is too large fails its activity, unless that must never give up", () => {
+  const outcomes = [10, Infinity].map((attempts) => {
+    const activities = { load: { input: z.null(), output: z.string(), attempts } };
+    return outcomeWith("x".repeat(4 << 20), { protocol: {}, activities }, "load");
+  });
+  const why = "its result is too large: it has 4194306 bytes of JSON, expected at most 4194304";
+  assertEquals(outcomes, [
+    { type: "failed", error: why, isFinal: true },
+    { type: "done", unstorable: why },
+  ]);
 });
