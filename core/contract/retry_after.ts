@@ -2,7 +2,11 @@
 
 import { brandError } from "../error.ts";
 
-/** A requested wait: a duration, or a time in milliseconds since 1970. */
+/**
+ * A requested wait: a duration, or a time in milliseconds since 1970.
+ *
+ * @internal
+ */
 export type RetryAfter = { readonly ms: number } | { readonly until: number };
 
 /** The longest wait that an error can ask for, so that a wrong header cannot park work for years. */

@@ -29,12 +29,20 @@ export type Data =
   | ReadonlySet<Data>
   | { readonly [key: string]: Data };
 
-/** The type of `z.json()`. @internal */
+/**
+ * The type of `z.json()`.
+ *
+ * @internal
+ */
 type MutableJson = null | boolean | number | string | MutableJson[] | {
   [key: string]: MutableJson;
 };
 
-/** The read-only form of `MutableJson`. Unlike `Json`, it has no undefined fields. @internal */
+/**
+ * The read-only form of `MutableJson`. Unlike `Json`, it has no undefined fields.
+ *
+ * @internal
+ */
 type FrozenJson =
   | null
   | boolean

@@ -586,18 +586,11 @@ export class Mesh {
     before = "",
     isUrgent = false,
   ): string | undefined {
-    const { dialect } = this.#options;
-    const problem =
-      (session.kind === "foreign" ? validateForeignMail(frame, dialect) : undefined) ??
-        (frame.kind === "mail"
-          ? sendMail(
-            session,
-            this.#options.events,
-            frame.envelope,
-            before + formatFrame(frame, dialect),
-            isUrgent,
-          )
-          : session.link.send(formatFrame(frame, dialect)));
+    const { dialect, events } = this.#options;
+    let problem = session.kind === "foreign" ? validateForeignMail(frame, dialect) : undefined;
+    problem ??= frame.kind === "mail"
+      ? sendMail(session, events, frame.envelope, before + formatFrame(frame, dialect), isUrgent)
+      : session.link.send(formatFrame(frame, dialect));
     if (problem !== undefined) peer.counts.refused++;
     return problem;
   }
