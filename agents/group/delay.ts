@@ -11,6 +11,7 @@
 import { roughLength } from "../../core/data/lengths.ts";
 import { bulkDelayMs } from "../../core/messages/bulk.ts";
 import { fieldsOf } from "../../core/data/record.ts";
+import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { Step } from "./step.ts";
 
 /** A delay is forgotten at this rate, in milliseconds for each millisecond. */
@@ -42,11 +43,15 @@ export function isSlow(step: Step): boolean {
 
 /** Takes a delay that has ended. One alone, such as a link that was cut for an hour, raises the wait only a little. */
 export function noteDelay(step: Step, ms: number): void {
-  const { state, ctx: { now, attrs: { viewChangeMs } } } = step;
+  const { viewChangeMs } = step.ctx.attrs;
   // Shorter ones change nothing, and are most.
   if (2 * ms < viewChangeMs) return;
-  const counted = Math.min(ms, 2 * silenceMsMin(step), delayMax * viewChangeMs);
-  if (counted > delayMs(step)) state.delay = { ms: counted, at: now };
+  expectDelay(step, Math.min(ms, 2 * silenceMsMin(step), delayMax * viewChangeMs));
+}
+
+/** Raises the expected delay to at least `ms`. */
+function expectDelay(step: Step, ms: number): void {
+  if (ms > delayMs(step)) step.state.delay = { ms, at: step.ctx.now };
 }
 
 /**
@@ -56,6 +61,11 @@ export function noteDelay(step: Step, ms: number): void {
 export function noteBeat(step: Step, view: number): void {
   const { state: { beats }, ctx: { from, now } } = step;
   step.state.start = "over";
+  // A heartbeat waits for its leader's records: usually for one sync, but for two if they queue
+  // behind a sync that releases no mail. That is too rare to be learned from the gaps. So a replica
+  // allows for two of its own syncs, since it would not lead any faster itself.
+  const { syncMs } = internalsOf(step.ctx).disk;
+  if (syncMs > 0) expectDelay(step, Math.min(2 * syncMs, delayMax * step.ctx.attrs.viewChangeMs));
   const last = beats.get(from);
   if (last?.view !== view) return void beats.set(from, { view, at: now });
   noteDelay(step, now - last.at - step.ctx.attrs.heartbeatMs);
@@ -73,7 +83,7 @@ export function noteEntries(step: Step, message: unknown): void {
 
 /** The leader's box has more work than time. Its first long pause must not cost an election, which would add to the work. */
 export function noteBusyLeader(step: Step): void {
-  if (busyDelayMs > delayMs(step)) step.state.delay = { ms: busyDelayMs, at: step.ctx.now };
+  expectDelay(step, busyDelayMs);
 }
 
 /** What a replica adds to a pre-vote and its answer: whether it has restarted, and heard no leader since. */

@@ -32,6 +32,8 @@ export type DiskAspect = "speed" | "room";
 export class DiskCondition {
   /** By the replicas of this box, the room of their groups, where that counts in place of the box's own. */
   readonly roomOfGroups: Map<AgentId, Room> = new Map();
+  /** Roughly how long each of the journal's last two syncs took; 0 if they were too quick to measure. */
+  syncMs = 0;
   readonly #troubles: Record<DiskAspect, DiskTrouble | undefined> = {
     speed: undefined,
     room: undefined,

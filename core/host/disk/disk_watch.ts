@@ -59,6 +59,7 @@ export class DiskWatch {
   /** The latest syncs, as far as all were slow. */
   #run = { count: 0, ms: 0 };
   #syncedAt = 0;
+  #lastSyncMs = 0;
   #wasUsed = false;
   #troubledAt = 0;
   #verdict: "slow" | "stalled" | undefined;
@@ -109,6 +110,10 @@ export class DiskWatch {
     const { slowMs, runCount, runMs, stalledMs } = diskLimits;
     const run = this.#run;
     this.#syncedAt = this.#now;
+    // Any sync may span one tick.
+    const usualMs = Math.min(ms, this.#lastSyncMs);
+    this.#duties.condition.syncMs = usualMs > tickMs ? usualMs : 0;
+    this.#lastSyncMs = ms;
     if (ms < slowMs) return void (run.count = run.ms = 0);
     this.#troubledAt = this.#now;
     run.ms += ms;
