@@ -161,7 +161,7 @@ export class CommitPath {
 
   /** Takes the batch of a step. The arrays of the batch may be reused afterwards. */
   take(batch: Batch | Carried): void {
-    const { appends, sends, notes, faults } = batch;
+    const { appends, notes, faults } = batch;
     for (const note of notes) {
       if (note.event === convertedEvent) this.#endUpgrade(note);
       else this.#duties.note(note);
@@ -169,18 +169,13 @@ export class CommitPath {
     for (const { fault } of notes) if (fault !== undefined) this.#duties.fault(fault);
     for (const fault of faults) this.#duties.fault(fault);
     if ("busy" in batch) this.wakeUp.arm(batch);
-    let sent = 0;
     if (appends.length > 0) {
-      // An agent's mail keeps its order, so only the leading early sends may leave. Earlier writes must still be on disk.
-      if (this.#mayLeave(this.#written, this.#synced)) {
-        for (let send = sends[0]; send?.early; send = sends[++sent]) this.#duties.send(send);
-      }
       this.#duties.append(appends);
       this.#written++;
       for (const { record } of appends) this.#unsyncedLength += record.length + recordOverhead;
     }
     for (const { agent } of faults) this.#faulted.set(agent, this.#written);
-    this.#leave(batch, sent);
+    this.#leave(batch);
     this.#advance();
   }
 
@@ -274,15 +269,15 @@ export class CommitPath {
     this.#faulted.clear();
   }
 
-  /** Lets out the effects behind the first `sent` sends, each as soon as the records that it needs are synced. */
+  /** Lets out the effects of a step, each as soon as the records that it needs are synced. */
   #leave(
     { sends, outputs, endings, releases = [] }: Leaving & Pick<Batch, "releases">,
-    sent: number,
-  ) {
+  ): void {
     // Usual where little is written.
     if (this.#mayLeave(this.#written, this.#synced)) {
-      return this.#letOut({ sends: sent === 0 ? sends : sends.slice(sent), outputs, endings });
+      return this.#letOut({ sends, outputs, endings });
     }
+    let sent = 0;
     let shown = 0;
     const rest = { writes: this.#written, sends: sends.length, outputs: outputs.length };
     for (const release of [...releases, rest]) {

@@ -73,30 +73,6 @@ Deno.test("CommitPath holds everything behind records until they are synced", ()
   assertEquals(path.isBusy, false);
 });
 
-Deno.test("CommitPath lets early mail out before the records of its own step are synced", () => {
-  const { path, asked } = begin();
-  const mail = (to: string, early?: true) => ({
-    ...{ from: agent, to: agentId(to), message: { type: "m" }, box: "b" as BoxId },
-    ...early === undefined ? {} : { early },
-  });
-  path.take({ ...step("x", 1), sends: [mail("a", true), mail("b"), mail("c", true)] });
-  // What comes behind other mail waits with it: links keep their order.
-  assertEquals(asked(), ["out a", "append 1", "sync"]);
-  // What the step before appended is not on disk yet.
-  path.take({ ...step("y", 1), sends: [mail("d", true)] });
-  assertEquals(asked(), ["append 1"]);
-  path.synced();
-  assertEquals(asked(), ["out b", "out c", "out x", "sync"]);
-  path.synced();
-  assertEquals(asked(), ["out d", "out y"]);
-  path.take({ ...step("z", 1), sends: [mail("e", true), mail("f", true)] });
-  assertEquals(asked(), ["out e", "out f", "append 1", "sync"]);
-  path.synced();
-  assertEquals(asked(), ["out z"]);
-  path.take({ ...step("z", 1), sends: [mail("g"), mail("h", true)] });
-  assertEquals(asked(), ["append 1", "sync"]);
-});
-
 Deno.test("CommitPath lets out what follows from no unsynced write, and keeps the order of the rest", () => {
   const { path, asked } = begin();
   const mail = (to: string) => (
@@ -255,8 +231,8 @@ Deno.test("CommitPath rebuilds no agent once a sync has ended its box", () => {
 Deno.test("CommitPath with a broken rule lets out what is not on disk", () => {
   const { path, asked } = begin({ mayLeave: () => true });
   const mail = { from: agent, to: agentId("a"), message: { type: "m" }, box: "b" as BoxId };
-  path.take({ ...step("x", 1), sends: [{ ...mail, early: true }] });
-  assertEquals(asked(), ["out a", "append 1", "out x", "sync"]);
+  path.take({ ...step("x", 1), sends: [mail] });
+  assertEquals(asked(), ["append 1", "out a", "out x", "sync"]);
 });
 
 Deno.test("CommitPath refuses the end of a sync or a snapshot that is not running", () => {

@@ -113,6 +113,32 @@ Deno.test("host: mail waits for the records that its sender may know of, and for
   ]);
 });
 
+Deno.test("host: early mail waits for its sender's earlier records, and keeps its sender's order", () => {
+  const writer = puppet({
+    go(_state, ctx, act) {
+      for (const word of act.split(" ")) {
+        if (word === "write") ctx.append({ line: act });
+        else {ctx.sendTo(
+            agentId("far"),
+            word === "early" ? { type: "go" } : { type: "text", text: "" },
+          );}
+      }
+    },
+  });
+  const host = makeHost(lines, [{ ...writer, early: ["go"] }]);
+  host.boot(0);
+  /** How many writes each message of a step waits for. */
+  const waits = (...acts: [to: string, act: string][]) => {
+    const inputs = acts.map(([to, act]) => mail("far", to, { type: "go", act }));
+    const { sends, releases = [] } = host.step(1, inputs);
+    return sends.map((_, at) => releases.find((release) => release.sends > at)?.writes);
+  };
+  assertEquals(waits(["b", "plain"], ["a", "write early plain early"]), [0, 0, 1, 1]);
+  assertEquals(waits(["a", "plain"], ["a", "write early early"], ["a", "early"]), [1, 1, 1, 2]);
+  assertEquals(waits(["b", "write plain"], ["a", "write early"]), [3, 2]);
+  assertEquals(waits(["a", "write plain early"], ["b", "early write"]), [4, 4, 3]);
+});
+
 Deno.test("host: mail is early unless its sender knows of records of the same step", () => {
   const writer = puppet({
     go(_state, ctx, act) {

@@ -157,6 +157,34 @@ for (const consensus of ["vr", "paxos"]) {
     for (const each of exchanges) assertEquals(site.finish(each).sum, 1);
   });
 
+  Deno.test(`${consensus}: a leader and its followers sync at the same time, with many callers too`, () => {
+    const site = start(service({ boxes, consensus }));
+    const syncMs = 20;
+    for (const box of boxes) site.delayOf(box).set(syncMs);
+    const open = new Map();
+    const times = [];
+    for (let ms = 0; ms < 500; ms++) {
+      if (ms % 7 === 0) open.set(site.add(`key${ms}`), ms);
+      site.world.runFor(1);
+      for (const [exchange, begun] of open) {
+        if (exchange.state !== "open" && open.delete(exchange)) times.push(ms - begun);
+      }
+    }
+    // A write waits for the rest of the running commit, and then for its own.
+    const median = times.sort((a, b) => a - b)[times.length >> 1];
+    assert(median < 2 * syncMs, `${median} ms`);
+  });
+
+  verySlow.test(`${consensus}: syncs about as long as the election timeout cause no series of elections`, () => {
+    const site = start(service({ boxes, consensus }));
+    for (const box of boxes) site.delayOf(box).set(120);
+    const leaders = Array.from({ length: 60 }, () => {
+      site.finish(site.add(), 20_000);
+      return site.leaders().join();
+    });
+    assertEquals(new Set(leaders.slice(3)).size, 1);
+  });
+
   verySlow.test(`${consensus}: if all disks are slow, the group settles on a leader`, () => {
     const site = start(service({ boxes, consensus }));
     for (const box of boxes) site.delayOf(box).set(250);

@@ -172,6 +172,7 @@ export class Effects {
   settle(instance: AgentInstance): void {
     const first = this.#marked.appends;
     if (this.#batch.appends.length > first) {
+      this.#releaseEarlySends(instance);
       instance.writes = this.writes + 1;
       const { tap, ownData } = instance;
       if (tap !== undefined || ownData?.log !== undefined) {
@@ -196,6 +197,19 @@ export class Effects {
     }
     last.sends = this.#batch.sends.length;
     last.outputs = this.#batch.outputs.length;
+  }
+
+  /**
+   * Lets the `early` messages of a handler that has appended wait only for the records that its
+   * agent knew before. An agent's mail keeps its order, so this stops at the first other message.
+   */
+  #releaseEarlySends({ writes }: AgentInstance): void {
+    const { sends, releases } = this.#batch;
+    let end = this.#marked.sends;
+    while (sends[end]?.early) end++;
+    // `mailAtOnce` may have given these sends a release already.
+    if (end === this.#marked.sends || (releases.at(-1)?.sends ?? 0) > this.#marked.sends) return;
+    releases.push({ writes, sends: end, outputs: this.#marked.outputs });
   }
 
   /**
