@@ -54,6 +54,8 @@ const flushRoomBytes = 256 * mebibyte;
 export const flushLoadFor = (freeBytes: number): number =>
   clamp(freeBytes / flushRoomBytes, 1 / 64, 1);
 
+export const rowsFactorMax = 4;
+
 /**
  * How many times the usual number of rows a flush may have. Scattered rows share more pages in a larger flush, but only
  * while their store has few pages. In a large store, such a flush would only take longer.
@@ -61,7 +63,11 @@ export const flushLoadFor = (freeBytes: number): number =>
 export function rowsFactorFor(
   { freeBytes, storeBytes }: { readonly freeBytes: number; readonly storeBytes: number },
 ): number {
-  return clamp(Math.min(freeBytes / flushRoomBytes, 2048 * mebibyte / storeBytes), 1, 4);
+  return clamp(
+    Math.min(freeBytes / flushRoomBytes, 2048 * mebibyte / storeBytes),
+    1,
+    rowsFactorMax,
+  );
 }
 
 /** How long a journal may grow before a snapshot replaces it. */

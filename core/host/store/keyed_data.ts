@@ -472,17 +472,22 @@ export class KeyedData {
 
   /** The dirty data as a fraction of their limits. A flush is due at 1. */
   get load(): number {
+    return this.loadAt(this.#rowsFactor);
+  }
+
+  /** The {@linkcode load} if a flush may have `rowsFactor` times `limits.rows`. */
+  loadAt(rowsFactor: number): number {
     if (this.#isStopped) return 0;
     const { limits } = this.options;
     const { entities, rows } = this;
     // One large entity is not written again with each of its changes.
     const length = entities.changedLength - entities.largestLength + rows.length;
     // Index rows and answers are short, so the factor applies to them twice: in a small store, many share a page.
-    const discount = (1 - 1 / this.#rowsFactor) *
+    const discount = (1 - 1 / rowsFactor) *
       (rows.countIn("indexed") + rows.countIn("answer"));
     return Math.max(
       Number(this.#isUrgent),
-      (entities.changes + rows.count - discount) / (this.#rowsFactor * limits.rows),
+      (entities.changes + rows.count - discount) / (rowsFactor * limits.rows),
       this.#recordsLength / limits.recordsLength,
       length / Math.max(entities.lengthMax / 2, limits.recordsLength),
     );

@@ -24,6 +24,7 @@ import {
   type Stores,
   textOfRowKey,
 } from "../../store.ts";
+import { rowsFactorMax } from "../disk/room.ts";
 import { importRows } from "../legacy/format3_snapshot.ts";
 import {
   type EntityCode,
@@ -90,7 +91,7 @@ export function* openData(
     } catch (error) {
       throw isStoreError(error) ? error : recordError(index, count, error);
     }
-    flushIfDue(data);
+    limitReplayed(data);
   }
   if (!data.isArriving && data.entities.code.attrs !== code.attrs) data.recode(code);
   return data;
@@ -132,6 +133,21 @@ export function requireInStep(image: DurableImage, store: StoreReader, name?: st
   const { position, group } = readMeta(store, checkpoint.name);
   // The records of a replica are those of its protocol, and its store may be ahead of them.
   countStored(checkpoint, position, group === undefined ? countForStore(image) : Infinity);
+}
+
+/**
+ * The most load that backpressure lets a running agent hold in memory: 2 in the flush that is being
+ * written, and 2 waiting for the next one.
+ */
+const replayedLoadMax = 4;
+
+/**
+ * Bounds the memory of a replay. What a crash has left unflushed usually fits, so the box serves
+ * first, and then writes those changes in an ordinary flush. The load counts the length of the
+ * changed entities too, since a short journal can touch many large ones.
+ */
+export function limitReplayed(data: KeyedData): void {
+  if (data.loadAt(rowsFactorMax) >= replayedLoadMax) flushIfDue(data);
 }
 
 /**
@@ -290,7 +306,7 @@ export function* openLedger(
     apply(record) {
       if (first + ++count <= stored || stored < first) return;
       (data ??= createData(options, ledgerCode)).replay(record, { given: {}, read: {} });
-      flushIfDue(data);
+      limitReplayed(data);
     },
   });
   if (checkpoint !== undefined) countStored(checkpoint, stored, count);

@@ -19,7 +19,12 @@ import { KeyedData } from "./keyed_data.ts";
 import { blankMeta, type Meta, readMeta } from "./meta.ts";
 import { ledgerCode } from "./ledger_code.ts";
 import { MapStore } from "../rows/map_store.ts";
-import { flushIfDue, type OpenOptions, requireDeterministicUpgrade, requireFit } from "./open.ts";
+import {
+  limitReplayed,
+  type OpenOptions,
+  requireDeterministicUpgrade,
+  requireFit,
+} from "./open.ts";
 import { Overlay } from "./overlay.ts";
 import type { RecordLog } from "./record_log.ts";
 import { parseBookmark } from "./stream.ts";
@@ -310,7 +315,7 @@ export class ReplicaStore {
       }
       data.entities.trim();
       if (data.damages > damages) data.stop(data.fault);
-      else if (this.#isOpening) flushIfDue(data);
+      else if (this.#isOpening) limitReplayed(data);
     } catch (error) {
       if (!isStoreError(error)) throw error;
       data.stop(error);
