@@ -92,10 +92,21 @@ Deno.test("the Dockerfile's executable is unpacked once, for a container of any 
   if (uid !== undefined) await Deno.chown(folder, uid, uid);
   const [words] = /(?<=^CMD )\[.*\]$/m.exec(text) ?? ["[]"];
   const outcome = await run("ovid", JSON.parse(words) as string[], {
-    env,
+    env: { ...env, HOME: folder },
     cwd: folder,
     stdin: "put a 1\nget a\n",
     ...uid === undefined ? {} : { uid },
   });
   assertEquals([outcome.code, outcome.stdout], [0, "ok\n1\n"], outcome.stderr);
+  if (uid === undefined) return;
+  // That user has a code cache in the home folder, or without one in the temporary folder.
+  await run("ovid", ["--version"], {
+    env: { ...env, HOME: "/", TMPDIR: folder },
+    cwd: folder,
+    uid,
+  });
+  for (const cache of [".cache/ovid", `ovid-${uid}`]) {
+    const files = await Array.fromAsync(Deno.readDir(join(folder, cache, "deno")));
+    assert(files.some(({ name }) => name.startsWith("v8_code_cache")), cache);
+  }
 });

@@ -7,6 +7,19 @@ give() {
   OVID_UNSET="${OVID_UNSET} $1"
 }
 
+# Takes folder $1 for the cache, if it is this user's own: the code in a cache is run.
+cache_in() {
+  [ -d "$1" ] || (umask 077 && command -p mkdir -p "$1" 2>/dev/null)
+  [ -d "$1" ] && [ ! -h "$1" ] && [ -O "$1" ] && [ -w "$1" ] && deno_dir=$1/deno
+}
+
+# The program may be read-only, as in an image or after root has installed it. Without a code cache
+# that it can write, the runtime would compile it again for each start and each health probe.
+if [ -d "$deno_dir" ]; then [ -w "$deno_dir" ]; else [ -w "${deno_dir%/*}" ]; fi ||
+  [ "${DENO_DIR+set}" ] ||
+  { [ -O "${HOME-}" ] && cache_in "$HOME/.cache/ovid"; } ||
+  cache_in "${TMPDIR:-/tmp}/ovid-$(command -p id -u 2>/dev/null)" || :
+
 OVID_EXE=$self
 OVID_UNSET=OVID_UNSET
 export OVID_EXE OVID_UNSET
