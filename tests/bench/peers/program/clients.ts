@@ -5,7 +5,8 @@ import { createRequire } from "node:module";
 import { setTimeout as rest } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { HttpLoad } from "./http_load.ts";
-import { contentsOf, type Order, pageSize, type Shop } from "./orders.ts";
+import { contentsOf, type Shop } from "./orders.ts";
+import { shopOf } from "./ovid_shop.ts";
 import { openShop, type Pool, poolSize, requireStandbys, urlOf } from "./postgres.ts";
 
 /** What a client can do; each product has a part of it. */
@@ -39,7 +40,7 @@ export const loadPackage = (packages: string, name: string) => createRequire(`${
 
 const loadOvid = ({ ovid }: Libraries) => import(pathToFileURL(ovid).href);
 
-const startMsMax = 30_000;
+const startMsMax = 120_000;
 
 /** Repeats an attempt until the servers are ready for it. */
 export async function whenReady(attempt: () => Promise<unknown>): Promise<void> {
@@ -125,26 +126,8 @@ export const loaders = {
     return (boxes) => {
       const client = new AgentClient({ agent: "orders", boxes });
       return {
-        create: async (order, contents) =>
-          (await client.ask({ type: "create", order, ...contents })).revision,
-        update: async (order, progress, idempotencyKey) =>
-          (await client.ask({ type: "update", order, ...progress }, { idempotencyKey })).revision,
-        remember: (orders, keys) =>
-          Promise.all(
-            orders.map((order, at) =>
-              client.ask({ type: "touch", order }, { idempotencyKey: keys[at] })
-            ),
-          ),
+        ...shopOf(client),
         settle: (order) => client.ask({ type: "create", order, ...contentsOf(-1) }),
-        read: (order) => client.ask({ type: "read", order }),
-        async page(customer) {
-          const page = await client.list({
-            where: { customer },
-            limit: pageSize,
-            ask: { type: "read" },
-          });
-          return page.entities.map(({ answer }: { answer: Order }) => answer);
-        },
       };
     };
   },

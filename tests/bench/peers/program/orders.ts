@@ -22,7 +22,7 @@ export interface Shop {
   update(order: string, progress: Progress, idempotencyKey: string): Promise<number>;
   /** Stores an answer under one idempotency key for each order, as an update would, but changes no order. */
   remember(orders: string[], idempotencyKeys: string[]): Promise<unknown>;
-  read(order: string): Promise<Order>;
+  read(order: string): Promise<Order | undefined>;
   /** The first `pageSize` orders of a customer, by their keys. */
   page(customer: string): Promise<Order[]>;
 }
@@ -30,16 +30,17 @@ export interface Shop {
 export type OrderWork = keyof Shop | "mixed";
 
 export const orderCount = 100_000;
-const customerCount = orderCount / 25;
+export const ordersPerCustomer = 25;
 export const pageSize = 20;
 export const rememberedAtOnce = 250;
 const statuses = ["paid", "packed", "sent", "received", "returned"];
 
 const keyOf = (number: number): string => `order-${1e7 + number}`;
-const customerOf = (number: number): string => `customer-${number % customerCount}`;
+const customerOf = (number: number, count: number): string =>
+  `customer-${number % (count / ordersPerCustomer)}`;
 
-/** Its texts are digests, which no product can compress much. */
-export function contentsOf(number: number): Contents {
+/** One of `count` orders. Its texts are digests, which no product can compress much. */
+export function contentsOf(number: number, count: number = orderCount): Contents {
   const text = createHash("shake256", { outputLength: 150 }).update(`${number}`).digest(
     "base64url",
   );
@@ -51,72 +52,94 @@ export function contentsOf(number: number): Contents {
       cents: 10 * at,
     }
   ));
-  return { customer: customerOf(number), address: text.slice(0, 60), items };
+  return { customer: customerOf(number, count), address: text.slice(0, 60), items };
+}
+
+/** Of ten calls, one is a page, three are updates, and six are reads. */
+export function drawMixed(): "page" | "update" | "read" {
+  const tenth = randomInt(10);
+  return tenth === 0 ? "page" : tenth <= 3 ? "update" : "read";
+}
+
+/** What is known of an order. Its revision lies between its answered and its begun writes. */
+interface Expected {
+  readonly address: string;
+  answered: number;
+  begun: number;
 }
 
 export class Orders {
   readonly #shop: Shop;
-  readonly #addresses: string[] = [];
-  /** For each order, the writes that were answered and those that were begun. Its revision lies between the two. */
-  readonly #answered: number[] = [];
-  readonly #begun: number[] = [];
+  readonly #count: number;
+  readonly #expected: Expected[] = [];
 
-  constructor(shop: Shop) {
+  /** @param count How many orders there are: a multiple of `ordersPerCustomer`. */
+  constructor(shop: Shop, count: number = orderCount) {
+    this.#count = count;
     this.#shop = shop;
   }
 
   /** All orders must be created before any other work. */
   async create(number: number): Promise<void> {
-    const contents = contentsOf(number);
-    this.#addresses[number] = contents.address;
-    this.#answered[number] = this.#begun[number] = 1;
+    const contents = contentsOf(number, this.#count);
+    this.#expected[number] = { address: contents.address, answered: 1, begun: 1 };
     this.#checkRevision(number, 1, await this.#shop.create(keyOf(number), contents));
   }
 
   /** One update in a thousand is sent twice, and must take effect once. */
   async update(): Promise<void> {
-    const [number, key] = [randomInt(orderCount), randomUUID()];
-    const least = this.#answered[number] + 1;
-    const progress = { status: statuses[this.#begun[number]++ % statuses.length], note: key };
+    const [number, key] = [randomInt(this.#count), randomUUID()];
+    const expected = this.#expectedOf(number);
+    const least = expected.answered + 1;
+    const progress = { status: statuses[expected.begun++ % statuses.length] ?? "", note: key };
     for (let copies = randomInt(1000) === 0 ? 2 : 1; copies > 0; copies--) {
       this.#checkRevision(number, least, await this.#shop.update(keyOf(number), progress, key));
     }
-    this.#answered[number]++;
+    expected.answered++;
   }
 
   async remember(): Promise<void> {
-    const orders = Array.from({ length: rememberedAtOnce }, () => keyOf(randomInt(orderCount)));
+    const orders = Array.from({ length: rememberedAtOnce }, () => keyOf(randomInt(this.#count)));
     await this.#shop.remember(orders, orders.map(() => randomUUID()));
   }
 
-  async read(): Promise<void> {
-    const number = randomInt(orderCount);
-    this.#checkOrder(number, this.#answered[number], await this.#shop.read(keyOf(number)));
+  read(): Promise<void> {
+    return this.readOne(randomInt(this.#count));
+  }
+
+  async readOne(number: number): Promise<void> {
+    const least = this.#expectedOf(number).answered;
+    this.#checkOrder(number, least, await this.#shop.read(keyOf(number)));
   }
 
   async page(): Promise<void> {
+    const customerCount = this.#count / ordersPerCustomer;
     const first = randomInt(customerCount);
     const numbers = Array.from({ length: pageSize }, (_, at) => first + at * customerCount);
-    const least = numbers.map((number) => this.#answered[number]);
-    const orders = await this.#shop.page(customerOf(first));
-    numbers.forEach((number, at) => this.#checkOrder(number, least[at], orders[at]));
+    const least = numbers.map((number) => this.#expectedOf(number).answered);
+    const orders = await this.#shop.page(customerOf(first, this.#count));
+    numbers.forEach((number, at) => this.#checkOrder(number, least[at] ?? NaN, orders[at]));
   }
 
-  /** Of ten calls, one is a page, three are updates, and six are reads. */
   mixed(): Promise<void> {
-    const tenth = randomInt(10);
-    return tenth === 0 ? this.page() : tenth <= 3 ? this.update() : this.read();
+    return this[drawMixed()]();
+  }
+
+  #expectedOf(number: number): Expected {
+    const expected = this.#expected[number];
+    if (expected === undefined) throw new Error(`${keyOf(number)} was not created`);
+    return expected;
   }
 
   #checkOrder(number: number, least: number, order: Order | undefined): void {
-    if (order?.address !== this.#addresses[number] || order.items.length !== 4) {
+    if (order?.address !== this.#expectedOf(number).address || order.items.length !== 4) {
       throw new Error(`Wrong contents of ${keyOf(number)}: ${JSON.stringify(order)}`);
     }
     this.#checkRevision(number, least, order.revision);
   }
 
   #checkRevision(number: number, least: number, revision: number): void {
-    const most = this.#begun[number];
+    const most = this.#expectedOf(number).begun;
     if (revision >= least && revision <= most) return;
     throw new Error(
       `Wrong revision of ${keyOf(number)}: ${revision}, expected ${least} to ${most}`,

@@ -50,9 +50,9 @@ export async function openShop(pool: Pool): Promise<Shop> {
     (await pool.query({ name, text: statements[name], values })).rows;
   return {
     create: async (order, { customer, address, items }) =>
-      (await run("create", order, customer, address, JSON.stringify(items)))[0].revision,
+      (await run("create", order, customer, address, JSON.stringify(items)))[0]?.revision ?? NaN,
     update: async (order, { status, note }, key) =>
-      (await run("update", order, key, status, note))[0].revision,
+      (await run("update", order, key, status, note))[0]?.revision ?? NaN,
     remember: (orders, keys) => run("remember", orders, keys),
     read: async (order) => (await run("read", order))[0],
     page: (customer) => run("page", customer),
