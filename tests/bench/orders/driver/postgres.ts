@@ -17,7 +17,7 @@ import type { Plan } from "../plan.ts";
 import type { Servers } from "./servers.ts";
 import type { Service } from "./service.ts";
 
-/** PostgreSQL refuses to run as root, so root runs it as the user `nobody`. */
+/** PostgreSQL refuses to run as root, so root runs it as an unprivileged user. */
 const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
 
 const urlAt = (port: number): string => urlOf(`127.0.0.1:${port}`);
