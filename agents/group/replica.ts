@@ -11,7 +11,7 @@
 
 import type { CompactionPass } from "../../core/contract/compaction.ts";
 import { type AgentStatus, awaitsField, type Done } from "../../core/contract/agent.ts";
-import type { DeepReadonly } from "../../core/data/data.ts";
+import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../core/data/lengths.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
@@ -27,7 +27,7 @@ import { followElectionTimeout, patienceOf } from "./leader/leader.ts";
 import { handOverNewGroup } from "./leader/leader_order.ts";
 import { noteMisled, onCatchUp, onReview, tellMisled } from "./learner.ts";
 import type { Entry, GroupMessage } from "./protocol.ts";
-import { onLeaseRead, onLook, onRequest, passBack, redirect } from "./requests.ts";
+import { onLeaseRead, onLook, onRequest, passBack, readByLease, redirect } from "./requests.ts";
 import type { GroupRules } from "./rules.ts";
 import {
   type Consensus,
@@ -172,6 +172,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
     alone,
     onStop: alone(onStop),
     onCompact: (state: S, ctx: C, pass: CompactionPass): Done => open(onCompact)(state, pass, ctx),
+    readByLease: (state: S, ctx: C, operation: Json) => readByLease(stepOf(state, ctx), operation),
     onStoreTimer: (state: S, ctx: C, key?: string): Done => open(onStoreTimer)(state, key, ctx),
     /** Refuses data that the code cannot read, and copies the checkpoint, before a replica starts. */
     *prepare(

@@ -181,12 +181,17 @@ export function onLook(step: Step, { id, operation }: GroupMessage<"look">): voi
 /** Answers a read on the same conditions as that of a client, but never logs it. So the caller needs no session. */
 export function onLeaseRead(step: Step, { id, operation }: GroupMessage<"leaseRead">): void {
   const { machine, ctx, consensus } = step;
-  const isTaken = isOperation(machine, operation) &&
-    consensus.mayPropose(step, { kind: "apply", operation });
-  if (isTaken) noteRead(step, operation);
-  if (!isTaken || !mayRead(step, operation)) return ctx.reply({ type: "leaseResult", id });
+  const result = isOperation(machine, operation) ? readByLease(step, operation) : undefined;
+  if (result === undefined) return ctx.reply({ type: "leaseResult", id });
   ctx.note(`${consensus.name}.lease_read`);
-  ctx.reply({ type: "leaseResult", id, result: applyTo(applicationOf(step), machine, operation) });
+  ctx.reply({ type: "leaseResult", id, result });
+}
+
+/** The result of a read; undefined unless this replica leads under a lease. */
+export function readByLease(step: Step, operation: Json): Json | undefined {
+  if (!step.consensus.mayPropose(step, { kind: "apply", operation })) return undefined;
+  noteRead(step, operation);
+  if (mayRead(step, operation)) return applyTo(applicationOf(step), step.machine, operation);
 }
 
 /** A result's length is known only once it is there. After so many characters, a line still has room for the longest. */

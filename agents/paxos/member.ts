@@ -151,6 +151,7 @@ export function makeRoles(options: ReplicaSetup<PaxosRules>) {
     onClient,
     onStop: handlers.onStop,
     onCompact: handlers.onCompact,
+    readByLease: handlers.readByLease,
     status: handlers.status,
     durable(attrs: PaxosAttrs) {
       const machine = machineOf(attrs.machine);
@@ -194,7 +195,7 @@ export function makeRoles(options: ReplicaSetup<PaxosRules>) {
 
 /** The agent type `paxos_member` for the given machines. */
 export function definePaxosMember(options: ReplicaSetup<PaxosRules>): AgentDefinition {
-  const { stepOf: _, onClient, onMember, onCompact, ...hooks } = makeRoles(options);
+  const { stepOf: _, onClient, onMember, onCompact, readByLease, ...hooks } = makeRoles(options);
   return defineAgent({
     type: "paxos_member",
     version: 1,
@@ -213,7 +214,7 @@ export function definePaxosMember(options: ReplicaSetup<PaxosRules>): AgentDefin
     ...hooks,
     on: { ...onClient, ...onMember },
     ...followsGrid<Step["state"]>((state, ms) => state.backOffMs = ms),
-    ...{ "~compact": onCompact } as object,
+    ...{ "~compact": onCompact, "~readByLease": readByLease } as object,
     check: checkMember,
   });
 }

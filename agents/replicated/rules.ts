@@ -7,6 +7,10 @@ export type ExecutorRules = typeof executorRules;
 export const executorRules = {
   /** Whether the mail of a step may leave, by whether the group has committed the step, and how much it appended. */
   mayLeave: (isCommitted: boolean, _appends: number) => isCommitted,
+  /** Whether a read of committed writes may leave without a commit of its own. */
+  mayRead: (holdsLease: boolean) => holdsLease,
+  /** How many writes a box syncs before a read shows a commit, given those up to its own vote. */
+  writesBeforeRead: (untilVote: number) => untilVote,
   /** Whether another executor may have a message, by whether it is certain that nothing of it was committed. */
   mayReturn: (isCertain: boolean) => isCertain,
   /** Whether an executor may go on, and append records, by its own term and that of the group. */

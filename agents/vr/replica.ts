@@ -178,6 +178,7 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
     },
     ...compactsBy(handlers.onCompact),
     ...followsGrid(),
+    ...{ "~readByLease": handlers.readByLease } as object,
     onStop,
     status,
     check: checkReplica,

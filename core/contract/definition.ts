@@ -181,6 +181,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    */
   readonly "~isIdle"?: true;
   /**
+   * Set for the simulator's clients. Answers to their queries may overtake other mail.
+   *
+   * @internal
+   */
+  readonly "~playsClient"?: true;
+  /**
    * Set for an importer: the definition of the agent whose data it takes.
    *
    * @internal
@@ -223,6 +229,12 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~compact"?: (state: object, ctx: unknown, pass: CompactionPass) => Done;
+  /**
+   * For a replica: the result of a read of its machine; undefined unless it leads under a lease.
+   *
+   * @internal
+   */
+  readonly "~readByLease"?: (state: object, ctx: unknown, operation: Json) => Json | undefined;
   /**
    * The attrs that a change of the grid can set without a restart. `~regrid` then runs with the new ones.
    *

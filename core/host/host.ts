@@ -69,12 +69,13 @@ export class Host {
     this.#effects = new Effects(options, {
       counters: this.counters,
       instanceOf: (agent) => this.instanceOf(agent),
+      readByLease: (replica, operation) => this.#dispatcher.readByLease(replica, operation),
       deliver: (envelope) => {
         this.meter?.queued(envelope);
         this.#scheduler.enqueue({
           kind: "mail",
           envelope,
-          sender: this.#effects.isIndependent ? undefined : this.#dispatcher.actingAgent,
+          sender: this.#effects.cause ?? this.#dispatcher.actingAgent,
         });
       },
       nextReceiver: () => this.#scheduler.nextReceiver,
@@ -349,7 +350,21 @@ export class Host {
     return this.#stored;
   }
 
-  /** Counts the appends of an agent that another host runs: see `Release.writes`. */
+  /** How many steps have had appends. @internal */
+  get writes(): number {
+    return this.#effects.writes;
+  }
+
+  /**
+   * If the last step has answered a query for one entity: how many writes that answer follows from.
+   *
+   * @internal
+   */
+  get readWrites(): number | undefined {
+    return this.#effects.readWrites;
+  }
+
+  /** Counts records that no step of this host has appended: see `Release.writes`. */
   countWrite(): void {
     this.#effects.writes++;
   }

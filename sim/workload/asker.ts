@@ -79,6 +79,7 @@ export function makeAsker(
     type,
     doc: "Sends what is typed, AGENT TYPE JSON, and prints the answers, TYPE JSON.",
     protocol,
+    ...{ "~playsClient": true } as object,
     devices: ["terminal"],
     init: (): AskerState => keepsOpen ? { open: new Map() } : {},
     on: Object.fromEntries(taken.map((each) => [each, show])),

@@ -41,8 +41,9 @@ export function continueDrain(step: ExecutorStep): void {
   const attempts = state.attempts.running.getOrInsert(ctx.attrs.name, new Map());
   if (!drainAttempts(attempts, drain.since, ctx)) return ctx.setTimer("drain", checkMs);
   const uncommitted = [...committing?.steps ?? [], ...held];
-  // Only the steps so far count: under load there are always further ones.
-  drain.lastStep ??= uncommitted.at(-1);
+  // Only the steps so far count: under load there are always further ones. A read may leave
+  // before earlier steps, so it cannot stand for them.
+  drain.lastStep ??= uncommitted.findLast(({ readWrites }) => readWrites === undefined);
   if (drain.lastStep && uncommitted.includes(drain.lastStep)) return ctx.setTimer("drain", checkMs);
   state.drain = undefined;
   for (const asker of drain.askers) {

@@ -7,6 +7,8 @@
 // 1. Executor A runs the agent, and is cut off from the group.
 // 2. B takes over, commits a write, and tells its client.
 // 3. That client reads through a proxy that still knows A. If A answered at once, the write would seem undone.
+//
+// A query for one entity asks too, but need not wait for the steps before it: see reads.ts.
 
 import { assert } from "../../../core/error.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
@@ -24,6 +26,7 @@ import {
   type ExecutorStep,
   type Held,
   type Mail,
+  type Reads,
   replicaOf,
   storeOf,
   submitToGroup,
@@ -32,6 +35,7 @@ import {
 } from "./executor_state.ts";
 import { stepLengthMax } from "../protocol.ts";
 import { cancelAttempts, commandAttempt, keepAttemptEnd, keepCall } from "./attempts.ts";
+import { recordCommit, takeReads, writesOfRead } from "./reads.ts";
 import { bundle } from "../log/bundle.ts";
 
 /** How long an executor that gave up waits before it may run the agent again. */
@@ -184,11 +188,15 @@ export function holdUntilCommitted(
 ): void {
   const { state, ctx, rules } = step;
   assert(state.phase.status === "acting", "only the executor that runs the agent has steps of it");
-  const { host, overlay } = state.phase;
+  const { host, overlay, reads } = state.phase;
   const { appends, sends, outputs, notes, wakeAt, busy } = batch;
   let [fault] = batch.faults;
   const settling = overlay?.takeSettling();
-  if (settling !== undefined) holdBundle(state, settling);
+  if (settling !== undefined) {
+    holdBundle(state, settling);
+    host.countWrite();
+    if (reads !== undefined) reads.settlingWrites = host.writes;
+  }
   const records = appends.map(({ record }) => record);
   let length = listedLength(records);
   const sendsLength = host.takeSentLength();
@@ -210,7 +218,16 @@ export function holdUntilCommitted(
   }
   if (appends.length > 0 || sends.length > 0 || outputs.length > 0) {
     const early = rules.mayLeave(false, appends.length);
-    const held = { records, sends, outputs, length, load, mail: isWhole ? mail : undefined };
+    const held = {
+      records,
+      sends,
+      outputs,
+      length,
+      load,
+      writes: host.writes,
+      readWrites: reads && writesOfRead(reads, batch, host.readWrites),
+      mail: isWhole ? mail : undefined,
+    };
     state.uncommitted[load.cause] += load.length;
     if (early) releaseSteps(step, state.term, [held]);
     state.held.push(early ? { ...held, sends: [], outputs: [] } : held);
@@ -267,6 +284,7 @@ export function commitHeld(step: ExecutorStep): void {
   const { state, ctx } = step;
   if (state.gathers) ctx.clearTimer("commit");
   state.gathers = false;
+  if (state.phase.status === "acting" && state.phase.reads) releaseReads(step, state.phase.reads);
   if (state.committing !== undefined) return;
   if (state.phase.status === "acting" && !state.phase.host.isSettled) {
     return settleWork(step, state.phase.host);
@@ -289,6 +307,13 @@ export function commitHeld(step: ExecutorStep): void {
   if (records.length === 0) confirmByLease(step);
   else submitToGroup(step, append);
   state.committing = { request: state.request, term, steps };
+}
+
+/** Sends the answers of the held reads that need no further commit. */
+function releaseReads(step: ExecutorStep, reads: Reads): void {
+  takeReads(step, reads)?.forEach((answers, boxWrites) =>
+    internalsOf(step.ctx).sendAfter(boxWrites, () => handOut(step, step.state.term, answers))
+  );
 }
 
 /** Takes up the pending work of all held steps, so that their attempts start with their commit. */
@@ -336,6 +361,9 @@ export function onCommitResult(step: ExecutorStep, latest: number | undefined): 
   const { term, steps } = state.committing;
   state.committing = undefined;
   const isCommitted = rules.isLatest(term, latest);
+  if (isCommitted && state.phase.status === "acting" && state.phase.reads) {
+    recordCommit(step, state.phase.reads, steps);
+  }
   if (isCommitted) releaseSteps(step, term, steps);
   else if (rules.mayReturn(latest !== undefined)) state.held.unshift(...steps);
   if (!hasOpenTerm(state)) returnUncommitted(step);

@@ -47,10 +47,27 @@ export interface Held {
   /** The commands for the agent's activities. */
   readonly outputs?: readonly Output[];
   readonly length: number;
+  /** How many writes the agent's host has had after this step; undefined for a piece of a bundle. */
+  readonly writes?: number;
+  /** For a read: how many of these writes its answer follows from. */
+  readonly readWrites?: number | undefined;
   /** What the step adds to `Executor.uncommitted`. */
   readonly load?: { readonly cause: keyof Executor["uncommitted"]; readonly length: number };
   /** The message that the agent took in this step, and the proxy that it came through. */
   readonly mail: Mail | undefined;
+}
+
+/** What decides when the reads of a term leave: see reads.ts. */
+export interface Reads {
+  /**
+   * The latest commits, oldest first; never empty. A majority has `writes` writes of the agent's
+   * host on disk once this box has synced `boxWrites` of its own.
+   */
+  readonly commits: { readonly writes: number; readonly boxWrites: number }[];
+  /** The latest write with rows that settle entities after an upgrade. Every read waits for it. */
+  settlingWrites: number;
+  /** How many held steps are known to wait for the commit in flight. */
+  examined: number;
 }
 
 export interface Mail {
@@ -121,6 +138,8 @@ export interface BuiltAgent {
 /** The executor has the agent, whose handlers run only while it is `acting`. See handing_over.ts for the rest. */
 interface Running extends BuiltAgent, SourceState {
   readonly status: "acting" | "closing" | "closed";
+  /** Set once an agent with `keyedBy` has started. */
+  readonly reads?: Reads | undefined;
 }
 
 /** The agent has thrown, and its earlier steps are being committed. If `failing`, it will not restart here. */

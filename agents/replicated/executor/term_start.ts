@@ -8,6 +8,7 @@ import { cancelAttempts, inheritAttempts } from "./attempts.ts";
 import { hasData, holdUntilCommitted, onAttemptEvent, resign, stepAgent } from "./execution.ts";
 import { type BuiltAgent, type ExecutorStep, storeOf, tellReplicas } from "./executor_state.ts";
 import { followHandover, incoming } from "./handing_over.ts";
+import { beginReads } from "./reads.ts";
 import type { Host } from "../../../core/host/host.ts";
 
 /** How long a new place serves the mail that has waited, before it lets the change go on and keep all boxes busy. */
@@ -25,7 +26,8 @@ function startAgent(step: ExecutorStep, { host, overlay }: BuiltAgent): void {
   assert(state.takeover.groupVersion <= step.inner.version, "old code never runs on newer data");
   // Another replica may have begun to lead meanwhile, and its executor would soon take over.
   if (state.takeover.busyAt !== undefined) tellReplicas(ctx, "lead");
-  state.phase = { status: "acting", host, overlay };
+  const reads = step.inner.keyedBy === undefined ? undefined : beginReads(step);
+  state.phase = { status: "acting", host, overlay, reads };
   state.wallNow = ctx.wallNow;
   announceTerm(step, "ovid.acting");
   const ended = inheritAttempts(step);

@@ -49,6 +49,7 @@ import { beginClaims } from "./unique.ts";
 import { outgoing, outgoingMail } from "../unknown_fields.ts";
 import type { Acting } from "../options.ts";
 import type { Room } from "../disk/room.ts";
+import { answerQuery, trackVolatile } from "./queries.ts";
 import { typeOf } from "../../grid/grid.ts";
 import { newestFormat } from "../../contract/stored_format.ts";
 import { askOptionsOf, refuseVolatile } from "../../definitions/strict.ts";
@@ -263,11 +264,13 @@ export class RecordingContext implements Step {
   }
 
   answer(message: AnyMessage, request?: string): void {
-    const caller = request === undefined ? this.scope?.caller : parseCaller(request);
-    if (request !== undefined && this.scope !== undefined) this.scope.hasSent = true;
+    const { scope } = this;
+    const caller = request === undefined ? scope?.caller : parseCaller(request);
+    if (request !== undefined && scope !== undefined) scope.hasSent = true;
     if (caller !== undefined) {
       if (caller.slot === undefined) this.#requireOpen();
       else this.#requireWritable("answer a request");
+      if (scope?.isQuery) return answerQuery(this, this.#effects, caller, message);
       return answerCaller(this, caller, message);
     }
     if (this.asked === undefined) {
@@ -400,6 +403,16 @@ export class RecordingContext implements Step {
     this.#effects.mail(this.self, agent, message, this.#early, undefined, true);
   }
 
+  /** See {@linkcode Effects.sendAfter}. */
+  sendAfter(writes: number, send: () => void): void {
+    this.#effects.sendAfter(writes, send, this.instance);
+  }
+
+  /** Reads the machine of a replica on this box; undefined unless it leads under a lease. */
+  readByLease(replica: AgentId, operation: Json): Json | undefined {
+    return this.#effects.host.readByLease(replica, operation);
+  }
+
   declaredBy(agent: AgentId): AgentDefinition | undefined {
     const { definitions, grid } = this.#effects.options;
     return definitions.get(typeOf(agent, grid) ?? "");
@@ -509,9 +522,9 @@ export class RecordingContext implements Step {
 
   enterEntity(key: string): object {
     const entity = enterEntity(this, key);
-    if (this.instance.definition.unique && this.scope && !this.scope.isQuery) {
-      this.scope.claims = beginClaims(this, key);
-    }
+    const { scope, instance: { definition } } = this;
+    if (definition.unique && scope && !scope.isQuery) scope.claims = beginClaims(this, key);
+    if (definition["~entity"]?.init) trackVolatile(this, this.#effects, key);
     return entity;
   }
 

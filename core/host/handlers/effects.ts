@@ -12,6 +12,7 @@ import {
   validateMessageBytes,
   validateValueBytes,
 } from "../../data/lengths.ts";
+import type { EntityRecord } from "../../definitions/entities.ts";
 import type { DeviceOutput } from "../../contract/devices.ts";
 import type {
   Append,
@@ -65,10 +66,15 @@ export interface HostCounters {
   overflowed: number;
 }
 
+/** The writes that mail within a box follows from: usually all that its sender knows of. */
+export type Cause = Pick<Release, "writes">;
+
 /** What effects need of their host. */
 interface EffectsOwner {
   readonly counters: HostCounters;
   readonly instanceOf: (agent: AgentId) => AgentInstance | undefined;
+  /** See `Dispatcher.readByLease`. */
+  readonly readByLease: (replica: AgentId, operation: Json) => Json | undefined;
   /** Queues mail for an agent of this box. */
   readonly deliver: (envelope: Envelope) => void;
   /** The receiver of the mail that is next in line. */
@@ -91,8 +97,10 @@ export class Effects {
   budget: Budget | undefined;
   readonly disk: DiskCondition = new DiskCondition();
   readonly unsynced: UnsyncedMail = new UnsyncedMail();
-  /** Set during {@linkcode mailAtOnce}. */
-  isIndependent = false;
+  /** During {@linkcode sendAfter}: what local mail waits for, in place of its sender's writes. */
+  cause: Cause | undefined;
+  /** See `Host.readWrites`. */
+  readWrites: number | undefined;
   /** See `Host.takeSentLength`. */
   readonly sent: Tally = { length: 0 };
   readonly timers: Timers = new Timers();
@@ -115,7 +123,7 @@ export class Effects {
     wakeAt: undefined as number | undefined,
     busy: false,
   };
-  readonly #marked = { appends: 0, sends: 0, outputs: 0, notes: 0 };
+  readonly #marked = { appends: 0, sends: 0, outputs: 0, notes: 0, releases: 0 };
 
   constructor(options: HostOptions, host: EffectsOwner) {
     this.options = options;
@@ -133,6 +141,7 @@ export class Effects {
     this.#marked.sends = this.#batch.sends.length;
     this.#marked.outputs = this.#batch.outputs.length;
     this.#marked.notes = this.#batch.notes.length;
+    this.#marked.releases = this.#batch.releases.length;
   }
 
   /** Forgets what was recorded since {@linkcode mark}. */
@@ -142,6 +151,8 @@ export class Effects {
     this.#batch.sends.length = this.#marked.sends;
     this.#batch.outputs.length = this.#marked.outputs;
     this.#batch.notes.length = this.#marked.notes;
+    this.#batch.releases.length = this.#marked.releases;
+    this.readWrites = undefined;
   }
 
   /** Returns a function that forgets what a query records from now on. */
@@ -191,6 +202,10 @@ export class Effects {
     }
     if (this.#batch.sends.length === sends && this.#batch.outputs.length === outputs) return;
     let last = this.#batch.releases[this.#batch.releases.length - 1];
+    // `sendAfter` may have given all of them a release already.
+    if (last?.sends === this.#batch.sends.length && last.outputs === this.#batch.outputs.length) {
+      return;
+    }
     if (last?.writes !== writes) {
       last = { writes, sends, outputs };
       this.#batch.releases.push(last);
@@ -207,7 +222,7 @@ export class Effects {
     const { sends, releases } = this.#batch;
     let end = this.#marked.sends;
     while (sends[end]?.early) end++;
-    // `mailAtOnce` may have given these sends a release already.
+    // `sendAfter` may have given these sends a release already.
     if (end === this.#marked.sends || (releases.at(-1)?.sends ?? 0) > this.#marked.sends) return;
     releases.push({ writes, sends: end, outputs: this.#marked.outputs });
   }
@@ -247,6 +262,7 @@ export class Effects {
   /** Begins a step. Empties the reused batch, if there is one. */
   begin(now: number): void {
     this.now = now;
+    this.readWrites = undefined;
     if (!this.options.reuseBatch) return;
     // Popping keeps an array's memory; setting its length to 0 frees it.
     while (this.#batch.appends.length > 0) this.#batch.appends.pop();
@@ -375,19 +391,36 @@ export class Effects {
   /** Sends mail of the host that follows from no record, such as a refusal for overload. No handler may be running. */
   mailAtOnce(from: AgentId, to: AgentId, message: AnyMessage): void {
     if (this.unsynced.synced === Infinity) return this.mail(from, to, message, undefined);
-    this.#releaseRest(this.writes + Math.sign(this.#batch.appends.length));
-    this.isIndependent = true;
-    this.mail(from, to, message, undefined);
-    this.isIndependent = false;
-    this.#releaseRest(0);
+    this.sendAfter(0, () => this.mail(from, to, message, undefined));
   }
 
-  /** Lets the sends and outputs that no release names yet wait for so many writes. */
-  #releaseRest(writes: number): void {
-    const sends = this.#batch.sends.length;
-    const outputs = this.#batch.outputs.length;
+  /**
+   * Lets the mail of `send` wait for only so many writes, so that it may overtake earlier mail.
+   *
+   * @param sender The agent whose handler is running, if one is. That handler appends nothing.
+   */
+  sendAfter(writes: number, send: () => void, sender?: Cause): void {
+    const { sends, outputs, appends } = this.#batch;
+    const written = this.writes + Math.sign(appends.length);
+    // Otherwise the release that `settle` gives to the whole handler is early enough.
+    const isHeld = sender === undefined || sender.writes > writes;
+    if (isHeld && sends.length + outputs.length > 0) {
+      if (sender !== undefined) this.#release(written, this.#marked.sends, this.#marked.outputs);
+      this.#release(sender?.writes ?? written, sends.length, outputs.length);
+    }
+    this.cause = { writes };
+    try {
+      send();
+    } finally {
+      this.cause = undefined;
+    }
+    if (isHeld) this.#release(writes, sends.length, outputs.length);
+  }
+
+  /** Lets the sends and outputs before these indexes wait for `writes`, if they have no release. */
+  #release(writes: number, sends: number, outputs: number): void {
     const last = this.#batch.releases.at(-1);
-    if (sends === (last?.sends ?? 0) && outputs === (last?.outputs ?? 0)) return;
+    if (sends <= (last?.sends ?? 0) && outputs <= (last?.outputs ?? 0)) return;
     this.#batch.releases.push({ writes, sends, outputs });
   }
 
@@ -425,6 +458,7 @@ export class Effects {
     }
     instance.durable.apply(read, text, initial);
     instance.hasApplied = true;
+    if (instance.hasEntities) instance.recentWrites.add((read as EntityRecord)[0], this.writes + 1);
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
     this.#batch.appends.push({ agent: instance.diskName, record: text });
   }
@@ -437,13 +471,13 @@ export class Effects {
   }
 
   /** Stores the attrs with which the next records are applied, if a replay needs them. */
-  appendAttrs(
-    { recordedAttrs, entry, definition, diskName, ownData, hasEntities }: AgentInstance,
-  ): void {
+  appendAttrs(instance: AgentInstance): void {
+    const { recordedAttrs, entry, definition, diskName, ownData, hasEntities } = instance;
     const due = recordedAttrs.take(entry.attrs);
     if (!definition["~readsAttrs"] || this.options.recordsAttrs === false) return;
     for (const record of new Set(due.map(formatAttrsRecord))) {
       if (hasEntities) ownData?.recordAttrs(record);
+      instance.recentWrites.addForAll(this.writes + 1);
       this.#batch.appends.push({ agent: diskName, record });
     }
   }

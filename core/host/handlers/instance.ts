@@ -49,6 +49,7 @@ import { diskOf, openPlacement, type Placement, placementOf } from "../state/pla
 import { ledgerCode } from "../store/ledger_code.ts";
 import type { Rows } from "../rows/rows.ts";
 import { isPlainText, text as builtInText } from "../../contract/text.ts";
+import { RecentWrites } from "./recent_writes.ts";
 import { Reports } from "../reports.ts";
 
 /**
@@ -104,6 +105,8 @@ export class AgentInstance {
   faultedAt = 0;
   /** What its state may follow from, as in `Release.writes`. */
   writes = 0;
+  /** The same for each of its entities. */
+  readonly recentWrites: RecentWrites = new RecentWrites();
   /** Set by `ctx.stop` during a handler. */
   stopping = false;
   /** Why the agent starts, by what {@linkcode rebuild} found. */
@@ -291,6 +294,7 @@ export class AgentInstance {
   /** The agent starts. Data that it has got from an earlier instance are its own from now on. */
   start(note: (event: string, detail: Json) => void): void {
     const { data, ownData, definition, entry } = this;
+    this.recentWrites.addForAll(this.writes);
     if (this.#rename !== undefined) note(renameEvent, this.#rename);
     if (this.#isConverted) note(convertedEvent, definition["~entity"] ? "entities" : "state");
     const options = replicaOptionsOf(this);

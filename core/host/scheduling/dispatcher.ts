@@ -7,7 +7,7 @@ import type { AgentId, BoxId } from "../../id.ts";
 import type { Envelope, Input } from "../../messages/envelope.ts";
 import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "../handlers/context.ts";
-import type { Effects, HostCounters } from "../handlers/effects.ts";
+import type { Cause, Effects, HostCounters } from "../handlers/effects.ts";
 import {
   limitedEvent,
   limitedHook,
@@ -30,8 +30,8 @@ import type { Json } from "../../data/data.ts";
 
 const noEvents: readonly never[] = [];
 
-/** `sender`: the agent of this box that the mail comes from. */
-export type QueuedInput = Input & { readonly sender?: AgentInstance | undefined };
+/** `sender`: set for mail from an agent of this box. */
+export type QueuedInput = Input & { readonly sender?: Cause | undefined };
 
 export type Item = QueuedInput | { readonly kind: "start"; readonly agent: AgentId };
 
@@ -121,6 +121,13 @@ export class Dispatcher {
     this.#run(context, context.self, handler, context, predecessor);
   }
 
+  /** Calls a running replica's `~readByLease`. Its context is closed, so it can have no effects. */
+  readByLease(replica: AgentId, operation: Json): Json | undefined {
+    const context = this.#running(replica);
+    const read = context?.instance.definition["~readByLease"];
+    return context && read?.(context.instance.state, context, operation);
+  }
+
   compact(pass: CompactionPass): void {
     for (const { context } of this.agents.values()) {
       if (context.instance.status !== "running") continue;
@@ -197,7 +204,7 @@ export class Dispatcher {
     this.#run(context, agent, limitedTimer(context, fire, name, key), context);
   }
 
-  deliver(envelope: Envelope, sender?: AgentInstance): void {
+  deliver(envelope: Envelope, sender?: Cause): void {
     const { from, to, message } = envelope;
     const { unsynced } = this.#effects;
     if (sender !== undefined && sender.writes > unsynced.synced && this.find(to)?.isRelay) {

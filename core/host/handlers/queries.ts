@@ -1,0 +1,50 @@
+// Which answers to queries wait only for the writes of their own entity. recent_writes.ts says why
+// that is safe.
+
+import type { AnyMessage } from "../../contract/agent.ts";
+import { gatewayType } from "../../grid/gateway.ts";
+import type { AgentId } from "../../id.ts";
+import type { HostOptions } from "../options.ts";
+import type { Caller } from "../records/ledger.ts";
+import { answerCaller } from "../requests/requests.ts";
+import type { Step } from "../step.ts";
+import type { Effects } from "./effects.ts";
+import type { AgentInstance } from "./instance.ts";
+
+type HostedStep = Step & { readonly instance: AgentInstance };
+
+/** Sends an answer from the handler of a query. */
+export function answerQuery(
+  step: HostedStep,
+  effects: Effects,
+  caller: Caller,
+  answer: AnyMessage,
+): void {
+  const { instance, scope } = step;
+  // Lists and the later steps of a query have no tag.
+  const mayOvertake = scope?.tag !== undefined && !scope.hasSent && instance.hasEntities &&
+    matchesByTag(caller.agent, effects.options);
+  if (!mayOvertake || scope.key === undefined) return answerCaller(step, caller, answer);
+  // An entry may name a write that has not happened, as after a handler without records.
+  const writes = Math.min(instance.recentWrites.of(scope.key), instance.writes);
+  effects.sendAfter(writes, () => answerCaller(step, caller, answer), instance);
+  effects.readWrites = writes;
+}
+
+/** Whether a caller is a client or a gateway, which takes its answers in any order. */
+function matchesByTag(caller: AgentId, { grid, definitions, isGuest }: HostOptions): boolean {
+  const type = grid.agents.get(caller)?.type;
+  if (type === undefined) return isGuest?.(caller) ?? false;
+  return type === gatewayType || definitions.get(type)?.["~playsClient"] === true;
+}
+
+/** Counts an entity with volatile state as changed by the running handler, unless that only reads. */
+export function trackVolatile(
+  { instance, scope }: HostedStep,
+  effects: Effects,
+  key: string,
+): void {
+  // A later step of a query has no type. It may keep another agent's answer in the volatile state.
+  const onlyReads = scope?.isQuery && (scope.type !== undefined || scope.isLaterInPage);
+  if (!onlyReads) instance.recentWrites.add(key, effects.writes + 1);
+}

@@ -1,0 +1,91 @@
+// Queries through a gateway, while the writes of their own or of other entities wait for disks.
+
+import { assertEquals } from "@std/assert";
+import { asNew } from "../../agents/new_group.ts";
+import type { ExecutorRules } from "../../agents/replicated/rules.ts";
+import { SimulatedHttp } from "../../sim/world/devices/http.ts";
+import { World } from "../../sim/world/world.ts";
+import { boxes, places, registerGrid } from "./register_trials.ts";
+
+const [first, second, third] = boxes;
+const apart = "127.0.0.1:4";
+const syncMs = 60;
+
+/** Starts the service, with "old" under the keys a and b. */
+function start(place: object, box: string, rules?: Partial<ExecutorRules>) {
+  const web = { type: "gateway", box, attrs: { port: 8080, expose: ["register"] } };
+  const timing = "boxes" in place && { electionTimeoutMs: 1000 };
+  const { grid, definitions } = registerGrid({ ...place, ...timing }, rules, { web });
+  const grids = { grid: asNew(grid, definitions), laterGrid: grid };
+  const world = new World({ ...grids, definitions, seed: 1n, disk: { tornTails: false } });
+  const http = new SimulatedHttp(world);
+  const headers = { host: "localhost", "content-type": "application/json" };
+  /** Begins a call, and gives it much less time than a slow sync takes. */
+  function call(type: string, key: string, value?: string) {
+    const [path, body] = [`/register/${type}`, JSON.stringify({ key, value })];
+    const exchange = http.request("web", { method: "POST", path, body, headers });
+    world.runFor(syncMs / 6);
+    return exchange;
+  }
+  function finish(exchange: ReturnType<typeof call>) {
+    world.runUntil(() => exchange.state !== "open", { withinMs: 20_000, what: "an answer" });
+    return shown(exchange);
+  }
+  world.start();
+  world.runFor(3000);
+  for (const key of ["a", "b"]) finish(call("put", key, "old"));
+  const slowDisks = () => grid.boxes.forEach((each) => world.dataOn(each).delay.set(syncMs));
+  return { world, call, finish, slowDisks };
+}
+
+const shown = (exchange) => exchange.state === "open" ? "nothing" : exchange.json.value;
+
+for (const [name, place] of Object.entries(places)) {
+  for (const [where, box] of [["its box", first], ["another box", second]]) {
+    Deno.test(`${name}: a query through a gateway on ${where} waits only for its own entity`, () => {
+      const { call, finish, slowDisks } = start(place, box);
+      slowDisks();
+      for (const value of ["new", undefined]) {
+        const write = call(value === undefined ? "delete" : "put", "a", value);
+        const own = call("get", "a");
+        const later = ["c", "d"].map((key) => call("put", key, "later"));
+        assertEquals([shown(call("get", "b")), shown(own)], ["old", "nothing"]);
+        assertEquals(write.state, "open");
+        assertEquals(finish(own), value ?? null);
+        // Another shard commits on its own.
+        if (name !== "shards") assertEquals(later.map(({ state }) => state), ["open", "open"]);
+        later.forEach(finish);
+      }
+    });
+  }
+}
+
+for (const consensus of ["vr", "paxos"] as const) {
+  Deno.test(`${consensus}: a query does not show a commit before the leader has synced its vote`, () => {
+    /** What a query shows while one follower alone has a write, and what one shows after its loss. */
+    function readTwice(rules?: Partial<ExecutorRules>) {
+      const { world, call, finish } = start(places[consensus], first, rules);
+      world.cut(first, third);
+      finish(call("put", "b", "new"));
+      world.dataOn(first).delay.set(Infinity);
+      call("put", "a", "new");
+      const before = shown(call("get", "a"));
+      for (const box of [first, second]) world.crash(box);
+      world.dataOn(first).delay.set(0);
+      world.heal();
+      world.restart(first);
+      world.runFor(3000);
+      return [before, finish(call("get", "a"))];
+    }
+    assertEquals(readTwice(), ["nothing", "old"]);
+    assertEquals(readTwice({ writesBeforeRead: () => 0 }), ["new", "old"], "the canary");
+  });
+
+  Deno.test(`${consensus}: without a lease, a query waits for the group`, () => {
+    const { call, finish, slowDisks } = start({ ...places[consensus], leaseMs: 0 }, apart);
+    slowDisks();
+    call("put", "a", "new");
+    const other = call("get", "b");
+    assertEquals([shown(other), finish(other)], ["nothing", "old"]);
+  });
+}
