@@ -27,6 +27,8 @@ const encoder = new TextEncoder();
 /** @internal */
 export class ChangeLogs {
   readonly #logs = new Map<string, Log>();
+  /** The lines of the first `count` changes of the transactions that are being written. */
+  readonly #prepared = new WeakMap<readonly Change[], { count: number; parts: Uint8Array[] }>();
   readonly #bytesMax: number;
 
   constructor(bytesMax = 64 * 1024 * 1024) {
@@ -49,10 +51,21 @@ export class ChangeLogs {
     return log && { log: log.id, at: log.end };
   }
 
+  /** Encodes the next `count` changes of a transaction, so that {@linkcode add} has little to do. */
+  prepare(store: string, changes: readonly Change[], count: number): void {
+    if (!this.#logs.has(store)) return;
+    const prepared = this.#prepared.getOrInsert(changes, { count: 0, parts: [] });
+    const part = changes.slice(prepared.count, prepared.count + count);
+    if (part.length > 0) prepared.parts.push(encoder.encode(part.map(lineOf).join("")));
+    prepared.count += part.length;
+  }
+
   add(store: string, changes: readonly Change[]): void {
     const log = this.#logs.get(store);
     if (log === undefined || changes.length === 0) return;
-    const lines = encoder.encode(changes.map(lineOf).join(""));
+    this.prepare(store, changes, changes.length);
+    const lines = concat(this.#prepared.get(changes)?.parts ?? []);
+    this.#prepared.delete(changes);
     // Older transactions make room first, so that even the longest one can be read.
     this.#shrinkTo(Math.max(0, this.#bytesMax - lines.length));
     log.transactions.push(lines);

@@ -46,3 +46,15 @@ Deno.test("at their limit, change logs drop a reader that has stopped, and not o
   logs.add("read", [["work", "k", "x".repeat(92)]]);
   assertEquals(logs.read("read", "r", from, 1000)?.length, 100);
 });
+
+Deno.test("a change log encodes a transaction in parts, also for a reader that subscribes meanwhile", () => {
+  const logs = new ChangeLogs();
+  const changes = [..."abc"].flatMap(put);
+  logs.prepare("s", changes, 1);
+  const from = logs.subscribe("s", "r");
+  logs.prepare("s", changes, 2);
+  assertEquals(logs.endOf("s"), from);
+  // The prepared changes are not read again.
+  logs.add("s", changes.fill(put("z")[0]));
+  assertEquals(textOf(logs.read("s", "r", from, 100)), "work\ta\tä\nwork\tb\tä\nwork\tz\tä\n");
+});

@@ -34,7 +34,7 @@ import { draftSalvaged, installSalvaged, type SalvageOptions } from "./salvage.t
 import type { ScrubCursor } from "./scrub.ts";
 import { KeyFilters } from "./key_filters.ts";
 import { shrinkStore } from "./shrink.ts";
-import { Writer } from "./writer.ts";
+import { partSize, Writer } from "./writer.ts";
 
 /** The name of the file of a store. */
 export const storePattern = /^store-[\w-]+\.sqlite$/;
@@ -81,6 +81,8 @@ export class FileStore implements Store {
   observer: ((changes: readonly Change[]) => Promise<unknown>) | undefined;
   /** Called for each read or write that finds new damage. */
   onDamage: ((error: unknown) => void) | undefined;
+  /** Called with a transaction each time that a part of it goes to the writer's thread. */
+  onPart: ((changes: readonly Change[]) => void) | undefined;
   /** Called after each transaction. */
   onWritten: ((changes: readonly Change[]) => void) | undefined;
   /** The latest transaction in the writer's thread. `onWritten` has had it before anything else that awaits this. */
@@ -161,7 +163,8 @@ export class FileStore implements Store {
     if (this.awaitsSalvage) throw storeError(this.path, "it is being salvaged");
     this.requireFile();
     const modules = loadModules();
-    this.#filters.beginWrite(changes);
+    this.#filters.beginWrite();
+    this.#filters.add(changes);
     try {
       const database = this.#database ??= openToWrite(modules, this.path, tables);
       this.#reader?.refresh();
@@ -182,9 +185,13 @@ export class FileStore implements Store {
   async commitBy(writer: Writer, changes: readonly Change[]): Promise<void> {
     this.requireFile();
     this.#endCommits();
-    this.#filters.beginWrite(changes);
+    this.#filters.beginWrite();
+    const onPart = (part: readonly Change[]) => {
+      this.#filters.add(part);
+      this.onPart?.(changes);
+    };
     try {
-      const { why } = await (this.writing = writer.ask({ path: this.path, changes }));
+      const { why } = await (this.writing = writer.ask({ path: this.path, changes }, onPart));
       if (why !== undefined) throw this.reported(writeError(this.path, why));
     } finally {
       this.#reader?.refresh();
@@ -284,6 +291,7 @@ export class StoreFolder implements Stores {
   #add(name: string): FileStore {
     const store = new FileStore(this.#folder, name);
     store.onDamage = (error) => this.onDamage?.(name, error);
+    store.onPart = (changes) => this.changeLogs.prepare(name, changes, partSize);
     store.onWritten = (changes) => this.changeLogs.add(name, changes);
     return this.#open.getOrInsert(name, store);
   }

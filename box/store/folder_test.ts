@@ -170,3 +170,15 @@ Deno.test("StoreFolder: a view keeps its moment, also if the file was closed whe
   assertEquals(view.get("entity", "a"), "1");
   view.close();
 });
+
+Deno.test("StoreFolder: one turn works on one part of a transaction", async () => {
+  await using place = open();
+  const store = place.stores.open(place.stores.create(agent).name);
+  const rows = Array.from({ length: 2 * partSize + 1 }, (_, at) => ["entity", `k${at}`, ""]);
+  let parts = 0;
+  store.onPart = () => parts++;
+  const written = place.stores.write(store, rows);
+  assertEquals(parts, 1);
+  await written;
+  assertEquals(parts, 3);
+});

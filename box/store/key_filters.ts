@@ -4,7 +4,7 @@
 // A complete filter has every key of its table:
 //
 //   1. A filter is made only between transactions, so its scan finds the keys of all earlier ones.
-//   2. A later transaction adds its keys before it begins. That holds whether it commits or fails.
+//   2. A later transaction adds its keys before it can commit. That holds whether it commits or fails.
 //   3. A store clears its filters when it closes its file, which may then be replaced.
 
 import { assert } from "../../core/error.ts";
@@ -66,8 +66,12 @@ export class KeyFilters {
     return value;
   }
 
-  beginWrite(changes: readonly Change[]): void {
+  /** A transaction begins. It must {@linkcode add} all of its changes before it commits. */
+  beginWrite(): void {
     this.#writes++;
+  }
+
+  add(changes: readonly Change[]): void {
     for (const [table, key, value] of changes) {
       const filter = this.#tables.get(table);
       if (value === null || filter?.keys === undefined) continue;

@@ -37,8 +37,11 @@ function compareWithStore(newFilters) {
     };
     for (let round = 0; round < 100; round++) {
       const changes = ["new", "new", null].map((value) => ["answer", `k${draw(200)}`, value]);
-      filters.beginWrite(changes);
-      read();
+      filters.beginWrite();
+      for (const change of changes) {
+        filters.add([change]);
+        read();
+      }
       if (draw(10) > 0) store.commit(changes);
       read();
       filters.endWrite();
@@ -53,10 +56,7 @@ Deno.test("KeyFilters hides no row while filters are built, outgrown and given u
 
 Deno.test("KeyFilters canary: a filter that is made during a transaction hides its rows", () => {
   class Hasty extends KeyFilters {
-    beginWrite(changes) {
-      super.beginWrite(changes);
-      super.endWrite();
-    }
+    beginWrite() {}
     endWrite() {}
   }
   assertThrows(() => compareWithStore(() => new Hasty(small)), Error, "seed");
@@ -78,7 +78,8 @@ Deno.test("KeyFilters grows a filter without another scan", () => {
   const { reader, counts } = storeWith(0);
   const filters = new KeyFilters(small);
   miss(filters, reader, 2);
-  filters.beginWrite(Array.from({ length: 100 }, (_, at) => ["answer", `k${at}`, "new"]));
+  filters.beginWrite();
+  filters.add(Array.from({ length: 100 }, (_, at) => ["answer", `k${at}`, "new"]));
   filters.endWrite();
   miss(filters, reader, 200);
   assertEquals(counts.scans, 1);

@@ -21,8 +21,10 @@ interface FirstChanges {
   readonly part: readonly Change[number][];
 }
 
-/** How many changes one message has. Copying them to the thread holds up the box for some milliseconds. */
-export const partSize = 4096;
+type OnPart = (part: readonly Change[]) => void;
+
+/** How many changes one message has. Copying them to the thread holds up the box for about a millisecond. */
+export const partSize = 1024;
 
 const threadParts = {
   loadModules,
@@ -80,23 +82,32 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
 
 export class Writer {
   readonly #thread = new Thread(serve, threadParts);
-  /** The messages that are not posted yet. While there are any, `#timer` is set. */
-  readonly #outbox: (Request | Change[])[] = [];
+  /** Each step of these posts one message. While there are any, `#timer` is set. */
+  readonly #outbox: Generator<void, void>[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  ask(request: Request): Promise<Answer<ScrubCursor | null>> {
-    const { changes = [] } = request;
-    let at = 0;
-    while (changes.length - at > partSize) this.#outbox.push(changes.slice(at, at += partSize));
-    this.#outbox.push(at === 0 ? request : { ...request, changes: changes.slice(at) });
+  /** @param onPart Gets each part of the changes before the thread does, in a turn of its own. */
+  ask(request: Request, onPart?: OnPart): Promise<Answer<ScrubCursor | null>> {
+    this.#outbox.push(this.#postInParts(request, onPart));
     if (this.#timer === undefined) this.#postNext();
     return this.#thread.nextAnswer();
   }
 
+  *#postInParts(request: Request, onPart?: OnPart): Generator<void, void> {
+    const { changes } = request;
+    if (changes === undefined) return this.#thread.post(request);
+    for (let at = 0;;) {
+      const part = changes.slice(at, at += partSize);
+      onPart?.(part);
+      if (at >= changes.length) return this.#thread.post({ ...request, changes: part });
+      yield this.#thread.post({ part: part.flat() });
+    }
+  }
+
   #postNext(): void {
-    const next = this.#outbox.shift();
-    assert(next !== undefined, "the writer's timer runs only while messages wait");
-    this.#thread.post(Array.isArray(next) ? { part: next.flat() } : next);
+    const [posting] = this.#outbox;
+    assert(posting !== undefined, "the writer's timer runs only while messages wait");
+    if (posting.next().done) this.#outbox.shift();
     this.#timer = this.#outbox.length === 0 ? undefined : setTimeout(() => this.#postNext());
   }
 
