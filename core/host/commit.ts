@@ -66,7 +66,8 @@ export interface CommitOptions {
   readonly compactBytes: number;
   /**
    * At least 1, the default. Lets this box's journal grow by this factor longer. Replicas have equal journals, so with
-   * different factors they do not all write their snapshots at the same moment.
+   * different factors they do not all write their snapshots at the same moment. It also sets
+   * {@linkcode FlushOptions.dueShare}.
    */
   readonly patience?: number;
   /**
@@ -131,7 +132,7 @@ export class CommitPath {
     const { flushing } = duties;
     this.#flushes = flushing && new Flushes(
       { ...flushing, note: (note) => duties.note(note) },
-      { ...flushDefaults, ...options.flushes },
+      { ...flushDefaults, dueShare: 1 / Math.sqrt(options.patience ?? 1), ...options.flushes },
       { written: () => this.#written, synced: () => this.#synced, ended: () => this.#advance() },
     );
   }

@@ -13,6 +13,9 @@ export type KeySource = (from: string, limit: number, range?: KeyRange) => strin
 /** A piece of work has its own row, one in its queue, and one under its entity. */
 const rowsOfWork = 3;
 
+/** How many rows of a transaction are listed between two yields. */
+export const listedAtOnce = 1024;
+
 export class Rows implements StoreReader {
   /** How often the store was read. */
   reads = 0;
@@ -143,11 +146,13 @@ export class Rows implements StoreReader {
     this.#count = this.#length = 0;
   }
 
-  /** The changes of the flush that has begun. */
-  get transaction(): Change[] {
+  /** The changes of the flush that has begun. It yields its work, one character for a row. */
+  *transaction(): Generator<number, Change[]> {
     const changes: Change[] = [];
     for (const [table, rows] of this.#flushing ?? []) {
-      for (const [key, value] of rows.entries()) changes.push([table, key, value]);
+      for (const [key, value] of rows.entries()) {
+        if (changes.push([table, key, value]) % listedAtOnce === 0) yield listedAtOnce;
+      }
     }
     return changes;
   }

@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { testSeed } from "../../../tests/rigs/seed.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
 import { MapStore } from "./map_store.ts";
+import { finish } from "../../data/capture.ts";
 import { Rows } from "./rows.ts";
 
 Deno.test("Rows: reads see all changes, whether they wait, are being flushed, or are in the store", () => {
@@ -23,7 +24,7 @@ Deno.test("Rows: reads see all changes, whether they wait, are being flushed, or
     if (draw(5) === 0) {
       if (!isFlushing) rows.beginFlush();
       else {
-        store.commit(rows.transaction);
+        store.commit(finish(rows.transaction()));
         rows.endFlush();
       }
       isFlushing = !isFlushing;
@@ -55,7 +56,7 @@ Deno.test("a row that is inserted and deleted between two flushes never reaches 
   const rows = new Rows(new MapStore("store"));
   const flush = () => {
     rows.beginFlush();
-    const { transaction } = rows;
+    const transaction = finish(rows.transaction());
     rows.endFlush();
     return transaction;
   };
@@ -78,5 +79,5 @@ Deno.test("deferred work gets its rows when they are read or flushed, and none i
   assertEquals([rows.keys("work", "", 9), rows.count], [["a", "c"], 2]);
   defer("d");
   rows.beginFlush();
-  assertEquals(rows.transaction.map(([, key]) => key), ["a", "c", "d"]);
+  assertEquals(finish(rows.transaction()).map(([, key]) => key), ["a", "c", "d"]);
 });

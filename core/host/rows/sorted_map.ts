@@ -6,8 +6,8 @@ import type { KeyRange } from "../../store.ts";
 /** How many keys a new block has. An insertion moves the keys of one block, which is split at twice this size. */
 const blockSize = 256;
 
-/** Sorting so many keys takes a few milliseconds. */
-const runSize = 16_384;
+/** Sorting so many keys takes a millisecond or two. */
+const runSize = 4096;
 
 export class SortedMap<V> {
   readonly #values = new Map<string, V>();
@@ -37,6 +37,10 @@ export class SortedMap<V> {
   /** The entries in the order of their insertion. */
   entries(): MapIterator<[string, V]> {
     return this.#values.entries();
+  }
+
+  values(): MapIterator<V> {
+    return this.#values.values();
   }
 
   /** All keys, in sorted runs, so that no step sorts a large Map. A key may have been deleted by the time that it comes. */

@@ -1,4 +1,5 @@
-// What the cache of entity_cache.ts keeps of one entity.
+// What the cache of entity_cache.ts keeps of one entity. The garbage collector visits each object of
+// each entry, so a clean entry has no array, and only numbers that V8 stores without an object.
 
 /** What an entity takes in memory beside its text, in characters. */
 export const overhead = 200;
@@ -8,16 +9,21 @@ export interface Entry {
   readonly rowKey: string;
   /** Undefined if the entity does not exist, or is not loaded. */
   state: unknown;
+  /** The state as the text of a row: see packing.ts. Never set together with `records`. */
+  packed: string | undefined;
   exists: boolean;
-  /** The records that the entity's row lacks. */
-  records: string[];
-  /** The version of the entity's row; Infinity without a row. */
-  version: number;
+  /** The records that the entity's row lacks; undefined if none was added since it was written. */
+  records: string[] | undefined;
+  /** The version of the entity's row; undefined without a row. */
+  version: number | undefined;
+  /** The digest of the entity's row, as a signed 32-bit integer. */
   digest: number;
   /** The approximate characters of the entity's row and records. */
   length: number;
   /** CLOCK's reference bit: set by a cache hit, and cleared when the hand passes. */
   isUsed: boolean;
+  /** Whether the entity was used since the last pass of packing.ts. */
+  isRecent: boolean;
   /** Set if the state was imported whole, and no row has it yet. */
   isImported: boolean;
   /** The entity's `fields` row in the index; undefined if it is not known. */
@@ -29,13 +35,21 @@ export function newEntry(key: string, rowKey: string): Entry {
     key,
     rowKey,
     state: undefined,
+    packed: undefined,
     exists: false,
-    records: [],
-    version: Infinity,
+    records: undefined,
+    version: undefined,
     digest: 0,
     length: overhead + key.length,
     isUsed: false,
+    isRecent: false,
     isImported: false,
     indexed: undefined,
   };
+}
+
+/** Replaces the state of an entry, whether that is decoded or packed. */
+export function setState(entry: Entry, state: unknown): void {
+  entry.state = state;
+  entry.packed = undefined;
 }

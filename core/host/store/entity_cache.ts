@@ -1,4 +1,4 @@
-// The decoded entities of an agent. An entity is its row and the records since, so its state can be dropped at any time:
+// The cached entities of an agent. An entity is its row and the records since, so its state can be dropped at any time:
 // after a handler has thrown, or to make room. It is encoded when a flush needs it, and not with each change.
 //
 // Lookup order: cached, changed, flushing, pinned, and last the rows. Eviction is CLOCK (second chance), between handlers.
@@ -21,9 +21,10 @@ import {
 } from "../records/entity_row.ts";
 import { Digests } from "../rows/digests.ts";
 import { mergeKeys, type Rows } from "../rows/rows.ts";
-import type { StoreRules } from "./rules.ts";
+import { Packing } from "./packing.ts";
+import type { StoreLimits, StoreRules } from "./rules.ts";
 import { SortedMap } from "../rows/sorted_map.ts";
-import { type Entry, newEntry, overhead } from "./cache_entry.ts";
+import { type Entry, newEntry, overhead, setState } from "./cache_entry.ts";
 import type { CacheObserver } from "./cache_observer.ts";
 import type { EntityIndex } from "../index/entity_index.ts";
 import { differingFields, formatFields, noFields, parseFields } from "../index/index_rows.ts";
@@ -35,8 +36,7 @@ export interface CacheOptions {
   readonly index: EntityIndex;
   /** The store's name, for errors. */
   readonly name: string;
-  /** The capacity in entities. */
-  readonly entitiesMax: number;
+  readonly limits: StoreLimits;
   readonly rules: StoreRules;
   readonly hasDigests: boolean;
   /** How many entities the store has. */
@@ -48,6 +48,7 @@ export class EntityCache {
   lengthMax = 0;
   /** Whether newer code writes the records. They are then kept in their rows, and not applied. */
   isOutdated = false;
+  readonly packing: Packing;
   #size: number;
   #changedLength = 0;
   #largestLength = 0;
@@ -78,6 +79,7 @@ export class EntityCache {
     this.#options = options;
     this.#rows = options.rows;
     this.#size = options.size;
+    this.packing = new Packing(this, this.#cached, options.limits.decodedLength);
     this.#digests = options.hasDigests ? new Digests(options.rows) : undefined;
   }
 
@@ -116,7 +118,7 @@ export class EntityCache {
 
   /** The states of the changed entities that are loaded. */
   get changedStates(): Entities {
-    return new Map(this.#changed.entries().map(([, { key, state }]) => [key, state]));
+    return new Map(this.#changed.values().map(({ key, state }) => [key, state]));
   }
 
   /** The keys of the entities whose rows are out of date. */
@@ -131,7 +133,7 @@ export class EntityCache {
 
   /** Whether an entity has records that its row lacks. An unwritten one has none if its step was taken back. */
   hasRecords(key: string): boolean {
-    return this.#existing(key).records.length > 0;
+    return (this.#existing(key).records?.length ?? 0) > 0;
   }
 
   get isChanged(): boolean {
@@ -157,13 +159,16 @@ export class EntityCache {
     return this.#use(key).exists;
   }
 
-  /** Like {@linkcode get}, but leaves the cache unchanged. */
+  /** Like {@linkcode get}, but has no effect on which entities are cached. */
   peek(key: string): unknown {
     const rowKey = rowKeyOf(key);
     const entry = this.#find(key, rowKey);
     if (entry !== undefined && !entry.exists) return undefined;
-    return completed(this.#code.definition, entry?.state) ??
-      loadEntity(this.#code, key, this.#rowOf(rowKey), entry?.records);
+    if (entry === undefined) return loadEntity(this.#code, key, this.#rowOf(rowKey));
+    // One scan leaves the entities packed. A list that is repeated finds them decoded.
+    if (!entry.isRecent) this.packing.markRecent(entry);
+    else if (entry.packed !== undefined) return this.#loaded(entry);
+    return completed(this.#code.definition, entry.state) ?? this.#decode(entry);
   }
 
   /** About how many characters an entity has. This runs none of the agent's code. */
@@ -181,7 +186,7 @@ export class EntityCache {
 
   /** The version of the code that has written the row of an entity. */
   versionOf(key: string): number {
-    return this.#use(key).version;
+    return this.#use(key).version ?? Infinity;
   }
 
   /** The row that an entity has with all of its changes so far; undefined if it does not exist. */
@@ -232,7 +237,7 @@ export class EntityCache {
 
   /** Takes an object with the state that an entity has after all of its records. */
   reload(key: string, state: unknown): void {
-    this.#use(key).state = state;
+    setState(this.#use(key), state);
   }
 
   /** Marks an entity's row as lost, unless the cache depends on it. Returns whether it was marked. */
@@ -251,9 +256,10 @@ export class EntityCache {
   /** Returns a function that undoes all later changes of an entity. It is valid until a flush begins. */
   undoing(key: string): () => void {
     const entry = this.#use(key);
-    const { exists, records: { length } } = entry;
+    const { exists } = entry;
+    const length = entry.records?.length ?? 0;
     return () => {
-      entry.records.length = length;
+      entry.records?.splice(length);
       this.#size += Number(exists) - Number(entry.exists);
       entry.exists = exists;
       entry.state = undefined;
@@ -270,7 +276,7 @@ export class EntityCache {
       this.#write(entry);
       entry.exists = true;
       this.#noteRow(entry, row);
-      if (!isSame) entry.state = undefined;
+      setState(entry, isSame ? entry.state : undefined);
     }
     const before = isSame ? row : this.#rowOf(rowKey);
     if (before === undefined) this.#size++;
@@ -301,7 +307,7 @@ export class EntityCache {
   /** The `fields` row for an existing entity that the code cannot index. See {@linkcode reindex} for `isChanged`. */
   unindexedRowOf(key: string, isChanged = false, former?: string): string {
     const { index } = this.#options;
-    const { rowKey, records, state, isImported } = this.#existing(key);
+    const { rowKey, records = [], state, isImported } = this.#existing(key);
     return formatUnindexed(this.#code.definition, {
       key,
       former: former ?? index.textOf(rowKey),
@@ -337,9 +343,10 @@ export class EntityCache {
 
   /** Evicts entities until there is room. No handler may run meanwhile. */
   trim(): void {
-    const { entitiesMax, rules } = this.#options;
+    const { limits: { entities: entitiesMax }, rules } = this.#options;
     const cached = this.#cached;
     this.#lastUsed = undefined;
+    this.packing.endUse();
     while (cached.size > entitiesMax || (this.#length > this.lengthMax && cached.size > 1)) {
       const entry = this.#clockHand.next().value ??
         (this.#clockHand = cached.values()).next().value;
@@ -368,7 +375,8 @@ export class EntityCache {
     for (const entry of this.#unwritten) {
       assert(this.#find(entry.key, entry.rowKey) === entry, "an entity has one entry");
     }
-    for (const { key, records } of this.#cached.values()) {
+    for (const { key, records = [], packed } of this.#cached.values()) {
+      assert(packed === undefined || records.length === 0, "a packed entity is clean");
       assert(records.length === 0 || this.isUnwritten(key), "each record waits for a flush");
     }
     this.#observer.recentIndex?.check();
@@ -390,9 +398,7 @@ export class EntityCache {
   *encode(): Generator<number, void> {
     for (const rowKey of this.#flushing.keysInRuns()) {
       const entry = this.#flushing.get(rowKey);
-      if (entry === undefined) continue;
-      this.#write(entry);
-      yield entry.length;
+      if (entry !== undefined) yield this.#writeAndPack(entry);
     }
     assert(this.#flushing.size === 0, "a flush encodes all of its entities");
     this.#digests?.writeSum();
@@ -409,15 +415,12 @@ export class EntityCache {
   }
 
   *#audit(): Generator<number, number> {
-    for (const entry of this.#digests?.unaudited ?? []) {
-      this.#write(entry);
-      yield entry.length;
-    }
+    for (const entry of this.#digests?.unaudited ?? []) yield this.#writeAndPack(entry);
     return this.#digests?.auditSum ?? 0;
   }
 
   get #unwritten(): Entry[] {
-    return [...this.#flushing.entries(), ...this.#changed.entries()].map(([, entry]) => entry);
+    return [...this.#flushing.values(), ...this.#changed.values()];
   }
 
   #find(key: string, rowKey: string): Entry | undefined {
@@ -437,6 +440,7 @@ export class EntityCache {
     const cached = this.#cached.get(key);
     if (cached !== undefined) cached.isUsed = true;
     const entry = this.#lastUsed = cached ?? this.#admit(key);
+    if (!entry.isRecent) this.packing.markRecent(entry);
     const isNeeded = this.#flushing.size > 0 && this.#flushing.get(entry.rowKey) !== undefined;
     if (isNeeded || entry.isImported || this.#digests?.unaudited.has(entry)) this.#write(entry);
     return entry;
@@ -469,12 +473,13 @@ export class EntityCache {
     if (!entry.exists || entry.state !== undefined) {
       return completed(this.#code.definition, entry.state);
     }
-    return entry.state = loadEntity(
-      this.#code,
-      entry.key,
-      this.#rowOf(entry.rowKey),
-      entry.records,
-    );
+    this.packing.unpack(entry, this.#decode(entry));
+    return entry.state;
+  }
+
+  #decode({ key, rowKey, packed, records }: Entry): unknown {
+    this.#readLength += packed?.length ?? 0;
+    return loadEntity(this.#code, key, packed ?? this.#rowOf(rowKey), records);
   }
 
   #rowOf(rowKey: string): string | undefined {
@@ -492,7 +497,9 @@ export class EntityCache {
       this.#changed.set(entry.rowKey, entry);
       this.#changedLength += entry.length;
     }
-    entry.records.push(text);
+    entry.packed = undefined;
+    if (entry.records === undefined) entry.records = [text];
+    else entry.records.push(text);
     this.#resize(entry, entry.length + text.length);
     this.#changedLength += text.length;
     if (entry.length > this.#largestLength) this.#largestLength = entry.length;
@@ -507,14 +514,21 @@ export class EntityCache {
     entry.length = length;
   }
 
-  /** Brings the row of an entity up to date. */
-  #write(entry: Entry): void {
+  /** Returns the entity's length. */
+  #writeAndPack(entry: Entry): number {
+    const row = this.#write(entry);
+    if (row && this.#length > this.packing.decodedLengthMax) this.packing.pack(entry, row);
+    return entry.length;
+  }
+
+  /** Brings the row of an entity up to date. Returns the row if it was out of date. */
+  #write(entry: Entry): string | null | undefined {
     const { rowKey } = entry;
     const isFlushing = this.#flushing.get(rowKey) !== undefined;
     if (!isFlushing && this.#changed.get(rowKey) === undefined) return;
     const row = this.#encoded(entry);
     if (this.#options.index.isUsed) {
-      if (entry.version === Infinity) entry.indexed = noFields;
+      if (entry.version === undefined) entry.indexed = noFields;
       this.#index(entry, isFlushing);
     }
     if (isFlushing) this.#rows.setFlushing("entity", rowKey, row);
@@ -523,12 +537,13 @@ export class EntityCache {
     if (entry.isImported && !isFlushing) this.#imported--;
     assert(this.#imported >= 0, "each imported entity was counted");
     entry.isImported = false;
-    entry.records = [];
+    entry.records = undefined;
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);
     // An overlay may have a later change of the entity, so the index must ask whether it is written.
     this.#observer.recentIndex?.note(entry.key);
+    return row;
   }
 
   #index(entry: Entry, isFlushing: boolean, isChanged = false): void {
@@ -546,14 +561,14 @@ export class EntityCache {
   }
 
   #noteRow(entry: Entry, row: string | null): void {
-    entry.version = row === null ? Infinity : versionOfRow(row);
-    if (this.#digests !== undefined) entry.digest = digestOfRow(row);
+    entry.version = row === null ? undefined : versionOfRow(row);
+    if (this.#digests !== undefined) entry.digest = digestOfRow(row) | 0;
     this.#resize(entry, overhead + entry.key.length + (row?.length ?? 0));
   }
 
   #encoded(entry: Entry): string | null {
     if (!entry.exists) return null;
-    const { key, rowKey, records } = entry;
+    const { key, rowKey, records = [] } = entry;
     const { version } = this.#code.definition;
     if (this.isOutdated) return withRecords(key, this.#rowOf(rowKey), records, version);
     try {

@@ -54,23 +54,32 @@ export interface FlushOptions {
   readonly idleMs: number;
   /** How long a refused transaction waits. */
   readonly retryMs: number;
+  /**
+   * At most 1. Flushes come at this share of their usual load and waiting time. Replicas have equal
+   * changes, so with different shares they do not all flush at the same moment.
+   */
+  readonly dueShare: number;
 }
 
 export const flushDefaults: FlushOptions = {
   rules: storeRules,
-  sliceLength: 40_000,
+  sliceLength: 10_000,
   idleMs: 1000,
   retryMs: 1000,
+  dueShare: 1,
 };
 
 /** How many times `sliceLength` is added to a slice for each unit of `KeyedData.load`. */
-const sliceGrowth = 4;
+const sliceGrowth = 20;
 
 /** For every so many characters in a flush, the next idle flush waits another `idleMs`. */
 const idleLength = 1_000_000;
 
 /** How often a change waits for a pause in the records. */
 const idleWaitsMax = 10;
+
+/** How many times `idleMs` lies between two passes of packing.ts. */
+const packingWaits = 6;
 
 /** How often a flush that has met damage looks whether its agent has restarted. */
 const salvagePollMs = 20;
@@ -97,6 +106,8 @@ export class Flushes {
   readonly #flushes = new Map<KeyedData, Flush>();
   /** The data whose changes will be flushed when they have waited long enough. */
   readonly #timed = new Set<KeyedData>();
+  /** The data whose caches have a pass of packing.ts ahead or under way. */
+  readonly #packing = new Set<KeyedData>();
   /** The characters in each store's last flush. */
   readonly #lengths = new WeakMap<KeyedData, number>();
   #waiters: Waiter[] = [];
@@ -125,7 +136,8 @@ export class Flushes {
   /** Whether some stores have changes, and all of those are about to be flushed. */
   get areNearlyDue(): boolean {
     const changed = [...this.#duties.stored().keys()].filter((data) => data.isChanged);
-    return changed.length > 0 && changed.every((data) => data.load >= 0.95);
+    return changed.length > 0 &&
+      changed.every((data) => data.load >= 0.95 * this.#options.dueShare);
   }
 
   /** Begins the flushes that are due, and writes those that the journal has caught up with. */
@@ -133,8 +145,10 @@ export class Flushes {
     if (this.#duties.stored().size + this.#flushes.size + this.#waiters.length === 0) return;
     for (const [data, agent] of this.#duties.stored()) {
       if (data.unwritten !== undefined) this.#adopt(data, agent);
+      if (data.entities.packing.isDue) this.#packLater(data);
       if (!data.isChanged || this.#flushes.has(data)) continue;
-      if (data.load >= (this.#duties.dueLoad?.() ?? 1)) this.#begin(data, agent);
+      const dueLoad = this.#options.dueShare * (this.#duties.dueLoad?.() ?? 1);
+      if (data.load >= dueLoad) this.#begin(data, agent);
       else this.#flushLater(data, agent);
     }
     if (this.#flushes.size + this.#waiters.length === 0) return;
@@ -156,13 +170,13 @@ export class Flushes {
 
   /** While records keep coming, a flush would write hot entities again and again. */
   #flushLater(data: KeyedData, agent: AgentId, waits = 1): void {
-    const { idleMs } = this.#options;
+    const { idleMs, dueShare } = this.#options;
     if (idleMs === Infinity || this.#timed.has(data)) return;
     this.#timed.add(data);
     const { begun, position } = data;
     const factor = 1 + (this.#lengths.get(data) ?? 0) / idleLength;
     // Only the first wait is longer, so that a pause is noticed soon, and deletes free their room.
-    this.#duties.after(idleMs * (waits === 1 ? factor : 1), () => {
+    this.#duties.after(dueShare * idleMs * (waits === 1 ? factor : 1), () => {
       this.#timed.delete(data);
       if (data.begun === begun && this.#duties.stored().has(data)) {
         if (data.position === position || waits > (idleWaitsMax - 1) * factor) {
@@ -171,6 +185,22 @@ export class Flushes {
       }
       this.advance();
     });
+  }
+
+  /** Packs the unused entities of a cache after a while, in slices. */
+  #packLater(data: KeyedData): void {
+    const { idleMs, sliceLength } = this.#options;
+    if (idleMs === Infinity || this.#packing.has(data)) return;
+    this.#packing.add(data);
+    const pass = data.entities.packing.pass();
+    const packSlice = (): void => {
+      if (this.#duties.stored().has(data) && !runSlice(pass, 2 * sliceLength).done) {
+        return this.#duties.after(1, packSlice);
+      }
+      this.#packing.delete(data);
+      this.advance();
+    };
+    this.#duties.after(packingWaits * idleMs, packSlice);
   }
 
   /** Goes on with a flush that the store has refused during the start. Its records are synced. */
@@ -187,20 +217,16 @@ export class Flushes {
       if (data.isStopped) return this.#end(data, flush);
       // Requests wait for each slice. Slices grow as the next flush comes due, so that the store keeps up.
       const length = this.#options.sliceLength * (1 + sliceGrowth * Math.min(data.load, 2));
-      for (const end = flush.length + length; flush.length < end;) {
-        let next;
-        try {
-          next = encoding.next();
-        } catch (error) {
-          return this.#fail(data, flush, error);
-        }
-        if (!next.done) flush.length += next.value;
-        else {
-          flush.transaction = next.value;
-          return this.#writeIfSynced(data, flush);
-        }
+      let slice;
+      try {
+        slice = runSlice(encoding, length);
+      } catch (error) {
+        return this.#fail(data, flush, error);
       }
-      this.#duties.after(0, encodeSlice);
+      flush.length += slice.length;
+      if (!slice.done) return this.#duties.after(0, encodeSlice);
+      flush.transaction = slice.result;
+      this.#writeIfSynced(data, flush);
     };
     this.#duties.after(0, encodeSlice);
   }
@@ -268,4 +294,18 @@ export class Flushes {
     this.#path.ended();
     this.#duties.resume();
   }
+}
+
+/** Advances work until it ends, or the lengths that it yields add up to `lengthMax`. */
+function runSlice<T>(
+  work: Generator<number, T>,
+  lengthMax: number,
+): { readonly length: number; readonly done: boolean; readonly result?: T } {
+  let length = 0;
+  while (length < lengthMax) {
+    const { done, value } = work.next();
+    if (done) return { length, done, result: value };
+    length += value;
+  }
+  return { length, done: false };
 }

@@ -1,11 +1,12 @@
 import { assertEquals } from "@std/assert";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { type CommitDuties, CommitPath, compactBytesWithStores } from "../commit.ts";
+import { listedAtOnce } from "../rows/rows.ts";
 import { SnapshotStatus } from "./snapshot_status.ts";
 
 /** A commit path whose disk and timers wait for the test. */
-function bench(rowsFactor = 1) {
-  const agent = new Accounts(accountOf(), { rows: 3 });
+function bench(rowsFactor = 1, { limits = {}, patience = 1 } = {}) {
+  const agent = new Accounts(accountOf(), { rows: 3, ...limits });
   const { data } = agent;
   const log: string[] = [];
   const timers: [ms: number, act: () => void][] = [];
@@ -31,6 +32,7 @@ function bench(rowsFactor = 1) {
   } satisfies Partial<CommitDuties>;
   const path = new CommitPath(duties as unknown as CommitDuties, {
     compactBytes: 1e9,
+    patience,
     flushes: { sliceLength: 1 },
   });
   const nothing = { sends: [], outputs: [], notes: [], faults: [], endings: [] };
@@ -40,6 +42,7 @@ function bench(rowsFactor = 1) {
     path,
     journal,
     stored,
+    timers,
     change(...keys: string[]) {
       for (const key of keys) agent.act(key, "note:1");
       path.take({ ...nothing, appends: [{ agent: "agent" as never, record: "" }] });
@@ -179,4 +182,35 @@ Deno.test("flushAll() waits for the last of several stores", () => {
   assertEquals(count, 0);
   endWrite();
   assertEquals(count, 1);
+});
+
+Deno.test("boxes with different patience flush the same changes at different times", () => {
+  const timesOf = (patience: number) => {
+    const { data, timers, change } = bench(1, { limits: { rows: 40 }, patience });
+    let count = 0;
+    while (data.begun === 0) change(`k${count++}`);
+    return { count, idleMs: Math.round(timers[0][0]) };
+  };
+  assertEquals([1, 1.5].map(timesOf), [{ count: 40, idleMs: 1000 }, { count: 33, idleMs: 816 }]);
+});
+
+Deno.test("a flush lists the rows of its transaction in slices", () => {
+  const { data, timers, change } = bench();
+  for (let at = 0; at < 5 * listedAtOnce; at++) data.rows.set("answer", `k${at}`, "");
+  change();
+  let slices = 0;
+  for (; timers.length > 0; slices++) timers.shift()[1]();
+  assertEquals(slices, 6);
+});
+
+Deno.test("unused entities are packed in slices, and then no timer is left", () => {
+  const { agent, data, timers, change } = bench(1, { limits: { decodedLength: 0 } });
+  for (const key of "abc") agent.act(key, "note:1");
+  agent.flush();
+  for (const key of "abc") data.entities.get(key);
+  change();
+  const slices: string[] = [];
+  data.entities.observer.changed = (key) => slices[slices.length - 1] += key;
+  while (timers.length > 0 && slices.push("") < 100) timers.shift()[1]();
+  assertEquals([slices.filter(Boolean), timers], [["a", "b", "c"], []]);
 });

@@ -119,7 +119,7 @@ export class KeyedData {
       index,
       name: store.name,
       rules,
-      entitiesMax: limits.entities,
+      limits,
       hasDigests,
       size: meta?.entities ?? 0,
     });
@@ -526,7 +526,7 @@ export class KeyedData {
   }
 
   /**
-   * Begins a flush of all changes so far. The result gives the length of each entity that it encodes, and then the
+   * Begins a flush of all changes so far. The result yields its work in characters, and returns the
    * transaction. The agent may go on meanwhile.
    *
    * @param rowsFactor How many times `limits.rows` may change before the next flush is due.
@@ -546,7 +546,7 @@ export class KeyedData {
     this.#isChanged = this.#isUrgent = false;
     return (function* () {
       yield* entities.encode();
-      return rows.transaction;
+      return yield* rows.transaction();
     })();
   }
 
