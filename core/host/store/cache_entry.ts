@@ -1,5 +1,4 @@
-// What the cache of entity_cache.ts keeps of one entity. The garbage collector visits each object of
-// each entry, so a clean entry has no array, and only numbers that V8 stores without an object.
+// What the cache of entity_cache.ts keeps of one entity.
 
 /** What an entity takes in memory beside its text, in characters. */
 export const overhead = 200;
@@ -9,14 +8,11 @@ export interface Entry {
   readonly rowKey: string;
   /** Undefined if the entity does not exist, or is not loaded. */
   state: unknown;
-  /** The state as the text of a row: see packing.ts. Never set together with `records`. */
-  packed: string | undefined;
   exists: boolean;
   /** The records that the entity's row lacks; undefined if none was added since it was written. */
   records: string[] | undefined;
-  /** The version of the entity's row; undefined without a row. */
-  version: number | undefined;
-  /** The digest of the entity's row, as a signed 32-bit integer. */
+  /** The version of the entity's row; Infinity without a row. */
+  version: number;
   digest: number;
   /** The approximate characters of the entity's row and records. */
   length: number;
@@ -35,10 +31,9 @@ export function newEntry(key: string, rowKey: string): Entry {
     key,
     rowKey,
     state: undefined,
-    packed: undefined,
     exists: false,
     records: undefined,
-    version: undefined,
+    version: Infinity,
     digest: 0,
     length: overhead + key.length,
     isUsed: false,
@@ -46,10 +41,4 @@ export function newEntry(key: string, rowKey: string): Entry {
     isImported: false,
     indexed: undefined,
   };
-}
-
-/** Replaces the state of an entry, whether that is decoded or packed. */
-export function setState(entry: Entry, state: unknown): void {
-  entry.state = state;
-  entry.packed = undefined;
 }

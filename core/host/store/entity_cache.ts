@@ -1,7 +1,7 @@
 // The cached entities of an agent. An entity is its row and the records since, so its state can be dropped at any time:
 // after a handler has thrown, or to make room. It is encoded when a flush needs it, and not with each change.
 //
-// Lookup order: cached, changed, flushing, pinned, and last the rows. Eviction is CLOCK (second chance), between handlers.
+// Lookup order: cached, changed, flushing, pinned, packed, and last the rows. Eviction is CLOCK (second chance), between handlers.
 // An evicted entry stays in `#changed` or `#flushing` until its row is written, so eviction never writes.
 
 import type { Entities } from "../../definitions/entities.ts";
@@ -24,7 +24,7 @@ import { mergeKeys, type Rows } from "../rows/rows.ts";
 import { Packing } from "./packing.ts";
 import type { StoreLimits, StoreRules } from "./rules.ts";
 import { SortedMap } from "../rows/sorted_map.ts";
-import { type Entry, newEntry, overhead, setState } from "./cache_entry.ts";
+import { type Entry, newEntry, overhead } from "./cache_entry.ts";
 import type { CacheObserver } from "./cache_observer.ts";
 import type { EntityIndex } from "../index/entity_index.ts";
 import { differingFields, formatFields, noFields, parseFields } from "../index/index_rows.ts";
@@ -59,7 +59,7 @@ export class EntityCache {
   readonly #rows: Rows;
   /** The resident entries, in the order in which `#clockHand` visits them. */
   readonly #cached = new Map<string, Entry>();
-  #clockHand = this.#cached.values();
+  #clockHand: MapIterator<Entry> | undefined;
   /** The entry that this step used last, which saves a lookup. */
   #lastUsed: Entry | undefined;
   /** The sum of the lengths in `#cached`, each at least `overhead`. */
@@ -79,7 +79,18 @@ export class EntityCache {
     this.#options = options;
     this.#rows = options.rows;
     this.#size = options.size;
-    this.packing = new Packing(this, this.#cached, options.limits.decodedLength);
+    this.packing = new Packing({
+      cache: this,
+      entries: this.#cached,
+      decodedLength: options.limits.decodedLength,
+      length: () => this.#length,
+      remove: (entry) => {
+        this.#cached.delete(entry.key);
+        this.#length -= entry.length;
+        // An iterator that stands still keeps each former table of its Map in memory.
+        this.#lastUsed = this.#clockHand = undefined;
+      },
+    });
     this.#digests = options.hasDigests ? new Digests(options.rows) : undefined;
   }
 
@@ -162,19 +173,19 @@ export class EntityCache {
   /** Like {@linkcode get}, but has no effect on which entities are cached. */
   peek(key: string): unknown {
     const rowKey = rowKeyOf(key);
-    const entry = this.#find(key, rowKey);
-    if (entry !== undefined && !entry.exists) return undefined;
-    if (entry === undefined) return loadEntity(this.#code, key, this.#rowOf(rowKey));
-    // One scan leaves the entities packed. A list that is repeated finds them decoded.
-    if (!entry.isRecent) this.packing.markRecent(entry);
-    else if (entry.packed !== undefined) return this.#loaded(entry);
-    return completed(this.#code.definition, entry.state) ?? this.#decode(entry);
+    const entry = this.#find(key, rowKey) ??
+      (this.packing.noteUse(key) ? this.#admit(key) : undefined);
+    if (entry?.isRecent === false) this.packing.markRecent(entry);
+    if (entry?.exists === false) return undefined;
+    return completed(this.#code.definition, entry?.state) ??
+      loadEntity(this.#code, key, this.#rowOf(rowKey, this.packing.rowOf(key)), entry?.records);
   }
 
   /** About how many characters an entity has. This runs none of the agent's code. */
   lengthOf(key: string): number {
     const rowKey = rowKeyOf(key);
-    return (this.#find(key, rowKey) ?? this.#rows.get("entity", rowKey))?.length ?? 0;
+    const cached = this.#find(key, rowKey) ?? this.packing.rowOf(key);
+    return (cached ?? this.#rows.get("entity", rowKey))?.length ?? 0;
   }
 
   /** A new object with the state that an entity would have after some further records. It changes nothing. */
@@ -186,7 +197,7 @@ export class EntityCache {
 
   /** The version of the code that has written the row of an entity. */
   versionOf(key: string): number {
-    return this.#use(key).version ?? Infinity;
+    return this.#use(key).version;
   }
 
   /** The row that an entity has with all of its changes so far; undefined if it does not exist. */
@@ -237,13 +248,13 @@ export class EntityCache {
 
   /** Takes an object with the state that an entity has after all of its records. */
   reload(key: string, state: unknown): void {
-    setState(this.#use(key), state);
+    this.#use(key).state = state;
   }
 
   /** Marks an entity's row as lost, unless the cache depends on it. Returns whether it was marked. */
   lose(key: string): boolean {
     const rowKey = rowKeyOf(key);
-    if (this.#find(key, rowKey) !== undefined) return false;
+    if (this.#find(key, rowKey) !== undefined || this.packing.texts.has(key)) return false;
     this.#rows.set("entity", rowKey, missedRow);
     return true;
   }
@@ -276,8 +287,9 @@ export class EntityCache {
       this.#write(entry);
       entry.exists = true;
       this.#noteRow(entry, row);
-      setState(entry, isSame ? entry.state : undefined);
+      if (!isSame) entry.state = undefined;
     }
+    this.packing.texts.delete(key);
     const before = isSame ? row : this.#rowOf(rowKey);
     if (before === undefined) this.#size++;
     if (!isSame) this.#digests?.add(digestOfRow(row) - digestOfRow(before), undefined, false);
@@ -299,6 +311,7 @@ export class EntityCache {
     const before = entry.indexed ??= index.textOf(entry.rowKey);
     this.#index(entry, false, isChanged);
     if (before === entry.indexed) return [];
+    this.packing.texts.delete(key);
     const previous = parseFields(before);
     const next = parseFields(entry.indexed);
     return previous.unindexed ? [] : differingFields(previous.fields, next.fields);
@@ -337,6 +350,7 @@ export class EntityCache {
     }
     this.#lastUsed = undefined;
     this.#cached.clear();
+    this.packing.texts.clear();
     this.#pinned.clear();
     this.#length = 0;
   }
@@ -346,9 +360,9 @@ export class EntityCache {
     const { limits: { entities: entitiesMax }, rules } = this.#options;
     const cached = this.#cached;
     this.#lastUsed = undefined;
-    this.packing.endUse();
+    this.packing.trim(this.lengthMax);
     while (cached.size > entitiesMax || (this.#length > this.lengthMax && cached.size > 1)) {
-      const entry = this.#clockHand.next().value ??
+      const entry = this.#clockHand?.next().value ??
         (this.#clockHand = cached.values()).next().value;
       assert(entry !== undefined, "a full cache has an entry");
       cached.delete(entry.key);
@@ -374,9 +388,9 @@ export class EntityCache {
     assert(length === this.#length, "the cache's length is that of its entries");
     for (const entry of this.#unwritten) {
       assert(this.#find(entry.key, entry.rowKey) === entry, "an entity has one entry");
+      assert(!this.packing.texts.has(entry.key), "a packed entity is clean");
     }
-    for (const { key, records = [], packed } of this.#cached.values()) {
-      assert(packed === undefined || records.length === 0, "a packed entity is clean");
+    for (const { key, records = [] } of this.#cached.values()) {
       assert(records.length === 0 || this.isUnwritten(key), "each record waits for a flush");
     }
     this.#observer.recentIndex?.check();
@@ -457,7 +471,7 @@ export class EntityCache {
 
   #read(key: string, rowKey: string): Entry {
     const entry = newEntry(key, rowKey);
-    const row = this.#rowOf(rowKey);
+    const row = this.#rowOf(rowKey, this.packing.unpack(entry));
     if (row === undefined) return entry;
     entry.exists = true;
     this.#noteRow(entry, row);
@@ -473,17 +487,12 @@ export class EntityCache {
     if (!entry.exists || entry.state !== undefined) {
       return completed(this.#code.definition, entry.state);
     }
-    this.packing.unpack(entry, this.#decode(entry));
-    return entry.state;
+    const { key, rowKey, records } = entry;
+    return entry.state = loadEntity(this.#code, key, this.#rowOf(rowKey), records);
   }
 
-  #decode({ key, rowKey, packed, records }: Entry): unknown {
-    this.#readLength += packed?.length ?? 0;
-    return loadEntity(this.#code, key, packed ?? this.#rowOf(rowKey), records);
-  }
-
-  #rowOf(rowKey: string): string | undefined {
-    const row = this.#rows.get("entity", rowKey);
+  #rowOf(rowKey: string, packedRow?: string): string | undefined {
+    const row = packedRow ?? this.#rows.get("entity", rowKey);
     this.#readLength += row?.length ?? 0;
     if (row !== missedRow) return row;
     throw storeError(
@@ -496,8 +505,8 @@ export class EntityCache {
     if (this.#changed.get(entry.rowKey) === undefined) {
       this.#changed.set(entry.rowKey, entry);
       this.#changedLength += entry.length;
+      this.packing.texts.delete(entry.key);
     }
-    entry.packed = undefined;
     if (entry.records === undefined) entry.records = [text];
     else entry.records.push(text);
     this.#resize(entry, entry.length + text.length);
@@ -517,7 +526,7 @@ export class EntityCache {
   /** Returns the entity's length. */
   #writeAndPack(entry: Entry): number {
     const row = this.#write(entry);
-    if (row && this.#length > this.packing.decodedLengthMax) this.packing.pack(entry, row);
+    if (row) this.packing.pack(entry, row);
     return entry.length;
   }
 
@@ -528,7 +537,7 @@ export class EntityCache {
     if (!isFlushing && this.#changed.get(rowKey) === undefined) return;
     const row = this.#encoded(entry);
     if (this.#options.index.isUsed) {
-      if (entry.version === undefined) entry.indexed = noFields;
+      if (entry.version === Infinity) entry.indexed = noFields;
       this.#index(entry, isFlushing);
     }
     if (isFlushing) this.#rows.setFlushing("entity", rowKey, row);
@@ -561,8 +570,8 @@ export class EntityCache {
   }
 
   #noteRow(entry: Entry, row: string | null): void {
-    entry.version = row === null ? undefined : versionOfRow(row);
-    if (this.#digests !== undefined) entry.digest = digestOfRow(row) | 0;
+    entry.version = row === null ? Infinity : versionOfRow(row);
+    if (this.#digests !== undefined) entry.digest = digestOfRow(row);
     this.#resize(entry, overhead + entry.key.length + (row?.length ?? 0));
   }
 

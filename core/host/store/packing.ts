@@ -1,73 +1,119 @@
-// Keeps the cached entities that are not in use as text. A decoded entity is dozens of objects. If
-// V8's background threads cannot mark all objects within half a second, it marks on the box's own
-// thread, and requests wait for the whole collection. A text is one object.
+// Keeps the cached entities that are not in use as text, outside the heap. A decoded entity is
+// dozens of objects. If V8's background threads cannot mark all objects within half a second, it
+// marks on the box's own thread, and requests wait for the whole collection.
 //
 // An entity is *packed* when a flush or an audit has encoded it anyway, or when it was not used
 // between two passes over the cache. A single use decodes it only for that handler, whose objects
-// die young. From its second use between two passes, it stays decoded. Passes follow the clock, and
-// not a size, so a busy box keeps its whole working set decoded.
+// die young. From its second use between two passes, it stays decoded. Passes follow the clock. A
+// cache that uses very many entities between two of them is *busy*: it packs nothing, and keeps all
+// that it decodes, since throughput matters more then.
+//
+// For all but the cache, packing is an eviction. Only a clean entity has a text: the cache deletes
+// that with each change of the entity, of its row, or of its indexed fields.
 
 import { unlessThrown } from "../../error.ts";
 import { type EntityCode, formatRow } from "../records/entity_row.ts";
 import type { Entry } from "./cache_entry.ts";
 import type { CacheObserver } from "./cache_observer.ts";
+import { TextLog } from "./text_log.ts";
 
 /** A longer entity is never packed, since decoding it would delay its request noticeably. */
 export const packedLengthMax = 32_000;
 
-/** While a cache has no more characters than this, or no more are decoded, nothing is packed. */
-export const decodedLengthDefault = 4_000_000;
+/** A cache with no more characters than this packs nothing. */
+const decodedLengthDefault = 4_000_000;
+
+/** A cache is busy from this many entities between two passes. Decoding them takes about 0.5 s. */
+export const busyEntitiesMin = 30_000;
 
 /** What a pass counts for an entry that it only looks at, in characters. */
 const visitLength = 8;
 
-interface Cache {
-  readonly code: EntityCode;
-  readonly observer: CacheObserver;
+export interface PackingOptions {
+  readonly cache: { readonly code: EntityCode; readonly observer: CacheObserver };
+  /** The resident entries. */
+  readonly entries: ReadonlyMap<string, Entry>;
+  /** The sum of their lengths. */
+  length(): number;
+  /** Removes a clean entry from them. */
+  remove(entry: Entry): void;
+  /** Replaces `decodedLengthDefault`. */
+  readonly decodedLength: number | undefined;
 }
 
 export class Packing {
-  /** See {@linkcode decodedLengthDefault}. */
-  readonly decodedLengthMax: number;
-  readonly #cache: Cache;
-  readonly #entries: ReadonlyMap<string, Entry>;
-  /** The characters of the entities that the last pass has spared, and of those used since. */
-  #recentLength = 0;
-  /** The entry that had its first use last, until the end of that handler. */
-  #usedOnce: Entry | undefined;
+  /** For each packed entity: `Entry.indexed` if that is known, a line feed, and a row. */
+  readonly texts: TextLog = new TextLog();
+  readonly #options: PackingOptions;
+  readonly #decodedLength: number;
+  /** The number of the next pass. Texts are stamped with it when they are used. */
+  #pass = 1;
+  /** Whether the last pass has spared an entity, or any was used since. */
+  #hasRecent = false;
+  /** About how many stored entities were used since the last pass, and before it. */
+  #used = 0;
+  #usedBefore = 0;
+  /** The entries that the running handler has decoded for their first use. A list has many. */
+  readonly #usedOnce: Entry[] = [];
 
-  constructor(
-    cache: Cache,
-    entries: ReadonlyMap<string, Entry>,
-    decodedLengthMax: number = decodedLengthDefault,
-  ) {
-    this.#cache = cache;
-    this.#entries = entries;
-    this.decodedLengthMax = decodedLengthMax;
+  constructor(options: PackingOptions) {
+    this.#options = options;
+    this.#decodedLength = options.decodedLength ?? decodedLengthDefault;
   }
 
-  /** Whether a pass may find enough to pack. It is false after two passes without any use. */
+  /** Whether a pass may find something to pack. It is false after two passes without any use. */
   get isDue(): boolean {
-    return this.#recentLength > this.decodedLengthMax;
+    return this.#hasRecent && this.#isLarge;
   }
 
-  /** Notes the first use of an entry since the last pass. */
+  get #isLarge(): boolean {
+    return this.#options.length() + this.texts.length > this.#decodedLength;
+  }
+
+  get #isBusy(): boolean {
+    return Math.max(this.#used, this.#usedBefore) >= busyEntitiesMin;
+  }
+
+  /** Keeps the next pass from packing an entry. */
   markRecent(entry: Entry): void {
+    this.#hasRecent = entry.isRecent = true;
+    if (entry.version !== Infinity) this.#used++;
+  }
+
+  /** Notes a use of an entity. Returns whether it is packed, and should stay decoded from now on. */
+  noteUse(key: string): boolean {
+    if (!this.texts.has(key)) return false;
+    this.#hasRecent = true;
+    if (this.texts.stamp(key, this.#pass)) return true;
+    this.#used++;
+    return this.#isBusy;
+  }
+
+  /** A row with the state, version and digest of an entity, if that is packed. */
+  rowOf(key: string): string | undefined {
+    const text = this.texts.get(key);
+    return text?.slice(text.indexOf("\n") + 1);
+  }
+
+  /** Like {@linkcode rowOf}, for a new entry that becomes resident. */
+  unpack(entry: Entry): string | undefined {
+    const text = this.texts.get(entry.key);
+    if (text === undefined) return undefined;
     entry.isRecent = true;
-    this.#recentLength += entry.length;
-    this.#usedOnce = entry;
+    if (this.noteUse(entry.key)) this.texts.delete(entry.key);
+    else this.#usedOnce.push(entry);
+    const end = text.indexOf("\n");
+    // A slice would keep the whole text in memory.
+    if (end > 0) entry.indexed = [text[0], text.slice(1, end)].join("");
+    return text.slice(end + 1);
   }
 
-  /** Gives an entry its decoded state. At a first use, it keeps its text for {@linkcode endUse}. */
-  unpack(entry: Entry, state: unknown): void {
-    entry.state = state;
-    if (entry !== this.#usedOnce) entry.packed = undefined;
-  }
-
-  /** A handler has ended. */
-  endUse(): void {
-    if (this.#usedOnce?.packed !== undefined) this.pack(this.#usedOnce);
-    this.#usedOnce = undefined;
+  /** After a handler, drops what it has decoded for a single use, and the texts beyond a capacity. */
+  trim(lengthMax: number): void {
+    for (let entry; (entry = this.#usedOnce.pop()) !== undefined;) {
+      if (this.texts.has(entry.key)) this.pack(entry);
+    }
+    this.texts.trim(lengthMax - this.#options.length());
   }
 
   /**
@@ -75,33 +121,48 @@ export class Packing {
    * Handlers may run at each yield.
    */
   *pass(): Generator<number, void> {
-    this.#recentLength = 0;
+    const { entries } = this.#options;
+    this.#pass++;
+    this.#usedBefore = this.#used;
+    this.#used = 0;
+    this.#hasRecent = this.#isBusy;
     // Entries that are added meanwhile must not keep the pass from ending.
-    for (const entry of this.#entries.values().take(this.#entries.size)) {
+    for (const entry of entries.values().take(entries.size)) {
       const { isRecent, length } = entry;
       entry.isRecent = false;
-      if (isRecent) this.#recentLength += length;
+      this.#hasRecent ||= isRecent;
       yield !isRecent && this.pack(entry) ? length : visitLength;
     }
   }
 
   /**
-   * Replaces the state of a clean entry by text, between two handlers. Returns whether it has tried.
+   * Replaces a clean entry by text, between two handlers. Returns false if that was not even tried.
    *
    * @param row The entry's row, if that was just written.
    */
-  pack(entry: Entry, row: string | undefined = entry.packed): boolean {
-    const { key, state, records, length } = entry;
-    const { code: { definition: { version, "~updates": updates } }, observer } = this.#cache;
+  pack(entry: Entry, row?: string): boolean {
+    const { key, state, records, length, indexed = "" } = entry;
+    const { cache: { code, observer }, entries, remove } = this.#options;
     if (state === undefined || records !== undefined || length > packedLengthMax) return false;
-    // An upgraded state knows more than its text, until its row is upgraded too.
-    if (entry.version !== version || this.#entries.get(key) !== entry) return false;
+    // An upgraded state differs from its row until that is upgraded too.
+    if (entry.version !== code.definition.version) return false;
+    if (this.#isBusy || !this.#isLarge || entries.get(key) !== entry) return false;
     if (observer.mustKeep?.(key, state)) return true;
-    row ??= unlessThrown(() => formatRow({ version, state: updates?.stored(state) ?? state }));
-    if (row === undefined) return true;
-    entry.state = undefined;
-    entry.packed = row;
+    if (!this.texts.has(key)) {
+      row ??= unlessThrown(() => encodeEntry(code, entry));
+      if (row === undefined || indexed.length + row.length > packedLengthMax) return true;
+      this.texts.set(key, `${indexed}\n${row}`);
+    }
+    remove(entry);
+    // V8 may have allocated the entry in its old generation, where it would keep the state alive.
+    entry.state = entry.indexed = undefined;
     observer.changed?.(key);
     return true;
   }
+}
+
+/** The digest is that of the stored row, which an upgrade does not change. */
+function encodeEntry({ definition }: EntityCode, { state, digest }: Entry): string {
+  const { version, "~updates": updates } = definition;
+  return formatRow({ version, digest, state: updates?.stored(state) ?? state });
 }

@@ -2,7 +2,8 @@ import { assertEquals } from "@std/assert";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { finish } from "../../data/capture.ts";
 import { formatRow } from "../records/entity_row.ts";
-import { packedLengthMax } from "./packing.ts";
+import { newEntry } from "./cache_entry.ts";
+import { busyEntitiesMin, packedLengthMax } from "./packing.ts";
 
 /** An agent whose entity "a" was flushed, and not used since the last pass. */
 function bench({ note = "1", limits = { decodedLength: 0 } as object } = {}) {
@@ -65,4 +66,21 @@ Deno.test("a packed entity follows a change, a failed step, a deletion and a new
     pass();
     assertEquals(agent.notesOf("a"), notes);
   }
+});
+
+Deno.test("a busy cache keeps what it decodes, until it is calm again", () => {
+  const { entities, pass, decodes } = bench();
+  const other = { ...newEntry("b", "b"), version: 1 };
+  for (let left = busyEntitiesMin; left > 0; left--) entities.packing.markRecent(other);
+  assertEquals([decodes(), decodes()], [true, false]);
+  while (entities.packing.isDue) pass();
+  assertEquals([decodes(), decodes()], [true, true]);
+});
+
+Deno.test("packed entities count towards the size of the cache", () => {
+  const { agent, entities } = bench();
+  assertEquals(entities.packing.texts.has("a"), true);
+  agent.data.cacheMb = 0;
+  entities.trim();
+  assertEquals([entities.packing.texts.length, agent.notesOf("a")], [0, ["1"]]);
 });
