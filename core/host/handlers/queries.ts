@@ -21,6 +21,12 @@ export function answerQuery(
   answer: AnyMessage,
 ): void {
   const { instance, scope } = step;
+  const { unsynced: { synced }, options: { grid } } = effects;
+  // With all writes on disk, an answer to a client leaves at once anyway. One to a local gateway is
+  // queued, and would wait for what the agent appends until its delivery.
+  if (synced !== Infinity && instance.writes <= synced && !grid.agents.has(caller.agent)) {
+    return answerCaller(step, caller, answer);
+  }
   // Lists and the later steps of a query have no tag.
   const mayOvertake = scope?.tag !== undefined && !scope.hasSent && instance.hasEntities &&
     matchesByTag(caller.agent, effects.options);
