@@ -63,14 +63,20 @@ export interface FlushOptions {
 
 export const flushDefaults: FlushOptions = {
   rules: storeRules,
-  sliceLength: 10_000,
+  sliceLength: 40_000,
   idleMs: 1000,
   retryMs: 1000,
   dueShare: 1,
 };
 
 /** How many times `sliceLength` is added to a slice for each unit of `KeyedData.load`. */
-const sliceGrowth = 20;
+const sliceGrowth = 4;
+
+/**
+ * A long flush that nothing waits for is *paced*: after `lengthMin` characters, and while the load
+ * is below `loadMax`, its slices have this share of `sliceLength`, and the thread rests between them.
+ */
+const pacing = { lengthMin: 40_000, loadMax: 0.1, share: 1 / 4, restMs: 1 };
 
 /** For every so many characters in a flush, the next idle flush waits another `idleMs`. */
 const idleLength = 1_000_000;
@@ -91,6 +97,8 @@ interface Flush {
   /** The encoded changes, while they wait for the journal's sync. */
   transaction: readonly Change[] | undefined;
   length: number;
+  /** Runs the next slice of a paced flush; set only while that rests. */
+  wake?: (() => void) | undefined;
 }
 
 /** A callback that waits until each of some stores has finished a number of flushes. */
@@ -155,7 +163,12 @@ export class Flushes {
     for (const [data, agent, flushes] of this.#waiters.flatMap(({ needs }) => needs)) {
       if (data.begun < flushes && !this.#flushes.has(data)) this.#begin(data, agent);
     }
-    for (const [data, flush] of this.#flushes) this.#writeIfSynced(data, flush);
+    for (const [data, flush] of this.#flushes) {
+      if (flush.wake !== undefined && !this.#isPaced(data, flush)) {
+        this.#duties.after(0, flush.wake);
+      }
+      this.#writeIfSynced(data, flush);
+    }
   }
 
   /** Calls `done` once the stores have all changes so far, which may be at once. */
@@ -194,8 +207,8 @@ export class Flushes {
     this.#packing.add(data);
     const pass = data.entities.packing.pass();
     const packSlice = (): void => {
-      if (this.#duties.stored().has(data) && !runSlice(pass, 2 * sliceLength).done) {
-        return this.#duties.after(1, packSlice);
+      if (this.#duties.stored().has(data) && !runSlice(pass, pacing.share * sliceLength).done) {
+        return this.#duties.after(pacing.restMs, packSlice);
       }
       this.#packing.delete(data);
       this.advance();
@@ -216,19 +229,35 @@ export class Flushes {
     const encodeSlice = (): void => {
       if (data.isStopped) return this.#end(data, flush);
       // Requests wait for each slice. Slices grow as the next flush comes due, so that the store keeps up.
-      const length = this.#options.sliceLength * (1 + sliceGrowth * Math.min(data.load, 2));
+      const isPaced = this.#isPaced(data, flush);
+      const factor = isPaced ? pacing.share : 1 + sliceGrowth * Math.min(data.load, 2);
       let slice;
       try {
-        slice = runSlice(encoding, length);
+        slice = runSlice(encoding, factor * this.#options.sliceLength);
       } catch (error) {
         return this.#fail(data, flush, error);
       }
       flush.length += slice.length;
-      if (!slice.done) return this.#duties.after(0, encodeSlice);
+      if (!slice.done) {
+        return isPaced ? this.#rest(flush, encodeSlice) : this.#duties.after(0, encodeSlice);
+      }
       flush.transaction = slice.result;
       this.#writeIfSynced(data, flush);
     };
     this.#duties.after(0, encodeSlice);
+  }
+
+  #isPaced(data: KeyedData, { length }: Flush): boolean {
+    return length >= pacing.lengthMin && data.load < pacing.loadMax && this.#waiters.length === 0;
+  }
+
+  #rest(flush: Flush, nextSlice: () => void): void {
+    const wake = flush.wake = () => {
+      if (flush.wake !== wake) return;
+      flush.wake = undefined;
+      nextSlice();
+    };
+    this.#duties.after(pacing.restMs, wake);
   }
 
   #writeIfSynced(data: KeyedData, flush: Flush): void {

@@ -214,3 +214,16 @@ Deno.test("unused entities are packed in slices, and then no timer is left", () 
   while (timers.length > 0 && slices.push("") < 100) timers.shift()[1]();
   assertEquals([slices.filter(Boolean), timers], [["a", "b", "c"], []]);
 });
+
+Deno.test("a long flush rests between its slices, until a snapshot or further changes wait", () => {
+  for (const waiting of ["snapshot", "changes"]) {
+    const { agent, path, timers, change, pass } = bench();
+    for (const key of "abcde") agent.act(key, `note:${"x".repeat(20_000)}`);
+    change();
+    path.synced();
+    assertEquals([pass(), timers.map(([ms]) => ms)], [[], [1]]);
+    if (waiting === "snapshot") path.flushAll(() => {});
+    else change("f");
+    assertEquals([pass(), pass(1)], [["write a,b,c,d,e"], []]);
+  }
+});
