@@ -2,23 +2,25 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { NonRetryableError } from "ovid";
 import { checkActivities, rig } from "ovid/sim";
 import activities from "./activities.ts";
+import type { Message } from "./conversation.ts";
 import { respond } from "./mock_model.ts";
 import standIn from "./stand_in.ts";
 import assistant from "./workflow.ts";
 
 function openChat(options = {}) {
   const agent = rig(assistant, { peers: ["ann"], ...options });
-  const send = (type, fields = {}) => agent.request("ann", { type, key: "a", ...fields }).answer;
-  const progress = () => send("status").progress;
+  const send = (type: string, fields = {}) =>
+    agent.request("ann", { type, key: "a", ...fields }).answer;
+  const progress = () => send("status")?.progress as { phase: string; messages: Message[] };
   send("start");
-  return { agent, send, progress, lastText: () => progress().messages.at(-1).text };
+  return { agent, send, progress, lastText: () => progress().messages.at(-1)?.text ?? "" };
 }
 
 Deno.test("the model gets a large tool result whole, and the page its beginning", () => {
   const { agent, send, progress, lastText } = openChat({ standIn });
   send("say", { text: "What is wrong?" });
   agent.restart();
-  assertMatch(progress().messages[2].text, /and 3\d{5} more characters$/);
+  assertMatch(progress().messages[2]?.text ?? "", /and 3\d{5} more characters$/);
   assertMatch(lastText(), /^I read 8000 requests, and 32 of them failed/);
 });
 
@@ -43,7 +45,7 @@ Deno.test("a stop or a failure ends one turn, and a cancel ends the chat", () =>
   assertEquals([agent.activities, lastText()], [[], "You stopped this answer."]);
   send("say", { text: "Hello again" });
   agent.fail("model", new NonRetryableError("no credit"));
-  assertEquals(send("cancel").status, "cancelled");
+  assertEquals(send("cancel")?.status, "cancelled");
   assertEquals(lastText(), "The model failed: no credit");
 });
 
