@@ -91,7 +91,7 @@ const canaries: readonly [
   seed: number,
   home?: object,
 ][] = [
-  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 13],
+  ["a flush before the journal's sync", { mayFlush: () => true }, /newer than the journal/, 17],
   [
     "a position written apart from its rows",
     {
