@@ -17,9 +17,11 @@ export const retryAfterMsMax = 24 * 60 * 60 * 1000;
  * exceed `retryMsMax`, and is cut to a day. The attempt counts as failed.
  *
  * @example
- * ```ts ignore
- * if (response.status === 429) {
- *   throw new RetryAfterError("rate limited", response.headers.get("Retry-After"));
+ * ```ts
+ * import { RetryAfterError } from "ovid";
+ *
+ * export function throwIfLimited({ status, headers }: Response): void {
+ *   if (status === 429) throw new RetryAfterError("rate limited", headers.get("Retry-After"));
  * }
  * ```
  */
