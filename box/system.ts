@@ -55,7 +55,8 @@ export function makeFolderLink(link: string, target: string, relativeTarget = ta
 
 /**
  * Unlocks a file that is about to be closed. Closing alone may take effect late: on Windows, and
- * while a child process that is being started has the file open. Wine unlocks, and then throws.
+ * while a child process that is being started has the file open. Errors are ignored, since closing
+ * unlocks too, and Wine throws after a successful unlock.
  */
 export function unlock(file: Deno.FsFile): void {
   unlessThrown(() => file.unlockSync());

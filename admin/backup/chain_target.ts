@@ -27,8 +27,8 @@ const pieceBytes = 4 * 1024 * 1024;
 const blockBytes = 4096;
 
 /**
- * A new chain is due when the increments take so many times the space of the full copy, and at
- * least so much.
+ * A new chain is due when the increments take `factor` times the space of the full copy, and at
+ * least `bytes`.
  */
 const incrementsMax = { factor: 4, bytes: 8 * 1024 * 1024 };
 

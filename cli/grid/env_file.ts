@@ -1,7 +1,7 @@
 // The file `.env` of a grid, which has the secrets and settings of its boxes.
 
 import { dirname, join, resolve } from "@std/path";
-import { exists, foldersAbove, isFolder } from "../../box/if_there.ts";
+import { exists, foldersAbove, isFile } from "../../box/if_there.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
 import { printable } from "../../core/text/escape.ts";
 import { decodeUtf8 } from "../../core/contract/text.ts";
@@ -16,15 +16,15 @@ export interface EnvFile extends ParsedEnv {
   readonly isConverted: boolean;
 }
 
-/** Python's virtual environments are often folders of this name. */
-const isEnvFile = (path: string) => exists(path) && !isFolder(path);
-
-/** The one beside the grid file, unless only its project has one. It need not exist. */
+/**
+ * The path of the `.env` beside the grid file, unless only its project has one. It need not exist.
+ * A folder of that name does not count: it is often a virtual environment of Python.
+ */
 export function envFileOf(gridFile: string): string {
   const beside = join(dirname(resolve(gridFile)), ".env");
   const project = foldersAbove(beside).find((folder) => exists(join(folder, "package.json")));
   const shared = project === undefined ? beside : join(project, ".env");
-  return !isEnvFile(beside) && isEnvFile(shared) ? shared : beside;
+  return !isFile(beside) && isFile(shared) ? shared : beside;
 }
 
 /** Sets the variables of that file which are not set yet. Its problems are only warnings: a supervisor may have read it. */
@@ -43,7 +43,7 @@ export function readEnvFile(gridFile: string): EnvFile | undefined {
   let file: string | undefined;
   try {
     file = envFileOf(gridFile);
-    if (!isEnvFile(file)) return undefined;
+    if (!isFile(file)) return undefined;
     const bytes: Uint8Array = Deno.readFileSync(file);
     const guesses: string[] = [];
     const text = decodeSavedText(bytes, file, {

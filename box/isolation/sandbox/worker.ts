@@ -4,8 +4,8 @@
 import { limitCalls } from "./time_limit.ts";
 import * as zod from "zod";
 import { isComposite } from "../../../core/config/composite.ts";
-import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import {
+  type AgentDefinition,
   defineAgent,
   isAgentDefinition,
   validateDefinition,
