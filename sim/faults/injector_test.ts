@@ -90,3 +90,64 @@ Deno.test("Injector: the loss of a disk waits until the grid can spare it, but n
   };
   assertEquals([0, 25, 150].map(lossesUs), [[1000], [31_000], []]);
 });
+
+/** Samples a setting at 5, 15, ... 45 ms, with one fault from 10 ms and another from 20 ms. */
+function duringOverlap(acts: FaultAct[], endsMs: number[], watch: (world: World) => () => unknown) {
+  const world = makeWorld();
+  const read = watch(world);
+  new Injector(world, { victims: ["b2"] }, () => {}).plan(acts.map((act, index) => {
+    const atUs = 10_000 * (index + 1);
+    return { id: index + 1, atUs, forUs: 1000 * endsMs[index] - atUs, act };
+  }));
+  const seen = [];
+  for (const ms of [5, 15, 25, 35, 45]) world.at(ms, () => seen.push(read()));
+  world.runFor(50);
+  return seen;
+}
+
+/** Reads the number that a method of the world was given last. */
+const lastGiven = (method: string, initial: number) => (world: World) => {
+  let last = initial;
+  const original = world[method].bind(world);
+  world[method] = (...args) => {
+    last = args.find((arg) => typeof arg === "number");
+    original(...args);
+  };
+  return () => last;
+};
+
+const overlaps = {
+  slow: {
+    act: (ms) => ({ box: "b2", stepUs: 1000 * ms, diskSlowness: 1 }),
+    watch: lastGiven("slow", 0),
+    values: [0, 1, 2],
+  },
+  clog: {
+    act: (ms) => ({ from: "b1", to: "b2", intervalUs: 1000 * ms }),
+    watch: lastGiven("clog", 0),
+    values: [0, 1, 2],
+  },
+  fullDisk: {
+    act: (roomBytes) => ({ box: "b2", roomBytes }),
+    watch: lastGiven("limitDisk", Infinity),
+    values: [Infinity, 10_000, 20_000],
+  },
+  hungDisk: {
+    act: () => ({ box: "b2" }),
+    watch: (world) => () => world.dataOn("b2").delay.hangs,
+    values: [false, true, true],
+  },
+  wrongClock: {
+    act: (aheadMs) => ({ boxes: ["b2"], aheadMs }),
+    watch: (world) => () => world.timeOfDay("b2").aheadMs,
+    values: [0, 1000, 2000],
+  },
+};
+
+for (const [kind, { act, watch, values: [none, first, second] }] of Object.entries(overlaps)) {
+  Deno.test(`Injector: each of two overlapping ${kind} faults lasts to its own end`, () => {
+    const acts = [first, second].map((value) => ({ kind, ...act(value) }));
+    assertEquals(duringOverlap(acts, [40, 30], watch), [none, first, second, first, none]);
+    assertEquals(duringOverlap(acts, [30, 40], watch), [none, first, second, second, none]);
+  });
+}

@@ -22,12 +22,12 @@ function firstFailure(scenario: Scenario, seeds: Iterable<bigint>) {
 
 const differs = /differs from|different states|have the receipts/;
 
-const busy = (clients: number) => ({ requests: [40, 60], clients: [clients, clients] });
+const busy = { requests: [40, 60], clients: [2, 2] };
 
 const canaries = [
-  ['a missing row that reads as "no such entity"', /lose entity/, differs, 90, busy(1)],
+  ['a missing row that reads as "no such entity"', /lose entity/, differs, 31, busy],
   // A row must be flushed twice before the damage, and be read after it.
-  ["a reverted entity", /revert entity/, differs, 93, busy(2)],
+  ["a reverted entity", /revert entity/, differs, 93, busy],
   ["a lost idempotency key", /lose answer/, differs, 110],
   ["a lost row of the index", /lose indexed/, /list|count/, 87],
 ] as const;

@@ -39,7 +39,7 @@ const canaries = [
     what: "a read before the leader has synced its vote",
     breakage: { rules: { writesBeforeRead: () => 0 } },
     failure: /which is on 1 disks/,
-    seeds: { vr: 2, paxos: 47 },
+    seeds: { vr: 91, paxos: 47 },
   },
   {
     what: "a read from a deposed leader",
