@@ -18,6 +18,11 @@ const moved: Readonly<Record<string, string>> = {
   "sim/grid/mail.ts": "sim/workload/asker.ts",
 };
 
+/** The internal exports that the tests import by a former name, for each of today's modules. */
+const renamed: Readonly<Record<string, string>> = {
+  "core/data/lengths.ts": "valueBytesMax as messageBytesMax",
+};
+
 const rulesPath = "core/contract/compatibility.ts";
 
 const urlOf = (root: string, path: string): string => toFileUrl(join(root, path)).href;
@@ -39,10 +44,18 @@ function productImports(sources: string, tests: readonly string[]): Record<strin
     ) {
       const path = join(dirname(file), relative);
       if (/^(tests|examples|tools)\//.test(path)) own.add(path);
-      else imports[urlOf(sources, path)] ??= urlOf(projectPath(), presentPathOf(path));
+      else imports[urlOf(sources, path)] ??= withFormerNames(presentPathOf(path));
     }
   }
   return imports;
+}
+
+/** The URL of a module with the exports of today's `path`, also under their former names. */
+function withFormerNames(path: string): string {
+  const url = urlOf(projectPath(), path);
+  if (renamed[path] === undefined) return url;
+  const code = `export * from "${url}"; export { ${renamed[path]} } from "${url}";`;
+  return `data:text/javascript,${encodeURIComponent(code)}`;
 }
 
 function presentPathOf(path: string): string {
@@ -102,12 +115,17 @@ export async function runOwnTests(
 ): Promise<OwnTestResults> {
   prepare(sources, options);
   const filter = options.filter === undefined ? [] : ["--filter", options.filter];
-  const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["test", "-A", "--no-check", "--reporter=tap", ...filter, "all_test.ts"],
-    cwd: sources,
-    env: { OVID_QUICK: "1", NO_COLOR: "1" },
-  }).output();
-  const output = await new Blob([stdout, stderr]).text();
+  async function run(reporter: string): Promise<string> {
+    const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+      args: ["test", "-A", "--no-check", `--reporter=${reporter}`, ...filter, "all_test.ts"],
+      cwd: sources,
+      env: { OVID_QUICK: "1", NO_COLOR: "1" },
+    }).output();
+    return await new Blob([stdout, stderr]).text();
+  }
+  const output = await run("tap");
+  // The TAP reporter omits the error of a module that fails to load.
+  if (/^1\.\.0$/m.test(output)) throw new Error(`No test has run:\n${await run("pretty")}`);
   const namesOf = (pattern: RegExp) =>
     Array.from(output.matchAll(pattern), ([, name = ""]) => name);
   return {
