@@ -11,12 +11,12 @@ const yarn = [
   "yarn",
 ] as const;
 
-Deno.test("the start script of a new service passes --new once, under npm and Yarn", async () => {
+Deno.test("the start script of a new service passes the same words under npm and Yarn", async () => {
   const { scripts } = JSON.parse((await serviceFiles("shop")).get("package.json") ?? "");
   for (const [tool, ...first] of [["npm", "--no-audit"] as const, yarn]) {
     using project = new Project().write({
       "package.json": { scripts },
-      "bin/ovid": '#!/bin/sh\nmkdir -p .ovid\necho "$# $*" >> calls',
+      "bin/ovid": '#!/bin/sh\necho "$# $*" >> calls',
     });
     Deno.chmodSync(project.file("bin/ovid"), 0o755);
     Object.assign(project.env, {
@@ -24,10 +24,7 @@ Deno.test("the start script of a new service passes --new once, under npm and Ya
       YARN_ENABLE_TELEMETRY: "0",
       YARN_ENABLE_IMMUTABLE_INSTALLS: "0",
     });
-    for (const word of ["install", "start", "start"]) await project.install(tool, ...first, word);
-    assertEquals(
-      Deno.readTextFileSync(project.file("calls")),
-      "3 box grid.json --new\n2 box grid.json\n",
-    );
+    for (const word of ["install", "start"]) await project.install(tool, ...first, word);
+    assertEquals(Deno.readTextFileSync(project.file("calls")), "3 box grid.json --new-if-empty\n");
   }
 });
