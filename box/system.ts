@@ -3,9 +3,12 @@
 
 import { unlessThrown } from "../core/error.ts";
 
+/** The system's name. The page of `ovid play` loads this module too, and has no `Deno`. */
+const os: string = typeof Deno === "undefined" ? "browser" : Deno.build.os;
+
 /** In Node, the name of the system is "win32". */
-export const isWindows: boolean = Deno.build.os.startsWith("win");
-export const isLinux: boolean = Deno.build.os === "linux";
+export const isWindows: boolean = os.startsWith("win");
+export const isLinux: boolean = os === "linux";
 
 /** What Unix has and Windows lacks. */
 export const systemHas = {
@@ -44,7 +47,7 @@ export const slashed = (path: string): string => isWindows ? path.replaceAll("\\
 /** Where programs keep their caches for the user with this home folder. */
 export function userCacheFolder(home: string): string {
   if (isWindows) return Deno.env.get("LOCALAPPDATA") || `${home}/AppData/Local`;
-  return `${home}/${Deno.build.os === "darwin" ? "Library/Caches" : ".cache"}`;
+  return `${home}/${os === "darwin" ? "Library/Caches" : ".cache"}`;
 }
 
 /** Links to a folder. Windows gets a junction, which needs no privilege but cannot be relative. */
