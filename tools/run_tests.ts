@@ -45,6 +45,8 @@ const ALONE = [
   // Their servers must keep up with the original master's pauses.
   "tests/e2e/conformance_test.ts",
   "tests/master/pace_test.ts",
+  // GoOvid's controller sends `req` once, so it is lost if the client is starved for a second.
+  "tests/e2e/paxos_chatroom_test.ts",
   // Its boxes collect all garbage every 75 ms, which leaves them no time on a busy machine.
   "tests/nightly/soak_test.ts",
   // Its emulator needs a whole processor.

@@ -49,11 +49,16 @@ class Chatroom implements AsyncDisposable {
     const links = new Map(agents.map((agent) => [agent, this.#links(agent)]));
     for (const agent of agents) await this.controller.type(`start ${this.portOf(agent)} 0\n`);
     for (const [agent, count] of links) {
-      try {
-        await eventually(`a link to ${agent}`, () => this.#links(agent) > count, 60_000);
-      } catch (error) {
-        throw new Error(`The controller said:\n${this.controller.stderr}`, { cause: error });
-      }
+      await this.#eventually(`a link to ${agent}`, () => this.#links(agent) > count);
+    }
+  }
+
+  /** Waits for a condition. A failure shows the log of all boxes. */
+  async #eventually(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    try {
+      await eventually(what, condition);
+    } catch (error) {
+      throw new Error(`The controller said:\n${this.controller.stderr}`, { cause: error });
     }
   }
 
@@ -70,10 +75,10 @@ class Chatroom implements AsyncDisposable {
 
   /** Dumps until all of the replicas have this many commands, since one that was down may have to catch up first. */
   async dump(replicas: readonly string[], commands: number): Promise<void> {
-    await eventually(`${commands} commands in each dump`, async () => {
+    await this.#eventually(`${commands} commands in each dump`, async () => {
       await this.controller.type("dump\n");
       return replicas.every((replica) => countLines(this.dumpOf(replica)) === commands);
-    }, 60_000);
+    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
