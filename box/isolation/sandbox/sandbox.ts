@@ -25,7 +25,7 @@ export class SandboxDeath extends Error {
   override readonly name = "SandboxDeath";
 }
 
-/** How much longer the box waits than the sandbox's watchdog, in case the watchdog itself is stopped. */
+/** How much longer the box waits than the sandbox's supervisor, in case the supervisor itself is stopped. */
 const graceMs = 10_000;
 
 export class Sandbox {

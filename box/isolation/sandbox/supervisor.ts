@@ -8,12 +8,18 @@ import { readLines, writeAll } from "../../streams.ts";
 /** How long after its time limit a worker may take to report that it has interrupted a handler. */
 export const graceMs = 500;
 
+/**
+ * The extra time for a long request. The worker parses, copies and serializes its values, which is
+ * not the handler's work. The cap keeps the deadline before the box's own, in sandbox.ts.
+ */
+const copyingMs = (request: string): number => Math.min(request.length / 1000, 8000);
+
 /** The longest request of the box: it may contain an agent's whole durable state. */
 const requestBytesMax = 2 ** 30;
 const lookEveryMs = 20;
 const pingEveryMs = 2000;
 
-/** The watchdog's own request to an idle worker, and the worker's answer. */
+/** The supervisor's own request to an idle worker, and the worker's answer. */
 export const ping = "ping";
 export const pong = "pong";
 
@@ -44,7 +50,7 @@ export async function watchSandbox(module: URL, memoryBytesMax: number): Promise
   }
 
   function post(text: string): void {
-    asked = { text, until: performance.now() + limitMs + graceMs };
+    asked = { text, until: performance.now() + limitMs + graceMs + copyingMs(text) };
     worker.postMessage(text);
   }
 

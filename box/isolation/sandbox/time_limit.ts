@@ -1,5 +1,5 @@
 // The time limit inside a sandbox whose predecessor was killed, perhaps for a loop that will come again. It lets a caller get
-// an error, and pending work be held. It is no protection: the watchdog ends a sandbox whose code gets around it.
+// an error, and pending work be held. It is no protection: the supervisor ends a sandbox whose code gets around it.
 
 import {
   describeOverrun,

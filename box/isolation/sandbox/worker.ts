@@ -1,5 +1,5 @@
 // The inside of a sandbox: a worker without permissions, which loads one plugin and runs one agent on a host of its
-// own. It shares its memory with untrusted code, so the box and the watchdog do not trust its answers.
+// own. It shares its memory with untrusted code, so the box and the supervisor do not trust its answers.
 
 import { limitCalls } from "./time_limit.ts";
 import * as zod from "zod";
