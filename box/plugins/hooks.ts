@@ -9,6 +9,7 @@ import Module, {
 } from "node:module";
 import { dirname, fromFileUrl, isAbsolute, resolve } from "@std/path";
 import { unlessThrown } from "../../core/error.ts";
+import { outsideHandlers } from "../../core/in_handlers.ts";
 import { exists, isFile } from "../if_there.ts";
 import { blobUrlOf, bundlePlugin } from "./bundle.ts";
 import { HookCompiler } from "./hook_compiler.ts";
@@ -215,6 +216,19 @@ function extendRequire(): void {
       return file;
     });
   Reflect.set(Module, "_resolveFilename", extended);
+  exemptFromGuards(Module, "_resolveFilename");
+  exemptFromGuards(Module.prototype, "load");
+}
+
+/**
+ * Lets a step of `require` read files, also when a simulated handler calls a package that requires
+ * lazily. The module then loads as it would have at the start.
+ */
+function exemptFromGuards(owner: object, method: string): void {
+  const step: (...args: unknown[]) => unknown = Reflect.get(owner, method);
+  Reflect.set(owner, method, function (this: unknown, ...args: unknown[]) {
+    return outsideHandlers(() => step.apply(this, args));
+  });
 }
 
 /** Runs a file if it is CommonJS in TypeScript, and tells whether it is. */

@@ -18,7 +18,7 @@ import { StateChanges, watchSyncs } from "./state_changes.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
-import { outsideHandlers } from "../world/ambient.ts";
+import { outsideHandlers } from "../../core/in_handlers.ts";
 import type { Finding } from "../world/failure.ts";
 
 /** An agent as an invariant sees it. */

@@ -6,7 +6,7 @@ import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { BoxId } from "../../core/id.ts";
 import { pick, type Random, seededRandom } from "../../core/random.ts";
 import { rowKeyOf, type Table, tables } from "../../core/store.ts";
-import { isInHandlers } from "../world/ambient.ts";
+import { isInHandlers } from "../../core/in_handlers.ts";
 import { damageKinds, type RowDamage, SimulatedStore } from "../world/disk/simulated_store.ts";
 import type { World } from "../world/world.ts";
 import { remarkOn } from "../world/transcript.ts";

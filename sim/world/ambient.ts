@@ -3,6 +3,7 @@
 // use instead. The functions are only replaced for as long as needed, since a test runner shares them.
 
 import { fieldsOf } from "../../core/data/record.ts";
+import { asHandler, isInHandlers, outsideHandlers } from "../../core/in_handlers.ts";
 
 /** Thrown for a step that breaks a rule of all agents. No workload can expect that. */
 export class StepError extends TypeError {}
@@ -13,9 +14,6 @@ export class AmbientError extends StepError {
   /** The message if a scripted client has made the call. @internal */
   declare forClient?: string;
 }
-
-/** Whether a handler may be running. Outside handlers these functions work as usual. */
-let isHandling = false;
 
 /** The first forbidden call that has not been reported. Its handler may have caught the error. */
 let refusal: AmbientError | undefined;
@@ -44,23 +42,7 @@ export function muted<T>(act: () => T): T {
  */
 export function inHandlers<T>(act: () => T): T {
   if (holders === 0) void Promise.resolve().then(guardHandlers());
-  return handling(true, act);
-}
-
-/** Calls `act` between two handlers, without their guards. */
-export const outsideHandlers = <T>(act: () => T): T => handling(false, act);
-
-/** Whether a box is running, and not the test around it. */
-export const isInHandlers = (): boolean => isHandling;
-
-function handling<T>(value: boolean, act: () => T): T {
-  const before = isHandling;
-  isHandling = value;
-  try {
-    return act();
-  } finally {
-    isHandling = before;
-  }
+  return asHandler(act);
 }
 
 /** What to use in place of a forbidden call. */
@@ -146,7 +128,7 @@ function putUpGuards(): void {
   // Node's console, and that of a test runner, use timers and clocks.
   const outside: Trap = {
     apply: (target, self, args) =>
-      isMuted ? undefined : handling(false, () => Reflect.apply(target, self, args)),
+      isMuted ? undefined : outsideHandlers(() => Reflect.apply(target, self, args)),
   };
   replaceAll("console", "rest", () => outside);
 }
@@ -205,11 +187,11 @@ function refusing(
   };
   return {
     apply(target, self, args) {
-      if (isHandling && !isFine(args, false)) refuse(what);
+      if (isInHandlers() && !isFine(args, false)) refuse(what);
       return Reflect.apply(target, self, args);
     },
     construct(target, args, newTarget) {
-      if (isHandling && !isFine(args, true)) refuse(`new ${what}`);
+      if (isInHandlers() && !isFine(args, true)) refuse(`new ${what}`);
       return Reflect.construct(target, args, newTarget);
     },
   };

@@ -52,6 +52,33 @@ Deno.test("the lines of JavaScript, and of a module that imports a package, are 
   );
 });
 
+Deno.test("a package may require lazily in a simulated handler, but not read the clock", async () => {
+  using folder = shelves((text) => text.replace('"./rules.ts"', '"./rules.js"'));
+  const write = (name: string, text: string) => Deno.writeTextFileSync(folder.file(name), text);
+  Deno.mkdirSync(folder.file("node_modules/lazy"), { recursive: true });
+  Deno.mkdirSync(folder.file("node_modules/other"));
+  write("package.json", '{ "type": "module" }');
+  write("rules.js", 'export { isFull } from "lazy"; export const forInvariant = () => {};');
+  write("node_modules/lazy/package.json", "{}");
+  write("node_modules/other/package.json", "{}");
+  write("node_modules/other/index.js", "exports.most = 1e9;");
+  write(
+    "node_modules/lazy/index.js",
+    `exports.isFull = (count) => {
+      try { require("optional"); } catch {}
+      require.resolve("./package.json");
+      return count > require("other").most + require("./extra")();
+    };`,
+  );
+  const simulate = (extra: string) => {
+    write("node_modules/lazy/extra.js", `module.exports = () => ${extra};`);
+    return ovid([...batch, "--jobs", "1"], { cwd: folder.path });
+  };
+  const { code, stdout, stderr } = await simulate("0");
+  assertEquals(code, 0, stdout + stderr);
+  assertStringIncludes((await simulate("Date.now()")).stdout, "ctx.wallNow instead of Date.now()");
+});
+
 Deno.test("--fail-on-untested fails a batch, unless --accept-untested names all", async () => {
   using folder = shelves();
   const run = (...flags: string[]) =>
