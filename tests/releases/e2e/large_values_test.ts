@@ -65,6 +65,9 @@ Deno.test("a value that is too long for 0.3.0 fails clearly, and no link is clos
   boxes.build = (args) => ovidCommand(args, sources);
   boxes.startBox(oldBox, "--new");
   await boxes.whole();
+  // A box that is still loading may miss the deadline of its first handshake.
+  const lostLinks = () => boxes.logs.match(/lost the link/g)?.length ?? 0;
+  const lostAtStart = lostLinks();
   const clientOf = (agent: string, box: string) =>
     boxes.adopt(new AgentClient({ agent, boxes: [box], deadlineMs: 60_000 }));
 
@@ -117,5 +120,6 @@ Deno.test("a value that is too long for 0.3.0 fails clearly, and no link is clos
     assertMatch(send.stderr, excess);
   });
 
-  assert(!/a line is longer|lost the link/.test(boxes.logs), boxes.lastLines());
+  assert(!boxes.logs.includes("a line is longer"), boxes.lastLines());
+  assertEquals(lostLinks(), lostAtStart, boxes.lastLines());
 });
