@@ -31,3 +31,8 @@ Deno.test("bundleForBrowser() adds what older browsers lack", bundling, async ()
     Object.defineProperty(Map.prototype, "getOrInsertComputed", own);
   }
 });
+
+Deno.test("bundleForBrowser() leaves out the bundler itself", bundling, async () => {
+  const script = await bundleForBrowser('export const load = () => import("esbuild");');
+  assertEquals(/\bimport\(|child_process/.test(script), false, script);
+});

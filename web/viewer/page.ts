@@ -153,7 +153,9 @@ const ownFiles: Plugin = {
     build.onResolve({ filter: /.*/ }, ({ path, resolveDir, importer, kind }) => {
       // Invariants import `ovid/sim`, whose `simulate` would bring in all that reads files, and the bundler.
       const isSearch = kind === "dynamic-import" && importer.endsWith("/sim/simulate/simulate.ts");
-      if (path.startsWith("node:") || isSearch) return { path, namespace: "node" };
+      // Some deprecated names of `ovid` load the bundler on demand.
+      const isForBoxes = path.startsWith("node:") || path === "esbuild";
+      if (isForBoxes || isSearch) return { path, namespace: "node" };
       const url = /^(\.{0,2}\/|file:)/.test(path)
         ? new URL(path, toFileUrl(`${resolveDir}/`)).href
         : import.meta.resolve(path);
