@@ -1,6 +1,6 @@
 // Real boxes of today beside those of releases before the previous one.
 
-import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { ovidCommand, Workspace } from "../../e2e/support.ts";
 import { RealBoxes } from "../../e2e/real_boxes.ts";
@@ -73,9 +73,12 @@ for (const [release, consensus] of [["3777d019", "vr"], ["8cd9f530", "paxos"]] a
     const upgraded = boxes.startBox(first);
     const refusal = `refuses to share a group with ${second}`;
     await eventually("the box logs its refusal", () => upgraded.stderr.includes(refusal));
-    const status = boxes.run("status", grid);
-    assertEquals((await status.end()).code, 1);
-    assertStringIncludes(status.stdout, `${first} ${refusal}`);
+    // A refusal lasts as long as its link, which a starved box loses and makes again.
+    await eventually("the status shows the refusal", async () => {
+      const status = boxes.run("status", grid);
+      assertEquals((await status.end()).code, 1);
+      return status.stdout.includes(`${first} ${refusal}`);
+    });
     assertEquals((await boxes.run("status", grid, first, "--ready").end()).code, 1);
     assertEquals(await write("relay", 7), 'has {"length":7}\n');
     const next = project.file("next.json");
