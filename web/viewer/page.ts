@@ -43,8 +43,14 @@ export async function reportPage(
     title: `${scenario} ${seed}`,
     without: `\`${command}\` prints the run as text.`,
     script: `const ovidReport = ${settings};\n${await viewer}`,
-    texts: runs.map(({ trace }) => traceLines(trace).join("")),
+    texts: runs.map(({ trace }) => asciiJson(traceLines(trace).join(""))),
   });
+}
+
+/** Escapes all but ASCII in JSON. One other character doubles the memory of the whole text. */
+function asciiJson(json: string): string {
+  const escape = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return json.replaceAll(/[\u0080-\uffff]/g, escape);
 }
 
 export interface PageParts {
