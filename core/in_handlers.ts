@@ -2,6 +2,7 @@
 // real clock, files and network. Ovid's own code that needs these on a handler's stack, such as the
 // module loader, steps outside.
 
+// deno-lint-ignore ovid/pure -- The guards act on a whole thread, so this flag belongs to the thread.
 let isHandling = false;
 
 /** Whether a simulated box is running, and not the test around it. */
