@@ -18,6 +18,7 @@ import { deriveSeed, parseSeed } from "../../core/random.ts";
 import { readArguments } from "../arguments.ts";
 import { projectFiles, ROOT } from "../files.ts";
 import { compiling } from "./compiling.ts";
+import { fileOf, readHarmless, staleAmong } from "./harmless.ts";
 import { instrument, type Mutant } from "./instrument.ts";
 import { isIn, pathsDefault, testsOf } from "./places.ts";
 import type { Report, Task, Verdict } from "./referee.ts";
@@ -28,12 +29,6 @@ const timeoutFactor = 10;
 
 /** How long a trial may take without a mutant. */
 const rehearsalMs = 900_000;
-
-/** The mutants that harmless.txt explains, by their names. */
-async function readHarmless(): Promise<ReadonlySet<string>> {
-  const text = await Deno.readTextFile(new URL("harmless.txt", import.meta.url));
-  return new Set(text.split("\n").filter((line) => line !== "" && !/^[ #]/.test(line)));
-}
 
 /**
  * Tries mutants in one process, and yields what became of each. Ends early if one of them hangs or ends the process.
@@ -123,8 +118,8 @@ try {
   }
   const { mutants: all, files } = await instrument(paths);
   const harmless = await readHarmless();
-  const gone = [...harmless.difference(new Set(all.map(({ name }) => name)))]
-    .filter((name) => paths.some((path) => isIn(path, name.split(":")[0] ?? "")));
+  const gone = staleAmong(harmless, all)
+    .filter((name) => paths.some((path) => isIn(path, fileOf(name))));
   if (gone.length > 0) {
     throw new RangeError(`harmless.txt explains changes that no longer exist:\n${gone.join("\n")}`);
   }
