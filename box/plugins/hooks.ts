@@ -183,13 +183,13 @@ type RequireStep = (
 /** With any hook, the `require` of Deno 2.9.5 runs JSON and native addons as JavaScript, and fails on ES modules. */
 function extendRequire(): void {
   const load: (file: string) => void = Reflect.get(Module.prototype, "load");
-  Reflect.set(Module.prototype, "load", function (this: Module, file: string) {
+  const extendedLoad = (module: Module, file: string): void => {
     const exports = isAbsolute(file) ? importedFirst.get(urlOf(file))?.() : undefined;
-    if (exports !== undefined) return void Object.assign(this, { exports, loaded: true });
+    if (exports !== undefined) return void Object.assign(module, { exports, loaded: true });
     if (!isInstalled(file)) miss(file);
     try {
       if (missed === undefined) {
-        setHooks(false, () => runCompiled(this, file) || load.call(this, file));
+        setHooks(false, () => runCompiled(module, file) || load.call(module, file));
       }
     } catch (error) {
       miss(file);
@@ -197,7 +197,7 @@ function extendRequire(): void {
     }
     // A file that has caught this error must fail too, or it would stay loaded without the module.
     if (missed !== undefined) throw new Error(`${missed} is not imported yet`);
-  });
+  };
   // An `import()` in CommonJS is resolved at once, so such a file gets the hooks back while it runs.
   const compile: (...args: string[]) => unknown = Reflect.get(Module.prototype, "_compile");
   Reflect.set(Module.prototype, "_compile", function (this: Module, ...args: string[]) {
@@ -206,7 +206,7 @@ function extendRequire(): void {
     return text.includes("import(") && resolver.isCommonJs(file) ? setHooks(true, run) : run();
   });
   const find: RequireStep = Reflect.get(Module, "_resolveFilename");
-  const extended: RequireStep = (specifier, parent, ...rest) =>
+  const extendedFind: RequireStep = (specifier, parent, ...rest) =>
     setHooks(false, () => {
       const byRuntime = () => find.call(Module, specifier, parent, ...rest);
       const importer = parent?.filename ?? "";
@@ -215,19 +215,12 @@ function extendRequire(): void {
       if (isAbsolute(file) && !isOvids(specifier)) known.add(urlOf(file));
       return file;
     });
-  Reflect.set(Module, "_resolveFilename", extended);
-  exemptFromGuards(Module, "_resolveFilename");
-  exemptFromGuards(Module.prototype, "load");
-}
-
-/**
- * Lets a step of `require` read files, also when a simulated handler calls a package that requires
- * lazily. The module then loads as it would have at the start.
- */
-function exemptFromGuards(owner: object, method: string): void {
-  const step: (...args: unknown[]) => unknown = Reflect.get(owner, method);
-  Reflect.set(owner, method, function (this: unknown, ...args: unknown[]) {
-    return outsideHandlers(() => step.apply(this, args));
+  // These two steps read files, which the simulator forbids in a handler. But a package may require
+  // a module lazily, and that module should load as it would have at the start.
+  const unguarded: RequireStep = (...args) => outsideHandlers(() => extendedFind(...args));
+  Reflect.set(Module, "_resolveFilename", unguarded);
+  Reflect.set(Module.prototype, "load", function (this: Module, file: string) {
+    outsideHandlers(() => extendedLoad(this, file));
   });
 }
 

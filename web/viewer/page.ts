@@ -1,6 +1,7 @@
 // Writes pages: one HTML file each, which needs no server and no network.
 
 import { gzipSync } from "node:zlib";
+import { unicodeEscape } from "../../core/text/escape.ts";
 import { escapeXml } from "../../core/text/xml.ts";
 import css from "./page.css" with { type: "text" };
 import { type Trace, traceLines } from "./trace.ts";
@@ -47,11 +48,8 @@ export async function reportPage(
   });
 }
 
-/** Escapes all but ASCII in JSON. One other character doubles the memory of the whole text. */
-function asciiJson(json: string): string {
-  const escape = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  return json.replaceAll(/[\u0080-\uffff]/g, escape);
-}
+/** Escapes all but ASCII in JSON. One character above U+00FF doubles a whole string's memory. */
+const asciiJson = (json: string): string => json.replaceAll(/[\u0080-\uffff]/g, unicodeEscape);
 
 export interface PageParts {
   readonly title: string;

@@ -1,6 +1,7 @@
 // What the page shows, as the part of its address from `#` on.
 
 import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
+import { unicodeEscape } from "../../core/text/escape.ts";
 
 const views = ["health", "entities", "failing", "messages"] as const;
 const texts = [
@@ -37,11 +38,7 @@ export function conditionsIn({ where = {}, conditions = [] }: Place): TextCondit
 }
 
 /** A URL cannot hold half of a surrogate pair, but a key can. */
-const escapeText = (text: string): string =>
-  text.replace(
-    /\p{Cs}|\\(?=u)/gu,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+const escapeText = (text: string): string => text.replace(/\p{Cs}|\\(?=u)/gu, unicodeEscape);
 
 const unescapeText = (text: string): string =>
   text.replace(/\\u([\da-f]{4})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
