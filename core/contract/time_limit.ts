@@ -18,6 +18,8 @@ export interface LimitedCall {
   readonly values?: readonly unknown[];
   /** A 32-bit number that all runs for one request share, or for work until it fails. */
   readonly id?: number | undefined;
+  /** Set if a client waits for the call and will not retry it. It then fails where others are deferred. */
+  readonly isSentOnce?: boolean;
   /** Set for the query of a list. All lists with the same query share an `id`. */
   readonly isListed?: boolean;
   /** The running agent. Each takeover makes a new one. */
@@ -35,6 +37,8 @@ export interface TimeLimit {
    * @throws {Interruption} if `act` is skipped, or takes too long. No `catch` or `finally` inside it has run then.
    */
   run<T>(call: LimitedCall, act: () => T, maySkip?: boolean): T;
+  /** Called when an instance of the agent starts, as at a takeover. Its first call may come much later. */
+  noteStart?(instance: object): void;
 }
 
 /** Finds time limits. Built-in agents have none. */
@@ -47,7 +51,7 @@ export interface TimeLimits {
 /** A call was ended from outside, or was not made since it would not have returned. */
 export class Interruption extends Error {
   override readonly name = "Interruption";
-  /** Whether the code is to blame. Otherwise no caller is told of a failure, and the call may be made again. */
+  /** Whether the call has failed. Otherwise it is deferred: no caller is told, and the call may be made again. */
   readonly isFinal: boolean;
   /** Whether any of the code has run. */
   readonly hasRun: boolean;

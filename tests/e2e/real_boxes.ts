@@ -1,7 +1,7 @@
 // The fixture for real box processes: a temporary folder, free addresses, and the boxes and commands that run there.
 // Disposing of it kills them all. Tests, soaks and benchmarks extend it with their own agents and clients.
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, AssertionError } from "@std/assert";
 import { join, resolve } from "@std/path";
 import { dataFolder } from "../../admin/folders.ts";
 import { storePattern } from "../../box/store/folder.ts";
@@ -83,8 +83,9 @@ export class RealBoxes implements AsyncDisposable {
   async fine(...args: string[]): Promise<string> {
     const running = this.run(...args);
     const { code } = await Promise.race([running.end(), this.crash]);
-    assertEquals(code, 0, `ovid ${args[0]} has failed:\n${running.stdout}${running.stderr}`);
-    return running.stdout;
+    if (code === 0) return running.stdout;
+    const failure = `ovid ${args[0]} has ended with ${code}:\n${running.stdout}${running.stderr}`;
+    throw new AssertionError(failure, { cause: this.lastLines() });
   }
 
   /** Starts a box, and does not wait for it. */

@@ -98,8 +98,6 @@ interface Limited extends TimeLimit {
   readonly boxes: Set<BoxId>;
   /** The watchdog's numbers for the agent's calls, by kind, name and limit. */
   readonly subjects: Map<string, Map<string, Map<number, number>>>;
-  /** For each of its instances, the boxes that have been silent since before its first call, and since when. */
-  readonly silences: WeakMap<object, (readonly [BoxId, number])[]>;
 }
 
 /** @internal */
@@ -119,6 +117,8 @@ export class Limiter implements TimeLimits {
   /** When this box has last learned of an overrun. Until then, no call reads the clock. */
   #overrunAt = -Infinity;
   readonly #heardAt = new Map<BoxId, number>();
+  /** For each instance of an agent, the peers that have sent no mail since its start. */
+  readonly #silences = new WeakMap<object, (readonly [peer: BoxId, heardAt: number])[]>();
   readonly #links = new Map<BoxId, (envelope: Envelope) => void>();
   #isRunning = false;
   /** The duration of the latest interrupted call over its processor time, from 1 to {@linkcode slowdownMax}. */
@@ -145,7 +145,7 @@ export class Limiter implements TimeLimits {
         ms,
         boxes: new Set(),
         subjects: new Map(),
-        silences: new WeakMap(),
+        noteStart: (instance) => this.#silences.set(instance, [...this.#heardAt]),
         run: (call, act, maySkip = false) => this.#run(limited, call, act, maySkip),
       };
       this.#agents.set(agent, limited);
@@ -326,18 +326,16 @@ export class Limiter implements TimeLimits {
   }
 
   /** Whether the box that ran the agent before may still be blocked by one of its calls. */
-  #awaitsReport({ boxes, ms, silences }: Limited, { instance }: LimitedCall): boolean {
+  #awaitsReport({ boxes, ms }: Limited, { instance }: LimitedCall): boolean {
     if (instance === undefined) return false;
-    let silent = silences.get(instance);
-    if (silent?.length === 0) return false;
+    const candidates = this.#silences.get(instance);
+    if (candidates?.length === 0) return false;
     const now = this.#runtime.now();
-    silent ??= [...this.#heardAt].filter(([box, at]) =>
-      boxes.has(box) && now - at >= silenceMs.least
+    const silent = (candidates ?? [...this.#heardAt]).filter(([box, at]) =>
+      boxes.has(box) && this.#heardAt.get(box) === at &&
+      now - at >= silenceMs.least && now - at < ms + silenceMs.grace
     );
-    silent = silent.filter(([box, at]) =>
-      this.#heardAt.get(box) === at && now - at < ms + silenceMs.grace
-    );
-    silences.set(instance, silent);
+    this.#silences.set(instance, silent);
     return silent.length > 0;
   }
 }
@@ -360,9 +358,12 @@ function briefMsOf({ message, values, key, instance, isPure }: LimitedCall): num
 
 const silentPeer = `it took over ${briefMs} ms while the former leader was silent`;
 
+/** Ends a call through no fault of its code. If its client will not retry, the call fails. */
 function deferral({ agent, call }: Attempt, why: string, hasRun: boolean): Interruption {
-  const text = `Deferred ${
-    describeCall(agent, call)
-  }: ${why}. It has had no effect, and can run again`;
-  return new Interruption(text, { isFinal: false, hasRun });
+  const { isSentOnce = false } = call;
+  const what = `${describeCall(agent, call)}: ${why}`;
+  const text = isSentOnce
+    ? `Dropped ${what}. Send it again`
+    : `Deferred ${what}. It has had no effect, and can run again`;
+  return new Interruption(text, { isFinal: isSentOnce, hasRun });
 }

@@ -184,6 +184,27 @@ Deno.test("Limiter defers nothing after a peer's process has ended", () => {
   assertEquals(ask(900), ["done", 900]);
 });
 
+Deno.test("Limiter waits only for a peer that has been silent since the takeover", () => {
+  const ends = [false, true].map((isHeardSince) => {
+    const { ask, time, limiter, instance } = newBox();
+    limiter.receive(a, beat);
+    time.now += 150;
+    limiter.ofAgent("it").noteStart(instance);
+    if (isHeardSince) limiter.receive(a, beat);
+    time.now += 150;
+    return ask(900);
+  });
+  assertEquals(ends, [["deferred", briefMs], ["done", 900]]);
+});
+
+Deno.test("Limiter fails a call that is sent once, and does not suspect it afterwards", () => {
+  const { run, limiter, instance } = newSuccessor();
+  const call = { kind: "message", name: "m", message: { type: "m" }, instance, isSentOnce: true };
+  assertEquals([run(900, call), run(900, call)], [["failed", briefMs], ["failed", 0]]);
+  limiter.receive(a, beat);
+  assertEquals(run(900, call), ["done", 900]);
+});
+
 Deno.test("Limiter excuses a call once whose process was suspended", () => {
   const { ask, time } = newBox();
   ask(Infinity, "other");

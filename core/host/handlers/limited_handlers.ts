@@ -31,7 +31,8 @@ const limitOf = (step: Step): TimeLimit | undefined => timeLimits()?.ofAgent(ste
 
 /**
  * Puts a message handler under the time limit. If the limit defers the call, the message is
- * dropped, and it is up to the sender to retry.
+ * dropped, and it is up to the sender to retry. Clients retry only a message with a tag or an `id`,
+ * so they get a failure for any other.
  */
 export function limitedMail(
   step: Step,
@@ -49,7 +50,9 @@ export function limitedMail(
   const at = isList && sent[1];
   const isTagged = typeof number === "number" && typeof at === "number";
   const id = isTagged ? Math.imul(number, spread) ^ at : undefined;
-  const call = { kind: "message", name: message.type, key, message, id, instance };
+  const isPlainOfClient = !isTagged && step.isClient(from);
+  const isSentOnce = isPlainOfClient && typeof message.id !== "number";
+  const call = { kind: "message", name: message.type, key, message, id, instance, isSentOnce };
   const asked = message[answerField];
   if (typeof asked === "number") {
     return limitedWork(step, limit, handler, {
@@ -60,8 +63,10 @@ export function limitedMail(
     });
   }
   return limited(limit, call, handler, (error) => {
+    if (!error.isFinal) return;
+    if (isPlainOfClient) return step.sendUnchecked(from, failureTo({ id: step.asked }, error));
     const tag = requestTagOf(message);
-    if (!error.isFinal || tag === undefined || answerRepetition(step, message)) return;
+    if (tag === undefined || answerRepetition(step, message)) return;
     step.sendUnchecked(from, failureTo({ number: tag[0], shard: optionsOf(tag)?.shard }, error));
   });
 }
@@ -93,6 +98,11 @@ export function limitedEvent(step: Step, handler: Handler, event: DeviceEvent): 
   return event.device === "activity"
     ? limitedWork(step, limit, handler, { id: event.event.id, outcome: event.event })
     : limited(limit, { kind: "device", name: event.device }, handler);
+}
+
+/** Tells an agent's time limit that the agent starts. */
+export function noteStart(step: Step): void {
+  limitOf(step)?.noteStart?.(step.instance);
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   limitedHook,
   limitedMail,
   limitedTimer,
+  noteStart,
 } from "../handlers/limited_handlers.ts";
 import { isRefusal, takeFault, takeRefusal } from "../handlers/faults.ts";
 import type { AgentInstance } from "../handlers/instance.ts";
@@ -180,6 +181,7 @@ export class Dispatcher {
     instance.status = "running";
     const note = (event: string, detail: Json) => this.#effects.note(context.self, event, detail);
     instance.start(note);
+    noteStart(context);
     if (fieldWithNaN !== undefined) {
       note("state.nan", `its durable state has NaN in ${fieldWithNaN}`);
     }
