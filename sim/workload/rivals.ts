@@ -3,6 +3,7 @@
 // A wait for an agent on the same box takes no time at all. On a real box, a request still gets into it in two ways: it is
 // in one batch with the input that begins the wait, or the budget ends before the local mail is delivered.
 
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
 import type { Step } from "../../core/host/step.ts";
 import { placesOf } from "../world/workflow_runs.ts";
@@ -92,9 +93,12 @@ export class Rivals {
     const { world, random } = this.#stage;
     this.#isSlow = this.#isNextSlow;
     this.#isNextSlow &&= random() < 0.5;
-    if (!this.#targets.has(step.self)) return;
+    const isTarget = this.#targets.has(step.self);
+    // Clients also reach a workflow that they never ask, through the entities that its runs name.
+    if (!isTarget && !isWorkflow(step.instance.definition)) return;
     const aim = { agent: step.self, key: step.scope?.key };
     for (const use of uses) this.#followAlarm(aim, use, step);
+    if (!isTarget) return;
     const calls = (methods: readonly unknown[]) =>
       uses.some(({ method }) => methods.includes(method));
     if (calls(sendingMethods) && random() < shares.sender) {

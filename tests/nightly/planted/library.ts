@@ -14,6 +14,7 @@ export const libraryBugs = {
   "a lost book is released again when it returns": /loans are counted/,
   "a pickup leaves its alarm": /loans are counted/,
   "all loans of a book share one run": /still overdue/,
+  // Only about one seed in 200 finds this race, since the agents share a box.
   "a book is lost just after its return": /lost without a borrower/,
 };
 
