@@ -3,100 +3,25 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { agentId } from "../../core/id.ts";
 import { validate } from "../../core/schema/schema.ts";
 import { type Rig, rig } from "../../sim/rig/rig.ts";
-import { ownedLease } from "./proposer.ts";
+import { ownedLease, pauseMsMax } from "./proposer.ts";
 import { leaseNode } from "./node.ts";
-import { pauseMsMax } from "./proposer.ts";
 import type { Ballot } from "./protocol.ts";
-import type { LeaseState } from "./state.ts";
-
-const times = { leaseMs: 100, maxLeaseMs: 110, renewMs: 40, roundMs: 20, retryMs: 5 };
-
-/** The node n1 of `count` nodes. It does not want the lease yet, and its acceptor already votes. */
-function nodeOf(count = 3, attrs: Parameters<typeof rig>[1] = {}): Rig {
-  const nodes = Array.from({ length: count }, (_, index) => `n${index + 1}`);
-  const node = rig(leaseNode, {
-    id: "n1",
-    attrs: { nodes, ...times, clockDriftPpm: 0, wants: false },
-    peers: [...nodes, "asker"],
-    ...attrs,
-  });
-  node.advance(times.maxLeaseMs);
-  return node;
-}
-
-function leaseOf(node: Rig): LeaseState {
-  return (node.state as unknown as { readonly lease: LeaseState }).lease;
-}
-
-/** The ballot of the node's current attempt. */
-function ballotOf(node: Rig): Ballot {
-  const ballot = leaseOf(node).proposer.attempt?.ballot;
-  assert(ballot !== undefined, "the node asks for the lease");
-  return ballot;
-}
-
-const open = (ballot: Ballot) => ({ type: "prepareResponse", ballot, answer: { kind: "open" } });
-const held = (ballot: Ballot, leftMs: number) => ({
-  type: "prepareResponse",
-  ballot,
-  answer: { kind: "held", leftMs, number: 0 },
-});
-const refused = (ballot: Ballot, number: number) => ({
-  type: "prepareResponse",
-  ballot,
-  answer: { kind: "refused", number },
-});
-const accepted = (ballot: Ballot, yes = true, number = 0) => ({
-  type: "proposeResponse",
-  ballot,
-  accepted: yes,
-  number,
-});
-const foreign = (number: number, life = 7): Ballot => ({ number, node: agentId("n2"), life });
-const prepare = (ballot: Ballot, leaseMs = 100): AnyMessage => ({
-  type: "prepareRequest",
-  ballot,
-  leaseMs,
-});
-const propose = (ballot: Ballot, leaseMs = 100): AnyMessage => ({
-  type: "proposeRequest",
-  ballot,
-  leaseMs,
-});
-
-function own(node: Rig): Ballot {
-  node.line("acquire");
-  const ballot = ballotOf(node);
-  node.deliver("n2", open(ballot));
-  node.deliver("n2", accepted(ballot));
-  return ballot;
-}
-
-function isOwner(node: Rig): boolean {
-  node.take();
-  node.line("owner");
-  return node.printed.at(-1) === "n1";
-}
-
-/** The acceptor's answers to n2. */
-function answers(node: Rig, ...messages: AnyMessage[]): unknown[] {
-  node.take();
-  for (const message of messages) node.deliver("n2", message);
-  return node.take().sent.filter(({ to }) => to === "n2").map(({ message }) =>
-    message.type === "prepareResponse"
-      ? Reflect.get(Object(message.answer), "kind")
-      : message.accepted
-  );
-}
-
-Deno.test("lease_node: an acceptor that has started is silent for one maximum lease", () => {
-  const node = nodeOf();
-  node.restart();
-  node.advance(times.maxLeaseMs - 1);
-  assertEquals(answers(node, prepare(foreign(1)), propose(foreign(1))), []);
-  node.advance(1);
-  assertEquals(answers(node, prepare(foreign(1)), propose(foreign(1))), ["open", true]);
-});
+import {
+  accepted,
+  ballotOf,
+  foreign,
+  held,
+  isOwner,
+  leaseOf,
+  nodeOf,
+  noted,
+  open,
+  own,
+  prepare,
+  propose,
+  refused,
+  times,
+} from "../../tests/rigs/lease_node.ts";
 
 Deno.test("lease_node: owns the lease once a majority is open and has accepted, counted from the asking", () => {
   const node = nodeOf();
@@ -386,59 +311,6 @@ Deno.test("lease_node: an owner whose box stops votes on until another owns the 
   assert(other.stopped, "it has nothing to wait for");
 });
 
-Deno.test("lease_node: an acceptor keeps its promise", () => {
-  const node = nodeOf();
-  assertEquals(answers(node, prepare(foreign(5)), prepare(foreign(4)), propose(foreign(4))), [
-    "open",
-    "refused",
-    false,
-  ]);
-  assertEquals(answers(node, propose(foreign(5)), prepare(foreign(6))), [true, "open"]);
-});
-
-Deno.test("lease_node: an acceptor that refuses says which number is too low", () => {
-  const node = nodeOf();
-  for (const message of [prepare(foreign(5)), prepare(foreign(4)), propose(foreign(4))]) {
-    node.deliver("n2", message);
-  }
-  const [, prepared, proposed] = node.sent.filter(({ to }) => to === "n2");
-  assertEquals(prepared?.message["answer"], { kind: "refused", number: 5 });
-  assertEquals(proposed?.message["number"], 5);
-});
-
-Deno.test("lease_node: an acceptor holds a lease against all others until it is over or released", () => {
-  const other: Ballot = { number: 9, node: agentId("n3"), life: 1 };
-  const node = nodeOf();
-  assertEquals(answers(node, propose(foreign(1))), [true]);
-  // Another life of the same node is another proposer.
-  assertEquals(answers(node, prepare(foreign(2, 8)), propose(foreign(2, 8))), ["held", false]);
-  node.deliver("n3", propose(other));
-  node.deliver("n3", { type: "released", ballot: other });
-  node.deliver("n2", { type: "released", ballot: foreign(2, 8) });
-  node.deliver("n3", { type: "released", ballot: foreign(1) });
-  assertEquals(leaseOf(node).acceptor.accepted?.ballot, foreign(1));
-  node.advance(99);
-  node.take();
-  node.deliver("n3", prepare(other));
-  const [answer] = node.take().sent;
-  assertEquals(answer?.message["answer"], { kind: "held", leftMs: 1, number: 1 });
-  assertEquals(answers(node, propose(foreign(2, 8))), [false]);
-  node.advance(1);
-  assertEquals(answers(node, propose(foreign(2, 8))), [true]);
-  node.deliver("n2", { type: "released", ballot: foreign(2, 8) });
-  assertEquals(leaseOf(node).acceptor.accepted, undefined);
-});
-
-Deno.test("lease_node: an acceptor takes no part in leases that are too long, or by strangers, or in another's name", () => {
-  const node = nodeOf();
-  assertEquals(answers(node, prepare(foreign(1), 111), propose(foreign(1), 111)), []);
-  assertEquals(answers(node, prepare(foreign(1), times.maxLeaseMs)), ["open"]);
-  node.take();
-  node.deliver("n3", prepare(foreign(1)));
-  node.deliver("asker", prepare({ number: 1, node: agentId("asker"), life: 1 }));
-  assertEquals(node.sent, []);
-});
-
 Deno.test("lease_node: each life has ballots of its own, and owns nothing of the one before", () => {
   const node = nodeOf();
   const before = own(node);
@@ -501,15 +373,6 @@ Deno.test("ownedLease() is over when either clock says so", () => {
 });
 
 /** The names of the node's notes since the last look. */
-const noted = (node: Rig) => node.take().notes.map(({ event }) => event);
-
-Deno.test("lease_node: an acceptor notes a new lease, but not its renewal", () => {
-  const node = nodeOf();
-  node.deliver("n2", propose(foreign(1)));
-  assertEquals(noted(node), ["lease.accepted"]);
-  node.deliver("n2", propose(foreign(2)));
-  assertEquals(noted(node), []);
-});
 
 Deno.test("lease_node: gives up as soon as a majority has rejected its proposal", () => {
   const node = nodeOf();
