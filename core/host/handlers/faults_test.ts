@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { bootPuppets, mail } from "../../../tests/rigs/hosts.ts";
+import { bootPuppets, go, mail, revive } from "../../../tests/rigs/hosts.ts";
 import { classifyFault, faultsMax } from "./faults.ts";
 
 Deno.test("takeFault() tells a client that its message has failed, and does not tell an agent", () => {
@@ -12,6 +12,21 @@ Deno.test("takeFault() tells a client that its message has failed, and does not 
     return host.step(0, [mail(from, "a", { type: "go" })]).sends.map(({ to }) => to);
   };
   assertEquals([toldOfFailure("guest"), toldOfFailure("b")], [["guest"], []]);
+});
+
+Deno.test("restartFromDisk() stops an agent until it is rebuilt, however often that happens", () => {
+  const lines = { a: { type: "puppet" }, b: { type: "puppet", box: "127.0.0.1:5001" } };
+  let runs = 0;
+  const host = bootPuppets(lines, { go: () => void runs++ });
+  for (let count = 0; count <= faultsMax; count++) {
+    const { faults } = host.restart(0, "a", new Error("its store is salvaged"));
+    assertEquals(faults.map(({ then }) => then), ["rebuild"]);
+    host.step(0, [go()]);
+    assertEquals(runs, count);
+    revive(host, 0, "a", undefined);
+    host.step(0, [go()]);
+    assertEquals(runs, count + 1);
+  }
 });
 
 Deno.test("classifyFault() stops an agent only for its own faults, and tells a sender that waits", () => {

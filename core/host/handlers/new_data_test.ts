@@ -26,3 +26,11 @@ Deno.test("the durable question of an agent that is not known yet waits for room
   disk.room = "enough";
   assertEquals([ask()[0].notes, whileFull], [["x", "y"], []]);
 });
+
+Deno.test("a late copy of a request that was refused for good is refused once there is room", () => {
+  const { agent, disk } = onFullDisk();
+  const ask = () => agent.request("bob", 1, { type: "act", key: "a", acts: ["note:y"] })[0];
+  assertEquals(ask().isFinal, true);
+  disk.room = "enough";
+  assertEquals([ask().code, agent.notesOf("a")], ["diskFull", ["x"]]);
+});

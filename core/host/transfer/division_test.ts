@@ -376,3 +376,13 @@ slow.test("joined sessions do not end their generation at once, unless they are 
   const { older, latest } = sessionsOf([heavy("a", 0.6, copies), heavy("b", 0.6)]);
   assertEquals([[...older.keys()], latest[2]], [["a", "b"], 80]);
 });
+
+Deno.test("joined work has its alarms first, and then its questions by their numbers", () => {
+  const origin = { entity: "k" };
+  const shares = [0, 1].map(() => storedWith({ latest: [0, 0, 0] }));
+  shares[0]["ovid.ledger"].work.set("late", { kind: "question", number: 300, since: 1, origin });
+  shares[1]["ovid.ledger"].work.set("early", { kind: "question", number: 101, since: 9, origin })
+    .set("alarm", { kind: "alarm", since: 5, origin });
+  const { work } = joinShares(worker, shares, { from: 2, into: 1, shard: 0 })["ovid.ledger"];
+  assertEquals([...work.keys()], ["alarm", "early", "late"]);
+});
