@@ -63,11 +63,11 @@ export function limitedMail(
     });
   }
   return limited(limit, call, handler, (error) => {
-    if (!error.isFinal) return;
-    if (isPlainOfClient) return step.sendUnchecked(from, failureTo({ id: step.asked }, error));
     const tag = requestTagOf(message);
-    if (tag === undefined || answerRepetition(step, message)) return;
-    step.sendUnchecked(from, failureTo({ number: tag[0], shard: optionsOf(tag)?.shard }, error));
+    const isAwaited = tag !== undefined || isPlainOfClient;
+    if (!error.isFinal || !isAwaited || answerRepetition(step, message)) return;
+    const caller = { number: tag?.[0], shard: optionsOf(tag)?.shard, id: step.asked };
+    step.sendUnchecked(from, failureTo(caller, error));
   });
 }
 
