@@ -85,7 +85,7 @@ export class RealBoxes implements AsyncDisposable {
     const { code } = await Promise.race([running.end(), this.crash]);
     if (code === 0) return running.stdout;
     const failure = `ovid ${args[0]} has ended with ${code}:\n${running.stdout}${running.stderr}`;
-    throw new AssertionError(failure, { cause: this.lastLines() });
+    throw new AssertionError(failure, { cause: new Error(this.lastLines()) });
   }
 
   /** Starts a box, and does not wait for it. */
