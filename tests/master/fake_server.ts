@@ -59,12 +59,18 @@ async function* linesOf(connection: Deno.Conn): AsyncGenerator<string> {
   }
 }
 
+/** Talks until the master hangs up, and then exits without a word on standard error. */
+async function babble(connection: Deno.Conn): Promise<never> {
+  const text = "blah blah\n".repeat(1000) + "blah blah";
+  while (true) await say(connection, text).catch(() => Deno.exit(1));
+}
+
 async function serveMaster(connection: Deno.TcpConn): Promise<void> {
   for await (const line of linesOf(connection)) {
     const [verb] = line.split(" ");
     if (mode === "hang") continue;
     if (mode === "hang-up" && verb === "get") return connection.close();
-    while (mode === "babble") await say(connection, "blah blah\n".repeat(1000) + "blah blah");
+    if (mode === "babble") await babble(connection);
     if (mode === "late") await new Promise((resolve) => setTimeout(resolve, 3200));
     if (mode === "garbage") await say(connection, "what?");
     else if (verb === "alive") {
