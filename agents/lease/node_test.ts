@@ -372,8 +372,6 @@ Deno.test("ownedLease() is over when either clock says so", () => {
   assertEquals(isOwned(until, 0), false);
 });
 
-/** The names of the node's notes since the last look. */
-
 Deno.test("lease_node: gives up as soon as a majority has rejected its proposal", () => {
   const node = nodeOf();
   node.line("acquire");

@@ -96,4 +96,5 @@ export function answers(node: Rig, ...messages: AnyMessage[]): unknown[] {
   );
 }
 
+/** The names of the node's notes since the last look. */
 export const noted = (node: Rig) => node.take().notes.map(({ event }) => event);
