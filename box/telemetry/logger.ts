@@ -60,6 +60,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
   "entity.unindexed":
     "lists have its former fields, or name it as failed, until its state or the code changes",
   "workflow.stuck": "the run keeps its steps, and goes on once the code is mended",
+  "workflow.failed": "the run has ended. ovid entity shows its steps",
   "workflow.notice": "ovid entity shows the timeline of the run",
   "queue.old_format": "these activities wait until all boxes of the group run Ovid 0.2.0 or later",
   "queue.sorting":
@@ -106,6 +107,7 @@ const frequent: ReadonlySet<string> = new Set([
   "store.damaged",
   "store.unavailable",
   "workflow.stuck",
+  "workflow.failed",
   "workflow.notice",
   "queue.no_value",
   "activity.unfit",

@@ -9,3 +9,6 @@ export const isWorkflow = (
 /** Whether a message ends or rewinds a run. An operator may send those whatever `fromClients` says, since a run may be stuck. */
 export const isRepair = (definition: Parameters<typeof isWorkflow>[0], type: string): boolean =>
   isWorkflow(definition) && (type === "cancel" || type === "workflow.rewind");
+
+/** The note of a run that has ended as `failed`. It has `key` and `error`. */
+export const failedRunNote = "workflow.failed";

@@ -1,5 +1,6 @@
 // Carries out what the code of a run wants, through the context that any agent has.
 
+import { failedRunNote } from "../contract/is_workflow.ts";
 import type { Json } from "../data/data.ts";
 import { digestOf } from "../data/digest.ts";
 import { jsonLength } from "../data/lengths.ts";
@@ -138,6 +139,7 @@ export class Runner {
     if (progress !== undefined && !hasRoom) report(run, ctx, [notices.progressDropped()]);
     const kept = { ...keptMs < Infinity && { keptMs }, ...hasRoom && { progress } };
     ctx.append(["ended", nowOf(ctx), { ...ending, ...kept }]);
+    if (ending.status === "failed") ctx.note(failedRunNote, { key: ctx.key, error: ending.error });
     this.#answerWaiting(run, ctx);
   }
 
