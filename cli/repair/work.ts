@@ -6,6 +6,7 @@ import { copyJson, type Json } from "../../core/data/data.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import {
+  type ActivityHold,
   type Inspections,
   type WorkAction,
   workActions,
@@ -31,7 +32,7 @@ import {
   pagingFlags,
   readPaging,
 } from "./inspector.ts";
-import { tableOfWork } from "./work_text.ts";
+import { describeHold, tableOfWork, toEndHold } from "./work_text.ts";
 import { nameWork } from "../operate/pending.ts";
 import { userInfo } from "node:os";
 
@@ -59,10 +60,14 @@ It also lists the requests that nothing can answer: resolve answers one with JSO
 An activity without onResult that has given up can be retried, or dismissed with cancel.
 With --failing NAME in place of ID, it acts on all work of that name which fails. It then skips failures that a handler
 got, and neither cancels nor resolves what has its result already.
+hold --all NAME holds all work of an activity, also new work, while running attempts finish. retry --all NAME ends
+that hold, and retries what has failed.
 It needs the right to control, and the box logs who took each action. Exit code 1 if there is no such work.`,
   operands: [2, 5],
+  alternatives: [["failing", "all"]],
   flags: {
     "--failing NAME": "List, or act on, all failing work of this name",
+    "--all NAME": "Hold all present and future work of this activity, or end that hold with retry",
     ...pagingFlags,
     ...inspectorFlags,
   },
@@ -77,13 +82,17 @@ It needs the right to control, and the box logs who took each action. Exit code 
   async run(call) {
     const [, , verb, id = ""] = call.operands;
     const name = call.value("failing");
+    const activity = call.value("all");
+    if (verb !== "hold" && verb !== "retry") refuseFlags(call, ["all"], "without hold or retry");
     const action = verb === undefined ? undefined : readAction(verb, call);
     await using inspector = await openInspector(call, `${verb ?? "list"} the work of`);
     const { json, lines } = action === undefined
       ? await listFailing(inspector, call)
+      : activity !== undefined
+      ? await actOnActivity(inspector, action, activity)
       : name === undefined
       ? await actOnOne(inspector, action, id)
-      : await actOnAll(inspector, action, name);
+      : await actOnFailing(inspector, action, name);
     print(call.has("json") ? JSON.stringify(json) : lines.map(printable).join("\n"));
     return exitCodes.fine;
   },
@@ -100,10 +109,11 @@ function readAction(verb: string, call: Call): Action {
   refuseFlags(call, ["limit", "after"], `with ${action}: it is for lists`);
   const rest = call.operands.slice(3);
   const hasValue = action === "resolve";
-  if (rest.length !== Number(call.value("failing") === undefined) + Number(hasValue)) {
-    const forms = ["ID", "--failing NAME"].map((which) =>
-      `${action} ${which}${hasValue ? " JSON" : ""}`
-    );
+  const hasId = (call.value("failing") ?? call.value("all")) === undefined;
+  if (rest.length !== Number(hasId) + Number(hasValue)) {
+    const forms = ["ID", call.value("all") === undefined ? "--failing NAME" : "--all NAME"].map((
+      which,
+    ) => `${action} ${which}${hasValue ? " JSON" : ""}`);
     throw new UsageError(`Cannot ${action} with these operands, expected ${forms.join(", or ")}`);
   }
   // The user of a container may have no name.
@@ -122,14 +132,17 @@ function readValue(text: string): Json {
 
 async function listFailing({ agent, ask, lineOf }: Inspector, call: Call): Promise<Report> {
   const name = call.value("failing");
-  const { items, next } = await fillPage(
-    readPaging(call),
-    (page) => ask("ovid.failing", { ...page, ...name && { name } }),
-  );
-  const json = { work: items, next };
+  let holds: readonly ActivityHold[] = [];
+  const { items, next } = await fillPage(readPaging(call), async (paging) => {
+    const page = await ask("ovid.failing", { ...paging, ...name && { name } });
+    holds = page.holds ?? [];
+    return page;
+  });
+  const json = { work: items, next, ...holds.length > 0 && { holds } };
+  const held = holds.flatMap((hold) => [describeHold(hold), toEndHold(lineOf, hold.name), ""]);
   const [first] = items;
-  if (first === undefined) return { json, lines: [noneFails(agent, name)] };
-  const lines = [...tableOfWork(items), ""];
+  if (first === undefined) return { json, lines: [...held, noneFails(agent, name)] };
+  const lines = [...held, ...tableOfWork(items), ""];
   const open = items.find(({ status, canRetry }) => canRetry || status !== "givenUp");
   if (open === undefined) {
     lines.push(`To take one off the list: ${lineOf("work", ["cancel", first.id])}`);
@@ -170,6 +183,8 @@ async function actOnOne(
     ? `To fire it now: ${lineOf("work", ["resolve", id, "null"])}`
     : action === "hold"
     ? `To let it go on: ${lineOf("work", ["retry", id])}`
+    : action === "retry" && work.isActivityHeld
+    ? toEndHold(lineOf, work.name)
     : key === undefined
     ? toList
     : `To see the outcome: ${lineOf("entity", [key])}`;
@@ -180,14 +195,41 @@ async function actOnOne(
   return { json: { action, work }, lines: [done, next] };
 }
 
-async function actOnAll(
-  { agent, ask, lineOf }: Inspector,
+/** Begins or ends the hold on all work of an activity. */
+async function actOnActivity(inspector: Inspector, asked: Action, name: string): Promise<Report> {
+  const { agent, ask, lineOf } = inspector;
+  const { action } = asked;
+  const { wasHeld } = await ask("ovid.work", { ...asked, work: name, isAll: true });
+  if (wasHeld === undefined) {
+    throw new Error(`Cannot use --all: all boxes of ${agent} need Ovid 0.5.0 or later`);
+  }
+  const json = { action, name, wasHeld };
+  if (action === "hold") {
+    return { json, lines: [`${name}: held, including new work`, toEndHold(lineOf, name)] };
+  }
+  const { counts } = await actOnEach(inspector, asked, name);
+  const lines = [
+    `${name}: ${wasHeld ? "the hold has ended" : "new work was not held"}`,
+    summarize(action, name, counts),
+    `To list what fails: ${lineOf("work")}`,
+  ];
+  return { json: { ...json, ...counts }, lines };
+}
+
+type Counts = { readonly done: number; readonly skipped: number };
+
+const summarize = (action: WorkAction, name: string, { done, skipped }: Counts): string =>
+  `${name}: ${pastOf[action]} ${done}, skipped ${skipped}`;
+
+/** Acts on each piece of failing work with this name. */
+async function actOnEach(
+  { ask }: Inspector,
   asked: Action,
   name: string,
-): Promise<Report> {
-  const { action } = asked;
+): Promise<{ readonly counts: Counts; readonly isActivityHeld: boolean }> {
   const counts = { done: 0, skipped: 0 };
-  const summary = () => `${name}: ${pastOf[action]} ${counts.done}, skipped ${counts.skipped}`;
+  let isActivityHeld = false;
+  const summary = () => summarize(asked.action, name, counts);
   const progress = new Progress();
   const actOn = async ({ id, key }: WorkView) => {
     // The agent decides what to skip, since the work may have got its result after it was listed.
@@ -198,6 +240,7 @@ async function actOnAll(
       ...key !== undefined && { key },
     });
     counts[work === undefined || isSkipped ? "skipped" : "done"]++;
+    isActivityHeld ||= work?.isActivityHeld === true;
     progress.show(summary);
   };
   try {
@@ -215,11 +258,23 @@ async function actOnAll(
   } finally {
     progress.end();
   }
+  return { counts, isActivityHeld };
+}
+
+async function actOnFailing(inspector: Inspector, asked: Action, name: string): Promise<Report> {
+  const { agent, lineOf } = inspector;
+  const { action } = asked;
+  const { counts, isActivityHeld } = await actOnEach(inspector, asked, name);
   const toList = `To list what fails: ${lineOf("work")}`;
   if (counts.done + counts.skipped === 0) throw new Error(`${noneFails(agent, name)}\n${toList}`);
   const why = counts.skipped === 0 ? "" : " (ended, given up, or with a result already)";
-  const next = action === "hold"
+  const next = isActivityHeld
+    ? toEndHold(lineOf, name)
+    : action === "hold"
     ? `To let them go on: ${lineOf("work", ["retry"], ["--failing", name])}`
     : toList;
-  return { json: { action, name, ...counts }, lines: [summary() + why, next] };
+  return {
+    json: { action, name, ...counts },
+    lines: [summarize(action, name, counts) + why, next],
+  };
 }

@@ -1,9 +1,10 @@
 // Pending work, as the terminal shows it.
 
 import { inColumns } from "../../core/text/wording.ts";
-import type { WorkView } from "../../core/messages/inspection.ts";
+import type { ActivityHold, WorkView } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
 import { nameWork, shortError } from "../operate/pending.ts";
+import type { Inspector } from "./inspector.ts";
 
 const statusWords = {
   waiting: "waiting",
@@ -17,6 +18,12 @@ const statusWords = {
 export function timeOf(at: number): string {
   return new Date(at).toJSON()?.replace(/\.\d+Z$/, "Z") ?? `${at}`;
 }
+
+export const describeHold = ({ name, since, pending }: ActivityHold): string =>
+  `Activity ${name} has been held since ${timeOf(since)}, with ${pending} pending`;
+
+export const toEndHold = (lineOf: Inspector["lineOf"], name: string): string =>
+  `No attempt starts until you end the hold: ${lineOf("work", ["retry"], ["--all", name])}`;
 
 /** One row for each. */
 export function tableOfWork(all: readonly WorkView[]): string[] {

@@ -98,6 +98,8 @@ export interface Inspections {
     readonly value?: Json;
     /** Skips work that no longer fails or whose handler got its failure, and replaces no result. For actions on many. */
     readonly ifFailing?: boolean;
+    /** Set if `work` is the name of an activity: `hold` then holds its present and future work, until a `retry`. */
+    readonly isAll?: boolean;
     /** Who takes the action. The box of a client replaces it by what the client has proved. */
     readonly by?: string;
   };
@@ -115,10 +117,24 @@ export interface Results {
   };
   "ovid.entities": Page<EntitySummary> & { readonly sortable?: readonly string[] };
   "ovid.entity": EntityView;
-  "ovid.failing": Page<WorkView>;
+  "ovid.failing": Page<WorkView> & { readonly holds?: readonly ActivityHold[] };
   /** The work as it was before; missing if none has this id. */
-  "ovid.work": { readonly work?: WorkView; readonly isSkipped?: true };
+  "ovid.work": {
+    readonly work?: WorkView;
+    readonly isSkipped?: true;
+    /** With `isAll`: whether the activity was held before. Missing if a shard runs a release before 0.5.0. */
+    readonly wasHeld?: boolean;
+  };
 }
+
+/** An operator's hold on all work of an activity. */
+export type ActivityHold = {
+  readonly name: string;
+  /** The time of day at which the hold began. */
+  readonly since: number;
+  /** How many pieces of work it applies to. */
+  readonly pending: number;
+};
 
 export type Page<Item> = {
   readonly items: readonly Item[];
@@ -214,6 +230,8 @@ export type WorkView = {
   readonly status: "waiting" | "running" | "held" | "ending" | "givenUp";
   /** Set if it has given up, and can be retried because no handler got the failure. */
   readonly canRetry?: true;
+  /** Set if no attempt can start because of an {@linkcode ActivityHold}. */
+  readonly isActivityHeld?: true;
   /** How many attempts or handlers have failed, and the latest error. */
   readonly attempts: number;
   readonly error?: string;

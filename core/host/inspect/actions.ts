@@ -7,7 +7,13 @@ import type { Json } from "../../data/data.ts";
 import type { Inspections, Results, WorkAction } from "../../messages/inspection.ts";
 import { type Alarm, clearAlarm } from "../work/alarms.ts";
 import { askAnew } from "../work/durable_questions.ts";
-import type { Activity, DurableQuestion, KeptResult, Work } from "../records/ledger.ts";
+import {
+  type Activity,
+  type DurableQuestion,
+  isHold,
+  type KeptResult,
+  type Work,
+} from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import { readAnswer, readInput, readResult, validateWork } from "../work/stored_work.ts";
 import { endWork, findWork, releaseWork } from "../work/work.ts";
@@ -17,13 +23,14 @@ import { viewOfWork } from "./views.ts";
 import { hasOutcome } from "../work/unusable_result.ts";
 import { beginRetry, isUnhandled, retryOf } from "../work/given_up.ts";
 import { messageOf } from "../../error.ts";
+import { holdActivity, isActivityHeld, releaseActivity } from "../work/activity_holds.ts";
 
 export function actOnWork(
   step: Step,
   { action, work: id, value, ifFailing }: Inspections["ovid.work"],
 ): Results["ovid.work"] {
   const work = findWork(step, id);
-  if (work === undefined) return {};
+  if (work === undefined || isHold(work)) return {};
   if (ifFailing && isSkipped(step, action, work)) {
     return { work: viewOfWork(step, id, work), isSkipped: true };
   }
@@ -38,6 +45,23 @@ export function actOnWork(
   else releaseWork(step, id, work, resultOf(step, work, value));
   if (work.kind === "question") askAnew(step, work);
   return { work: before };
+}
+
+/** Holds or releases all work of an activity. Returns whether it was held before. */
+export function actOnActivity(step: Step, action: WorkAction, name: string): boolean {
+  if (action !== "hold" && action !== "retry") {
+    throw new Refusal("only hold and retry apply to all work of an activity");
+  }
+  const wasHeld = isActivityHeld(step, name);
+  const declared = Object.keys(step.instance.definition.activities ?? {});
+  // A deploy may have removed an activity that is still held.
+  if (!wasHeld && !declared.includes(name)) {
+    const known = declared.length > 0 ? `expected one of ${declared.join(", ")}` : "nor any other";
+    throw new Refusal(`it has no activity ${JSON.stringify(name.slice(0, 100))}, ${known}`);
+  }
+  if (action === "hold" && !wasHeld) holdActivity(step, name);
+  if (action === "retry" && wasHeld) releaseActivity(step, name);
+  return wasHeld;
 }
 
 /** Whether a bulk action on failing work (`ifFailing`) skips this work. */

@@ -5,6 +5,7 @@ import type { AnyMessage } from "../../contract/agent.ts";
 import { lengths } from "../../data/lengths.ts";
 import { formatCursor } from "../../messages/cursor.ts";
 import {
+  type ActivityHold,
   type EntitySummary,
   type Inspections,
   inspections,
@@ -19,7 +20,7 @@ import type { Filter } from "../../messages/list_query.ts";
 import { answerCaller, answerRepetition, failCaller, withDedup } from "../requests/requests.ts";
 import { dataOf, type Handler, type Step } from "../step.ts";
 import { recentIndexOf } from "../index/recent_index.ts";
-import { actOnWork } from "./actions.ts";
+import { actOnActivity, actOnWork } from "./actions.ts";
 import { countEntities } from "./counts.ts";
 import { judgeFilter, refuseFieldsAsOptions } from "./filter_check.ts";
 import { listEntities } from "./lists.ts";
@@ -28,6 +29,7 @@ import { Refusal } from "./refusal.ts";
 import { listFailing, viewOfEntity, viewOfValue } from "./views.ts";
 import { findWork } from "../work/work.ts";
 import { actOnRequest, findAbandoned } from "./abandoned_requests.ts";
+import { holdsIn, mergeHolds } from "../work/activity_holds.ts";
 
 type Question<Type extends InspectionType = InspectionType> = {
   [T in Type]: { readonly type: T } & Inspections[T];
@@ -42,7 +44,7 @@ export const takeInspection: Handler = (state, received, context) => {
   const step = context as Step;
   // A shard that does not have the work only forwards the action, and treats it as a query. A
   // stored answer would survive a resharding, after which this shard may have the work.
-  const isPassedOn = message.type === "ovid.work" &&
+  const isPassedOn = message.type === "ovid.work" && !message.isAll &&
     (findWork(step, message.work) ?? findAbandoned(step, message.work)) === undefined;
   if (isPassedOn && answerRepetition(step, message)) return;
   const isQuery = inspections[message.type] === "query" || isPassedOn;
@@ -67,7 +69,9 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
     throw new Refusal("only an operator may ask that, and no agent");
   }
   const relay = step.shard === undefined ? undefined : question[relayField] as Relay | undefined;
-  if (question.type === "ovid.work") return actionResult(step, question, relay);
+  if (question.type === "ovid.work") {
+    return (question.isAll ? holdResult : actionResult)(step, question, relay);
+  }
   if (question.type === "ovid.failing") return failingResult(step, question, relay);
   if (step.instance.definition.keyedBy === undefined) {
     throw new Refusal("the agent has no keyedBy, and so no entities");
@@ -116,10 +120,25 @@ function actionResult(step: Step, question: Question<"ovid.work">, relay?: Relay
   return result;
 }
 
+/** Every shard takes this action, and passes on whether any has had the hold. */
+function holdResult(step: Step, question: Question<"ovid.work">, relay?: Relay): object {
+  const { action, work: name, key, by = step.from } = question;
+  if (key !== undefined) throw new Refusal("an action on all work of an activity takes no key");
+  const wasHeld = actOnActivity(step, action, name);
+  const isFirst = relay === undefined || relay.shard === 0;
+  if (isFirst) step.note("work.action", { action, kind: "activity", name, id: "all", by });
+  // A shard of an earlier release takes no action, and passes nothing on.
+  const earlier = isFirst ? { wasHeld } : relay.found as { wasHeld: boolean } | undefined;
+  const found = earlier && { wasHeld: wasHeld || earlier.wasHeld };
+  return isLast(relay) ? found ?? {} : forward(question, relay, found);
+}
+
 function failingResult(step: Step, question: Question<"ovid.failing">, relay?: Relay): object {
-  const earlier = relay?.found as Found<WorkView> | undefined;
+  const earlier = relay?.found as Found<WorkView> & { holds?: ActivityHold[] } | undefined;
   const { found } = mergeFound(earlier, listFailing(step, question), question, (work) => work);
-  return isLast(relay) ? pageOf(found) : forward(question, relay, found);
+  const holds = mergeHolds([...earlier?.holds ?? [], ...holdsIn(step)]);
+  if (!isLast(relay)) return forward(question, relay, { ...found, holds });
+  return { ...pageOf(found), ...holds.length > 0 && { holds } };
 }
 
 function countResult(step: Step, question: Question<"ovid.count">, relay?: Relay): object {

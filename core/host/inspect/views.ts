@@ -38,6 +38,7 @@ import { seekIn } from "./seeks.ts";
 import { viewOfTimeline } from "./timeline.ts";
 import { abandonedIn } from "../work/abandoned.ts";
 import { viewOfRequest } from "./abandoned_requests.ts";
+import { isActivityHeld } from "../work/activity_holds.ts";
 
 /**
  * The limits of a view: the characters of one input, of the state with its timeline, and of all
@@ -63,6 +64,7 @@ export function viewOfWork(step: Step, id: string, work: Work): WorkView {
     ...key !== undefined && { key },
     status,
     ...work.retryOrigin && { canRetry: true },
+    ...isUnderHold(step, work) && { isActivityHeld: true },
     attempts: failures + throws,
     ...error !== undefined && { error },
     since,
@@ -97,7 +99,14 @@ function describeWait(step: Step, { name, queue, turn, at }: Activity): string |
 function statusOf(step: Step, id: string, work: Work): WorkView["status"] {
   if (work.isGivenUp) return "givenUp";
   if (isHeld(step, id, work)) return "held";
-  return work.result ? "ending" : step.attempts.has(id) ? "running" : "waiting";
+  if (work.result) return "ending";
+  return step.attempts.has(id) ? "running" : isUnderHold(step, work) ? "held" : "waiting";
+}
+
+/** Whether a hold on its activity keeps the next attempt of some work from starting. */
+function isUnderHold(step: Step, work: Work): boolean {
+  const mayStart = work.result === undefined || work.retryOrigin !== undefined;
+  return work.kind === "activity" && mayStart && isActivityHeld(step, work.name);
 }
 
 export function viewOfEntity(step: Step, key: string): EntityView {

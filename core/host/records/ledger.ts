@@ -263,8 +263,14 @@ export function workIn(ledger: Ledger | undefined): Iterable<Work> {
   // Bypass the Map's own `values`: a snapshot in progress intercepts it, and would then write all
   // entries at once.
   const all: IteratorObject<Work> = Map.prototype.values.call(ledger?.work ?? new Map());
-  return all.filter(({ isGivenUp }) => !isGivenUp);
+  return all.filter((work) => !work.isGivenUp && !isHold(work));
 }
+
+/** The name of the alarms that store holds on activities: see ../work/activity_holds.ts. */
+export const holdName = "ovid.hold";
+
+/** Whether an entry is a hold on an activity, which is no pending work and belongs to no entity. */
+export const isHold = (work: Work): boolean => work.kind === "alarm" && work.name === holdName;
 
 export function newLedger(): Ledger {
   return { answers: newAnswerTable(), work: new Map(), last: 0 };

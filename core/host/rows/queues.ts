@@ -32,6 +32,8 @@ export const postponedQueue = "activity postponed";
 
 export const heldQueue = "activity held";
 
+export const heldAlarmQueue = "alarm held";
+
 export const behindQueue = (name: string): string => `behind ${name}`;
 
 export const givenUpQueue = "given up";

@@ -4,6 +4,7 @@
 //
 // - Entities, their pending work and their idempotency keys go to the shard of the entity's key.
 // - Callers' sessions go to all shards, since a session does not say which entities it addressed.
+// - Holds on activities go to all shards too.
 //
 // Each replica of a shard joins the shares by itself, and again when it replays its log. So a
 // change to how shares are joined is a change of the stored format.
@@ -17,6 +18,7 @@ import { shardOf } from "../../grid/shard.ts";
 import { joinAnswers } from "./joined_answers.ts";
 import {
   formatLedgerRecord,
+  isHold,
   isLedgerRecord,
   type Ledger,
   ledgerOf,
@@ -80,7 +82,7 @@ export function* shareOf(
     older: yield* filtered(older, isMineByName),
     since,
   };
-  const work = yield* filtered(ledger.work, (_id, each) => isMine(entityOfWork(each)));
+  const work = yield* filtered(ledger.work, (_id, each) => isInShare(each, isMine));
   return storedOf(entities, { ...ledger, answers: { ...ledger.answers, keys }, work });
 }
 
@@ -99,7 +101,7 @@ export function concerns({ keyedBy }: Keyed, text: string, isMine: IsMine): bool
       const [, , work, number] = record;
       // Numbered work is applied whatever its key, since no shard may ever reuse its number. Other
       // shards' work is dropped when the shares are joined.
-      return number !== undefined || isMine(entityOfWork(work));
+      return number !== undefined || isInShare(work, isMine);
     }
     default:
       return true;
@@ -130,7 +132,7 @@ export function dividedRecord(
       return ifMine(entityOfKey(record[1]));
     case "begun": {
       const [, id, work] = record;
-      if (division.from === division.into) return text;
+      if (division.from === division.into || isHold(work)) return text;
       return ifMine(
         entityOfWork(work),
         formatLedgerRecord(["begun", id, dividedWork(work, ledger, division)]),
@@ -233,6 +235,9 @@ function entitiesIn(stored: unknown): Entities {
   assert(own instanceof Map, "an agent with keyedBy stores a Map");
   return own;
 }
+
+const isInShare = (work: Work, isMine: IsMine): boolean =>
+  isHold(work) || isMine(entityOfWork(work));
 
 function entityOfWork({ origin: { entity } }: Work): string {
   assert(entity !== undefined, "each handler of an agent with keyedBy acts for an entity");

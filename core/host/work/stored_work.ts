@@ -5,7 +5,13 @@ import type { AnyMessage } from "../../contract/agent.ts";
 import { copyJson } from "../../data/data.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { describeIssues, describeMismatch } from "../../schema/schema.ts";
-import type { Activity, DurableQuestion, KeptResult, Work } from "../records/ledger.ts";
+import {
+  type Activity,
+  type DurableQuestion,
+  isHold,
+  type KeptResult,
+  type Work,
+} from "../records/ledger.ts";
 import { activityInputFor, nullAsAbsent } from "../../schema/absent.ts";
 import { answerBodyFor, bodyFor } from "../../schema/fields/message.ts";
 import { parseBy, validateBy } from "../../schema/fields/unknown.ts";
@@ -80,7 +86,7 @@ export const nameOf = (work: Work): string =>
 export function validateWork(definition: AgentDefinition, work: Work): string | undefined {
   const { onTimer = {}, asks = {}, protocol } = definition;
   const name = nameOf(work);
-  if (work.isGivenUp) return undefined;
+  if (work.isGivenUp || isHold(work)) return undefined;
   switch (work.kind) {
     case "alarm":
       return Object.hasOwn(onTimer, name) ? undefined : `onTimer does not have ${name}`;
