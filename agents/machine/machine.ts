@@ -66,6 +66,8 @@ export interface JournalVersions<S, Op> {
   shared(state: S): Data;
   /** The stored format that the group has logged; 3 stands for the earlier ones too. It never falls. */
   format(state: S): number;
+  /** The stored format that this replica's code wants the group to have. */
+  readonly wantedFormat: number;
   /** Whether the log has raised the version of this very object, since it was read from a snapshot. */
   wasUpgraded?(state: S): boolean;
   /** Brings a state that was read from the disk to the version of the code, or throws. */

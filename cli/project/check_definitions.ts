@@ -5,6 +5,7 @@ import { agentOptions, unknownOptionsOf } from "../../core/config/agent_options.
 import { withOwners } from "../../core/config/check.ts";
 import { type Problem, Problems } from "../../core/config/problem.ts";
 import type { AgentShape } from "../../core/config/shape.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { perhaps, quote } from "../../core/text/wording.ts";
 import { rewindType } from "../../core/workflow/protocol.ts";
 import { exposedBy, isGateway } from "../../core/grid/gateway.ts";
@@ -13,7 +14,7 @@ import { printable } from "../../core/text/escape.ts";
 import type { Finding } from "../../core/config/field.ts";
 import { unusableNames } from "./check_names.ts";
 
-/** Warns of misspelt options, of unusable names, of schemas whose values cannot be sent, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
+/** Warns of misspelt options, of unusable names, of schemas whose values cannot be sent, of workflows without `recover`, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {
   const source = withOwners(written, draft);
   const problems = new Problems(source.file);
@@ -32,6 +33,7 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
       ...misspeltOptions(type, shape),
       ...unsendableParts(type, shape),
       ...unusableNames(type, shape),
+      ...missingRecover(type, shape),
     ];
     seen.add(type);
     if (exposed.has(id) && shape.unknownFields === undefined && exposedBy(shape).length > 0) {
@@ -70,6 +72,15 @@ function unsendableParts(type: string, shape: AgentShape): Finding[] {
     // A program that never sends an optional part works.
     ...!isOptional && { failsCheck: true },
   }));
+}
+
+function missingRecover(type: string, shape: AgentShape): Finding[] {
+  if (!isWorkflow(shape) || shape["~recover"] !== undefined) return [];
+  return [{
+    found: `is ${quote(type)}, a workflow that does not set recover`,
+    wanted: "recover: true in its definition, or false to keep it as it is",
+    hint: "without it, a minute's outage or an unexpected error makes a run fail for good",
+  }];
 }
 
 function misspeltOptions(type: string, shape: AgentShape): Finding[] {

@@ -259,6 +259,18 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~values"?: (run: object, key: string, id?: string) => RunValues;
+  /**
+   * For a workflow: its option `recover`.
+   *
+   * @internal
+   */
+  readonly "~recover"?: boolean;
+  /**
+   * Whether an entity is unlikely to be used again, so that it leaves the cache once its row is encoded.
+   *
+   * @internal
+   */
+  readonly "~isCold"?: (durable: unknown) => boolean;
   /** See {@linkcode Agent.activities}. */
   readonly activities?: ActivityDeclarations;
   /** See {@linkcode Agent.onResult}. */

@@ -19,6 +19,13 @@ export type TimelineEntry = {
 };
 
 /**
+ * The attempts of an activity or a durable question, of which at least one has failed.
+ *
+ * @internal
+ */
+export type Retries = { readonly attempts: number; readonly lastError: string };
+
+/**
  * The values of a workflow's run, by their ids: `input`, `progress`, `output`, and `3.input` or
  * `3.result` for entry 3 of its timeline. A value is undefined if it must be asked for by its id.
  *

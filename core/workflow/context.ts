@@ -4,6 +4,8 @@ import type { ActivityDeclarations } from "../contract/activity.ts";
 import type { AnyMessage, AskOptions, ContextOf, Protocol } from "../contract/agent.ts";
 import type { RunRecord } from "./run.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
+import type { AgentDefinition } from "../contract/definition.ts";
+import type { Retries } from "../contract/timeline.ts";
 import type { Rules } from "../contract/compatibility.ts";
 
 /** `step`: a sleep or a timeout. `resume`: a run is stuck, or had too much to do for one handler. */
@@ -39,9 +41,13 @@ export interface RunContext extends
   > {
   /** The newest stored format that all replicas of the agent can read. */
   readonly format: number;
-  readonly instance: { readonly rules: Rules };
+  readonly instance: {
+    readonly rules: Rules;
+    readonly definition: Pick<AgentDefinition, "~recover">;
+  };
   readonly tracing: TraceContext;
   append(record: RunRecord): void;
+  retriesOf(work: string | number): Retries | undefined;
   receivers(name: string): readonly string[];
   ask(name: string, question: AnyMessage, options: AskOptions): number;
   answer(message: AnyMessage, request?: string): void;

@@ -14,6 +14,7 @@ import { clientHandlers, parentHandlers, type RequestHandler, stepHandlers } fro
 import {
   asSent,
   childTypes,
+  deleteType,
   messageAsSent,
   ownProtocolOf,
   type WorkflowProtocol,
@@ -43,6 +44,7 @@ type RunState<O> = { status: RunStatus; output?: Returned<O>; error?: string };
  * export default defineWorkflow({
  *   type: "expense",
  *   strict: true,
+ *   recover: true,
  *   input: z.object({ cents: z.int() }),
  *   output: z.string(),
  *   activities: { pay: { input: z.object({ cents: z.int() }), output: z.string() } },
@@ -84,7 +86,9 @@ export function defineWorkflow<
 }
 
 function reportRuns(_state: object, { self }: { self: string }, pass: CompactionPass): void {
-  pass.keeps(`${self} keeps the input and results of each run, until retentionMs after its end`);
+  pass.keeps(
+    `${self} keeps the input and results of each run, until retentionMs after its end, or ${deleteType}`,
+  );
 }
 
 /** The definition of the agent, whose handlers get the state of one run. */
@@ -111,17 +115,24 @@ export function agentOf(workflow: Workflow): object {
     output,
     ...workflow.strict !== undefined && { strict: workflow.strict },
     ...workflow.unknownFields !== undefined && { unknownFields: workflow.unknownFields },
+    ...workflow.recover !== undefined && { "~recover": workflow.recover },
+    ...workflow.recover && { "~isCold": (run: Run) => run.keptHistory !== undefined },
     keyedBy: "key",
     protocol: { ...own, ...otherProtocolOf(workflow, own) },
     requests: { ...requests, ...toChildren },
     queries: { status },
-    fromClients: workflow.fromClients ?? Object.keys(on),
+    fromClients: workflow.fromClients ?? Object.keys(on).filter((type) => type !== deleteType),
     timers: runAlarms,
     requiredAlarms,
     ...Object.keys(asks).length > 0 && { asks },
     ...routes && { routes: [...new Set([...routes, ...Object.keys(children)])] },
-    ...activities &&
-      { activities: mapValues(activities, (each) => ({ ...each, output: asSent(each.output) })) },
+    ...activities && {
+      activities: mapValues(activities, (each) => ({
+        ...each,
+        ...workflow.recover && { attempts: each.attempts ?? Infinity },
+        output: asSent(each.output),
+      })),
+    },
     record: runRecord,
     durable: newRun,
     apply: applyToRun,

@@ -5,14 +5,14 @@ import type { AnyMessage } from "../contract/agent.ts";
 import type { CodeLines } from "../contract/timeline.ts";
 import type { Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
-import { assert, stackOf } from "../error.ts";
+import { assert, stackOf, unlessThrown } from "../error.ts";
 import { describeIssues } from "../schema/schema.ts";
 import { endingWith, failureOf } from "./ending.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
 import { type GeneratorObserver, watchGenerators } from "./generators.ts";
 import { Inbox } from "./inbox.ts";
 import { notices } from "./notices.ts";
-import { nothing, type Outcome } from "./outcome.ts";
+import { isDeliberate, nothing, type Outcome } from "./outcome.ts";
 import {
   type Beginning,
   type Closing,
@@ -70,6 +70,8 @@ export class Execution implements Steps, GeneratorObserver {
   #turns = 0;
   /** The step that has ended last. */
   #latest: number | undefined;
+  /** Whether a new event has made a task throw an error that `#isAccident`. */
+  #hasAccident = false;
 
   constructor(workflow: Workflow, run: Readonly<Run>, key: string, options: ReplayOptions = {}) {
     const { isTraced = false, wantedProgress, onStep } = options;
@@ -177,15 +179,11 @@ export class Execution implements Steps, GeneratorObserver {
    * @throws {StuckError} after which this execution is of no use.
    */
   catchUp(): Ending | undefined {
-    const { history, handled } = this.#run;
     const isFirst = this.#position === 0;
     try {
-      for (let event; (event = history[this.#position]) !== undefined; this.#position++) {
-        if (this.isOver) continue;
-        this.#state.isReplaying = this.#position < handled;
-        watchGenerators(this, this.#take.bind(this, event));
-      }
+      this.#takeEvents();
       if (isFirst) this.#requireRecordedSteps();
+      if (this.#hasAccident) this.#requireCaught();
       return this.#ending();
     } catch (cause) {
       throw cause instanceof StuckError ? cause : this.#stuckBy(cause);
@@ -198,6 +196,40 @@ export class Execution implements Steps, GeneratorObserver {
       this.catchUp();
     } catch (error) {
       return error as StuckError;
+    }
+  }
+
+  #takeEvents(): void {
+    const { history, handled } = this.#run;
+    for (let event; (event = history[this.#position]) !== undefined; this.#position++) {
+      if (this.isOver) continue;
+      this.#state.isReplaying = this.#position < handled;
+      watchGenerators(this, this.#take.bind(this, event));
+    }
+  }
+
+  /** Whether an error would make the run stuck by the rule of `recover`, if it escaped. */
+  #isAccident(error: unknown): boolean {
+    return this.#workflow.recover === true && !isDeliberate(error, this.#run.isCancelled === true);
+  }
+
+  /**
+   * An error in a task of `all` or `race` cancels the other tasks, and goes on only after their undo.
+   * No fix of the code could take that back. So a trial replay looks ahead, and if nothing would
+   * catch the error, the run is stuck before any of this is recorded.
+   */
+  #requireCaught(): void {
+    this.#hasAccident = false;
+    if (!this.#scheduler.awaitsUndo) return;
+    const trial = new Execution(this.#workflow, this.#run, this.#key);
+    trial.#takeEvents();
+    const scheduler = trial.#scheduler;
+    const skip = () => scheduler.skipUndo((error) => this.#isAccident(error));
+    // A `catch` may rely on what the skipped undo sets, so a bug in the trial proves nothing.
+    unlessThrown(() => watchGenerators(trial, skip));
+    const { outcome } = scheduler;
+    if (outcome?.ok === false && this.#isAccident(outcome.error)) {
+      throw this.#stuckBy(outcome.error);
     }
   }
 
@@ -346,6 +378,9 @@ export class Execution implements Steps, GeneratorObserver {
     if (this.#state.mistake !== undefined) throw this.#state.mistake;
     if (thrown instanceof StuckError) throw thrown;
     if (thrown !== undefined && isBug(thrown)) throw this.#stuckBy(thrown);
+    if (thrown !== undefined && !this.#state.isReplaying) {
+      this.#hasAccident ||= this.#isAccident(thrown);
+    }
     if (++this.#turns > turnsMax) {
       throw new RangeError("The workflow loops without waiting for a step");
     }
@@ -367,6 +402,7 @@ export class Execution implements Steps, GeneratorObserver {
     const { outcome } = this.#scheduler;
     if (!this.isOver) return undefined;
     if (outcome?.ok === false) {
+      if (this.#isAccident(outcome.error)) throw this.#stuckBy(outcome.error);
       return failureOf(outcome.error, outcome.isUndo && this.#run.isCancelled);
     }
     // Only now, since a task may be kept for later. After a restart, a task that waits may still hold some.

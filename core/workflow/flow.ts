@@ -194,7 +194,13 @@ type MethodOfPart = {
 type ProtocolIn<S> = S extends { readonly protocol: infer P extends Protocol } ? P : Nothing;
 
 /** @internal */
-export type OwnRequest = "start" | "result" | "status" | "cancel" | "workflow.rewind";
+export type OwnRequest =
+  | "start"
+  | "result"
+  | "status"
+  | "cancel"
+  | "workflow.rewind"
+  | "workflow.delete";
 
 /** The definition of a type of workflow. Give it to `defineWorkflow`, which infers every parameter. */
 export interface Workflow<
@@ -224,7 +230,7 @@ export interface Workflow<
   readonly activities?: Act | TypedQueues<Act>;
   /** For each signal the schema of its fields, without `key`. */
   readonly signals?: Sig;
-  /** The messages and signals that clients and gateways may send; default: all. An operator can always cancel and rewind. */
+  /** The messages and signals that clients and gateways may send; default: all but `workflow.delete`. An operator can send any. */
   readonly fromClients?: readonly (OwnRequest | NoInfer<keyof Sig & string>)[];
   /** The schemas of its questions, their answers, and its events. */
   readonly protocol?: P;
@@ -236,6 +242,12 @@ export interface Workflow<
   readonly children?: C;
   /** Selects the rules for a service, which drop unknown fields; default false. */
   readonly strict?: boolean;
+  /**
+   * Lets a run fail only on purpose; default false. The `attempts` of its activities default to `Infinity`. An error that
+   * escapes from `run` makes it stuck until the code is fixed, unless that is a `NonRetryableError`, a `StepFailedError`
+   * or a cancellation. An ended run keeps the values of its steps until `retentionMs`.
+   */
+  readonly recover?: boolean;
   /**
    * What becomes of fields that a schema does not name. `"drop"` drops them at every depth: from the input, signals,
    * results, questions, answers, events, the progress and the output. Default: `"drop"` with `strict`; otherwise

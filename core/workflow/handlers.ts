@@ -10,9 +10,10 @@ import { cancelChildren, noticesOfEnd } from "./children.ts";
 import { hasFormat4Rules, isFormat4, nowOf, type RunContext } from "./context.ts";
 import { failureOf } from "./ending.ts";
 import { CancelledError, type Workflow } from "./flow.ts";
-import { notices, report } from "./notices.ts";
-import { answerOf, childTypes, rewindType, signalFieldsOf } from "./protocol.ts";
-import { isOpen, type Parsed, type Run, runLimits, type Waiter } from "./run.ts";
+import { recordAttempts } from "./history.ts";
+import { notices, report, untakenSignals } from "./notices.ts";
+import { answerOf, childTypes, deleteType, rewindType, signalFieldsOf } from "./protocol.ts";
+import { isOpen, newRun, type Parsed, type Run, runLimits, type Waiter } from "./run.ts";
 import type { Runner } from "./runner.ts";
 import { parseOnce, type Source } from "./values.ts";
 
@@ -50,6 +51,15 @@ export function clientHandlers(
         ...problem && { error: `Cannot rewind the run: ${problem}` },
       });
     },
+    [deleteType]({ durable: run }, _, ctx) {
+      const problem = validateDeletion(run);
+      if (problem !== undefined) {
+        return ctx.answer({ ...answerOf(run), error: `Cannot delete the run: ${problem}` });
+      }
+      report(run, ctx, untakenSignals(run));
+      ctx.answer(answerOf(newRun()));
+      ctx.delete();
+    },
     ...mapValues(
       workflow.signals ?? {},
       (_, name): RequestHandler => ({ durable: run }, message, ctx) => {
@@ -86,6 +96,12 @@ export function parentHandlers(workflow: Workflow, runner: Runner): Record<strin
       answerAtEnd(run, ctx, "parents");
     },
   };
+}
+
+function validateDeletion(run: Run): string | undefined {
+  if (isOpen(run)) return 'it has not ended. Send it "cancel" first';
+  const { clients, parents } = run.waiting;
+  if (clients.length + parents.length > 0) return "it is still answering its callers. Try again";
 }
 
 function cancel(runner: Runner, run: Run, ctx: RunContext, isForced: boolean): void {
@@ -150,6 +166,7 @@ export function stepHandlers(
     const at = nowOf(ctx);
     const step = run.steps[number];
     if (step === undefined) return;
+    recordAttempts(run, ctx, number);
     if (!result.ok) {
       const cause: [Cause?] = result.cause === undefined || isFormat4(ctx) ? [] : [result.cause];
       return runner.add(run, ctx, ["failed", at, number, result.error, ...cause]);

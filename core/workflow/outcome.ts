@@ -1,5 +1,6 @@
 // How a task ends, and which outcome `all` or `race` gives if its tasks end in different ways.
 
+import { isNonRetryable } from "../contract/activity.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import { CancelledError, StepFailedError } from "./flow.ts";
@@ -27,6 +28,11 @@ export function wrapsCancellation(error: unknown): boolean {
   return error instanceof CancelledError || fieldsOf(error).cause instanceof CancelledError ||
     messageOf(error).includes(new CancelledError().message);
 }
+
+/** Whether an error may end a run with `recover`. Any other makes the run stuck. */
+export const isDeliberate = (error: unknown, isRunCancelled: boolean): boolean =>
+  isNonRetryable(error) || error instanceof StepFailedError || error instanceof CancelledError ||
+  (isRunCancelled && wrapsCancellation(error));
 
 /**
  * Chooses between the outcome of a join so far, and that of a task which the join has stopped. A failed undo prevails over

@@ -38,6 +38,9 @@ export const childTypes = {
 /** The request of rewind.ts. Its prefix keeps it apart from the signals of users. */
 export const rewindType = "workflow.rewind";
 
+/** The request that deletes an ended run. Clients may send it only if `fromClients` names it. */
+export const deleteType = "workflow.delete";
+
 /** @internal */
 type Keyed<Fields = unknown> = Schema<
   & { key: string }
@@ -59,6 +62,7 @@ export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol, G> 
     status: Keyed;
     cancel: Keyed<{ force?: boolean }>;
     "workflow.rewind": Keyed;
+    "workflow.delete": Keyed;
     run: Schema<{
       status: RunStatus;
       output?: Returned<O>;
@@ -73,7 +77,14 @@ export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol, G> 
 >;
 
 /** What clients can send to any workflow, beside its signals. */
-export const ownRequests: readonly string[] = ["start", "result", "status", "cancel", rewindType];
+export const ownRequests: readonly string[] = [
+  "start",
+  "result",
+  "status",
+  "cancel",
+  rewindType,
+  deleteType,
+];
 
 const statuses: readonly RunStatus[] = [
   "unknown",
@@ -300,6 +311,7 @@ export function ownProtocolOf(
       keeping({ force: anything }),
     ),
     [rewindType]: keyed(keeping({})),
+    [deleteType]: keyed(keeping({})),
     ...mapValues(signals, signalSchema),
     run: answerSchema(output, progress),
     // Its input may be that of a child, so only the run that reads it drops fields.

@@ -1,6 +1,7 @@
 // The durable state of one run of a workflow, and its records. `apply` never calls the workflow's code, so a run can be
 // stored, replicated and shown whatever that code does.
 
+import type { Retries } from "../contract/timeline.ts";
 import { copyJson, type DeepReadonly, type Json } from "../data/data.ts";
 import { jsonLength, valueBytesMax } from "../data/lengths.ts";
 import { assert, type Cause } from "../error.ts";
@@ -63,6 +64,10 @@ export type RunStep = {
   detail?: string;
   /** The index of the step in `setAside` that it stands for. */
   readonly reuses?: number;
+  /** The step's input, if history.ts has stored it. */
+  input?: Json;
+  /** The step's attempts, if history.ts has stored them. */
+  retries?: Retries;
   /** Missing while it waits. */
   end?: readonly [how: "done" | "failed" | "cancelled" | "timed out", at: number];
 };
@@ -107,6 +112,8 @@ export interface Run {
   beginning?: Beginning;
   /** In the order of their arrival, but the start is first. An ended run has none. */
   history: RunEvent[];
+  /** The history of a run that has ended with `recover`. Only operators read it. */
+  keptHistory?: RunEvent[];
   /** For how many events all that follows from them is recorded. */
   handled: number;
   /** In the order in which they began. */
@@ -145,7 +152,13 @@ export type RunRecord =
   | readonly [kind: "began", at: number, Beginning, taken: readonly (readonly [string, number])[]]
   | readonly [kind: "stepped", at: number, readonly RunStep[], readonly Closing[], isAll: boolean]
   | readonly [kind: "stuck", at: number, error: string, line?: string]
-  | readonly [kind: "ended", at: number, Ending & Pick<Run, "keptMs" | "progress">]
+  | readonly [
+    kind: "ended",
+    at: number,
+    Ending & Pick<Run, "keptMs" | "progress">,
+    keepsHistory?: true,
+  ]
+  | readonly [kind: "retried", step: number, Retries]
   | readonly [kind: "noticed", at: number, Notice, count: number]
   | readonly [kind: "rewound", at: number, Divergence]
   | readonly [kind: "kept", ms: number]
@@ -169,6 +182,7 @@ const recordKinds: readonly RunRecord[0][] = [
   "noticed",
   "rewound",
   "kept",
+  "retried",
 ];
 
 const isRunRecord = (value: unknown): value is RunRecord =>
@@ -213,6 +227,7 @@ export function applyToRun(run: Run, record: RunRecord): void {
     case "ended":
       setStatus(run, record[2].status, record[1]);
       run.steps.forEach(({ end }, step) => end ?? endStep(run, step, ["cancelled", record[1]]));
+      if (record[3]) run.keptHistory = run.history;
       forgetHistory(run);
       return void Object.assign(run, record[2]);
     case "waits":
@@ -226,6 +241,8 @@ export function applyToRun(run: Run, record: RunRecord): void {
       return setAside(run, record);
     case "kept":
       return void (run.keptMs = record[1]);
+    case "retried":
+      return void (stepOf(run, record[1]).retries = record[2]);
     default:
       return addEvent(run, record);
   }
@@ -337,9 +354,14 @@ function addEvent(run: Run, event: RunEvent): void {
   }
 }
 
-function endStep(run: Run, number: number, end: NonNullable<RunStep["end"]>): RunStep {
-  const step = run.steps[number];
+function stepOf({ steps }: Run, number: number): RunStep {
+  const step = steps[number];
   assert(step !== undefined, "a step is recorded before its end");
+  return step;
+}
+
+function endStep(run: Run, number: number, end: NonNullable<RunStep["end"]>): RunStep {
+  const step = stepOf(run, number);
   if (step.work) run.pending?.delete(step.work);
   if (run.pending?.size === 0) run.pending = null;
   if (step.work) step.work = null;

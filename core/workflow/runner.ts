@@ -10,6 +10,7 @@ import { cancelChildren } from "./children.ts";
 import { atOnce, hasFormat4Rules, isFormat4, nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
+import { keepsHistory } from "./history.ts";
 import { notices, report, untakenSignals } from "./notices.ts";
 import { fitsBeside } from "./progress.ts";
 import { answerOf, rewindType } from "./protocol.ts";
@@ -138,7 +139,8 @@ export class Runner {
     const hasRoom = progress !== undefined && fitsBeside(ending, progress);
     if (progress !== undefined && !hasRoom) report(run, ctx, [notices.progressDropped()]);
     const kept = { ...keptMs < Infinity && { keptMs }, ...hasRoom && { progress } };
-    ctx.append(["ended", nowOf(ctx), { ...ending, ...kept }]);
+    const ended = ["ended", nowOf(ctx), { ...ending, ...kept }] as const;
+    ctx.append(keepsHistory(ctx) ? [...ended, true] : ended);
     if (ending.status === "failed") ctx.note(failedRunNote, { key: ctx.key, error: ending.error });
     this.#answerWaiting(run, ctx);
   }

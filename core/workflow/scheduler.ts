@@ -89,6 +89,8 @@ export class Scheduler {
   readonly #steps: Steps;
   readonly #root: Fiber;
   readonly #waiting = new Map<number, Fiber>();
+  /** The joins that have failed and still wait for children, each with its parent. */
+  readonly #failing = new Map<Join, Fiber>();
   /** A queue in place of calls, so that no depth of tasks overflows the stack. */
   #ready: (readonly [Fiber, Outcome])[] = [];
   #isCancelled = false;
@@ -119,6 +121,24 @@ export class Scheduler {
       this.#ready = [];
       for (const [fiber, outcome] of ready) if (!this.#continue(fiber, outcome)) return;
     }
+  }
+
+  /**
+   * Gives each error that `isUrgent` to the parent of its task at once, although the siblings that
+   * it has stopped have not ended. This shows where the error would go, and leaves the scheduler
+   * unfit for anything else.
+   */
+  skipUndo(isUrgent: (error: unknown) => boolean): void {
+    for (const [{ outcome }, parent] of this.#failing) {
+      if (outcome?.ok !== false || !isUrgent(outcome.error)) continue;
+      this.#wake(parent, outcome);
+      this.run();
+    }
+  }
+
+  /** Whether an error waits for the end of the siblings of the task that has thrown it. */
+  get awaitsUndo(): boolean {
+    return this.#failing.size > 0;
   }
 
   #spawn(task: Task<unknown>, inherited: Stop | undefined, onEnd: Fiber["onEnd"]): Fiber {
@@ -221,7 +241,9 @@ export class Scheduler {
     const values: unknown[] = Array.from(tasks, () => undefined);
     const ended: (readonly [Fiber, Outcome])[] = [];
     const wakeAtEnd = () => {
+      if (join.outcome?.ok === false) this.#failing.set(join, parent);
       if (join.children.size > 0) return;
+      this.#failing.delete(join);
       for (const [child, outcome] of ended) {
         this.#account(parent, child, outcome, join.outcome ?? outcome);
       }

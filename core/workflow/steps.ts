@@ -6,6 +6,7 @@ import { messageOf } from "../error.ts";
 import { startOfChild } from "./children.ts";
 import { atOnce, nowOf, type RunContext } from "./context.ts";
 import { cannotBegin, type Execution } from "./execution.ts";
+import { inputToStore, recordAttempts } from "./history.ts";
 import { report } from "./notices.ts";
 import type { Closing, Run, RunStep, SetAside } from "./run.ts";
 import type { Command } from "./tasks.ts";
@@ -78,6 +79,8 @@ function beginStep(
   const { kind, name, digest, detail, body, route, ms } = command;
   const step: RunStep = { kind, name, digest, since: nowOf(ctx) };
   if (detail !== undefined) step.detail = detail;
+  const input = inputToStore(ctx, command);
+  if (input !== undefined) step.input = input;
   if (at === undefined || earlier?.event !== undefined) return step;
   if (kind === "run") step.work = ctx.run(name, body);
   else if (route !== undefined) {
@@ -92,9 +95,10 @@ function beginStep(
 }
 
 /** Stops the work of a step that still waits. A question cannot be taken back, and its answer is ignored. */
-export function stopStep({ steps }: Run, ctx: RunContext, number: number): void {
-  const step = steps[number];
+export function stopStep(run: Run, ctx: RunContext, number: number): void {
+  const step = run.steps[number];
   if (step === undefined || step.end !== undefined) return;
+  recordAttempts(run, ctx, number);
   if (typeof step.work === "string") ctx.cancel(step.work);
   if (step.dueAt !== undefined) ctx.clearAlarm("step", String(number + 1));
 }

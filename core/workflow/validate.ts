@@ -11,6 +11,7 @@ const parts: readonly (keyof Workflow)[] = [
   "version",
   "doc",
   "strict",
+  "recover",
   "unknownFields",
   "input",
   "output",
@@ -38,6 +39,9 @@ export function validateWorkflow(workflow: Workflow): string | undefined {
   if (!hasSchemas(workflow)) return "it needs the schemas input and output";
   if (workflow.progress !== undefined && !isSchema(workflow.progress)) {
     return "progress is not a schema";
+  }
+  if (![undefined, true, false].includes(workflow.recover)) {
+    return `recover is ${JSON.stringify(workflow.recover)}, expected true or false`;
   }
   if (typeof retentionMs !== "number" || !(retentionMs >= 0)) {
     return `retentionMs is ${retentionMs}, expected a number from 0`;

@@ -2,10 +2,11 @@
 
 import type { Json } from "../data/data.ts";
 import { roughLength } from "../data/lengths.ts";
-import { fieldsOf } from "../data/record.ts";
 import type { RunValues, TimelineEntry } from "../contract/timeline.ts";
+import { plural } from "../text/wording.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
+import { inputOf, withKeptHistory } from "./history.ts";
 import { isAtRefusedChild } from "./rewind.ts";
 import { isOpen, nameOfStep, type Run, type RunStep } from "./run.ts";
 import { StuckError } from "./stuck.ts";
@@ -33,8 +34,7 @@ export function timelineOf(run: Run): TimelineEntry[] {
 }
 
 function entryOf(step: RunStep): TimelineEntry {
-  const detail = step.detail ??
-    (step.reuses === undefined ? undefined : "it began before the rewind");
+  const detail = detailOf(step);
   return {
     name: nameOfStep(step),
     status: step.end?.[0] ?? "waiting",
@@ -43,6 +43,16 @@ function entryOf(step: RunStep): TimelineEntry {
     ...step.dueAt !== undefined && { dueAt: step.dueAt },
     ...detail !== undefined && { detail },
   };
+}
+
+function detailOf({ detail, retries, reuses }: RunStep): string | undefined {
+  if (retries === undefined) {
+    return detail ?? (reuses === undefined ? undefined : "it began before the rewind");
+  }
+  const { attempts, lastError } = retries;
+  const count = plural(attempts, "attempt");
+  if (detail === undefined || detail === lastError) return `${count}, last error: ${lastError}`;
+  return `${detail}; ${count}, earlier error: ${lastError}`;
 }
 
 function cancelOf({ isCancelled, status, since, history }: Run): TimelineEntry[] {
@@ -68,37 +78,45 @@ function endOf({ status, since, error, line }: Run): TimelineEntry[] {
 const overviewMax = { steps: 2000, length: 2_000_000 };
 
 /**
- * The values of a run and of its steps. Results are stored until the run ends or restarts. Inputs
- * are not stored, so a replay finds them, as far as the code still repeats the recorded steps.
+ * The values of a run and of its steps. Results are in its history. A replay finds the inputs that
+ * are not stored, as far as the code still repeats the recorded steps.
  *
  * @param wanted The id of the only value that the caller needs; undefined for an overview.
  */
-export function valuesOf(workflow: Workflow, run: Run, key: string, wanted?: string): RunValues {
+export function valuesOf(workflow: Workflow, stored: Run, key: string, wanted?: string): RunValues {
+  const run = withKeptHistory(stored);
   const values = new Map(storedValuesOf(run).filter(([, value]) => value !== undefined));
-  if (!isOpen(run) || values.has(wanted ?? "")) return values;
+  // An ended run is replayed no further than needed, since its code may have been stopped in a loop.
+  const last = isOpen(run)
+    ? Infinity
+    : run.steps.findLastIndex((step) => hasInput(step) && step.input === undefined);
+  if (last < 0 || run.history.length === 0 || values.has(wanted ?? "")) return values;
   let length = 0;
   let isStopped = wanted === undefined && roughLength(values.get("input")) > overviewMax.length;
   const execution = new Execution(workflow, run, key, {
-    onStep(step, { kind, body }) {
-      const input = kind === "child" ? fieldsOf(body).input : body;
-      if (input !== undefined) values.set(`${step + 1}.input`, input as Json);
+    onStep(step, command) {
+      const input = inputOf(command);
+      if (input !== undefined) values.set(`${step + 1}.input`, input);
       length += roughLength([input, values.get(`${step + 1}.result`)]);
       isStopped = wanted === undefined
         ? step >= overviewMax.steps || length > overviewMax.length
         : values.has(wanted);
-      if (isStopped) throw new StuckError("The replay has gone far enough");
+      if (isStopped || step === last) throw new StuckError("The replay has gone far enough");
     },
   });
   if (!isStopped) execution.findTrouble();
   if (isStopped) {
-    run.steps.forEach(({ kind }, step) => {
-      if (kind !== "sleep" && kind !== "signal") values.getOrInsert(`${step + 1}.input`, undefined);
+    run.steps.forEach((step, index) => {
+      if (hasInput(step)) values.getOrInsert(`${index + 1}.input`, undefined);
     });
-    return workflow.progress ? values.set("progress", undefined) : values;
   }
+  if (!isOpen(run)) return values;
+  if (isStopped) return workflow.progress ? values.set("progress", undefined) : values;
   const progress = execution.findProgress();
   return progress === undefined ? values : values.set("progress", progress);
 }
+
+const hasInput = ({ kind }: RunStep): boolean => kind !== "sleep" && kind !== "signal";
 
 function* storedValuesOf(run: Run): Generator<[id: string, value: Json | undefined]> {
   const { beginning, progress, output, history, steps, setAside = [] } = run;
@@ -107,11 +125,13 @@ function* storedValuesOf(run: Run): Generator<[id: string, value: Json | undefin
   // The oldest signal of a name has gone to the oldest step that waited for it (inbox.ts).
   const newestFirst = history.filter((event) => event[0] === "signal").reverse();
   const signals = Map.groupBy(newestFirst, ([, , name]) => name);
-  for (const [step, { kind, name, end }] of steps.entries()) {
+  for (const [step, { kind, name, end, input }] of steps.entries()) {
+    yield [`${step + 1}.input`, input];
     if (kind !== "signal" || end?.[0] !== "done") continue;
     yield [`${step + 1}.result`, signals.get(name)?.pop()?.[3]];
   }
-  for (const [index, { event }] of setAside.filter(({ isReused }) => !isReused).entries()) {
+  for (const [index, { step, event }] of setAside.filter(({ isReused }) => !isReused).entries()) {
+    yield [`${steps.length + index + 1}.input`, step.input];
     if (event?.[0] === "done") yield [`${steps.length + index + 1}.result`, event[3]];
   }
 }

@@ -46,7 +46,7 @@ export class FlowHost {
       ...fields,
       key,
       format: this.format,
-      instance: { rules: rulesOf({}) },
+      instance: { rules: rulesOf({}), definition: {} },
       wallNow: 1000,
       tracing: new TraceContext(undefined),
       random: () => ++this.#ids / 2 ** 48,

@@ -110,6 +110,12 @@ function groupFormat(step: Step): number {
   return step.machine.journal?.format(applicationOf(step).state) ?? newestFormat;
 }
 
+/** The format that this replica's code wants, if the group has yet to take it up. */
+function missingFormat(step: Step): number | undefined {
+  const wanted = step.machine.journal?.wantedFormat ?? 0;
+  return groupFormat(step) < wanted ? wanted : undefined;
+}
+
 /**
  * The step to stored format 4 that the group has yet to take, named as its flag in a member's
  * report. An agent with entities needs only `stores`, which includes the records of `newFormat`.
@@ -130,7 +136,8 @@ const awaitsLedger = (step: Step): boolean =>
 function formatOffer(step: Step): Report | undefined {
   const part = awaitsLedger(step) ? "stores" : missingOfFormat4(step);
   const offer = part && { [part]: true };
-  return groupFormat(step) < newestFormat ? { ...offer, format: newestFormat } : offer;
+  const format = missingFormat(step);
+  return format === undefined ? offer : { ...offer, format };
 }
 
 /** Thrown when a replica's disk has data that newer code has written. */
@@ -302,12 +309,12 @@ function handOverToFitter(step: Step): void {
 export function leadingOf(step: Step): Omit<GroupMessage<"leading">, "type"> {
   if (awaitsPreferred(step)) return { leads: false };
   const leading = leadingByStores(step);
-  if (!leading.leads || (groupFormat(step) >= newestFormat && !awaitsLedger(step))) return leading;
+  if (!leading.leads || (missingFormat(step) === undefined && !awaitsLedger(step))) return leading;
   const heard = recentCodes(step);
   const isNew = step.machine.journal?.agreed(applicationOf(step).state) === undefined &&
     groupFormat(step) !== 4;
   if (!isNew && heard.length < othersOf(step).length) return leading;
-  const format = Math.min(newestFormat, ...heard.map((code) => code.format ?? 0));
+  const format = Math.min(missingFormat(step) ?? 0, ...heard.map((code) => code.format ?? 0));
   // The ledger moves to a store only if the members report that they have one. Release 0.1.0 has no
   // store for a ledger, and neither has a box whose journal is supplied by a user's program.
   const stores = awaitsLedger(step) && Math.max(format, groupFormat(step)) >= 5 &&

@@ -51,12 +51,27 @@ Deno.test("a checkpoint of a later format is refused", () => {
 for (const consensus of ["vr", "paxos"]) {
   const replicas = [1, 2, 3].map((number) => `probe/${consensus === "vr" ? "r" : "p"}${number}of3`);
 
+  Deno.test(`${consensus}: format 6 begins once all members have recover, and stays`, () => {
+    const { grid, code, format } = open({ boxes, consensus }, { keyedBy: "key" });
+    const recovering = probeWith({ keyedBy: "key", "~recover": true });
+    const formats = [recovering, code].flatMap((next) =>
+      boxes.map((box) => {
+        const before = format();
+        grid.world.crash(box);
+        grid.start(box, next, 3000);
+        return before;
+      })
+    );
+    assertEquals([...formats, format()], [5, 5, 5, 6, 6, 6, 6]);
+    assertEquals([grid.noted("replicas.differ"), grid.world.failures], [[], []]);
+  });
+
   for (const [kind, more] of Object.entries({ plain: {}, keyed: { keyedBy: "key" } })) {
-    Deno.test(`${consensus}, ${kind}: a new group begins with the newest format`, () => {
+    Deno.test(`${consensus}, ${kind}: a new group begins with format 5`, () => {
       for (const down of [[], [boxes[2]]]) {
         const { grid, format } = open({ boxes, consensus }, more);
         for (const box of down) grid.world.crash(box);
-        assertEquals(format(), newestFormat);
+        assertEquals(format(), 5);
       }
     });
 
@@ -73,14 +88,10 @@ for (const consensus of ["vr", "paxos"]) {
       assertEquals(format(), 4, "a member that is down may still be old");
       grid.ofFormat4.clear();
       grid.start(boxes[last], code, 3000);
-      assertEquals(format(), newestFormat);
+      assertEquals(format(), 5);
       for (const box of boxes) grid.world.crash(box);
       for (const box of boxes.slice(1)) grid.start(box, code);
-      assertEquals([format(), grid.noted("replicas.differ"), grid.world.failures], [
-        newestFormat,
-        [],
-        [],
-      ]);
+      assertEquals([format(), grid.noted("replicas.differ"), grid.world.failures], [5, [], []]);
     });
   }
 }

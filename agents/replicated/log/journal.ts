@@ -18,6 +18,7 @@
 // 2. Replica A gets the new code before record 10, and B before record 20.
 // 3. After record 30, A has counted 21 and B 11.
 
+import { groupFormatFor } from "../../../core/contract/stored_format.ts";
 import { type Data, decodeData, encodeData, type Json } from "../../../core/data/data.ts";
 import { copiesOf, type DataReader, newDataReader, readOn } from "../../../core/data/reader.ts";
 import { keepShared } from "../../../core/data/sharing.ts";
@@ -222,6 +223,7 @@ function machineOf(rules: ExecutorRules, code: Code): AnyMachine {
       shared: ({ version, agreed = 1, backlog, durable }) =>
         version === agreed && backlog === undefined ? durable : undefined,
       format: formatOf,
+      wantedFormat: groupFormatFor(code.definition),
       wasUpgraded: (state) => code.raised.has(state),
       open: (state) => catchUp(state, code),
       position: positionOf,

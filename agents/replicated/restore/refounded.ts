@@ -31,7 +31,7 @@ import {
 import { openingOf } from "./cut_short.ts";
 import { DraftStores } from "./draft_stores.ts";
 import { attrsHolder, type Journal, layoutOf, positionOf } from "../log/journal.ts";
-import { newestFormat } from "../../../core/contract/stored_format.ts";
+import { groupFormatFor } from "../../../core/contract/stored_format.ts";
 
 /** An old replica whose data can seed a new group. Its store has all records of its log. */
 export interface Donor extends Pick<Survivor, "id" | "position" | "rank"> {
@@ -168,7 +168,11 @@ function donorOf(
   if (isLedgerAhead) {
     // The stored ledger reflects changes that the state lacks, so this donor is the last resort.
     if (until !== undefined) return undefined;
-    const numbered = { ...journal.numbered, format: newestFormat, ledger: data.position };
+    const numbered = {
+      ...journal.numbered,
+      format: assumedFormat(journal, data),
+      ledger: data.position,
+    };
     const rank = [-1, ...survivor.rank];
     return { ...survivor, rank, journal: { ...journal, numbered }, stores };
   }
@@ -192,10 +196,13 @@ function caughtUp(journal: Journal, data: KeyedData): Journal {
     version: hasData ? agreed : 0,
     ...agreed > 1 && { agreed },
     ...hasData && { adopted: true },
-    // Assume the newest format, since the lost log entries may have raised it.
-    numbered: { format: newestFormat, stored: { position, rest: "", isArriving } },
+    numbered: { format: assumedFormat(journal, data), stored: { position, rest: "", isArriving } },
   } as Journal;
 }
+
+/** The highest format to which the lost log entries may have raised the journal's. */
+const assumedFormat = ({ numbered }: Journal, { entities }: KeyedData): number =>
+  Math.max(numbered?.format ?? 0, groupFormatFor(entities.code.definition));
 
 export interface FoundingOptions extends Omit<OfflineOptions, "images"> {
   /** Gives a name to the store of a replica. */

@@ -51,6 +51,8 @@ import type { Acting } from "../options.ts";
 import type { SpaceLevel } from "../disk/free_space.ts";
 import { answerQuery, trackVolatile } from "./queries.ts";
 import { typeOf } from "../../grid/grid.ts";
+import type { Retries } from "../../contract/timeline.ts";
+import { retriesOf } from "../work/retries.ts";
 import { newestFormat } from "../../contract/stored_format.ts";
 import { askOptionsOf, refuseVolatile } from "../../definitions/strict.ts";
 import { checkEntity, checkStep } from "./step_checks.ts";
@@ -498,6 +500,10 @@ export class RecordingContext implements Step {
 
   get format(): number {
     return this.#effects.options.format?.() ?? newestFormat;
+  }
+
+  retriesOf(work: string | number): Retries | undefined {
+    return retriesOf(this, work);
   }
 
   isClient(agent: AgentId): boolean {

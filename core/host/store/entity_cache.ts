@@ -74,6 +74,8 @@ export class EntityCache {
    * Evicted entries that {@linkcode CacheObserver.mustKeep} holds on to. Disjoint from `#cached`.
    */
   readonly #pinned = new Map<string, Entry>();
+  /** The entries for the next {@linkcode trim} to evict, because their agent calls them cold. */
+  readonly #cold: Entry[] = [];
   /** The dirty entries for the next flush, resident or evicted. */
   #changed = new SortedMap<Entry>();
   /**
@@ -376,30 +378,36 @@ export class EntityCache {
     this.#length = 0;
   }
 
-  /** Evicts entities until the cache is within its limits. Call it only between handlers. */
+  /** Evicts cold entities, and then others until the cache is within its limits. Call it only between handlers. */
   trim(): void {
-    const { limits: { entities: entitiesMax }, rules } = this.#options;
+    const entitiesMax = this.#options.limits.entities;
     const cached = this.#cached;
     this.#lastUsed = undefined;
+    for (let entry; (entry = this.#cold.pop()) !== undefined;) {
+      if (cached.get(entry.key) === entry) this.#evict(entry);
+    }
     while (cached.size > entitiesMax || (this.#length > this.lengthMax && cached.size > 1)) {
       const entry = this.#clockHand?.next().value ??
         (this.#clockHand = cached.values()).next().value;
       assert(entry !== undefined, "a full cache has an entry");
-      cached.delete(entry.key);
       if (entry.isUsed) {
         entry.isUsed = false;
+        cached.delete(entry.key);
         cached.set(entry.key, entry);
-        continue;
-      }
-      this.#length -= entry.length;
-      assert(this.#length >= overhead * cached.size, "the cache's length covers its entries");
-      assert(!this.#pinned.has(entry.key), "a cached entity is not pinned");
-      if (this.#observer.mustKeep?.(entry.key, entry.state)) this.#pinned.set(entry.key, entry);
-      else if (rules.mayForget(this.#changed.get(entry.rowKey) !== undefined)) {
-        this.#changed.delete(entry.rowKey);
-      }
-      this.#observer.changed?.(entry.key);
+      } else this.#evict(entry);
     }
+  }
+
+  #evict(entry: Entry): void {
+    this.#cached.delete(entry.key);
+    this.#length -= entry.length;
+    assert(this.#length >= overhead * this.#cached.size, "the cache's length covers its entries");
+    assert(!this.#pinned.has(entry.key), "a cached entity is not pinned");
+    if (this.#observer.mustKeep?.(entry.key, entry.state)) this.#pinned.set(entry.key, entry);
+    else if (this.#options.rules.mayForget(this.#changed.get(entry.rowKey) !== undefined)) {
+      this.#changed.delete(entry.rowKey);
+    }
+    this.#observer.changed?.(entry.key);
   }
 
   /** Asserts the invariants that take a pass over all entries. */
@@ -565,6 +573,7 @@ export class EntityCache {
     assert(this.#imported >= 0, "each imported entity was counted");
     entry.isImported = false;
     entry.records = undefined;
+    if (entry.state && this.#code.definition["~isCold"]?.(entry.state)) this.#cold.push(entry);
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);

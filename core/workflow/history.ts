@@ -1,0 +1,42 @@
+// What a run with `recover` stores only for operators: the inputs and attempts of its steps, and
+// its history after its end. The run's code depends on none of it.
+
+import { historyFormat } from "../contract/stored_format.ts";
+import type { Json } from "../data/data.ts";
+import { isWithinBytes } from "../data/lengths.ts";
+import { fieldsOf } from "../data/record.ts";
+import type { RunContext } from "./context.ts";
+import type { Run } from "./run.ts";
+import type { Command } from "./tasks.ts";
+
+/**
+ * A step's input is stored up to this size, so that it can be read after the code has changed. A
+ * replay finds larger ones. Storing those could take quadratic space, as when each step gets the
+ * whole conversation so far.
+ */
+const storedInputBytesMax = 1024;
+
+export const keepsHistory = (ctx: RunContext): boolean =>
+  ctx.instance.definition["~recover"] === true && ctx.format >= historyFormat;
+
+/** A step's input as an operator sees it; undefined for a sleep or a signal. */
+export const inputOf = ({ kind, body }: Command): Json | undefined =>
+  (kind === "child" ? fieldsOf(body).input : body) as Json | undefined;
+
+export function inputToStore(ctx: RunContext, command: Command): Json | undefined {
+  const input = keepsHistory(ctx) ? inputOf(command) : undefined;
+  return input !== undefined && isWithinBytes(input, storedInputBytesMax) ? input : undefined;
+}
+
+/** Records the attempts of a step that is about to end, if any has failed. */
+export function recordAttempts({ steps }: Run, ctx: RunContext, step: number): void {
+  const work = keepsHistory(ctx) && steps[step]?.work;
+  const retries = work && ctx.retriesOf(work);
+  if (retries) ctx.append(["retried", step, retries]);
+}
+
+/** An ended run with its kept history in place for a replay. Any other run is returned as it is. */
+export function withKeptHistory(run: Run): Run {
+  const { keptHistory: history } = run;
+  return history === undefined ? run : { ...run, history, handled: history.length };
+}
