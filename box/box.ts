@@ -140,9 +140,10 @@ export class Box {
     this.#links = new LinksAwaited(box, grid, log, clock);
     const deliver = (envelope: Envelope) => this.#takeInput({ kind: "mail", envelope });
     const dropped = (text: string) => this.#logger.often(text);
+    const audit = (text: string) => log.info(text);
     const isUnsettled = () => options.stageDriver?.isUnsettled === true;
     const ofClients = { box, grid: whole, definitions, dropped, deliver, isUnsettled };
-    const clientTable = this.#clientTable = new ClientTable(ofClients);
+    const clientTable = this.#clientTable = new ClientTable({ ...ofClients, audit });
     this.#garbage = new Garbage(options.collector, seededRandom(deriveSeed(seed, "garbage")));
     const network: Network = {
       transport: this.#garbage.counting(options.transport ?? tcp),

@@ -13,7 +13,7 @@ const groups: Readonly<Record<string, Group>> = {
     box: ["Run the boxes of a grid, all of them or one", () => import("./box/box.ts")],
     send: [
       "Send a message to an agent of a running grid, and print the answer",
-      () => import("./operate/send.ts"),
+      () => import("./send/send.ts"),
     ],
     check: [
       "List every mistake in a grid file, or what it would run",

@@ -11,6 +11,7 @@ import { readJson } from "../core/data/json.ts";
 import { validateRequestJson } from "../core/data/lengths.ts";
 import { acknowledge, clientRetryMs, newSession } from "../core/messages/retry.ts";
 import type { Served } from "../core/contract/definition.ts";
+import { operatorHello } from "../core/messages/operator.ts";
 import { readServed } from "../core/messages/served.ts";
 import { shardOf } from "../core/grid/shard.ts";
 import {
@@ -169,7 +170,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       transport,
       clock,
       client: this.id,
-      hello: { follows: self },
+      hello: { follows: self, ...options.operator && operatorHello(options.operator) },
       wanted: agent,
       receive: ({ from, message }, through) => {
         if (from === self) this.#takeAnswer(message, through.place);

@@ -1,5 +1,6 @@
 // The options of an `AgentClient`, and of its calls.
 
+import type { Operator } from "../core/messages/operator.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 
@@ -22,6 +23,12 @@ export interface AgentClientOptions {
   readonly transport?: Transport;
   /** The source of time and timers, for tests; default real time. */
   readonly clock?: Clock;
+  /**
+   * Set by the commands of an operator.
+   *
+   * @internal
+   */
+  readonly operator?: Operator;
 }
 
 /** The options of one question. */

@@ -18,8 +18,11 @@ import {
 import { type Grid, isOn } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { isInspection, needsControl } from "../../core/messages/inspection.ts";
-import { exporterOf, groupOf, proxyOn, roleOf } from "../../core/grid/parts.ts";
-import { requestTagOf } from "../../core/contract/tags.ts";
+import { exporterOf, groupOf, proxyOn, roleOf, wholeType } from "../../core/grid/parts.ts";
+import { entityKeyOf } from "../../core/definitions/entities.ts";
+import { describeClosed, type Operator, operatorIn } from "../../core/messages/operator.ts";
+import { printable } from "../../core/text/escape.ts";
+import { requestIdentity, requestTagOf } from "../../core/contract/tags.ts";
 import {
   formatIdentity,
   type Proof,
@@ -32,13 +35,16 @@ import { RecentMap } from "../recent_map.ts";
 /** Receives the mail for a client. */
 export type Receive = (from: AgentId, message: AnyMessage) => void;
 
+type Definition = Partial<
+  Pick<AgentDefinition, "fromClients" | "protocol" | "requests" | "queries" | "keyedBy">
+>;
+
 export interface ClientTableOptions {
   readonly box: BoxId;
   readonly grid: Grid;
-  readonly definitions: ReadonlyMap<
-    string,
-    Partial<Pick<AgentDefinition, "fromClients" | "protocol" | "requests">>
-  >;
+  readonly definitions: ReadonlyMap<string, Definition>;
+  /** Logs what an operator has sent. */
+  readonly audit?: (text: string) => void;
   /** Says which mail was dropped, and why. */
   readonly dropped: (text: string) => void;
   /** Whether the grid is changing. A client may then hear of an agent a moment before this box has it, and asks again. */
@@ -56,18 +62,37 @@ interface Receiver {
 /** What a client has proved, and what it has said in its hello. */
 type Caller = Proof & { readonly hello?: unknown };
 
+interface Client {
+  readonly receive: Receive;
+  readonly proof: Caller;
+  readonly operator: Operator | undefined;
+}
+
 /** How many departed clients are remembered, at least. */
 const leftMax = 10_000;
 
 /** How much of the name that an operator claims is logged. */
 const claimLengthMax = 100;
 
+/** How much of a message's type and of an entity's key is logged. */
+const auditedLengthMax = 1000;
+
+/** How many logged requests are remembered, at least, so that their copies are not logged. */
+const auditedMax = 1000;
+
+/** Whether every client may send a message of this type. */
+function isOpen({ fromClients }: Definition, type: string): boolean {
+  if (fromClients === undefined || fromClients.includes(type)) return true;
+  return type === subscribeType && takesSubscribers({ fromClients });
+}
+
 export class ClientTable {
   #options: ClientTableOptions;
-  readonly #clients = new Map<AgentId, { readonly receive: Receive; readonly proof: Caller }>();
+  readonly #clients = new Map<AgentId, Client>();
   /** The clients that run inside this program. */
   readonly inProcess = new Set<AgentId>();
   readonly #left = new RecentMap<string, true>(leftMax);
+  readonly #audited = new RecentMap<string, true>(auditedMax);
   /** The agents of this box that clients have written to, by name. */
   readonly #agents = new Map<AgentId, Receiver>();
 
@@ -97,7 +122,7 @@ export class ClientTable {
     if (this.#isAgents(id) || this.#clients.has(id)) {
       return `its name ${JSON.stringify(id)} is taken`;
     }
-    this.#clients.set(id, { receive, proof });
+    this.#clients.set(id, { receive, proof, operator: operatorIn(proof.hello) });
     return undefined;
   }
 
@@ -144,15 +169,47 @@ export class ClientTable {
     if (!isWithinDepth(message, messageDepthMax)) {
       return this.#refuse(envelope, `it is nested deeper than ${messageDepthMax}`, "invalid");
     }
-    const why = isInspection(message.type)
-      ? this.#validateInspector(envelope, receiver)
-      : this.#validateSender(envelope, receiver);
+    if (isInspection(message.type)) return this.#hearInspection(envelope, receiver);
+    const definition = this.#options.definitions.get(receiver.type) ?? {};
+    const isOrdinary = this.#clients.get(from)?.operator === undefined &&
+      isOpen(definition, message.type);
+    const why = this.#validatePart(from, receiver) ??
+      (isOrdinary ? undefined : this.#validateOperatorMail(envelope, definition));
+    if (why !== undefined) return this.#refuse(envelope, why, "forbidden");
+    if (!isOrdinary) this.#audit(envelope, definition);
+    this.#options.deliver(envelope);
+  }
+
+  #hearInspection(envelope: Envelope, receiver: Receiver): void {
+    const { from, message } = envelope;
+    const why = this.#validateInspector(envelope, receiver);
     if (why !== undefined) return this.#refuse(envelope, why, "forbidden");
     if (message.type !== "ovid.work") return this.#options.deliver(envelope);
-    const { identity } = this.#proofOf(from);
-    const claim = (typeof message.by === "string" ? message.by : from).slice(0, claimLengthMax);
-    const by = identity === undefined ? `${claim} (claimed)` : formatIdentity(identity);
+    const by = this.#nameOf(from, message.by);
     this.#options.deliver({ ...envelope, message: { ...message, by } });
+  }
+
+  /** Who a client has proved to be, or else who it claims to be. */
+  #nameOf(client: AgentId, claim: unknown): string {
+    const { identity } = this.#proofOf(client);
+    if (identity !== undefined) return formatIdentity(identity);
+    return `${(typeof claim === "string" ? claim : client).slice(0, claimLengthMax)} (claimed)`;
+  }
+
+  /** Logs an operator's message without its values. */
+  #audit({ from, to, message }: Envelope, { keyedBy }: Definition): void {
+    const request = requestIdentity(from, message);
+    if (request !== undefined) {
+      if (this.#audited.get(request)) return;
+      this.#audited.set(request, true);
+    }
+    const detail = {
+      by: this.#nameOf(from, this.#clients.get(from)?.operator?.name),
+      agent: to,
+      type: message.type.slice(0, auditedLengthMax),
+      key: keyedBy && entityKeyOf(message[keyedBy])?.slice(0, auditedLengthMax),
+    };
+    this.#options.audit?.(`operator.send ${printable(JSON.stringify(detail))}`);
   }
 
   #refuse({ from, to, message }: Envelope, why: string, code: FailureCode): void {
@@ -171,30 +228,40 @@ export class ClientTable {
       const problem = validateOperator(proof);
       return problem && `the client needs the right to control, but ${problem}`;
     }
-    const isOpen = takesSubscribers(this.#options.definitions.get(receiver.type) ?? {});
-    return isOpen ? validateRight(proof, "write") : "the agent takes nothing from clients";
+    if (this.#clients.get(from)?.operator && validateOperator(proof) === undefined) {
+      return undefined;
+    }
+    return takesSubscribers(this.#options.definitions.get(receiver.type) ?? {})
+      ? validateRight(proof, "write")
+      : "the agent takes nothing from clients";
   }
 
   #proofOf(client: AgentId): Caller {
     return this.#clients.get(client)?.proof ?? { trusted: false };
   }
 
-  /** Why a client may not send any other message; undefined if it may. */
-  #validateSender({ from, message: { type } }: Envelope, receiver: Receiver): string | undefined {
-    if (receiver.isPart && validateOperator(this.#proofOf(from)) !== undefined) {
-      return "the client needs the right to control, or the secret of the grid";
-    }
-    const definition = this.#options.definitions.get(receiver.type);
-    const fromClients = definition?.fromClients;
-    if (fromClients === undefined || fromClients.includes(type)) return undefined;
-    if (type === subscribeType && takesSubscribers({ fromClients })) return undefined;
+  #validatePart(client: AgentId, { isPart }: Receiver): string | undefined {
+    if (!isPart || validateOperator(this.#proofOf(client)) === undefined) return undefined;
+    return "the client needs the right to control, or the secret of the grid";
+  }
+
+  /** Why a client may not send a message as an operator; undefined if it may. */
+  #validateOperatorMail(
+    { from, message: { type } }: Envelope,
+    definition: Definition,
+  ): string | undefined {
     const caller = this.#proofOf(from);
-    // Without a secret every client has an operator's rights, so an operator's command also says that it is one.
-    if (isRepair(definition, type) && fieldsOf(caller.hello).repairs === true) {
-      const problem = validateOperator(caller);
-      return problem && `the client must be an operator, but ${problem}`;
+    const isCommand = fieldsOf(caller.hello).repairs === true;
+    if (!isOpen(definition, type) && !(isCommand && isRepair(definition, type))) {
+      if (!this.#clients.get(from)?.operator?.sendsAll) return describeClosed(type);
+      const { requests = {}, queries = {} } = definition;
+      // Other messages belong to protocols, such as consensus, whose safety depends on who sends them.
+      if (!Object.hasOwn(requests, type) && !Object.hasOwn(queries, type)) {
+        return `${describeClosed(type)}, and it is neither a request nor a query`;
+      }
     }
-    return `it takes ${type} only from agents, since fromClients does not name it`;
+    const problem = validateOperator(caller);
+    return problem && `the client must be an operator, but ${problem}`;
   }
 
   /** The agent that has this name on this box. */
@@ -209,7 +276,9 @@ export class ClientTable {
       agents.values().some(({ id, type }) =>
         roleOf(type) === "replica" && groupOf(id) === groupOf(name)
       );
-    const receiver = { type: entry.type, isPart };
+    // The definition of a proxy lacks the requests and the key of its agent.
+    const type = roleOf(entry.type) === "proxy" ? wholeType(entry.type) : entry.type;
+    const receiver = { type, isPart };
     this.#agents.set(name, receiver);
     return receiver;
   }

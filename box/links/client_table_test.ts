@@ -3,6 +3,7 @@ import { builtIns } from "../../agents/registry.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { dataDepthMax } from "../../core/data/data.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
+import { operatorHello } from "../../core/messages/operator.ts";
 import { agentId } from "../../core/id.ts";
 import { anything } from "../../core/schema/schema.ts";
 import { boxA, boxB } from "../../tests/rigs/hosts.ts";
@@ -218,3 +219,46 @@ Deno.test("only an operator's command cancels and rewinds the runs of a closed w
     assertEquals(reachedWith(caller), []);
   }
 });
+
+for (
+  const place of [{ box: boxA }, { boxes: [boxA] }, {
+    boxes: [boxA],
+    shard: { by: "key", into: 2 },
+  }]
+) {
+  Deno.test(`an operator's requests pass fromClients and are logged, with ${Object.keys(place)}`, () => {
+    const { grid } = parseGrid(JSON.stringify({ runs: { type: "flow", ...place } }), "g.json");
+    assert(grid !== undefined);
+    const requests = { "workflow.start": "workflow.run", start: "run", fix: "run" };
+    const definitions = new Map([["flow", { fromClients: ["start"], keyedBy: "key", requests }]]);
+    const send = (types: string[], { trusted = true, sendsAll = true } = {}) => {
+      const reached: string[] = [];
+      const logged: string[] = [];
+      const clientTable = new ClientTable({
+        box: boxA,
+        grid,
+        definitions,
+        dropped() {},
+        deliver: ({ message }) => reached.push(message.type),
+        audit: (line) => logged.push(line),
+      });
+      const from = agentId("client");
+      clientTable.enter(from, () => {}, {
+        trusted,
+        hello: operatorHello({ name: "kim", sendsAll }),
+      });
+      for (const type of types) {
+        const message = { type, key: "a\nb", card: "4242", "ovid.request": [1, 0, 0] };
+        clientTable.hear({ from, to: agentId("runs"), message });
+      }
+      return { reached, logged };
+    };
+    const types = ["start", "workflow.delete", "fix", "ovid.acting"];
+    assertEquals(send(types).reached, ["start", "workflow.delete", "fix"]);
+    assertEquals(send(types, { sendsAll: false }).reached, ["start", "workflow.delete"]);
+    assertEquals(send(types, { trusted: false }), { reached: [], logged: [] });
+    assertEquals(send(["fix", "fix"]).logged, [
+      'operator.send {"by":"kim (claimed)","agent":"runs","type":"fix","key":"a\\nb"}',
+    ]);
+  });
+}

@@ -1,4 +1,4 @@
-// What `ovid entities`, `ovid entity` and `ovid work` share: their flags, and their link to the agent as an operator.
+// What `ovid entities`, `entity`, `work` and `send --where` share: their flags, and their link to the agent as an operator.
 
 import { AgentClient } from "../../client/agent_client.ts";
 import { describeOutcome, OperationError } from "../../core/messages/operation_error.ts";
@@ -20,6 +20,8 @@ import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
 import { nextCommand, pastable } from "../grid/next_command.ts";
 import { type Call, type Flags, unknownWord, UsageError } from "../shell/command.ts";
+import { userName } from "../shell/user_name.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { accessAs } from "../grid/access.ts";
 
 const timeoutMsDefault = 10_000;
@@ -49,6 +51,12 @@ export function readPaging(call: Call, orderBy?: Ordering): Paging {
 export interface Inspector extends AsyncDisposable {
   readonly agent: string;
   ask<T extends InspectionType>(type: T, fields: Inspections[T]): Promise<Results[T]>;
+  /**
+   * Sends one of the agent's own requests, which the box logs.
+   *
+   * @throws {OperationError}
+   */
+  send(request: AnyMessage, idempotencyKey: string): Promise<AnyMessage>;
   /** Another command for this agent. */
   lineOf(name: string, operands?: readonly string[], flags?: readonly string[]): string;
 }
@@ -58,7 +66,11 @@ export interface Inspector extends AsyncDisposable {
  *
  * @param purpose Completes "Cannot ..." in errors, before the name of the agent.
  */
-export async function openInspector(call: Call, purpose: string): Promise<Inspector> {
+export async function openInspector(
+  call: Call,
+  purpose: string,
+  { sendsAll = false } = {},
+): Promise<Inspector> {
   const [path = "", agent = ""] = call.operands;
   const deadlineMs = call.integer("timeout", 1, 3_600_000) ?? timeoutMsDefault;
   const { grid, draft, problems } = await readRunningFile(path, call, false);
@@ -76,7 +88,8 @@ export async function openInspector(call: Call, purpose: string): Promise<Inspec
     const lines = [`Cannot ${purpose} ${agent}: none of its boxes can be reached`, ...reasons];
     down.abort(new Error([...lines, `To start the grid: ovid box ${pastable(path)}`].join("\n")));
   });
-  const client = new AgentClient({ agent, boxes, transport: watched, deadlineMs });
+  const operator = { name: userName(), sendsAll };
+  const client = new AgentClient({ agent, boxes, transport: watched, deadlineMs, operator });
   return {
     agent,
     ask: (type, fields) =>
@@ -92,6 +105,8 @@ export async function openInspector(call: Call, purpose: string): Promise<Inspec
           cause: error,
         });
       }),
+    send: (request, idempotencyKey) =>
+      client.ask(request as never, { idempotencyKey }) as Promise<AnyMessage>,
     lineOf: (name, operands = [], flags = []) =>
       nextCommand(call, name, [agent, ...operands], flags),
     [Symbol.asyncDispose]: () => client.close(),

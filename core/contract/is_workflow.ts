@@ -6,9 +6,26 @@ export const isWorkflow = (
   { requests = {} }: { readonly requests?: object | undefined } = {},
 ): boolean => Reflect.get(requests, "workflow.start") === "workflow.run";
 
-/** Whether a message ends or rewinds a run. An operator may send those whatever `fromClients` says, since a run may be stuck. */
+/** The requests that repair a run, with the verb of each. */
+const repairVerbs: ReadonlyMap<string, string> = new Map([
+  ["cancel", "cancel"],
+  ["workflow.rewind", "rewind"],
+  ["workflow.delete", "delete"],
+]);
+
+/** Whether a message cancels, rewinds or deletes a run. An operator may send those whatever `fromClients` says. */
 export const isRepair = (definition: Parameters<typeof isWorkflow>[0], type: string): boolean =>
-  isWorkflow(definition) && (type === "cancel" || type === "workflow.rewind");
+  isWorkflow(definition) && repairVerbs.has(type);
+
+/** Why a run has refused a repair, by its answer. Any other `error` there is the run's own. */
+export function refusalOfRepair(
+  type: string,
+  { error }: Readonly<Record<string, unknown>>,
+): string | undefined {
+  const verb = repairVerbs.get(type);
+  if (verb === undefined || typeof error !== "string") return undefined;
+  return error.startsWith(`Cannot ${verb} the run: `) ? error : undefined;
+}
 
 /** The note of a run that has ended as `failed`. It has `key` and `error`. */
 export const failedRunNote = "workflow.failed";

@@ -1,28 +1,29 @@
 // `ovid send`: sends one message to an agent of a running grid, and prints the answer.
 
 import { text as textOf } from "node:stream/consumers";
-import type { AnyMessage } from "../../core/contract/agent.ts";
 import { isRepair } from "../../core/contract/is_workflow.ts";
-import { show } from "../../core/text/wording.ts";
-import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { type AgentId, agentId, isToken } from "../../core/id.ts";
-import { readJsonInput, validateWrittenKey } from "../../core/json_input.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
-import { describeMismatch } from "../../core/schema/schema.ts";
 import { validateIdempotencyKey } from "../../core/contract/tags.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { clientFlags } from "../grid/addresses.ts";
-import { type Call, type Command, exitCodes, unknownWord, UsageError } from "../shell/command.ts";
+import {
+  type Call,
+  type Command,
+  exitCodes,
+  refuseFlags,
+  unknownWord,
+  UsageError,
+} from "../shell/command.ts";
 import { gridFlags, refused } from "../grid/file.ts";
 import { readRunningFile } from "../grid/later.ts";
 import { print, printError } from "../shell/output.ts";
-import { exchange, type Question } from "./send_exchange.ts";
+import { userName } from "../shell/user_name.ts";
+import { exchange } from "./exchange.ts";
+import { checkKeyless, checkMessage, readMessage } from "./message.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
-import { bodyFor } from "../../core/schema/fields/message.ts";
 import { accessAs } from "../grid/access.ts";
-import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { validateRequestSize } from "../../core/data/lengths.ts";
 import { standardInput } from "../shell/terminal.ts";
 
@@ -38,14 +39,29 @@ A request or a query is repeated, through each box in turn, until it is answered
 To repeat a request in another run, give both the same --key KEY, or the same --as NAME and the same number as id.
 Any other message is sent once, and its answer is the first message that the agent sends back, as with ctx.reply().
 Exit code 1 if no answer arrives in time.
-ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type accepts.`,
+ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type accepts.
+
+An operator can always send cancel, workflow.rewind and workflow.delete to a run. With --operator, the same holds for
+every request and query that fromClients does not name. The box logs who sent which type to which key.
+
+With --where, MESSAGE is a request without the entity's key. The command counts the entities that match, sends the request
+to each, and prints a summary. That needs the right to control, and is logged. Exit code 1 if any refuses or fails.
+After an interruption or a failure, the same command continues the batch, and no entity runs the request twice. That holds
+for 23 hours, for the same user and machine; with --key KEY, it holds anywhere. After a finished batch, it sends anew.`,
+  repeatable: ["where"],
+  alternatives: [["where", "as"], ["key", "again"]],
   operands: [3, 3],
   flags: {
-    "--timeout MS": `Time limit for the answer, in ms; default ${timeoutMsDefault}`,
+    "--operator": "Send as an operator, whatever fromClients says; needs the right to control",
+    "--where CONDITION":
+      "Send to each entity that meets this condition, as in ovid entities; repeat it for more",
+    "--again": "With --where, begin a new batch instead of continuing an unfinished one",
+    "--timeout MS":
+      `Time limit for the answer, in ms; default ${timeoutMsDefault}, or 10000 for each with --where`,
     "--key KEY":
       "Idempotency key of a request, which the agent remembers for a day; default: a new one",
     "--as NAME": "Name of the client, as agents see it in ctx.from; default: a new one each time",
-    "--json": "Print the answer as JSON, with its type",
+    "--json": "Print the answer as JSON, with its type; with --where, the summary",
     ...clientFlags,
     ...gridFlags,
   },
@@ -76,19 +92,31 @@ ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type 
     const own = written?.type ?? first.type;
     const definition = loaded.types.get(own)?.definition;
     const key = call.value("key");
+    const problem = key === undefined ? undefined : validateIdempotencyKey(key);
+    if (problem !== undefined) throw new UsageError(problem);
+    if (call.values("where").length > 0) {
+      if (definition === undefined) {
+        throw new UsageError(`Cannot use --where without the code of ${name}, which names its key`);
+      }
+      checkKeyless(message, `${name} (${own})`, definition);
+      const { sendWhere } = await import("./send_where.ts");
+      return await sendWhere(call, message, definition);
+    }
+    refuseFlags(call, ["again"], "without --where");
     const refusal = definition &&
       checkMessage({ text, message, key }, `${name} (${own})`, definition);
     const timeoutMs = call.integer("timeout", 1, 3_600_000) ?? timeoutMsDefault;
     const client = readClient(call.value("as"), [...grid.agents.keys(), ...draft.agents.keys()]);
-    const problem = key === undefined ? undefined : validateIdempotencyKey(key);
-    if (problem !== undefined) throw new UsageError(problem);
     const isClosed = definition?.fromClients?.includes(message.type) === false;
-    const needsOperator = (isClosed && isRepair(definition, message.type)) ||
+    const sendsAll = call.has("operator");
+    const isOperator = sendsAll || (isClosed && isRepair(definition, message.type));
+    const needsOperator = isOperator ||
       new WholeAgents(agents).isPart(name);
     const answer = await exchange({
       ...await accessAs(needsOperator ? "operator" : "client", call, grid),
       id: agentId(name),
       client,
+      operator: isOperator ? { name: userName(), sendsAll } : undefined,
       homes: [first, ...others].map(({ box }) => box),
       message,
       key,
@@ -123,44 +151,4 @@ function readClient(name: string | undefined, agents: readonly AgentId[]): Agent
     );
   }
   return agentId(name);
-}
-
-function readMessage(text: string, source: string): AnyMessage {
-  const wanted = `expected JSON such as '{"type":"add","amount":2}'`;
-  let message: unknown;
-  try {
-    message = readJsonInput(text);
-  } catch (error) {
-    const why = `it is not valid JSON: ${messageOf(error)}`;
-    throw new UsageError(printable(`Cannot send ${source}: ${why}; ${wanted}`));
-  }
-  if (typeof fieldsOf(message).type === "string") return message as AnyMessage;
-  const hasFields = isObject(message) && !Array.isArray(message);
-  const found = hasFields ? "a message without a type" : show(message);
-  throw new UsageError(`Cannot send ${found}, ${wanted}`);
-}
-
-/**
- * Throws if the agent would refuse the message. A request with a key may have been
- * answered under an earlier schema, so its error is returned, for the case that the agent refuses it too.
- */
-function checkMessage(
-  { text, message, key }: Pick<Question, "message" | "key"> & { readonly text: string },
-  agent: string,
-  { on, protocol, keyedBy, requests = {} }: AgentDefinition,
-): UsageError | undefined {
-  const refusal = `Cannot send to agent ${agent}: `;
-  const taken = Object.keys(on);
-  const schema = taken.includes(message.type) ? protocol[message.type] : undefined;
-  if (schema === undefined) {
-    const unknown = unknownWord(`message type ${message.type}`, message.type, taken);
-    throw new UsageError(refusal + (taken.length === 0 ? "it takes no messages" : unknown));
-  }
-  const inexact = keyedBy === undefined ? undefined : validateWrittenKey(text, message, keyedBy);
-  if (inexact !== undefined) throw new UsageError(refusal + inexact);
-  const problem = describeMismatch(schema, bodyFor(schema, message), message.type);
-  if (problem === undefined) return undefined;
-  const error = new UsageError(refusal + problem);
-  if (key !== undefined && Object.hasOwn(requests, message.type)) return error;
-  throw error;
 }

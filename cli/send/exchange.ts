@@ -14,6 +14,7 @@ import { printable } from "../../core/text/escape.ts";
 import { failureSender, readFailure } from "../../core/messages/failure.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { backoffMs, clientRetryMs, requestTag } from "../../core/messages/retry.ts";
+import { type Operator, operatorHello } from "../../core/messages/operator.ts";
 import { readServed } from "../../core/messages/served.ts";
 import {
   answeredNumberOf,
@@ -25,6 +26,7 @@ import { greet } from "../../admin/operator_link.ts";
 import { type Place, readMoves } from "../../core/messages/moves.ts";
 import { UsageError } from "../shell/command.ts";
 import type { GridAccess } from "../grid/access.ts";
+import { adviceIfClosed } from "./closed.ts";
 
 const backoff = { retryMs: clientRetryMs, retryMsMax: 2000 };
 
@@ -34,6 +36,7 @@ const slowMs = 900;
 export interface Question extends GridAccess {
   readonly id: AgentId;
   readonly client: AgentId;
+  readonly operator: Operator | undefined;
   /** The boxes on which the grid file has the agent. */
   readonly homes: readonly BoxId[];
   readonly message: AnyMessage;
@@ -78,7 +81,7 @@ export async function exchange(question: Question): Promise<AnyMessage> {
     known: new Map(grid.boxes.map((box) => [box, addressOf(box)])),
     transport,
     client,
-    hello: { follows: id, repairs: true },
+    hello: { follows: id, repairs: true, ...question.operator && operatorHello(question.operator) },
     wanted: id,
     describe: (address, reason) => `Cannot reach ${address}: ${reason}`,
     receive: (envelope, link) => sender?.receive(envelope, link),
@@ -175,7 +178,7 @@ function identify({ client, message, kind, key: given, isById }: RepeatedQuestio
 }
 
 function errorOf(
-  { id, message: { type }, kind, refusal, key, isById, client }: RepeatedQuestion,
+  { id, message: { type }, kind, refusal, key, isById, client, operator }: RepeatedQuestion,
   failure: AnyMessage,
   sent: number,
   advice: string,
@@ -186,7 +189,8 @@ function errorOf(
   const { certain, code, message } = errorOfFailure(id, asked, failure);
   if (code === "invalid" && certain && refusal !== undefined) return refusal;
   const isFinal = certain || code === "tooOld" || code === "tooLarge" || code === "deleted";
-  return new Error(`Agent ${printable(message)}${isFinal ? "" : advice}`);
+  const closed = adviceIfClosed(type, failure.why, operator?.sendsAll);
+  return new Error(`Agent ${printable(message)}${isFinal ? "" : advice}${closed}`);
 }
 
 /** Sends a request or a query again and again, through each box in turn. Its answer loses its tags. */

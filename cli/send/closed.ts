@@ -1,0 +1,11 @@
+// The advice of `ovid send` when a box refuses a request or a query because of `fromClients`.
+
+import { describeClosed } from "../../core/messages/operator.ts";
+
+/** A further line for the error; empty if the box had another reason. */
+export function adviceIfClosed(type: string, reason: unknown, sendsAll = false): string {
+  if (reason !== describeClosed(type)) return "";
+  return sendsAll
+    ? "\nThe box runs a release of Ovid that does not know --operator; upgrade it"
+    : "\nAn operator can send it with --operator";
+}
