@@ -9,7 +9,7 @@ import { nativeTcp } from "../transport/native_tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { unlessAborted } from "../transport/unless_aborted.ts";
 import { GobbyChannel } from "./gobby_channel.ts";
-import { isTaken, RefusedError } from "./gobby_error.ts";
+import { isTaken, RefusedError, SessionError } from "./gobby_error.ts";
 import { type ExclusiveRun, type GobbyLock, type LockOptions, Locks } from "./gobby_lock.ts";
 import {
   type Aged,
@@ -72,6 +72,8 @@ export interface GobbyClientOptions {
   readonly name?: string;
   /** How long the program may be silent before its locks and ephemeral keys are gone; default 10 s. */
   readonly sessionTtlMs?: number;
+  /** Whether releasing a lock or a permit first aborts its `signal`, with an AbortError; default false. */
+  readonly abortOnRelease?: boolean;
   /** How long an operation may take before it fails; default 10 s. */
   readonly deadlineMs?: number;
   /** How connections are made; default TCP, on Deno and on Node alike. */
@@ -119,9 +121,10 @@ export class GobbyClient implements AsyncDisposable {
   constructor(options: GobbyClientOptions) {
     const { servers, sessionTtlMs = 10_000, deadlineMs = 10_000, transport = nativeTcp } = options;
     const { replicas = {}, name, clock = systemClock, warn = console.warn } = options;
+    const { abortOnRelease = false } = options;
     const shared = { deadlineMs, transport, clock, warn };
     this.#openGroup = () => new GroupClient({ replicas, ...shared });
-    this.#channel = new GobbyChannel({ name, servers, sessionTtlMs, ...shared });
+    this.#channel = new GobbyChannel({ name, servers, sessionTtlMs, abortOnRelease, ...shared });
     this.#locks = new Locks(this.#channel);
     this.#kit = { client: this, channel: this.#channel };
   }
@@ -327,7 +330,7 @@ export class GobbyClient implements AsyncDisposable {
     try {
       const result = await job(lock);
       this.#channel.lookAtClock();
-      lock.signal.throwIfAborted();
+      if (lock.signal.reason instanceof SessionError) throw lock.signal.reason;
       return { ran: true, result };
     } finally {
       // In an outage, the release takes until the session is over. A program that has to stop cannot wait for that.

@@ -20,6 +20,7 @@ export interface ChannelOptions {
   readonly name: string | undefined;
   readonly servers: Readonly<Record<string, string>>;
   readonly sessionTtlMs: number;
+  readonly abortOnRelease: boolean;
   readonly deadlineMs: number;
   readonly transport: Transport;
   readonly clock: Clock;
@@ -72,6 +73,7 @@ export class GobbyChannel {
   readonly deadlineMs: number;
   readonly #host: ClientHost;
   readonly #sessionTtlMs: number;
+  readonly #abortOnRelease: boolean;
   readonly #calls: Calls<Done>;
   readonly #watches = new Map<number, WatchListener>();
   #numbers = 0;
@@ -92,6 +94,7 @@ export class GobbyChannel {
     this.clock = clock;
     this.deadlineMs = deadlineMs;
     this.#sessionTtlMs = sessionTtlMs;
+    this.#abortOnRelease = options.abortOnRelease;
     this.#host = new ClientHost({
       name,
       definition: gobbyClient,
@@ -206,6 +209,11 @@ export class GobbyChannel {
 
   /** Closes the session, even one that is still being opened, so that no other client has to wait for it to expire. */
   close(): Promise<void> {
+    // Holders are told first: another client can have their locks before the server's answer is here.
+    if (this.#record !== undefined && this.#session !== undefined) {
+      this.#record.state = "closed";
+      this.#session.warn("closed");
+    }
     return this.#closed ??= this.#close();
   }
 
@@ -259,7 +267,7 @@ export class GobbyChannel {
     if (state === "safe") {
       // A session that was in doubt keeps its aborted signal, since its holder may have missed anything meanwhile.
       if (this.#session?.number !== number || this.#session.signal.aborted) {
-        this.#session = new SafeSession(record);
+        this.#session = new SafeSession(record, this.#abortOnRelease);
       }
       return;
     }

@@ -36,7 +36,10 @@ export interface GobbyLock extends AsyncDisposable {
   readonly token: number;
   /** The session that holds it. */
   readonly session: GobbySession;
-  /** Aborts at once, with a SessionError as its reason, if the lock may be lost before its release. */
+  /**
+   * Aborts at once, with a SessionError as its reason, if the lock may be lost before its release.
+   * With the client's `abortOnRelease`, the release aborts it too.
+   */
   readonly signal: AbortSignal;
   /**
    * Releases the lock; further calls do nothing. Resolves when that is done, or when the session is over and the lock
@@ -69,7 +72,7 @@ interface Claim {
   /** The session that holds it; undefined while the client waits for it. */
   session?: GobbySession;
   /** Set once it is being released. */
-  released?: Promise<void>;
+  isReleased?: true;
 }
 
 /**
@@ -112,7 +115,7 @@ export class Locks {
     const { waitMs = Infinity, signal } = options;
     const [first, second] = this.#queues.get(key) ?? [];
     // A lock that is being released counts as free, even for a call that only tries.
-    const releaseMs = second === claim && first?.released !== undefined ? deadlineMs : 0;
+    const releaseMs = second === claim && first?.isReleased ? deadlineMs : 0;
     let timer: ClockTimer | undefined;
     const turn = new Promise<void>((resolve, reject) => {
       claim.wake = resolve;
@@ -179,13 +182,11 @@ export class Locks {
   #hold(key: string, { token, session }: Grant, claim: Claim): GobbyLock {
     claim.session = session;
     this.#dropAtEnd(session.ended);
-    const { signal, detach } = session.deriveSignal();
-    const giveBack = async () => {
+    const { signal, release } = session.hold(async () => {
+      claim.isReleased = true;
       await this.#channel.giveBack({ kind: "release", key, token }, session);
-      detach();
       this.#drop(key, claim);
-    };
-    const release = () => claim.released ??= giveBack();
+    });
     return { key, token, session, release, signal, [Symbol.asyncDispose]: release };
   }
 }

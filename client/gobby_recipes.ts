@@ -104,7 +104,9 @@ export async function elect(kit: Kit, name: string, options: ElectOptions): Prom
       if (!waitsForEver(options) || !leader.signal.aborted) return leader;
       void leader.release();
     } catch (error) {
-      if (!waitsForEver(options) || !(lock.signal.aborted || isInterruption(error))) throw error;
+      if (!waitsForEver(options) || !(lock.session.signal.aborted || isInterruption(error))) {
+        throw error;
+      }
     }
   }
 }
@@ -161,8 +163,7 @@ export async function semaphore(
       if (session.signal.aborted) await client.session(limits);
       const current = kit.channel.session;
       if (current?.number !== session.number) throw new SessionError("lost", session.number);
-      const { signal, detach } = current.deriveSignal();
-      const release = () => leave().then(detach);
+      const { signal, release } = current.hold(leave);
       return { key, revision, signal, release, [Symbol.asyncDispose]: release };
     } catch (error) {
       void leave();

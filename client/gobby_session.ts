@@ -39,9 +39,11 @@ export class SafeSession implements GobbySession {
   readonly #record: SessionRecord;
   readonly #doubt = new AbortController();
   readonly #derived = new Set<AbortController>();
+  readonly #abortOnRelease: boolean;
 
-  constructor(record: SessionRecord) {
+  constructor(record: SessionRecord, abortOnRelease: boolean) {
     this.#record = record;
+    this.#abortOnRelease = abortOnRelease;
   }
 
   get number(): number {
@@ -69,14 +71,19 @@ export class SafeSession implements GobbySession {
   }
 
   /**
-   * A signal for one lock or permit, which follows the session's until `detach` is called. Listeners
-   * on the session's own signal would stay for as long as the session lasts.
+   * The signal and the `release` of one lock or permit. The signal follows the session's until
+   * `giveBack` is done. Listeners on the session's own signal would stay as long as the session.
    */
-  deriveSignal(): { readonly signal: AbortSignal; readonly detach: () => void } {
+  hold(giveBack: () => Promise<void>): { readonly signal: AbortSignal; release(): Promise<void> } {
     const derived = new AbortController();
     if (this.signal.aborted) derived.abort(this.signal.reason);
     else this.#derived.add(derived);
-    return { signal: derived.signal, detach: () => void this.#derived.delete(derived) };
+    let released: Promise<void> | undefined;
+    const release = () => {
+      if (this.#abortOnRelease) derived.abort();
+      return released ??= giveBack().then(() => void this.#derived.delete(derived));
+    };
+    return { signal: derived.signal, release };
   }
 
   /** Reports that the session is no longer safe. */

@@ -105,3 +105,27 @@ virtualTimeTest("GobbyClient keeps no listener of a released lock or permit", as
   await gobby.close();
   assertEquals(told, ["held", "held"]);
 });
+
+virtualTimeTest("GobbyClient.close() aborts all signals before it asks a server", async (clock) => {
+  await using place = await new Place(clock).start();
+  await using gobby = place.client();
+  const all = [await gobby.lock("l"), await gobby.elect("e"), await gobby.semaphore("s", 1)];
+  all[0].signal.addEventListener("abort", () => void gobby.close());
+  void gobby.close();
+  assertEquals(all.map(({ signal }) => signal.reason?.state), ["closed", "closed", "closed"]);
+});
+
+virtualTimeTest("with abortOnRelease, a release first aborts its own signal", async (clock) => {
+  await using place = await new Place(clock).start();
+  await using gobby = place.client({ abortOnRelease: true });
+  for (
+    const held of [await gobby.lock("l"), await gobby.elect("e"), await gobby.semaphore("s", 1)]
+  ) {
+    assert(!held.signal.aborted);
+    const released = held.release();
+    assertEquals(held.signal.reason?.name, "AbortError");
+    await released;
+  }
+  assert((await gobby.exclusive("j", ({ signal }) => signal)).result?.aborted);
+  assert((await gobby.exclusive("j", (lock) => lock.release())).ran);
+});
