@@ -1,6 +1,7 @@
 // The failure that replaces a large message which a link has refused. Without it, the caller would
 // repeat its question until its deadline, and never learn the reason.
 
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { answerField, askingShardOf, optionsOf, requestTagOf } from "../../core/contract/tags.ts";
 import { failureTo } from "../../core/host/requests/requests.ts";
 import { wrapReply } from "../../core/host/scheduling/priority.ts";
@@ -8,12 +9,14 @@ import type { AgentId } from "../../core/id.ts";
 import { deadlineIn } from "../../core/messages/deadline.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { payloadOf } from "../../transport/wire.ts";
+import { shortenPage } from "./short_pages.ts";
 
 const numberIn = (value: unknown) => typeof value === "number" ? value : undefined;
 
 /**
  * The failure for mail that is too long for its receiver: it returns to the sender of a question,
- * or goes on in place of an answer. Undefined for other mail, for which no caller waits.
+ * or goes on in place of an answer. In a page of a list, only the large entity fails. Undefined for
+ * other mail, for which no caller waits.
  */
 export function failureOfLength(
   envelope: Envelope,
@@ -22,6 +25,12 @@ export function failureOfLength(
 ): Envelope | undefined {
   const { message } = envelope;
   const payload = payloadOf(message);
+  const replacedBy = (other: AnyMessage): Envelope => ({
+    ...envelope,
+    message: payload === message ? other : { ...message, message: other },
+  });
+  const page = shortenPage(payload, why);
+  if (page !== undefined) return replacedBy(page);
   const isFromClient = message.type === "ovid.mail" && isClient(message.from as AgentId);
   if (isFromClient || requestTagOf(payload) !== undefined) {
     return refusalOf(envelope, `the request is ${why}`, "invalid");
@@ -30,8 +39,7 @@ export function failureOfLength(
   const id = numberIn(payload.id);
   if (number === undefined && id === undefined) return undefined;
   const caller = { number, id, shard: askingShardOf(payload) };
-  const failure = failureTo(caller, `the answer is ${why}`, { code: "tooLarge" });
-  return { ...envelope, message: payload === message ? failure : { ...message, message: failure } };
+  return replacedBy(failureTo(caller, `the answer is ${why}`, { code: "tooLarge" }));
 }
 
 /** The refusal of a request for which a link has no room. Undefined unless it has a deadline. */

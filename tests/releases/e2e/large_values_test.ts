@@ -1,6 +1,7 @@
 // Large values between today's boxes and clients and those of 0.3.0, which read lines of 1 MiB.
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { join, toFileUrl } from "@std/path";
 import { AgentClient, OperationError } from "../../../client/mod.ts";
 import { textsAgent } from "../../e2e/large_texts.ts";
 import { hasCommit, sourcesOf } from "../../e2e/older.ts";
@@ -35,11 +36,12 @@ Deno.test("a value that is too long for 0.3.0 fails clearly, and no link is clos
   ignore: !hasCommit("0.3.0"),
 }, async (test) => {
   const sources = await sourcesOf("0.3.0");
+  const { AgentClient: OldClient } = await import(toFileUrl(join(sources, "client/mod.ts")).href);
   await using boxes = new RealBoxes({ boxes: 2 });
   const [oldBox, newBox] = boxes.addresses;
   const [oldPort, newPort] = freePorts(2);
   const type = "./texts.ts";
-  boxes.writeFile(type, textsAgent);
+  boxes.writeFile(type, textsAgent.replace("on: {", "index: () => ({ isText: true }), on: {"));
   boxes.writeFile("asker.ts", asker);
   boxes.writeFile("grid.json", {
     agents: {
@@ -47,6 +49,7 @@ Deno.test("a value that is too long for 0.3.0 fails clearly, and no link is clos
       oldGroup: { type, boxes: [oldBox] },
       new: { type, box: newBox },
       newGroup: { type, boxes: [newBox] },
+      newShards: { type, boxes: [newBox], shard: { by: "key", into: 4 } },
       asker: { type: "./asker.ts", box: newBox },
       askerGroup: { type: "./asker.ts", boxes: [newBox] },
       oldWeb: {
@@ -119,6 +122,19 @@ Deno.test("a value that is too long for 0.3.0 fails clearly, and no link is clos
     assertEquals((await send.end()).code, 1);
     assertMatch(send.stderr, excess);
   });
+
+  for (const agent of ["new", "newGroup", "newShards"]) {
+    await test.step(`a list of ${agent} through 0.3.0 loses only its large entity`, async () => {
+      const writer = clientOf(agent, newBox);
+      for (const key of ["a", "c"]) await writer.ask({ ...put, key, text: "short" });
+      await writer.ask({ ...put, key: "b" });
+      const reader = boxes.adopt(
+        new OldClient({ agent, boxes: [agent === "new" ? newBox : oldBox], deadlineMs: 60_000 }),
+      );
+      const { entities, failed } = await reader.list({ ask: { type: "get" } });
+      assertEquals([entities, failed].map((all) => all.map(({ key }) => key)), [["a", "c"], ["b"]]);
+    });
+  }
 
   assert(!boxes.logs.includes("a line is longer"), boxes.lastLines());
   assertEquals(lostLinks(), lostAtStart, boxes.lastLines());
