@@ -38,35 +38,39 @@ const shelf = defineAgent({
 });
 
 /** An order is open until what it waits for has happened. */
-const order = defineAgent({
-  type: "order",
-  keyedBy: "order",
-  protocol: { ...shelfProtocol, open: keyed.extend({ by: z.string() }), get: keyed },
-  requests: { open: "ok" },
-  queries: { get: "ok" },
-  asks: { take: "ok" },
-  routes: ["shelves"],
-  timers: ["close"],
-  activities: { charge: { input: z.int(), output: z.null(), attempts: 5, retryMs: 10 } },
-  record: z.string(),
-  durable: () => ({ status: "new" }),
-  apply: (durable, status) => void (durable.status = status),
-  on: {
-    open(_, { by }, ctx) {
-      ctx.append(by === "nothing" ? "closed" : "open");
-      if (by === "throw") throw new Error("no\x1b[2J way");
-      if (by === "timer") ctx.setTimer("close", 3000);
-      if (by === "question") ctx.ask("shelves", { type: "take", item: "pen" });
-      if (by === "name") ctx.ask("depot", { type: "take", item: "pen" }, { durable: true });
-      if (by === "charge") ctx.run("charge", 5);
-      ctx.answer({ type: "ok" });
+const orderOf = (strict: boolean) =>
+  defineAgent({
+    type: "order",
+    strict,
+    keyedBy: "order",
+    protocol: { ...shelfProtocol, open: keyed.extend({ by: z.string() }), get: keyed },
+    requests: { open: "ok" },
+    queries: { get: "ok" },
+    asks: { take: "ok" },
+    routes: ["shelves"],
+    timers: ["close"],
+    activities: { charge: { input: z.int(), output: z.null(), attempts: 5, retryMs: 10 } },
+    record: z.string(),
+    durable: () => ({ status: "new" }),
+    apply: (durable, status) => void (durable.status = status),
+    on: {
+      open(_, { by }, ctx) {
+        ctx.append(by === "nothing" ? "closed" : "open");
+        if (by === "throw") throw new Error("no\x1b[2J way");
+        if (by === "timer") ctx.setTimer("close", 3000);
+        if (by === "question") ctx.ask("shelves", { type: "take", item: "pen" });
+        if (by === "name") ctx.ask("depot", { type: "take", item: "pen" }, { durable: true });
+        if (by === "charge") ctx.run("charge", 5);
+        ctx.answer({ type: "ok" });
+      },
+      get: (_, __, ctx) => ctx.answer({ type: "ok" }),
     },
-    get: (_, __, ctx) => ctx.answer({ type: "ok" }),
-  },
-  onTimer: { close: (_, ctx) => ctx.append("closed") },
-  onAnswer: { take: (_, __, ctx) => ctx.append("closed") },
-  onResult: { charge: (_, { ok }, ctx) => ctx.append(ok ? "closed" : "declined") },
-});
+    onTimer: { close: (_, ctx) => ctx.append("closed") },
+    onAnswer: { take: (_, __, ctx) => ctx.append("closed") },
+    onResult: { charge: (_, { ok }, ctx) => ctx.append(ok ? "closed" : "declined") },
+  });
+
+const order = orderOf(false);
 
 const bank = defineStandIn({
   name: "bank",
@@ -97,7 +101,12 @@ const ownBoxes = (world: World) => world.grid.boxes.filter((box) => boxes.includ
 const restart = (world: World) => ownBoxes(world).forEach((box) => world.restart(box));
 
 /** The report of a run with these acts, 100 ms apart, and its story without times, boxes and ids. */
-function fail(place: object, acts: readonly Act[], invariant: Invariant = allClosed) {
+function fail(
+  place: object,
+  acts: readonly Act[],
+  invariant: Invariant = allClosed,
+  agent = order,
+) {
   const agents = {
     orders: { type: "./order.ts", ...place, routes: { shelves: ["shelves"] } },
     shelves: { type: "./shelf.ts", box: shelfBox },
@@ -109,7 +118,7 @@ function fail(place: object, acts: readonly Act[], invariant: Invariant = allClo
     name: "orders",
     grid,
     definitions: withParts(
-      new Map([...builtIns, ["./order.ts", order], ["./shelf.ts", shelf]]),
+      new Map([...builtIns, ["./order.ts", agent], ["./shelf.ts", shelf]]),
       grid,
     ),
     simulation: simulationSchema.parse({ workload: "./acts.ts", livenessMs: 15_000 }),
@@ -157,6 +166,18 @@ for (const [name, place] of Object.entries(places)) {
     ]);
     assertMatch(report, /Invariant closed stays false with all work done/);
     assertNotMatch(report, /Timed out|orders a /);
+  });
+
+  Deno.test(`a story tells the question of a strict agent as durable, on ${name}`, () => {
+    const acts = [
+      (world) => world.crash(shelfBox),
+      open("a", "question"),
+      restart,
+      open("a", "throw"),
+    ];
+    const story = fail(place, acts, allClosed, orderOf(true)).story.join("\n");
+    assertMatch(story, /ask shelves pen: take; answer ok/);
+    assertNotMatch(story, /loses the question/);
   });
 
   Deno.test(`a story follows a question, and has one that a crash has lost, on ${name}`, () => {

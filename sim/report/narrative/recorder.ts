@@ -1,10 +1,11 @@
 // Follows the repetition of a failed run, and makes an entry of each step of the user's agents.
 
-import type { AnyMessage } from "../../../core/contract/agent.ts";
+import type { AnyMessage, AskOptions } from "../../../core/contract/agent.ts";
 import { isWorkflow } from "../../../core/contract/is_workflow.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { entityKeyOf } from "../../../core/definitions/entities.ts";
+import { askOptionsOf } from "../../../core/definitions/strict.ts";
 import type { Fault } from "../../../core/messages/envelope.ts";
 import { messageOf } from "../../../core/error.ts";
 import type { RecordingContext } from "../../../core/host/handlers/context.ts";
@@ -247,7 +248,7 @@ export class Recorder {
       case "send": {
         const name = String(first);
         const isRoute = method === "send" ||
-          (!fieldsOf(third).durable && ctx.instance.definition.routes?.includes(name));
+          (!optionsOfQuestion(ctx, call).durable && ctx.instance.definition.routes?.includes(name));
         return this.#send(running, entity, isRoute ? ctx.targets(name) : ctx.receivers(name), call);
       }
       case "askTo":
@@ -269,7 +270,7 @@ export class Recorder {
   }
 
   #send(
-    { step, life }: Running,
+    { step, ctx, life }: Running,
     entity: Entity,
     targets: readonly AgentId[],
     call: ContextCall,
@@ -286,7 +287,7 @@ export class Recorder {
     for (const target of targets) this.#messages.add(target, number ?? message, { ...sent });
     const text = `${to}: ${formatMessage(message, keyedBy)}`;
     if (number === undefined) return addChange(step, `send ${text}`);
-    const { durable, timeoutMs } = fieldsOf(call.args[2]);
+    const { durable, timeoutMs } = optionsOfQuestion(ctx, call);
     const options = [
       ...durable ? [] : ["not durable"],
       ...(timeoutMs ?? Infinity) === Infinity ? [] : [`timeout ${timeoutMs} ms`],
@@ -399,4 +400,9 @@ function forgetVolatile({ volatile }: Life, entity: Entity): void {
   for (const [id, loss] of volatile) {
     if (loss.entity === entity && !loss.isRepeated) volatile.delete(id);
   }
+}
+
+/** The options with which a question was asked, including those that `strict` implies. */
+function optionsOfQuestion({ instance, scope }: RecordingContext, call: ContextCall): AskOptions {
+  return askOptionsOf(instance.definition, call.args[2] as AskOptions | undefined, scope?.isQuery);
 }
