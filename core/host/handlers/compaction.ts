@@ -1,5 +1,6 @@
-// The host's part of a compaction, for every agent: it expires the answers in the dedup table, and
-// reports what the agent's ledger still keeps and which sweeps of its stores are unfinished.
+// The host's part of a compaction, for every agent: it expires the answers in the dedup table,
+// erases the failed activities of deleted entities, and reports what the ledger still keeps and
+// which sweeps of its stores are unfinished.
 
 import type { CompactionPass } from "../../contract/compaction.ts";
 import { entryOfData } from "../../grid/parts.ts";
@@ -9,6 +10,7 @@ import type { Session } from "../records/answer_table.ts";
 import { expireAnswers, requestLimits } from "../requests/retention.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { type AgentData, baseOf } from "../store/overlay.ts";
+import { eraseGivenUp } from "../work/erasure.ts";
 
 /** Runs one phase of a compaction for an agent. The dispatcher calls this like a handler. */
 export function compactAgent(state: object, context: RecordingContext, pass: CompactionPass): void {
@@ -17,7 +19,10 @@ export function compactAgent(state: object, context: RecordingContext, pass: Com
   definition["~compact"]?.(state, context, pass);
   if (pass.phase === "expire") expireAnswers(context, pass.at);
   try {
-    if (pass.phase === "expire" && data !== undefined) reportLedger(self, data, pass);
+    if (pass.phase === "expire" && data !== undefined) {
+      if (definition.keyedBy !== undefined) eraseGivenUp(context, pass);
+      reportLedger(self, data, pass);
+    }
     if (pass.phase !== "truncate") return;
     for (const each of instance.stores) awaitSweep(entryOfData(self), each, pass);
   } catch (error) {

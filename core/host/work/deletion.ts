@@ -22,7 +22,9 @@ export function deleteEntity(step: Step, key: string): boolean {
     if (caller !== undefined) orphans.push(caller);
   }
   for (const [name, own] of dropVolatile(step, key)) step.disarmTimer(name, own);
-  for (const [, work] of [...workOfEntity(step, key)]) {
+  for (const [id, work] of [...workOfEntity(step, key)]) {
+    // The mark lets a compaction erase the failure even if the key is in use again: see erasure.ts.
+    if (work.isGivenUp && !work.isOrphan) step.appendToLedger(["amended", id, { isOrphan: true }]);
     if (work.kind !== "alarm") continue;
     const caller = clearAlarm(step, work.name, work.key)?.origin.caller;
     if (caller !== undefined) orphans.push(caller);
