@@ -2,7 +2,7 @@
 
 import { indexFieldsOf } from "../../contract/index_fields.ts";
 import { checkingBudget, servingBudget } from "../../data/storable.ts";
-import { refusePromise, type Step } from "../step.ts";
+import { dataOf, refusePromise, type Step } from "../step.ts";
 import { checkAnswerable } from "../work/abandoned.ts";
 import { failOrphans } from "../work/deletion.ts";
 import type { Effects } from "./effects.ts";
@@ -24,6 +24,10 @@ export function checkEntity(step: CheckedStep, effects: Effects, result: unknown
   }
   if (scope?.orphans !== undefined) failOrphans(step);
   effects.requireLength();
+  // Updates change a state in place, so one that the handler has frozen is loaded again.
+  if (scope?.key !== undefined && instance.definition["~updates"] && Object.isFrozen(durable)) {
+    dataOf(step).entities.unload(scope.key);
+  }
   if (!instance.hasApplied || !step.checks) return;
   instance.requireStorable(checkingBudget, new Map([[scope?.key, durable]]));
 }

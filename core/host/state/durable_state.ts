@@ -35,6 +35,7 @@ const weights = { record: 32, least: 64_000, factor: 24 };
 interface Owner extends DataOwner {
   readonly ownData: KeyedData | undefined;
   readonly hasEntities: boolean;
+  readonly state: object;
   beginLedger(): AgentData;
 }
 
@@ -62,7 +63,7 @@ export class DurableState {
    * The `state.durable` of an agent without `keyedBy`. An importer, which receives data from
    * another box, has both this state and entities.
    */
-  readonly own: unknown;
+  own: unknown;
   readonly #owner: Owner;
   #savepoint: Savepoint | undefined;
   /** The weight of records (see `weights`) left until the next savepoint; Infinity for never. */
@@ -140,6 +141,13 @@ export class DurableState {
   commit(): void {
     const { attrs, definition, data, ownData, placement } = this.#owner;
     data?.end();
+    // Updates change a state in place, so one that the handler has frozen is replaced by a copy.
+    const updates = definition["~updates"];
+    if (updates && this.own !== undefined && Object.isFrozen(this.own)) {
+      const { own } = copyData(keepShared({ own: updates.stored(this.own) }));
+      this.own = keepShared(updates.finish(own));
+      this.attachTo(this.#owner.state);
+    }
     // An in-memory store is flushed here, since the box flushes only stores on disk.
     if (data && !ownData && placement !== "overlay") flushIfDue(baseOf(data));
     if (

@@ -111,6 +111,13 @@ export class OverlayEntities {
     this.#add(key, text, state, state !== undefined);
   }
 
+  /** Like {@linkcode EntityCache.unload}. */
+  unload(key: string): void {
+    const changed = this.#changed.get(key);
+    if (changed === undefined) this.#cache.unload(key);
+    else changed.state = undefined;
+  }
+
   /**
    * Returns a function that undoes all later changes of an entity. It is valid until the next
    * commit.

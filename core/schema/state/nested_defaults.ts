@@ -80,6 +80,11 @@ export class NestedDefaults {
     this.#recorded.delete(state);
   }
 
+  /** Takes note that an update has recorded the completed copies as they are. */
+  markRecorded(state: Fields): void {
+    this.#recorded.delete(state);
+  }
+
   /** Takes note of the fields that an update has set. */
   updated(state: Fields, fields: Fields): void {
     const hidden = this.#hidden.get(state);

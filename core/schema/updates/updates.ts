@@ -197,8 +197,9 @@ class StateUpdates implements Updates {
   }
 
   apply(state: Fields, record: unknown): undefined {
-    const origin = this.#takeOrigin(state);
     const isUpdate = isUpdateRecord(record);
+    if (isUpdate && Object.isFrozen(state)) return void this.#applyToFrozen(state, record);
+    const origin = this.#takeOrigin(state);
     this.#applyCheck?.markChanged(state, isUpdate);
     const next = isUpdate
       ? this.#applyUpdate(state, record, origin)
@@ -284,6 +285,26 @@ class StateUpdates implements Updates {
     this.#nested.updated(state, fields);
     this.#assign(state, fields);
     return isOlder ? { state: {}, version, isOpen: true } : undefined;
+  }
+
+  /**
+   * Applies an update to a state that the running handler has frozen, as Immer does when a recipe
+   * changes nothing. The host replaces such a state after the step.
+   *
+   * @throws {TypeError} if a value changes. On a copy, the handler would go on reading the old one.
+   */
+  #applyToFrozen(state: Fields, [{ [updateField]: written }]: UpdateRecord): void {
+    for (const [name, value] of Object.entries(fromJsonValue(written, 0, {}) as Fields)) {
+      if (hasSameEncoding(value, ownValue(state, name))) continue;
+      throw new TypeError(
+        `Cannot update durable.${name}: this handler has frozen the state. Freeze a copy, as in produce({ ...durable }, recipe)`,
+      );
+    }
+    // The update has recorded all defaults and conversions that the state shows.
+    this.#implied.delete(state);
+    this.#origins.delete(state);
+    this.#nested.markRecorded(state);
+    this.#marked.add(state);
   }
 
   #replace(state: Fields, { ...fields }: Fields): void {
