@@ -391,7 +391,7 @@ export interface Agent<
   /**
    * Selects the rules for a service; default false. Unknown fields are dropped, questions are
    * durable, and each handler in `on` is a request or a query. `send`, `sendTo`, `reply`, `setTimer`
-   * and `clearTimer` throw. A step that leaves its request with no way to an answer fails.
+   * and `clearTimer` throw. A request fails if its first step leaves no way to an answer.
    */
   readonly strict?: boolean;
   /**

@@ -110,6 +110,8 @@ export interface Scope {
   orphans?: Caller[];
   /** Set once the handler has read `ctx.request`, the token by which a later step can answer. */
   isNamed?: true;
+  /** Whether the durable state had the caller's `ctx.request` before this later step changed it. */
+  wasRequestKept?: boolean;
   /**
    * Set once the handler has sent a message or begun an activity. Either may carry `ctx.request`.
    */

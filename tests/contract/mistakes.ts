@@ -193,7 +193,17 @@ const withStrict: Record<string, Check> = {
       assertMatch(`${(await office.ask({ type: "read", key: "query", acts })).why}`, unanswered);
     }
   },
-  async "a later step with no way to an answer fails until the code is mended"(office) {
+  async "a later step takes effect if the first may have forgotten to answer"(office) {
+    for (const key of kindsOfWork) {
+      office.served.add(key);
+      await act(office, "cancel", await reported(office, office.tagged(write(key, [key]))));
+      assertEquals(await office.lines(key), ["first", "later"]);
+    }
+    assertEquals(await failing(office), []);
+  },
+  async "a later step that drops its request from the state fails until the code is mended"(
+    office,
+  ) {
     const requests = kindsOfWork.map((key) => office.tagged(write(key, ["keep", key], ["forget"])));
     for (const [at, key] of kindsOfWork.entries()) {
       office.served.add(key);

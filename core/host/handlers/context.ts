@@ -14,6 +14,7 @@ import type { Fault, Note } from "../../messages/envelope.ts";
 import type { Failure } from "../../messages/failure.ts";
 import type { AgentId } from "../../id.ts";
 import { resultType } from "../../messages/inspection.ts";
+import { noteKeptRequest } from "../work/abandoned.ts";
 import { cancelActivity, runActivity } from "../work/activities.ts";
 import { clearAlarm, setAlarm } from "../work/alarms.ts";
 import { type Published, publishedOf, type SubscriberTable } from "../subscriber_table.ts";
@@ -358,6 +359,7 @@ export class RecordingContext implements Step {
 
   #append(record: unknown, isUpdate = false): void {
     const { scope } = this;
+    if (scope?.work && scope.caller) noteKeptRequest(this, scope, this.#durable);
     if (scope?.key !== undefined) scope.isChanged = true;
     const stored = scope?.key === undefined ? record : [scope.key, record];
     this.#effects.append(this.instance, stored, scope?.entity?.durable, isUpdate);

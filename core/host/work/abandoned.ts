@@ -1,6 +1,6 @@
 // Detects abandoned requests: unanswered requests that nothing can answer any more (holders.ts).
-// With `strict`, the step that abandons its request fails. Otherwise the request is reported to
-// operators.
+// With `strict`, a step fails if the mistake is certainly its own. Otherwise the request is
+// reported to operators.
 //
 // Reports are not stored. A caller that still waits retries its request, which is then checked
 // again. That also finds a request whose holder was lost in a crash, or dropped by another step.
@@ -8,6 +8,7 @@
 import type { AnyMessage } from "../../contract/agent.ts";
 import { isWorkflow } from "../../contract/is_workflow.ts";
 import { digestOf } from "../../data/digest.ts";
+import { ownValue } from "../../data/record.ts";
 import { openQuestionsOf } from "../../definitions/ask.ts";
 import { entityKeyOf } from "../../definitions/entities.ts";
 import { resultType } from "../../messages/inspection.ts";
@@ -15,6 +16,7 @@ import type { Caller } from "../records/ledger.ts";
 import type { Scope, Step } from "../step.ts";
 import { findWork, workOfEntity } from "./work.ts";
 import {
+  certainlyNames,
   handlesOutcome,
   hasHandler,
   identityOf,
@@ -28,7 +30,7 @@ import { isWaiting } from "../requests/waiting.ts";
 /**
  * After a handler has returned, checks that its request or query is answered or still can be.
  *
- * @throws {TypeError} if the agent is `strict`, and the step has abandoned the request.
+ * @throws {TypeError} if the agent is `strict`, and this step is at fault.
  */
 export function checkAnswerable(step: Step, scope: Scope, caller: Caller): void {
   const isFirst = scope.work === undefined && step.completed === undefined;
@@ -53,15 +55,33 @@ export function checkAnswerable(step: Step, scope: Scope, caller: Caller): void 
     if (withoutHolder(step, scope.key, [caller], budget).length === 0) return;
   }
   const type = scope.type ?? typesAnsweredBy(step, scope, caller).join(" or ");
-  // A later step is reported even with `strict`. It is retried while its request waits, so an
-  // operator must be able to end that wait.
+  // A later step is reported even with `strict`. Its request has taken effect and still waits, so
+  // an operator must be able to end that wait.
   if (!definition.strict || !isFirst) report(step, { caller, type, key: scope.key });
-  if (!definition.strict) return;
+  if (!definition.strict || !(isFirst || isAtFault(step, scope))) return;
   const error = new TypeError(
     `Cannot leave ${type} with no way to an answer: ${adviceFor(step, scope)}`,
   );
   // The handler has returned, so the stack would show only Ovid's own frames.
   throw Object.assign(error, { stack: String(error) });
+}
+
+/**
+ * Whether a later step should certainly have answered: it serves a query, has dropped `ctx.request`
+ * from the state, or is a timeout that lacks its handler. Any other step may be background work of
+ * a request whose first step forgot to answer, and must take effect.
+ */
+function isAtFault(step: Step, scope: Scope): boolean {
+  if (scope.isQuery || scope.wasRequestKept) return true;
+  const type = timedOutType(step, scope);
+  return type !== undefined && ownValue(step.instance.definition.onTimeout, type) === undefined;
+}
+
+/** Before a later step changes the state, notes whether the state has that step's open request. */
+export function noteKeptRequest(step: Step, scope: Scope, durable: unknown): void {
+  const { caller } = scope;
+  if (!step.instance.definition.strict || caller?.slot === undefined) return;
+  scope.wasRequestKept ??= isWaiting(step, caller) && certainlyNames(step, durable, caller);
 }
 
 /**
@@ -81,11 +101,16 @@ function hasOwnHolder(step: Step, { begun = [], questions }: Scope): boolean {
   return false;
 }
 
-function adviceFor({ wallNow }: Step, scope: Scope): string {
+/** The type of the question whose timeout this step handles, if it handles one. */
+function timedOutType({ wallNow }: Step, scope: Scope): string | undefined {
   const [, work] = scope.work ?? [];
-  if (work?.kind === "question" && wallNow >= (work.endsAt ?? Infinity)) {
-    return `call ctx.answer in onTimeout.${work.message.type}`;
-  }
+  const isTimeout = work?.kind === "question" && wallNow >= (work.endsAt ?? Infinity);
+  return isTimeout ? work.message.type : undefined;
+}
+
+function adviceFor(step: Step, scope: Scope): string {
+  const type = timedOutType(step, scope);
+  if (type !== undefined) return `call ctx.answer in onTimeout.${type}`;
   return scope.isQuery
     ? "call ctx.answer, or ask a question whose handler does"
     : "call ctx.answer, begin work whose handler does, or keep ctx.request in the durable state";

@@ -113,28 +113,40 @@ export function mayName(step: Step, value: unknown, caller: Caller): boolean {
   return open.size === 0;
 }
 
+/** Whether a short search finds the `ctx.request` of a caller in plain data. */
+export function certainlyNames(step: Step, data: unknown, caller: Caller): boolean {
+  const open = new Map([[identityOf(caller), caller]]);
+  return removeNamed(step, open, data, { left: valuesMax / 10 });
+}
+
 /**
  * Removes from `open` the callers whose `ctx.request` occurs in `root`. Removes all callers if the
- * budget runs out, or a value cannot be searched.
+ * budget runs out, or a value cannot be searched. Returns whether all were really found.
  */
 function removeNamed(
   { instance }: Step,
   open: Map<string, Caller>,
   root: unknown,
   budget: SearchLimit,
-): void {
+): boolean {
   const { fieldCounts } = instance.reports;
+  const giveUp = () => {
+    open.clear();
+    return false;
+  };
   const objects = new Set<object>([[root]]);
   for (const object of objects) {
-    if ((fieldCounts.get(object) ?? 0) > budget.left) return open.clear();
+    if ((fieldCounts.get(object) ?? 0) > budget.left) return giveUp();
     for (const value of partsOf(object, fieldCounts)) {
-      if (--budget.left < 0 || isOpaque(value) || open.size === 0) return open.clear();
+      if (open.size === 0) return true;
+      if (--budget.left < 0 || isOpaque(value)) return giveUp();
       if (typeof value === "object" && value !== null) objects.add(value);
       if (typeof value !== "string" || !value.includes('"agent')) continue;
       const text = value.replaceAll("\\", "");
       for (const identity of open.keys()) if (text.includes(identity)) open.delete(identity);
     }
   }
+  return open.size === 0;
 }
 
 /** Whether a value may hide a request from the search, as a closure or a class instance can. */
