@@ -142,7 +142,8 @@ export class Tracing {
     const { always, watch } = this.#options;
     watch((envelope) => {
       const span = always?.(envelope) ?? this.#spanAfter(envelope.trace);
-      this.#saw(envelope, idIn(span));
+      // A message without a span of its own still needs a unique id.
+      this.#saw(envelope, idIn(span === envelope.trace ? this.#spanAfter(span) : span));
       return span;
     });
     return undefined;

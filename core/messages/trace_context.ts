@@ -21,6 +21,8 @@ export interface SpanMaker {
   };
   /** Begins the span of a delivered message. */
   mail(envelope: Envelope): string | undefined;
+  /** Adds an entity's key to the span of the message that is being handled, if `trace` is that span. */
+  nameEntity(trace: string | undefined, key: string): void;
   /** Begins a new trace. */
   root(agent: AgentId, name: string): string | undefined;
   /** Begins the span of an HTTP request, or ends it if its client has gone. */

@@ -1,7 +1,9 @@
-// The spans of a box: for HTTP requests, messages and steps. They have no bodies, keys or paths, which may be private.
+// The spans of a box: for HTTP requests, messages and steps. They have no bodies or paths, which may be private,
+// and keys only if the user allows that.
 
 import type { Span } from "@opentelemetry/api";
 import type { DeviceEvents } from "../../../core/contract/devices.ts";
+import { receiptType } from "../../../core/contract/tags.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
@@ -9,13 +11,16 @@ import type { Envelope } from "../../../core/messages/envelope.ts";
 import type { SpanMaker } from "../../../core/messages/trace_context.ts";
 import { formatTraceparent } from "../../../core/messages/traceparent.ts";
 import { RecentMap } from "../../recent_map.ts";
-import { errorStatus, serverKind, startSpan } from "./runtime.ts";
+import { errorStatus, keyAttribute, serverKind, startSpan } from "./runtime.ts";
 
 /** How many messages a step's span names. Later ones get a span only if they belong to a trace. */
 const namedMailMax = 32;
 
 /** How many spans of HTTP requests may be open. An agent that fails never answers its requests. */
 const exchangesMax = 50_000;
+
+/** These messages only carry or acknowledge one that has a span. They pass their trace on, and get none. */
+const carrierTypes = new Set(["ovid.mail", "ovid.hand", receiptType]);
 
 export class BoxSpans implements SpanMaker {
   /** The traces of pending work. Work that ends on another box is never deleted here. */
@@ -33,10 +38,19 @@ export class BoxSpans implements SpanMaker {
   mail(envelope: Envelope): string | undefined {
     const { from, to, message, trace } = envelope;
     if (++this.#handled > namedMailMax && trace === undefined) return undefined;
+    if (carrierTypes.has(message.type)) return trace;
     const attributes = { ...this.#here, "ovid.from": from, "ovid.to": to };
     const span = startSpan(message.type, { attributes }, trace);
     this.#open.push({ envelope, span });
     return formatTraceparent(span.spanContext());
+  }
+
+  nameEntity(trace: string | undefined, key: string): void {
+    const attribute = keyAttribute(key);
+    const span = this.#open.at(-1)?.span;
+    if (attribute === undefined || span === undefined) return;
+    // The handler of a timer or a result has no span, and the latest one is another handler's.
+    if (formatTraceparent(span.spanContext()) === trace) span.setAttributes(attribute);
   }
 
   root(agent: AgentId, name: string): string | undefined {

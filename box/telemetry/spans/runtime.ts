@@ -35,3 +35,15 @@ export function withSpan<T>(span: Span, code: () => T): T {
   const { contextManager } = runtime();
   return contextManager.with(contextManager.active().setValue(spanKey, span), code);
 }
+
+/** How many characters of an entity's key a span gets. */
+const keyLengthMax = 200;
+
+let exportsKeys: boolean | undefined;
+
+/** The attribute that names a span's entity. Keys may be private, so it needs `OVID_TRACE_KEYS`. */
+export function keyAttribute(key: string | undefined): { "ovid.key": string } | undefined {
+  exportsKeys ??= /^(true|1)$/i.test(Deno.env.get("OVID_TRACE_KEYS") ?? "");
+  if (!exportsKeys || key === undefined) return undefined;
+  return { "ovid.key": key.slice(0, keyLengthMax).toWellFormed() };
+}

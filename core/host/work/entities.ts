@@ -40,6 +40,8 @@ export function enterEntity(step: Step, key: string): object {
   assert(parts !== undefined, "only an agent with keyedBy has entities");
   const scope = step.scope ??= {};
   scope.key = key;
+  // A list runs its query on many entities within one span.
+  if (scope.caller?.listed === undefined) step.tracing.spans?.nameEntity(step.tracing.current, key);
   const stored = dataOf(step).enter(key);
   const misfit = stored !== undefined && rules.requiresType && requireType(definition, stored, key);
   if (misfit) step.instance.noteMisfit(`entity ${JSON.stringify(key)}: ${misfit}`);

@@ -45,6 +45,7 @@ Deno.test("one trace goes from a caller to the fetch of an activity", async (t) 
     ...exportingTo(collector.endpoint, waitMs),
     OTEL_BSP_SCHEDULE_DELAY: "250",
     OTEL_BSP_MAX_QUEUE_SIZE: "100000",
+    OVID_TRACE_KEYS: "true",
     BANK: `http://127.0.0.1:${bank.addr.port}`,
     BANK_TOKEN: "hidden-token-1234",
     BOX: boxes[0],
@@ -106,7 +107,7 @@ Deno.test("one trace goes from a caller to the fetch of an activity", async (t) 
         await Promise.all(keys.map((key) => post(`${agent}/pay`, key)));
         for (const key of keys) {
           const way = await connected(key);
-          const proxy = agent === "replicated" || agent === "sharded" ? ["pay", "ovid.mail"] : [];
+          const proxy = agent === "replicated" || agent === "sharded" ? ["pay"] : [];
           assertEquals(way.map(({ name }) => name), [
             "POST",
             ...proxy,
@@ -114,6 +115,7 @@ Deno.test("one trace goes from a caller to the fetch of an activity", async (t) 
             "activity call",
             "GET",
           ]);
+          assertEquals(way.slice(-3, -1).map((span) => attribute(span, "ovid.key")), [key, key]);
           assertEquals(callsOf(key).map(({ step }) => step), ["first", "first", "second"]);
           await eventually(
             "the span of the answer",
@@ -123,7 +125,11 @@ Deno.test("one trace goes from a caller to the fetch of an activity", async (t) 
               ),
             waitMs,
           );
-          assert(!spansOf(key).some(({ name }) => name === "prepare" || name === "step"));
+          assert(
+            !spansOf(key).some(({ name }) =>
+              /^(prepare|step|ovid\.(mail|hand|receipt))$/.test(name)
+            ),
+          );
         }
       },
     );
