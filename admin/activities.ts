@@ -21,6 +21,7 @@ import { gridError } from "./error.ts";
 import type { LoadedGrid } from "./load.ts";
 import { redact } from "../transport/redaction.ts";
 import { rulesOf } from "../core/contract/compatibility.ts";
+import { withSource } from "../box/devices/throw_site.ts";
 
 /** A module with activities, and the agents that name it. */
 export interface ActivityModule {
@@ -141,7 +142,7 @@ export function activitiesIn(
   declared: readonly string[],
 ): ActivityCode {
   const problem = validateActivities(value, declared);
-  if (problem === undefined) return value as ActivityCode;
+  if (problem === undefined) return withSource(value as ActivityCode, source);
   const cannot = `Cannot load activities ${source.file}`;
   throw gridError("grid.invalid", `${cannot}: in its default export, ${problem}`);
 }

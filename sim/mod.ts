@@ -123,3 +123,4 @@ export type {
   SimulatedActivities,
 } from "./world/devices/activities.ts";
 export type { ActivityFault } from "../core/config/fault_kinds.ts";
+export type { ThrowSite } from "../core/contract/activity.ts";

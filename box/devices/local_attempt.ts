@@ -15,7 +15,8 @@ import { type Catcher, catchingStrays, outsideActivities } from "./strays.ts";
 import { errorLengthMax, unlessThrown } from "../../core/error.ts";
 import { redact, withoutSecrets } from "../../transport/redaction.ts";
 import type { Span } from "@opentelemetry/api";
-import { errorStatus, startSpan, withSpan } from "../telemetry/spans/runtime.ts";
+import { errorStatus, keyAttribute, startSpan, withSpan } from "../telemetry/spans/runtime.ts";
+import { throwSiteOf } from "./throw_site.ts";
 
 export interface LocalAttemptOptions extends AttemptChannelOptions {
   /** Gets what the code throws where nothing awaits it. */
@@ -87,7 +88,11 @@ export class LocalAttempt implements RunningAttempt {
       if (!hasActivity(code, name)) throw new TypeError(`there is no function ${name}`);
       return outcomeOfResult(await code[name]?.(input, context), agent, name);
     } catch (error) {
-      return outcomeOfThrow(error, agent, this.#options.start, redact);
+      const thrownAt = throwSiteOf(error, code);
+      return {
+        ...outcomeOfThrow(error, agent, this.#options.start, redact),
+        ...thrownAt && { thrownAt },
+      };
     } finally {
       if (this.#channel !== undefined) await this.#channel.finish();
       this.#isOver = true;
@@ -110,8 +115,8 @@ class AttemptSpan {
   readonly #span: Span;
   #hasEnded = false;
 
-  constructor({ id, name, attempt, trace }: ActivityStart) {
-    const attributes = { "ovid.activity.id": id, "ovid.attempt": attempt };
+  constructor({ id, name, attempt, key, trace }: ActivityStart) {
+    const attributes = { "ovid.activity.id": id, "ovid.attempt": attempt, ...keyAttribute(key) };
     this.#span = startSpan(`activity ${name}`, { attributes }, trace);
   }
 

@@ -143,6 +143,8 @@ async function listFailing({ agent, ask, lineOf }: Inspector, call: Call): Promi
   const [first] = items;
   if (first === undefined) return { json, lines: [...held, noneFails(agent, name)] };
   const lines = [...held, ...tableOfWork(items), ""];
+  const thrower = items.find(({ thrownAt }) => thrownAt)?.key;
+  if (thrower !== undefined) lines.push(`To see a stack: ${lineOf("entity", [thrower])}`);
   const open = items.find(({ status, canRetry }) => canRetry || status !== "givenUp");
   if (open === undefined) {
     lines.push(`To take one off the list: ${lineOf("work", ["cancel", first.id])}`);

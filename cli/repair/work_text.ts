@@ -25,6 +25,10 @@ export const describeHold = ({ name, since, pending }: ActivityHold): string =>
 export const toEndHold = (lineOf: Inspector["lineOf"], name: string): string =>
   `No attempt starts until you end the hold: ${lineOf("work", ["retry"], ["--all", name])}`;
 
+/** The beginning of the last error, and where it was thrown. */
+export const errorCell = ({ error = "-", thrownAt }: WorkView): string =>
+  shortError(error) + (thrownAt ? ` (at ${thrownAt.place})` : "");
+
 /** One row for each. */
 export function tableOfWork(all: readonly WorkView[]): string[] {
   const hasKeys = all.some(({ key }) => key !== undefined);
@@ -36,7 +40,7 @@ export function tableOfWork(all: readonly WorkView[]): string[] {
       work.key === undefined ? "" : pastable(work.key),
       statusWords[work.status],
       `${work.attempts}`,
-      shortError(work.error ?? "-"),
+      errorCell(work),
     ]),
   ]);
 }
@@ -53,5 +57,6 @@ export function describeWork(work: WorkView): string[] {
     ...waitsFor === undefined ? [] : [["  waits for", waitsFor]],
     ...nextAt === undefined ? [] : [["  next at", timeOf(nextAt)]],
     ...error === undefined ? [] : [["  failures", `${attempts}`], ["  last error", error]],
+    ...work.thrownAt?.stack.split("\n").map((frame) => ["", `  ${frame}`]) ?? [],
   ]);
 }

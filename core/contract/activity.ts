@@ -172,10 +172,20 @@ export type ActivityEnd =
       readonly isFinal: boolean;
       readonly retryAfter?: RetryAfter;
       readonly cause?: { readonly name?: string; readonly code?: string | number };
+      /** For operators alone. It is not stored, and no handler gets it. */
+      readonly thrownAt?: ThrowSite;
     }
     /** Its box stops gracefully. It may still end, or may never have started. */
     | { readonly type: "stopping" }
   );
+
+/** Where the code of an activity has thrown. */
+export type ThrowSite = {
+  /** The first frame outside packages, as `venues.ts:3:7`. */
+  readonly place: string;
+  /** The redacted frames, one on each line, without the error's message. */
+  readonly stack: string;
+};
 
 /** A running attempt sends events to the subscribers of its entity, or asks for the state of that. */
 export type ActivityCall = {

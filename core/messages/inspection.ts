@@ -3,6 +3,7 @@
 //
 // A caller need not know of shards. The proxy passes a question from one shard to the next, with what was found so far.
 
+import type { ThrowSite } from "../contract/activity.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import type { Json } from "../data/data.ts";
 import type { IndexedFields, IndexFields, IndexValue } from "../contract/index_fields.ts";
@@ -235,6 +236,8 @@ export type WorkView = {
   /** How many attempts or handlers have failed, and the latest error. */
   readonly attempts: number;
   readonly error?: string;
+  /** Where an activity has thrown that error. Only the box that ran the attempt knows, until it restarts. */
+  readonly thrownAt?: ThrowSite;
   /** The times of day at which it began, and at which it is tried next. */
   readonly since: number;
   readonly nextAt?: number;

@@ -53,7 +53,7 @@ export function workTable(
     id: work.id,
     cells: [
       byKey && work.key !== undefined ? entityLink(props.agent, work.key) : detailsOf(work),
-      work.error !== undefined && foldedText(work.error, "error"),
+      work.error !== undefined && [foldedText(work.error, "error"), stackOf(work)],
       work.attempts > 0 && formatNumber(work.attempts),
       nextOf(work),
       ...props.act ? [actionButtons(work, props)] : [],
@@ -78,10 +78,22 @@ function detailsOf({ id, kind, name, to, since, input, queue }: WorkView): Compo
   );
 }
 
-function nextOf({ status, nextAt, waitsFor }: WorkView): ComponentChild {
+function stackOf({ thrownAt }: WorkView): ComponentChild {
+  return thrownAt && h(
+    "details",
+    null,
+    h("summary", null, "at ", userText(thrownAt.place)),
+    h("pre", null, printableLines(thrownAt.stack)),
+  );
+}
+
+function nextOf({ status, nextAt, waitsFor, isActivityHeld }: WorkView): ComponentChild {
   if (status === "running") return "running now";
   if (status === "held" || status === "givenUp") {
-    return h("span", { class: "warned" }, status === "held" ? "held" : "given up");
+    return [
+      h("span", { class: "warned" }, status === "held" ? "held" : "given up"),
+      isActivityHeld && h("small", null, "the whole activity is held"),
+    ];
   }
   return [
     nextAt === undefined ? "waiting" : moment(nextAt),

@@ -31,12 +31,11 @@ export function actOnWork(
 ): Results["ovid.work"] {
   const work = findWork(step, id);
   if (work === undefined || isHold(work)) return {};
-  if (ifFailing && isSkipped(step, action, work)) {
-    return { work: viewOfWork(step, id, work), isSkipped: true };
-  }
+  // The dedup table stores this answer, and a stack is never stored.
+  const { thrownAt: _, ...before } = viewOfWork(step, id, work);
+  if (ifFailing && isSkipped(step, action, work)) return { work: before, isSkipped: true };
   const problem = validateGivenUp(step, action, work);
   if (problem !== undefined) throw new Refusal(`${problem}; cancel takes it off the list`);
-  const before = viewOfWork(step, id, work);
   if (action === "hold") step.appendToLedger(["amended", id, { isHeld: true }]);
   else if (action === "cancel") cancel(step, id, work);
   else if (work.kind === "activity" && work.isGivenUp) retryGivenUp(step, id, work);

@@ -261,3 +261,17 @@ Deno.test("a request fails if its question is cancelled, and no handler takes th
   agent.inspect("work", { action: "cancel", work: `question ${id}` });
   assertEquals(agent.advance(1).map(({ why }) => why), ["its question ping was cancelled"]);
 });
+
+test(
+  "a stack is shown with its own error alone, and is not stored",
+  "call:x",
+  ({ agent, view, act, end }) => {
+    const thrownAt = { place: "bank.ts:3:7", stack: "at file:///bank.ts:3:7" };
+    end({ thrownAt });
+    assertObjectMatch(view(), { error: "down", thrownAt });
+    assertEquals(act("retry").work.thrownAt, undefined);
+    agent.advance(1);
+    end({ run: agent.started()[0].run, error: "slow" });
+    assertEquals([view().error, view().thrownAt], ["slow", undefined]);
+  },
+);

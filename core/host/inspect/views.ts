@@ -39,6 +39,7 @@ import { viewOfTimeline } from "./timeline.ts";
 import { abandonedIn } from "../work/abandoned.ts";
 import { viewOfRequest } from "./abandoned_requests.ts";
 import { isActivityHeld } from "../work/activity_holds.ts";
+import { findThrowSite } from "../work/throw_sites.ts";
 
 /**
  * The limits of a view: the characters of one input, of the state with its timeline, and of all
@@ -57,6 +58,7 @@ export function viewOfWork(step: Step, id: string, work: Work): WorkView {
   const waitsFor = kind === "activity" && status === "waiting"
     ? describeWait(step, work)
     : undefined;
+  const thrownAt = findThrowSite(step, id, work);
   return {
     id,
     kind,
@@ -67,6 +69,7 @@ export function viewOfWork(step: Step, id: string, work: Work): WorkView {
     ...isUnderHold(step, work) && { isActivityHeld: true },
     attempts: failures + throws,
     ...error !== undefined && { error },
+    ...thrownAt && { thrownAt },
     since,
     ...at > 0 && waitsFor === undefined && (status === "waiting" || status === "ending") &&
       { nextAt: at },
