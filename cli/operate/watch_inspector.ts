@@ -14,6 +14,7 @@ import { entriesByAgent, healthOf } from "./watch_health.ts";
 import { TrafficHistory } from "./watch_traffic.ts";
 import { type Question, questionSchema } from "../../web/watch/question.ts";
 import type { GridAccess } from "../grid/access.ts";
+import { resolveDates, timeFieldsOf } from "./date_filter.ts";
 
 export interface InspectorOptions extends GridAccess {
   readonly lineOf: LineOf;
@@ -79,9 +80,7 @@ export class Inspector implements AsyncDisposable {
     if (fields.type === "work") return await act(client, { ...fields, agent });
     if (fields.type === "entity") return await client.inspect("ovid.entity", fields);
     const signal = AbortSignal.timeout(searchMsMax);
-    if (fields.type === "failing") {
-      return await fillPage(fields, (step) => client.inspect("ovid.failing", step, { signal }));
-    }
+    if (fields.type === "failing") return await listFailing(client, fields, signal);
     try {
       return await (fields.type === "count"
         ? count(client, fields, signal)
@@ -134,12 +133,27 @@ async function list(
     ...ask && { ask: parseAsk(ask) },
   };
   let sortable: readonly string[] = [];
-  const page = await fillPage(query, async (step) => {
+  const dated = await resolveDates(query, timeFieldsOf(client, signal));
+  const page = await fillPage(dated, async (step) => {
     const result = await client.inspect("ovid.entities", step, { signal });
     sortable = result.sortable ?? [];
     return result;
   });
   return { ...page, sortable };
+}
+
+async function listFailing(
+  client: AgentClient,
+  fields: FieldsOf<"failing">,
+  signal: AbortSignal,
+): Promise<Answers["failing"]> {
+  let holds: Answers["failing"]["holds"];
+  const page = await fillPage(fields, async (step) => {
+    const result = await client.inspect("ovid.failing", step, { signal });
+    holds = result.holds;
+    return result;
+  });
+  return { ...page, ...holds && { holds } };
 }
 
 async function count(
@@ -148,7 +162,8 @@ async function count(
   signal: AbortSignal,
 ): Promise<Answers["count"]> {
   const query = { where: whereOf(conditions), asText: true, by };
-  const all = await countAll(query, (step) => client.inspect("ovid.count", step, { signal }));
+  const dated = await resolveDates(query, timeFieldsOf(client, signal));
+  const all = await countAll(dated, (step) => client.inspect("ovid.count", step, { signal }));
   return { count: all.count, counts: largestCounts(all, limit), distinct: all.counts.size };
 }
 

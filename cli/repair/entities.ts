@@ -2,7 +2,6 @@
 
 import { countAll, fillPage } from "../../client/pages.ts";
 import { inColumns } from "../../core/text/wording.ts";
-import type { IndexedFields } from "../../core/contract/index_fields.ts";
 import type { EntitySummary, FailedEntity } from "../../core/messages/inspection.ts";
 import { queryLimits } from "../../core/messages/list_query.ts";
 import { largestCounts, type ListQuery } from "../../core/messages/list_steps.ts";
@@ -19,6 +18,8 @@ import {
   openInspector,
   pagingFlags,
 } from "./inspector.ts";
+import { withDates } from "../../client/index_time.ts";
+import { errorCell } from "./work_text.ts";
 
 export const command: Command = {
   name: "entities",
@@ -29,7 +30,9 @@ A list needs the right to control.
 
 A condition is FIELD=VALUE; an array matches by any of its elements. Give a field several values to find any of them.
 A sortable field can also be compared with >, >=, <, <= and ^= (begins with). Quote those for the shell, as in
---where 'at>=100'. For the newest runs of a workflow, use --order-by startedAt:desc.`,
+--where 'at>=100'. For the newest runs of a workflow, use --order-by startedAt:desc.
+A sortable field with times in milliseconds also takes a day in UTC, or a time with a zone, as in
+--where startedAt=2027-01-05 or --where 'startedAt>=2027-01-05T14:30Z'.`,
   operands: [2, 2],
   hasDefaultGrid: true,
   repeatable: ["where"],
@@ -139,7 +142,7 @@ function tableOfFailed(failed: readonly FailedEntity[]): string[] {
   return inColumns([["KEY", "NO ANSWER"], ...rows]);
 }
 
-function cellOf(value: IndexedFields[string]): string {
+function cellOf(value: unknown): string {
   return Array.isArray(value) ? `[${value.map(cellOf).join(", ")}]` : pastable(`${value}`);
 }
 
@@ -155,9 +158,11 @@ function tableOf(entities: readonly EntitySummary[]): string[] {
     ],
     ...entities.map(({ key, index = {}, failing, problem, answer }) => [
       pastable(key),
-      ...fields.map((field) => Object.hasOwn(index, field) ? cellOf(index[field]) : "-"),
+      ...fields.map((field) =>
+        Object.hasOwn(index, field) ? cellOf(withDates(field, index[field])) : "-"
+      ),
       problem === undefined && failing !== undefined
-        ? `${failing.name}: ${shortError(failing.error ?? "")}`
+        ? `${failing.name}: ${errorCell(failing)}`
         : shortError(problem ?? ""),
       JSON.stringify(answer) ?? "",
     ]),

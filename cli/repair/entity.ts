@@ -12,8 +12,9 @@ import { pastable } from "../grid/next_command.ts";
 import { badValue, type Command, exitCodes } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
 import { exampleShop, type Inspector, inspectorFlags, openInspector } from "./inspector.ts";
-import { describeWork, timeOf } from "./work_text.ts";
+import { describeWork, timeOf, toEndHold } from "./work_text.ts";
 import { formatSpan } from "../../core/text/span.ts";
+import { withDates } from "../../client/index_time.ts";
 
 /** How much of the state is shown beside a timeline. */
 const stateLengthMax = 70;
@@ -73,7 +74,7 @@ function describe(view: EntityView, { lineOf }: Inspector): string[] {
   const [cut] = Object.entries(view.previews ?? {}).findLast(([, { isCut }]) => isCut) ?? [];
   return [
     `key    ${pastable(key)}`,
-    ...index === undefined ? [] : [`index  ${JSON.stringify(index)}`],
+    ...index === undefined ? [] : [`index  ${JSON.stringify(index, withDates)}`],
     ...describeState(view),
     ...timelineProblem === undefined ? [] : [`! ${printable(timelineProblem)}`],
     ...own.length === 0 ? [] : ["", ...own],
@@ -87,6 +88,8 @@ function describe(view: EntityView, { lineOf }: Inspector): string[] {
       ? `To list the agent's work that fails: ${lineOf("work")}`
       : stuck.kind === "request"
       ? `To answer it: ${lineOf("work", ["resolve", stuck.id, "JSON"])}`
+      : stuck.isActivityHeld
+      ? toEndHold(lineOf, stuck.name)
       : `To retry: ${lineOf("work", ["retry", stuck.id])}`,
   ];
 }

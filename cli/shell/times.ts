@@ -36,6 +36,35 @@ export function keepWarningOf(call: Pick<Call, "value">, flag: string): string |
 const momentPattern =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/;
 
+export interface Moment {
+  /** Milliseconds since 1970. A text without a zone is read as UTC. */
+  readonly at: number;
+  /** The smallest unit that the text has, from a day to a millisecond. */
+  readonly precisionMs: number;
+  /** The date and time to the second, without the zone. */
+  readonly local: string;
+  readonly hasZone: boolean;
+}
+
+/** Reads a date as in RFC 3339, whose time and zone may be missing; undefined for other text. */
+export function parseMoment(text: string): Moment | undefined {
+  const [, day, minute, second, fraction = "", zone] =
+    momentPattern.exec(text.trim().toUpperCase()) ?? [];
+  const local = `${day}T${minute ?? "00:00"}${second ?? ":00"}`;
+  const exact = `${local}.${fraction.padEnd(3, "0").slice(0, 3)}`;
+  const offset = zone?.replace("UTC", "Z").replace(
+    /^(.\d\d):?(\d\d)?$/,
+    (_, hours, minutes = "00") => `${hours}:${minutes}`,
+  );
+  const moment = new Date(exact + (offset ?? "Z"));
+  // JavaScript reads February 30 as a day in March.
+  if (Number.isNaN(moment.getTime()) || new Date(`${exact}Z`).toJSON() !== `${exact}Z`) {
+    return undefined;
+  }
+  const precisionMs = parseDuration(fraction ? "1ms" : second ? "1s" : minute ? "1m" : "1d");
+  return { at: moment.getTime(), precisionMs, local, hasZone: zone !== undefined };
+}
+
 /**
  * A date and time as in RFC 3339. It must have a zone: the machines of a grid and its operator may be in different ones.
  * Or a span back from `nowMs`. That must have a unit, since a bare number could be a year or a Unix time.
@@ -49,21 +78,13 @@ export function readMoment(
   if (text === undefined) return undefined;
   const earlier = new Date(nowMs - parseDuration(text));
   if (!Number.isNaN(earlier.getTime())) return earlier;
-  const [, day, minute = "00:00", second = ":00", fraction = "", zone] =
-    momentPattern.exec(text.trim().toUpperCase()) ?? [];
-  const local = `${day}T${minute}${second}`;
-  const exact = `${local}.${fraction.padEnd(3, "0").slice(0, 3)}`;
-  const offset = zone?.replace("UTC", "Z").replace(
-    /^(.\d\d):?(\d\d)?$/,
-    (_, hours, minutes = "00") => `${hours}:${minutes}`,
-  );
-  const moment = new Date(exact + (offset ?? "Z"));
-  // JavaScript reads February 30 as a day in March.
-  if (Number.isNaN(moment.getTime()) || new Date(`${exact}Z`).toJSON() !== `${exact}Z`) {
+  const moment = parseMoment(text);
+  if (moment === undefined) {
     const absolute = "a date and time with a zone, such as 2027-01-05T14:30:00Z";
     throw badValue(`--${flag}`, text, `${absolute}, or a span back from now, such as 5m`);
   }
-  if (zone !== undefined) return moment;
+  const { at, local, hasZone } = moment;
+  if (hasZone) return new Date(at);
   const why = `it has no time zone. Write ${local}Z for UTC, or an offset as in ${local}+01:00`;
   throw new UsageError(`Cannot use ${JSON.stringify(text)} for --${flag}: ${why}`);
 }

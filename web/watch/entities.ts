@@ -23,6 +23,7 @@ import {
 import { changeSearch, ListOptions } from "./list_options.ts";
 import { conditionsIn, formatPlace, type Place } from "./place.ts";
 import type { AgentProps } from "./work.ts";
+import { withDates } from "../../client/index_time.ts";
 
 /** Entities may differ in their index fields. So many get a column. */
 const fieldsMax = 32;
@@ -78,7 +79,8 @@ function tableOfFailed(agent: string, failed: readonly FailedEntity[]): Componen
 
 function valueIn(index: EntitySummary["index"] = {}, field: string): string | undefined {
   if (!Object.hasOwn(index, field)) return undefined;
-  return Array.isArray(index[field]) ? JSON.stringify(index[field]) : String(index[field]);
+  const value = withDates(field, index[field]);
+  return Array.isArray(value) ? JSON.stringify(value) : String(value);
 }
 
 function cellsOf(

@@ -2,10 +2,11 @@
 
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
-import type { WorkView } from "../../core/messages/inspection.ts";
+import type { ActivityHold, WorkView } from "../../core/messages/inspection.ts";
 import { useAnswer } from "./ask.ts";
 import {
   answered,
+  formatNumber,
   Pager,
   pageSize,
   quiet,
@@ -34,7 +35,8 @@ export function Failing(props: AgentProps): ComponentChild {
       { role: "search" },
       searchField("Name of the work", name ?? "", search, { id: "search", placeholder: "any" }),
     ),
-    answered(found, ({ items, next }) => [
+    answered(found, ({ items, next, holds = [] }) => [
+      holds.map((hold) => holdNote(agent, hold)),
       items.length > 0
         ? controlHint(props)
         : quiet(isPartial ? "No failing work matches." : `No work of ${agent} is failing.`),
@@ -43,6 +45,18 @@ export function Failing(props: AgentProps): ComponentChild {
       h(Pager, { place, next }),
     ]),
   ];
+}
+
+function holdNote(agent: string, { name, pending }: ActivityHold): ComponentChild {
+  return h(
+    "p",
+    { class: "note warned" },
+    "Activity ",
+    userText(name),
+    ` is held, with ${formatNumber(pending)} pending. `,
+    h("code", null, userText(`ovid work GRID ${agent}`, Infinity)),
+    " shows how to end the hold.",
+  );
 }
 
 function group(title: string, all: readonly WorkView[], props: AgentProps): ComponentChild {

@@ -1,0 +1,93 @@
+// Turns the dates in an operator's filter into milliseconds. An index declares no types, and a field
+// may hold dates as strings or as seconds, so the agent is first asked whether it holds such times.
+
+import type { AgentClient } from "../../client/agent_client.ts";
+import { fillPage } from "../../client/pages.ts";
+import { operatorsOf } from "../../core/host/inspect/conditions.ts";
+import type { EntitySummary, Page } from "../../core/messages/inspection.ts";
+import type { Filter, Operators } from "../../core/messages/list_query.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
+import { timeRange } from "../../client/index_time.ts";
+import { quote } from "../../core/text/wording.ts";
+import { UsageError } from "../shell/command.ts";
+import { parseMoment } from "../shell/times.ts";
+
+type Where = NonNullable<Filter["where"]>;
+
+/** Whether an index field holds times in milliseconds. */
+export type HasTimes = (field: string) => Promise<boolean>;
+
+const isRefusal = (error: unknown, code: string): boolean =>
+  error instanceof OperationError && error.code === code;
+
+/** Asks an agent about each field once. */
+export function timeFieldsOf(client: Pick<AgentClient, "inspect">, signal: AbortSignal): HasTimes {
+  const hasAny = async (where: Where) => {
+    const page = await fillPage(
+      { where, limit: 1 },
+      (step): Promise<Page<EntitySummary>> =>
+        client.inspect("ovid.list", step, { signal }).catch((error) => {
+          // An agent that takes nothing from clients can be listed only with the right to control.
+          if (!isRefusal(error, "forbidden")) throw error;
+          return client.inspect("ovid.entities", step, { signal });
+        }),
+    );
+    return page.items.length > 0;
+  };
+  const ask = async (field: string) => {
+    try {
+      // An agent without entities should give an empty list, and not refuse the date.
+      return await hasAny({ [field]: timeRange }) || !await hasAny({});
+    } catch (error) {
+      // The field is unknown, not sortable or no number. The list itself reports any mistake.
+      if (isRefusal(error, "invalid")) return false;
+      throw error;
+    }
+  };
+  const known = new Map<string, Promise<boolean>>();
+  return (field) => known.getOrInsertComputed(field, ask);
+}
+
+/** Returns a question whose filter, if it was typed as text, has numbers for dates. */
+export async function resolveDates<T extends object>(question: T, hasTimes: HasTimes): Promise<T> {
+  const { where, asText }: Filter = question;
+  if (where === undefined || !asText) return question;
+  const resolved = { ...where };
+  for (const [field, wanted] of Object.entries(where)) {
+    const operators = operatorsOf(wanted ?? null);
+    if (Object.values(operators).flat().some(looksLikeDate) && await hasTimes(field)) {
+      resolved[field] = rangeOf(field, operators);
+    }
+  }
+  return { ...question, where: resolved };
+}
+
+const looksLikeDate = (value: unknown): boolean => /^\d{4}-\d/.test(String(value));
+
+function rangeOf(field: string, { in: values = [], ...bounds }: Operators): Operators {
+  if (values.length > 1) {
+    throw new UsageError(`Cannot compare ${quote(field)} with several dates; give one, or a range`);
+  }
+  let gte = -Infinity;
+  let lt = Infinity;
+  for (const [operator, value] of Object.entries({ ...bounds, in: values[0] })) {
+    if (value === undefined) continue;
+    const [start, end] = periodOf(field, String(value));
+    if (operator !== "lt" && operator !== "lte") {
+      gte = Math.max(gte, operator === "gt" ? end : start);
+    }
+    if (operator !== "gt" && operator !== "gte") lt = Math.min(lt, operator === "lt" ? start : end);
+  }
+  return { ...gte > -Infinity && { gte: `${gte}` }, ...lt < Infinity && { lt: `${lt}` } };
+}
+
+/** A date stands for its whole day, minute or second, so that a date from a list finds its entity. */
+function periodOf(field: string, text: string): readonly [start: number, end: number] {
+  if (/^-?\d+$/.test(text)) return [Number(text), Number(text) + 1];
+  const moment = parseMoment(text);
+  if (moment !== undefined && (moment.hasZone || !text.includes(":"))) {
+    return [moment.at, moment.at + moment.precisionMs];
+  }
+  const expected = "a day such as 2027-01-05, or a time with a zone, such as 2027-01-05T14:30Z";
+  throw new UsageError(`Cannot compare ${quote(field)} with ${quote(text)}, expected ${expected}`);
+}
