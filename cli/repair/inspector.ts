@@ -23,6 +23,7 @@ import { type Call, type Flags, unknownWord, UsageError } from "../shell/command
 import { userName } from "../shell/user_name.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { accessAs } from "../grid/access.ts";
+import { resolveDates, timeFieldsOf } from "../operate/date_filter.ts";
 
 const timeoutMsDefault = 10_000;
 
@@ -90,10 +91,13 @@ export async function openInspector(
   });
   const operator = { name: userName(), sendsAll };
   const client = new AgentClient({ agent, boxes, transport: watched, deadlineMs, operator });
+  const hasTimes = timeFieldsOf(client, down.signal);
+  const inspect: Inspector["ask"] = async (type, fields) =>
+    client.inspect(type, await resolveDates(fields, hasTimes), { signal: down.signal });
   return {
     agent,
     ask: (type, fields) =>
-      client.inspect(type, fields, { signal: down.signal }).catch((error) => {
+      inspect(type, fields).catch((error) => {
         if (!(error instanceof OperationError)) throw error;
         const { why, refusal = why } = error.reasons;
         const outcome = error.certain ? "" : `; ${describeOutcome(false)}`;
