@@ -10,6 +10,7 @@ import { describePlacements } from "../../core/config/placement_report.ts";
 import type { GridVersion } from "../../core/grid/change.ts";
 import { runningVersionOf } from "../grid/later.ts";
 import { gridSchema } from "../../core/config/schema.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { summariseGrid } from "../../core/config/summary.ts";
 import { count, quote } from "../../core/text/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -137,7 +138,9 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
       }
       if (grid && call.has("expand")) print(formatGrid(grid));
       else if (grid) {
-        print([summariseGrid(grid, file.lookUp), ...describePlacements(draft)].join("\n"));
+        const whole = new WholeAgents(grid.agents.values());
+        const summary = summariseGrid(grid, file.lookUp, (id) => whole.nameOf(id));
+        print([summary, ...describePlacements(draft)].join("\n"));
       }
       printVerdicts(data);
       for (const report of fields) print(describeFields(report, "--accept-loss"));

@@ -8,6 +8,8 @@ import { count, inColumns, plural } from "../text/wording.ts";
  * The boxes of a grid with their agents, types and routes, as lines of text without a line feed at the end. The
  * same grid gives the same text.
  *
+ * @param nameOf Gives the agent that a part belongs to, so that an agent with `boxes` counts once.
+ *
  * @example
  * ```text
  * 3 agents in 2 boxes
@@ -19,13 +21,19 @@ import { count, inColumns, plural } from "../text/wording.ts";
  *   300  kvs_replica            200 -> 200 port 2
  * ```
  */
-export function summariseGrid(grid: Grid, lookUp: LookUp): string {
+export function summariseGrid(
+  grid: Grid,
+  lookUp: LookUp,
+  nameOf: (id: string) => string = (id) => id,
+): string {
   const rows = grid.boxes.map((box) =>
     agentsOf(grid, box).flatMap((entry) => rowsOf(entry, lookUp))
   );
   const lines = inColumns(rows.flat());
+  const agents = new Set(grid.agents.keys().map(nameOf)).size;
+  const parts = agents === grid.agents.size ? "" : `, running as these ${grid.agents.size} parts`;
   return [
-    `${count(grid.agents.size, "agent")} in ${plural(grid.boxes.length, "box", "boxes")}`,
+    `${count(agents, "agent")} in ${plural(grid.boxes.length, "box", "boxes")}${parts}`,
     ...grid.boxes.flatMap((box, index) => [
       box,
       ...lines.splice(0, rows[index]?.length).map((line) => `  ${line}`),

@@ -1,4 +1,4 @@
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { parseGrid } from "./parse.ts";
 import type { LookUp } from "./shape.ts";
@@ -10,7 +10,7 @@ const lookUp: LookUp = (type) =>
 function summary(file: unknown, find: LookUp = lookUp): string[] {
   const { grid } = parseGrid(JSON.stringify(file), "g.json");
   assert(grid !== undefined);
-  return summariseGrid(grid, find).split("\n");
+  return summariseGrid(grid, find, (id) => id.split("/")[0]).split("\n");
 }
 
 Deno.test("summariseGrid: shows boxes, agents, types, devices and every target, aligned", () => {
@@ -37,4 +37,14 @@ Deno.test("summariseGrid: omits the column of devices if no agent has one", () =
   const lines = ["1 agent in 1 box", "[::1]:1", "  10  dummy  1 -> 10"];
   assertEquals(summary(grid), lines);
   assertEquals(summary(grid, () => ({ error: "not there" })), lines);
+});
+
+Deno.test("summariseGrid: counts an agent with boxes and shards once", () => {
+  const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
+  const [heading] = summary({
+    orders: { type: "order", boxes, shard: { by: "key", into: 4 } },
+    stock: { type: "stock", boxes },
+    web: { type: "dummy", box: boxes[0] },
+  });
+  assertMatch(heading, /^3 agents in 3 boxes, running as these \d\d parts$/);
 });
