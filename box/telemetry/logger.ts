@@ -4,6 +4,7 @@
 
 import { overloadedEvent } from "../../core/host/scheduling/caller_queues.ts";
 import { messageWithCause } from "../../core/activities/attempt_outcome.ts";
+import { failedRunNote } from "../../core/contract/is_workflow.ts";
 import { isDeferral } from "../../core/contract/time_limit.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { AgentFailure } from "../../core/host/handlers/instance.ts";
@@ -60,7 +61,6 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
   "entity.unindexed":
     "lists have its former fields, or name it as failed, until its state or the code changes",
   "workflow.stuck": "the run keeps its steps, and goes on once the code is mended",
-  "workflow.failed": "the run has ended. ovid entity shows its steps",
   "workflow.notice": "ovid entity shows the timeline of the run",
   "queue.old_format": "these activities wait until all boxes of the group run Ovid 0.2.0 or later",
   "queue.sorting":
@@ -107,7 +107,6 @@ const frequent: ReadonlySet<string> = new Set([
   "store.damaged",
   "store.unavailable",
   "workflow.stuck",
-  "workflow.failed",
   "workflow.notice",
   "queue.no_value",
   "activity.unfit",
@@ -153,6 +152,8 @@ export class BoxLogger {
   readonly #sources: Map<string, PluginSource>;
   readonly #wasClient: (agent: string) => boolean;
   readonly #throttle: NoteThrottle;
+  /** Has a key for each run, so it drops lines only when it has no room for more keys. */
+  readonly #failedRuns: NoteThrottle;
   readonly #clock: Clock;
   /** The agents that were warned of an unknown field. Each shard and each new leader notes one again. */
   readonly #withUnknownField = new Set<AgentId | undefined>();
@@ -166,6 +167,7 @@ export class BoxLogger {
     this.#wasClient = wasClient;
     this.#clock = options.clock ?? systemClock;
     this.#throttle = throttledWarnings(log, options.clock);
+    this.#failedRuns = throttledWarnings(log, options.clock);
   }
 
   /** Goes by another grid from now on. Types that it knows keep their sources. */
@@ -223,6 +225,7 @@ export class BoxLogger {
     if (event === "work.action") {
       return this.#log.warn(`${agent} ${event} ${JSON.stringify(detail)}`);
     }
+    if (event === failedRunNote) return this.#warnOfFailedRun(note);
     if (event === listeningEvent) return this.#sayUrl(note);
     if (event === unknownFieldEvent) {
       if (this.#withUnknownField.has(agent)) return;
@@ -238,6 +241,13 @@ export class BoxLogger {
     else if (frequent.has(event)) {
       this.#throttle.note(`${agent} ${event}`, `${said}: ${meaning}`, {});
     } else this.#log.warn(`${said}: ${meaning}`);
+  }
+
+  #warnOfFailedRun({ agent, event, detail }: Note): void {
+    const { key, error } = fieldsOf(detail);
+    const about = JSON.stringify({ key, error: redact(String(error)) });
+    const text = `${agent} ${event} ${about}: the run has ended, and ovid entity shows its steps`;
+    this.#failedRuns.note(`${agent} ${key}`, text, {});
   }
 
   /** A replica is meant to wait while a change takes its group to other boxes. */

@@ -32,6 +32,21 @@ Deno.test("BoxLogger.note() logs news and warnings in words, and other notes onl
   ]);
 });
 
+Deno.test("BoxLogger.note() logs each failed run, up to a thousand at once", () => {
+  const logged: string[] = [];
+  const log = { ...silent, warn: (text: string) => void logged.push(text) };
+  const grid = plainGrid({ a: { type: "own", box: "b" } });
+  const logger = new BoxLogger(log, { grid, clock: { now: () => 0 } }, () => false);
+  for (let run = 0; run < 1100; run++) {
+    const detail = { key: `k${run}`, error: "sold\nout" };
+    logger.note({ agent: agentId("a"), event: "workflow.failed", detail });
+  }
+  assertEquals([logged.length, logged[1]], [
+    1001,
+    'a workflow.failed {"key":"k1","error":"sold\\nout"}: the run has ended, and ovid entity shows its steps',
+  ]);
+});
+
 Deno.test("BoxLogger.fault() logs a deferred call as a warning, and an interrupted one as an error", () => {
   const logged: string[] = [];
   const log = {

@@ -89,7 +89,7 @@ function requestRules({ range }: Durations): AlertRule[] {
   }];
 }
 
-function workRules(): AlertRule[] {
+function workRules({ range }: Durations): AlertRule[] {
   return [{
     name: "OvidAgentFailed",
     severity: "critical",
@@ -106,6 +106,14 @@ function workRules(): AlertRule[] {
     summary: "Runs of {agent} are stuck",
     action: "Find the line with `ovid entity`, and deploy a fix",
     page: "services/workflows.md#change-the-code",
+  }, {
+    name: "OvidRunFailed",
+    severity: "warning",
+    expression: `sum by (${agent}) (increase(ovid_runs_failed_total[${range(15)}])) > 0`,
+    minutes: 1,
+    summary: "Runs of {agent} have failed",
+    action: "List them with `ovid entities --where status=failed`",
+    page: "operations/monitor.md#failed-runs",
   }, {
     name: "OvidWorkFailing",
     severity: "warning",

@@ -6,7 +6,7 @@ import type { BoxStatus } from "../../box/operator/status.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/text/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { pendingField, waitingField } from "../../core/host/status.ts";
+import { pendingField, runsField, waitingField } from "../../core/host/status.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
@@ -31,7 +31,8 @@ import { type Look, lookAt } from "./running_grid.ts";
 import { type Reported, reportsIn, WholeStatus } from "./whole_status.ts";
 import { countPending, inSeconds, type LineOf, listPending, pointToWork } from "./pending.ts";
 import { describeAnswer, lacksAt, throwingIn, troublesAt, troublesOf } from "./troubles.ts";
-import { warningsOf } from "./warnings.ts";
+import { countRuns, pointToFailedRuns } from "./runs.ts";
+import { statusesByAgent, warningsOf } from "./warnings.ts";
 import { accessAs, type GridAccess } from "../grid/access.ts";
 
 const answerS = answerMsMax / 1000;
@@ -50,7 +51,7 @@ An agent with boxes has one row, or one for each shard: where it runs, what it s
 are down, behind or stand by. For other replicas it shows the leader, and how many operations each is behind.
 It names the boxes that an upgrade waits for, and exits with 1 if the states of two replicas differ. It counts the
 activities, durable questions and alarms that each agent has pending, and lists the oldest with their last errors.
-ovid work lists all that fail.
+ovid work lists all that fail. It counts the runs of each workflow by status. A failed run changes no exit code.
 It shows the version of the grid that runs, or the change that is under way and what that waits for. It asks the boxes
 of that version, and says so if the file GRID differs from it. It shows the age of the last point of a backup.
 
@@ -239,6 +240,7 @@ export function asText(look: Look, lineOf: LineOf, showsParts: boolean): string 
     ...backup && !backup.overdue ? [describeBackup(backup)] : [],
     ...up.flatMap(({ status }) => upgradesAt(status, grid)),
   ].map((remark) => whole.reword(remark)).concat(
+    pointToFailedRuns(statusesByAgent(answers, grid), lineOf),
     warningsOf(answers, grid, lineOf).map(({ text }) => `warning: ${text}`),
     troublesOf(answers, shownGrid).map(({ text }) => `! ${text}`),
   );
@@ -264,7 +266,8 @@ function describeStatus(
   { agent, life, says, needs }: Reported,
   positions: ReadonlyMap<string, number>,
 ): string[] {
-  const { ready, leader, position, [pendingField]: _, [waitingField]: waiting, ...all } = says;
+  const { [pendingField]: _pending, [runsField]: _runs, [waitingField]: waiting, ...plain } = says;
+  const { ready, leader, position, ...all } = plain;
   const { toUpgrade, upgraded: _upgraded, outdated, ...others } = all;
   const rest = typeof toUpgrade === "number" ? others : all;
   // A replica's remarks have lines of their own.
@@ -291,6 +294,7 @@ function describeStatus(
       return `${name} ${JSON.stringify(value)}`;
     }),
     ...typeof toUpgrade === "number" ? [describeUpgrade(toUpgrade, outdated)] : [],
+    ...countRuns(says),
     ...countPending(says),
   ];
 }

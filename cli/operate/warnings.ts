@@ -42,8 +42,7 @@ export function warningsOf(
   backup: LastBackup | undefined = lastBackupIn(answers),
 ): Warning[] {
   const boxes = statusesIn(answers);
-  const whole = new WholeAgents(grid.agents.values());
-  const agents = Map.groupBy(latestStatuses(boxes), ({ agent }) => whole.nameOf(agent));
+  const agents = statusesByAgent(answers, grid);
   // A box that is down, cut off or not ready is named already, and explains its silent replicas.
   const areBoxesFine = answers.every((answer) => troublesAt(answer).length === 0);
   return [
@@ -59,6 +58,15 @@ export function warningsOf(
       }]
       : [],
   ];
+}
+
+/** The statuses of each agent's shards and parts, by the agent's name in the grid file. */
+export function statusesByAgent(
+  answers: readonly StatusAnswer[],
+  grid: Pick<Grid, "agents">,
+): Map<string, BoxStatus["statuses"]> {
+  const whole = new WholeAgents(grid.agents.values());
+  return Map.groupBy(latestStatuses(statusesIn(answers)), ({ agent }) => whole.nameOf(agent));
 }
 
 /** One status for each name. A former leader may still tell of its shard, so the box that has got furthest counts. */

@@ -3,7 +3,8 @@
 import { isConfigAgent } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
-import { pendingField } from "../../core/host/status.ts";
+import { sumRuns } from "../../core/contract/run_statuses.ts";
+import { pendingField, runsField } from "../../core/host/status.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentHealth, Health } from "../../web/watch/protocol.ts";
@@ -68,12 +69,17 @@ function healthOfAgent(agent: string, entries: readonly AgentEntry[], up: Status
   const sum = (read: (says: AgentStatus) => unknown) =>
     all.reduce((total, { says }) => total + (Number(read(says)) || 0), 0);
   const work = (field: string) => sum((says) => fieldsOf(says[pendingField])[field]);
+  const reports = all.map(({ says }) => says[runsField]);
+  // A shard on a box of an earlier release counts no runs, so the sum would be too low.
+  const isCounted = all.every(({ says }) => runsField in says || says.entities === undefined);
+  const runs = isCounted ? sumRuns(reports) : undefined;
   return {
     agent,
     shards: shards.length,
     runsOn: [...new Set(all.map(({ box }) => box))],
     unreached: unreached.map(({ name }) => describeGroup(name)),
     ...isKeyed && { entities: sum((says) => says.entities) },
+    ...runs !== undefined && { runs },
     pending: work("alarms") + work("activities") + work("questions"),
     failing: sum(failingIn),
     held: work("held"),

@@ -74,7 +74,6 @@ Deno.test("healthOf() sums the shards, and ignores a former leader", () => {
   ]]);
   assertEquals(wordsOf(found), [
     "failed: 4 work items failing",
-    "warned: 6 work items given up",
     "warned: 2 work items held",
   ]);
 });
@@ -153,6 +152,18 @@ Deno.test("each warning is named once, and is no trouble", () => {
     "warned: The disk of 127.0.0.1:3 is nearly full",
     "warned: The backup is overdue",
   ]);
+});
+
+Deno.test("failed runs are added up, and neither they nor handled failures are a warning", () => {
+  const runs = { running: 1, stuck: 0, done: 2, failed: 3, cancelled: 0 };
+  const says = { entities: 6, "ovid.runs": runs, "ovid.pending": { givenUp: 3 } };
+  const beside = (other) =>
+    health({ statuses: leading(1, 1, says) }, { statuses: leading(2, 2, other) }, {});
+  const found = beside(says);
+  assertEquals(found.agents[0].runs, { ...runs, running: 2, done: 4, failed: 6 });
+  assertEquals([wordsOf(found), found.warnings], [[], []]);
+  assertEquals(beside({ ...says, "ovid.runs": null }).agents[0].runs, null);
+  assertEquals(beside({ entities: 6 }).agents[0].runs, undefined);
 });
 
 Deno.test("an unhandled failure is a warning", () => {

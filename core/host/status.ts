@@ -8,10 +8,14 @@ import { messageOf } from "../error.ts";
 import { countSubscribers, type EventStep } from "./subscriber_table.ts";
 import { heldBackAgents } from "./requests/confirmation.ts";
 import { pendingStatusOf } from "./work/pending_status.ts";
+import { runsByStatus } from "./run_status.ts";
 import { baseOf } from "./store/overlay.ts";
 
 /** The status field that summarizes the agent's pending work: see `PendingStatus`. */
 export const pendingField = "ovid.pending";
+
+/** The status field that counts the runs of a workflow: see `RunsByStatus`. */
+export const runsField = "ovid.runs";
 
 /** The status field that says why the agent's store cannot be read or written. */
 export const storeFaultField = "ovid.store";
@@ -43,6 +47,7 @@ export function statusOf(step: EventStep): AgentStatus {
 function addedBy(step: EventStep): AgentStatus {
   const { definition, data } = step.instance;
   const pending = pendingStatusOf(step);
+  const runs = runsByStatus(step);
   const subscribers = countSubscribers(step);
   const { sweep, index, damage, refusal } = data === undefined ? {} : baseOf(data);
   const heldBack = heldBackAgents(step);
@@ -59,6 +64,7 @@ function addedBy(step: EventStep): AgentStatus {
     ...fault !== undefined && { [storeFaultField]: fault },
     ...heldBack.length > 0 && { holdsBackQuestionsOf: heldBack },
     ...subscribers > 0 && { subscribers },
+    ...runs !== undefined && { [runsField]: runs },
     ...pending && { [pendingField]: pending },
   };
 }

@@ -275,13 +275,14 @@ test("ovid watch: shows work that has given up and handler errors, also of an ag
   await using client = new AgentClient({ agent: "till", boxes: [box], deadlineMs: 60_000 });
   await client.ask({ type: "place", order: "a", customer: "ann", pays: true });
   await withPage(await addressOf(watch), async (page) => {
-    await see(page, "header.warned", "1 work item given up");
-    await follow(page, "1 work item given up");
+    await see(page, "[aria-label=Agents] a", "1");
+    await see(page, "header.fine", "Healthy");
+    await page.locator('[data-column="Given up"] a').click();
     await see(page, ".work", "the bank says 503");
     assertEquals(await page.locator("main button").allTextContents(), ["Dismiss…"]);
     await press(page, "Dismiss…");
     await press(page, "Dismiss it");
-    await see(page, "header.fine", "Healthy");
+    await see(page, "main", "No work of till is failing");
     await page.goto(page.url().replace("till", "toll"));
     await see(page, "main", 'The grid has no agent "toll"');
     await watchErrors(page, client, grid, box);

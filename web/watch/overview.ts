@@ -1,6 +1,8 @@
-// The view "Health": what is wrong, the requests, the agents with their work, and the boxes.
+// The view "Health": what is wrong, the requests, the agents with their work, the runs, and the boxes.
 
 import { type ComponentChild, h } from "preact";
+import { runStatuses } from "../../core/contract/run_statuses.ts";
+import { plural } from "../../core/text/wording.ts";
 import { formatDuration, formatNumber, link, quiet, table, userText } from "./elements.ts";
 import type { Place } from "./place.ts";
 import type { AgentHealth, Health } from "./protocol.ts";
@@ -18,6 +20,7 @@ export function overview(grid: Health, place: Place): ComponentChild {
       ["Agent", "Condition", "Entities", "Pending", "Failing", "Held", "Given up"],
       agents.map((each) => ({ id: each.agent, cells: cellsOf(each, grid) })),
     ),
+    runsTable(agents.filter(({ runs }) => runs !== undefined)),
     h("h2", null, "Boxes"),
     table(
       "Boxes",
@@ -42,12 +45,47 @@ function note(level: string, lines: readonly string[]): ComponentChild {
     h("div", { class: `note ${level}` }, lines.map((line) => h("p", null, userText(line, 2000))));
 }
 
+function figureOf({ unreached }: AgentHealth, amount: number): ComponentChild {
+  if (unreached.length > 0) return amount === 0 ? "unknown" : `at least ${formatNumber(amount)}`;
+  return amount === 0 ? h("span", { class: "quiet" }, "0") : formatNumber(amount);
+}
+
+function runsTable(workflows: readonly AgentHealth[]): ComponentChild {
+  const headings = runStatuses.map((status) => status.charAt(0).toUpperCase() + status.slice(1));
+  const rows = workflows.map((each) => ({
+    id: each.agent,
+    cells: [each.agent, ...runStatuses.map((status) => runsCell(each, status))],
+  }));
+  return rows.length > 0 && [h("h2", null, "Runs"), table("Runs", ["Workflow", ...headings], rows)];
+}
+
+/** For the header. Failed runs do not change its verdict, since a run may fail on purpose. */
+export function failedRunsLink({ agents }: Health): ComponentChild {
+  const [first, ...others] = agents.filter(({ runs }) => runs?.failed);
+  if (first === undefined) return undefined;
+  const failed = agents.reduce((sum, { runs }) => sum + (runs?.failed ?? 0), 0);
+  const place: Place = others.length > 0
+    ? { view: "health" }
+    : { view: "entities", agent: first.agent, where: { status: "failed" } };
+  return link(place, plural(failed, "failed run"), { class: "warned" });
+}
+
+const runLevels: Readonly<Record<string, string>> = { stuck: "failed", failed: "warned" };
+
+function runsCell(health: AgentHealth, status: string): ComponentChild {
+  const amount = health.runs?.[status];
+  if (amount === undefined) return h("span", { class: "quiet" }, "counting");
+  if (amount === 0) return figureOf(health, 0);
+  const place: Place = { view: "entities", agent: health.agent, where: { status } };
+  return link(place, figureOf(health, amount), { class: runLevels[status] ?? "" });
+}
+
 function cellsOf(health: AgentHealth, grid: Health): ComponentChild[] {
   const { agent, shards, unreached, entities, pending, failing, held, givenUp } = health;
-  const figure = (amount: number) => {
-    if (unreached.length > 0) return amount === 0 ? "unknown" : `at least ${formatNumber(amount)}`;
-    return amount === 0 ? h("span", { class: "quiet" }, "0") : formatNumber(amount);
-  };
+  const figure = (amount: number) => figureOf(health, amount);
+  const hasUnhandled = grid.warnings.some((each) =>
+    each.agent === agent && each.kind === "unhandled"
+  );
   const failures = (amount: number, level: string) =>
     amount === 0 ? figure(0) : link({ view: "failing", agent }, figure(amount), { class: level });
   const [level, condition] = conditionOf(health, grid);
@@ -61,7 +99,7 @@ function cellsOf(health: AgentHealth, grid: Health): ComponentChild[] {
     figure(pending),
     failures(failing, "failed"),
     health.holdsWork ? "all" : figure(held),
-    failures(givenUp, "warned"),
+    failures(givenUp, hasUnhandled ? "failed" : ""),
   ];
 }
 

@@ -1,5 +1,6 @@
 // What the server of `ovid watch` tells its page. question.ts has what the page asks.
 
+import type { RunsByStatus } from "../../core/contract/run_statuses.ts";
 import type { Results } from "../../core/messages/inspection.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type { Homes } from "../viewer/trace.ts";
@@ -76,6 +77,8 @@ export interface AgentHealth {
   readonly unreached: readonly string[];
   /** Missing without `keyedBy`, and if no shard was reached. */
   readonly entities?: number;
+  /** Missing unless the agent is a workflow. */
+  readonly runs?: RunsByStatus;
   readonly pending: number;
   readonly failing: number;
   readonly held: number;

@@ -16,8 +16,7 @@ export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Heal
   const found: Finding[] = [];
   const add = (level: Finding["level"], words: string, view: Place["view"] = "health") =>
     found.push({ level, words, place: { view } });
-  const [givenUp = 0, held = 0] = (["givenUp", "held"] as const)
-    .map((field) => agents.reduce((sum, each) => sum + each[field], 0));
+  const held = agents.reduce((sum, each) => sum + each.held, 0);
   const unreached = agents.filter((each) => each.unreached.length > 0);
   const down = boxes.filter(({ condition }) => condition === "down").length;
   const ofKind = Map.groupBy(warnings, ({ kind }) => kind);
@@ -47,7 +46,6 @@ export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Heal
       found.push({ level: "failed", words, place: { view: "failing", agent: all[0]?.agent } });
     } else if (kind !== "failing") add("warned", words);
   }
-  if (givenUp > 0) add("warned", `${count(givenUp, "work item")} given up`, "failing");
   if (agents.some(({ holdsWork }) => holdsWork)) add("warned", "Work is on hold");
   else if (held > 0) add("warned", `${count(held, "work item")} held`);
   return found.sort((a, b) => Number(b.level === "failed") - Number(a.level === "failed"));

@@ -11,7 +11,7 @@ import { Entities } from "./entities.ts";
 import { Entity } from "./entity.ts";
 import { Failing } from "./failing.ts";
 import { Messages } from "./messages.ts";
-import { overview } from "./overview.ts";
+import { failedRunsLink, overview } from "./overview.ts";
 import { parsePlace, type Place } from "./place.ts";
 import type { AgentHealth, Health, Settings } from "./protocol.ts";
 import { type Finding, findingsOf, firstViewOf } from "./verdict.ts";
@@ -133,6 +133,7 @@ function Header(
         null,
         `${up} of ${answer.boxes.length} boxes are up. `,
         up === 0 && ["This starts them: ", h("code", null, `ovid box ${grid}`)],
+        failedRunsLink(answer),
       ),
     ),
     h(

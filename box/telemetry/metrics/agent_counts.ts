@@ -2,6 +2,7 @@
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../../core/contract/definition.ts";
+import { isWorkflow } from "../../../core/contract/is_workflow.ts";
 import { type FailureCode, failureType } from "../../../core/messages/failure.ts";
 import { isInspection } from "../../../core/messages/inspection.ts";
 import type { MetricsExporter } from "../telemetry.ts";
@@ -82,6 +83,8 @@ export class AgentCounts {
   readonly responses = new Map<number, number>();
   /** How often any handler has thrown. */
   errors = 0;
+  /** How many runs have failed; undefined unless the agent is a workflow. */
+  failedRuns: number | undefined;
   /** The recent errors, by the second in which they happened. */
   readonly #recent = new Map<number, number>();
   #protocol: object = {};
@@ -95,6 +98,7 @@ export class AgentCounts {
   /** Goes by this code of the agent from now on. */
   follow({ protocol, requests, queries }: AgentDefinition): void {
     this.#protocol = protocol;
+    if (isWorkflow({ requests })) this.failedRuns ??= 0;
     for (const type of Object.keys({ ...requests, ...queries })) this.ofType(type);
   }
 

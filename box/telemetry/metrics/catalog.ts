@@ -2,9 +2,10 @@
 // what callers send. A test compares this list with docs/reference/metrics.md.
 
 import type { AgentStatus } from "../../../core/contract/agent.ts";
+import { runStatuses, sumRuns } from "../../../core/contract/run_statuses.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { agentOfGroup } from "../../../core/grid/parts.ts";
-import { pendingField } from "../../../core/host/status.ts";
+import { pendingField, runsField } from "../../../core/host/status.ts";
 import type { BoxStatus } from "../../operator/status.ts";
 import type { Sample } from "../telemetry.ts";
 import type { Histogram } from "./histogram.ts";
@@ -165,6 +166,22 @@ const agentMetrics: readonly Metric[] = [
   gauge("work.unhandled", "{item}", "Failed activities that no handler got", ofWork("unhandled")),
   gauge("work.held", "{item}", "Pending work that waits for an operator", ofWork("held")),
   gauge("runs.stuck", "{run}", "Runs of a workflow that cannot go on", ofWork("stuck")),
+  gauge(
+    "runs",
+    "{run}",
+    "Stored runs of a workflow",
+    (reading) =>
+      runStatuses.flatMap((status) =>
+        ofAgents((all) => sumRuns(all.map(({ says }) => says[runsField]))?.[status])(reading)
+          .map(([labels, count]) => [{ ...labels, status }, count] as const)
+      ),
+  ),
+  counter(
+    "runs.failed",
+    "{run}",
+    "Runs of a workflow that have ended as failed",
+    ({ meter }) => Array.from(meter.agents, ([agent, { failedRuns }]) => [{ agent }, failedRuns]),
+  ),
 ];
 
 const groupMetrics: readonly Metric[] = [

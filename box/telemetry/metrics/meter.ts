@@ -4,6 +4,7 @@
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../../core/contract/definition.ts";
 import type { HttpOutput } from "../../../core/contract/devices.ts";
+import { failedRunNote } from "../../../core/contract/is_workflow.ts";
 import { answerField, requestField } from "../../../core/contract/tags.ts";
 import { isDeferral } from "../../../core/contract/time_limit.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
@@ -100,6 +101,9 @@ export class Meter implements MailMeter {
   note({ agent, event, detail }: Note): void {
     const leads = event === "paxos.leads" || (event === "vr.normal" && fieldsOf(detail).primary);
     if (leads && agent) this.elections.set(agent, (this.elections.get(agent) ?? 0) + 1);
+    if (event !== failedRunNote || agent === undefined) return;
+    const counts = this.agents.get(this.nameOf(agent));
+    if (counts?.failedRuns !== undefined) counts.failedRuns++;
   }
 
   http(agent: AgentId, output: HttpOutput): void {

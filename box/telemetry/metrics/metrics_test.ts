@@ -50,6 +50,18 @@ const job = defineWorkflow({
   },
 });
 
+const sale = defineWorkflow({
+  type: "sale",
+  input: z.object({ ms: z.int(), fails: z.boolean() }),
+  output: z.null(),
+  retentionMs: 20_000,
+  *run(flow, { ms, fails }) {
+    if (ms > 0) yield* flow.sleep(ms);
+    if (fails) throw new Error("sold out");
+    return null;
+  },
+});
+
 const addresses = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
 const placements = {
   box: { box: addresses[0] },
@@ -59,7 +71,7 @@ const placements = {
 
 async function start(clock, entry) {
   const { grid } = parseGrid(JSON.stringify({ agents: { it: entry } }), "grid.json");
-  const types = new Map([note, job, vrClient].map((each) => [each.type, each]));
+  const types = new Map([note, job, sale, vrClient].map((each) => [each.type, each]));
   const definitions = withParts(types, grid);
   const transport = new MemoryNetwork();
   const boxes = await Promise.all(
@@ -127,6 +139,35 @@ for (const [name, placement] of Object.entries(placements)) {
       for (const key of "abc") await grid.ask({ type: "start", key, input: key !== "a" });
       await clock.sleep(1500);
       assertEquals([grid.sum("runs_stuck"), grid.sum("work_pending", "alarm")], [2, 3]);
+    },
+  );
+
+  virtualTimeTest(
+    `runs count by status, and ended ones are not pending, with ${name}`,
+    async (clock) => {
+      await using grid = await start(clock, { type: "sale", ...placement });
+      const figures = () => [
+        ...["running", "done", "failed", "cancelled"].map((status) => grid.sum("runs", status)),
+        grid.sum("work_pending"),
+      ];
+      assertEquals(grid.sum("runs_failed_total"), 0);
+      for (const key of "abcdefg") {
+        await grid.ask({
+          type: "start",
+          key,
+          input: { ms: key < "d" ? 3_600_000 : 0, fails: key > "d" },
+        });
+      }
+      assertEquals(figures(), [3, 1, 3, 0, 3]);
+      await clock.sleep(5000);
+      await grid.ask({ type: "cancel", key: "a" });
+      assertEquals([figures(), grid.sum("runs_failed_total")], [[2, 1, 3, 1, 2], 3]);
+      const leader = grid.boxes.findIndex((box) => box.status().replicas?.[0]?.leading);
+      if (leader >= 0) await grid.boxes.splice(leader, 1)[0].close();
+      await clock.sleep(5000);
+      assertEquals(figures(), [2, 1, 3, 1, 2]);
+      await clock.sleep(20_000);
+      assertEquals(figures(), [2, 0, 0, 0, 2]);
     },
   );
 }

@@ -25,6 +25,7 @@ import {
   skippedPrefix,
   unindexedPrefix,
 } from "./index_rows.ts";
+import type { RowCounts } from "../rows/row_counts.ts";
 import type { Rows } from "../rows/rows.ts";
 
 /** The index's part of a store's metadata. Release 0.1.0 wrote only the first two fields. */
@@ -44,6 +45,8 @@ export interface IndexSummary {
 export const unindexedCountMax = 1000;
 
 export class EntityIndex {
+  /** Counters to notify of each index row that is inserted or deleted. */
+  rowCounts: RowCounts | undefined;
   #from: string | undefined;
   #isBuilding: boolean;
   #count = 0;
@@ -220,7 +223,10 @@ export class EntityIndex {
   /** Replaces the `fields` row of an entity, and the index rows that are derived from it. */
   replace(rowKey: string, before: string, after: string, isFlushing: boolean): void {
     if (before === after) return;
-    changeRows(rowKey, [before, after], (key, value) => this.#set(key, value, isFlushing));
+    changeRows(rowKey, [before, after], (key, value) => {
+      this.#set(key, value, isFlushing);
+      this.rowCounts?.note(key, value === null ? -1 : 1);
+    });
     this.#set(fieldsPrefix + rowKey, after === noFields ? null : after, isFlushing);
   }
 

@@ -27,6 +27,7 @@ import {
   queueKeyOf,
   queueOf,
 } from "./queues.ts";
+import type { RowCounts } from "./row_counts.ts";
 import type { Rows } from "./rows.ts";
 import { StoredSessions } from "./stored_sessions.ts";
 
@@ -74,6 +75,8 @@ const decoded = { countMax: 1024, lengthMax: 4096 };
 const importedAtOnce = 256;
 
 export class StoredLedger {
+  /** Counters to notify of each work row that is inserted or deleted. A fork has none. */
+  rowCounts: RowCounts | undefined;
   #ledger: Ledger | undefined;
   readonly #generations: LedgerSummary["generations"];
   readonly #queues: Map<string, number>;
@@ -344,6 +347,7 @@ export class StoredLedger {
     else this.#decoded.delete(id);
     if (before !== undefined) this.#count(before, -1);
     if (after !== undefined) this.#count(after, 1);
+    if (before === undefined || after === undefined) this.rowCounts?.note(rowKey, after ? 1 : -1);
     this.#touched?.set(id, [last.work, after?.queueKey]);
     this.#revision++;
     // Defer the rows of a new activity: most activities end before the next flush, and never need

@@ -335,6 +335,15 @@ export class EntityCache {
     return previous.unindexed ? [] : differingFields(previous.fields, next.fields);
   }
 
+  /** The `fields` row that the index has for an entity. A dirty entity keeps it for its flush. */
+  fieldsRowOf(key: string): string {
+    const rowKey = rowKeyOf(key);
+    const entry = this.#find(key, rowKey);
+    if (entry === undefined) return this.#options.index.textOf(rowKey);
+    if (entry.version === Infinity) return noFields;
+    return entry.indexed ??= this.#options.index.textOf(rowKey);
+  }
+
   /**
    * The `fields` row for an existing entity that the code cannot index. See {@linkcode reindex} for
    * `isChanged`.

@@ -6,6 +6,7 @@
 // the agent's records they reflect. So a store always holds the state after some record, and a
 // restart replays only the later records.
 
+import { isWorkflow } from "../../contract/is_workflow.ts";
 import { encodeData } from "../../data/data.ts";
 import { firstStringOf, readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
@@ -29,6 +30,7 @@ import { ledgerCode } from "./ledger_code.ts";
 import { ledgerStoreVersion, type Meta, metaKey, storeVersion, type Versions } from "./meta.ts";
 import { SnapshotStatus } from "./snapshot_status.ts";
 import { RecordLog } from "./record_log.ts";
+import { RunCounts } from "./run_counts.ts";
 import { Rows } from "../rows/rows.ts";
 import type { StoreLimits, StoreRules } from "./rules.ts";
 import { type LedgerSummary, StoredLedger } from "../rows/stored_ledger.ts";
@@ -82,6 +84,7 @@ export class KeyedData {
   /** How many times lost rows were dropped from this store: see {@linkcode Meta.drops}. */
   readonly drops: number | undefined;
   #log: RecordLog | undefined;
+  #runCounts: RunCounts | undefined;
   #position: number;
   #attrs: string | undefined;
   #isArriving: boolean;
@@ -171,6 +174,13 @@ export class KeyedData {
    */
   get log(): RecordLog | undefined {
     return this.#log;
+  }
+
+  /** The counts of a workflow's runs, which begin at first use; undefined for any other agent. */
+  get runCounts(): RunCounts | undefined {
+    const { index, ledger, entities, position } = this;
+    if (!isWorkflow(entities.code.definition)) return undefined;
+    return this.#runCounts ??= new RunCounts(index, ledger, position > 0 || entities.size > 0);
   }
 
   /** How many of the agent's records have been applied. */

@@ -1,6 +1,6 @@
 // A store's background task. It builds the index, upgrades entities that older code has written,
-// and deletes expired idempotency keys. None of this is journaled, since none of it changes what
-// the agent's handlers see.
+// counts a workflow's runs, and deletes expired idempotency keys. None of this is journaled, since
+// none of it changes what the agent's handlers see.
 
 import type { Json } from "../../data/data.ts";
 import { messageOf } from "../../error.ts";
@@ -122,7 +122,12 @@ export class Sweep {
   }
 
   get hasMore(): boolean {
-    return this.#hasOlder || this.#isComparing || this.#needsNaming || this.#rechecks !== undefined;
+    return this.#isCounting || this.#hasOlder || this.#isComparing || this.#needsNaming ||
+      this.#rechecks !== undefined;
+  }
+
+  get #isCounting(): boolean {
+    return this.#data.runCounts?.isComplete === false && this.#data.fault === undefined;
   }
 
   /**
@@ -155,12 +160,15 @@ export class Sweep {
     this.#sweptAt = position;
     // Hurry while the index is being built, since list queries wait for it. They do not wait while
     // it is only being verified.
-    return index.isBuilding || (this.#hasOlder && !isBusy) ? sweepMs.least : sweepMs.busy;
+    const isUrgent = index.isBuilding || ((this.#hasOlder || this.#isCounting) && !isBusy);
+    return isUrgent ? sweepMs.least : sweepMs.busy;
   }
 
   #step(note: (event: string, detail: Json) => void): void {
     this.#recheckBatch();
+    if (this.#isCounting) this.#data.reading(() => this.#data.runCounts?.scan(this.#data.rows));
     const isBuilding = this.#isComparing && this.#data.index.isBuilding;
+    if (this.#isCounting && !isBuilding) return;
     if (isBuilding || !this.#hasOlder) return sweepIndex(this.#data);
     if (this.#entityCursor !== undefined) return this.#upgrade(this.#entityCursor, note);
     if (this.#lastFlush === undefined) return this.#deleteKeys();

@@ -12,7 +12,12 @@ import {
   givenUpQueue,
   heldCounter,
   parseQueue,
+  parseQueueKey,
+  prefixOf,
+  queueKeysIn,
 } from "../rows/queues.ts";
+import { type AgentData, baseOf } from "../store/overlay.ts";
+import { waitAlarmPrefixes } from "../store/run_counts.ts";
 import { nameOf } from "./stored_work.ts";
 import { unhandledIds } from "./given_up.ts";
 import { findWork } from "./work.ts";
@@ -22,8 +27,12 @@ import { abandonedError, type Report } from "../reports.ts";
 /** How many activities and durable questions a status lists. */
 const listedMax = 10;
 
+/** How many alarms of a workflow are searched for the first that a run waits for. */
+const searchedMax = 256;
+
 /** What an agent has pending, as its status shows it. */
 export type PendingStatus = {
+  /** Without the alarms that delete the ended runs of a workflow. */
   readonly alarms: number;
   readonly activities: number;
   readonly questions: number;
@@ -40,7 +49,7 @@ export type PendingStatus = {
   /** How many `givenUp` failures reached no handler, counted up to `unhandledCountMax`. */
   readonly unhandled?: number;
   readonly oldestUnhandled?: readonly Json[];
-  /** The wall-clock time of the earliest alarm. */
+  /** The wall-clock time of the earliest alarm. It may be missing for a workflow. */
   readonly nextAlarmAt?: number;
   /** The oldest activities and questions, and alarms whose handlers have thrown. */
   readonly oldest: readonly Json[];
@@ -58,11 +67,14 @@ export function pendingStatusOf(
   /** The first few pieces of work from each queue. */
   const work: Work[] = [];
   const counts = { alarm: 0, activity: 0, question: 0 };
+  const { runCounts } = baseOf(data);
   for (const [queue, size] of sizes) {
     const { kind } = parseQueue(queue);
     if (kind === undefined) continue;
     counts[kind] += size;
-    work.push(...firstIn(data, queue, queue === freshAlarmQueue ? 1 : listedMax));
+    if (queue !== freshAlarmQueue) work.push(...firstIn(data, queue, listedMax));
+    else if (runCounts === undefined) work.push(...firstIn(data, queue, 1));
+    else if (runCounts.alarms > 0) work.push(...firstWaitAlarm(data));
   }
   work.sort((a, b) => a.since - b.since);
   const [failingWork = 0, held, givenUp] = [failingCounter, heldCounter, givenUpQueue].map((name) =>
@@ -77,7 +89,7 @@ export function pendingStatusOf(
   const oldest = work.values().filter(({ kind, error }) => kind !== "alarm" || error !== undefined)
     .take(listedMax);
   return {
-    alarms: counts.alarm,
+    alarms: runCounts?.alarms ?? counts.alarm,
     activities: counts.activity,
     questions: counts.question,
     ...failing > 0 && { failing },
@@ -90,6 +102,13 @@ export function pendingStatusOf(
       ...requests.slice(0, listedMax).map((each) => statusOfRequest(each, step.wallNow)),
     ],
   };
+}
+
+function firstWaitAlarm({ rows, ledger }: AgentData): Work[] {
+  return queueKeysIn(rows, prefixOf(freshAlarmQueue), searchedMax)
+    .map((key) => parseQueueKey(key).id)
+    .filter((id) => waitAlarmPrefixes.some((prefix) => id.startsWith(prefix)))
+    .slice(0, 1).flatMap((id) => ledger.findWork(id) ?? []);
 }
 
 function statusOfRequest({ type, key, since }: Report, now: number): Json {

@@ -64,6 +64,7 @@ const troubles: Record<string, [alert: string, minute: number, ...Series[]]> = {
       series(name, "0x2 1x87", { box: "b" }),
     ]),
   ],
+  "one run fails": ["OvidRunFailed", 11, series("runs_failed_total", "0x9 1x80")],
   "work fails": [
     "OvidWorkFailing",
     30,
