@@ -69,6 +69,14 @@ groups:
         annotations:
           summary: "Runs of {{ $labels.agent }} are stuck"
           description: 'Find the line with `ovid entity`, and deploy a fix. See services/workflows.md#change-the-code in Ovid''s manual.'
+      - alert: OvidRunFailed
+        expr: "sum by (job, namespace, agent) (increase(ovid_runs_failed_total[15m])) > 0"
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Runs of {{ $labels.agent }} have failed"
+          description: 'List them with `ovid entities --where status=failed`. See operations/monitor.md#failed-runs in Ovid''s manual.'
       - alert: OvidWorkFailing
         expr: "sum by (job, namespace, agent) (ovid_work_failing - ovid_runs_stuck) > 0"
         for: 30m

@@ -6,10 +6,11 @@ import type { RunRecord } from "./run.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { Retries } from "../contract/timeline.ts";
+import { waitAlarms } from "../contract/run_statuses.ts";
 import type { Rules } from "../contract/compatibility.ts";
 
 /** `step`: a sleep or a timeout. `resume`: a run is stuck, or had too much to do for one handler. */
-export const runAlarms = ["step", "resume", "delete"] as const;
+export const runAlarms = [...waitAlarms, "delete"] as const;
 
 export const requiredAlarms = {
   step:

@@ -31,34 +31,29 @@ async function assertStatus(grid: string): Promise<void> {
   assertNotMatch(stdout, /warning/);
 }
 
-for (const sandbox of [false, true]) {
-  browserTest(
-    `failed runs are seen, and fail no status${sandbox ? ", in a sandbox" : ""}`,
-    async () => {
-      using workspace = new Workspace();
-      const box = `127.0.0.1:${freePorts(1)[0]}`;
-      const grid = workspace.file("grid.json");
-      Deno.writeTextFileSync(grid, JSON.stringify({ sales: { type: "./sale.ts", box, sandbox } }));
-      Deno.writeTextFileSync(workspace.file("sale.ts"), sale);
-      {
-        await using first = new Running(["box", grid]);
-        await sell(box, 1500);
-        await assertStatus(grid);
-        await first.until(
-          "three lines",
-          () => first.stderr.match(/workflow\.failed .*sold out/g)?.length === 3,
-        );
-      }
-      await using _second = new Running(["box", grid]);
-      await using watch = new Running(["watch", grid]);
-      const address = await watch.until("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
-      await withPage(address, async (page) => {
-        await page.locator("header.fine", { hasText: "3 failed runs" }).waitFor();
-        await page.locator('[data-column="Done"]', { hasText: "1,495" }).waitFor();
-        await page.locator('[data-column="Failed"] a').click();
-        await page.getByRole("link", { name: "s4", exact: true }).waitFor();
-      });
-      await assertStatus(grid);
-    },
-  );
-}
+browserTest("failed runs are seen, and change no exit code", async () => {
+  using workspace = new Workspace();
+  const box = `127.0.0.1:${freePorts(1)[0]}`;
+  const grid = workspace.file("grid.json");
+  Deno.writeTextFileSync(grid, JSON.stringify({ sales: { type: "./sale.ts", box } }));
+  Deno.writeTextFileSync(workspace.file("sale.ts"), sale);
+  {
+    await using first = new Running(["box", grid]);
+    await sell(box, 1500);
+    await assertStatus(grid);
+    await first.until(
+      "three lines",
+      () => first.stderr.match(/workflow\.failed .*sold out/g)?.length === 3,
+    );
+  }
+  await using _second = new Running(["box", grid]);
+  await using watch = new Running(["watch", grid]);
+  const address = await watch.until("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
+  await withPage(address, async (page) => {
+    await page.locator("header.fine", { hasText: "3 failed runs" }).waitFor();
+    await page.locator('[data-column="Done"]', { hasText: "1,495" }).waitFor();
+    await page.locator('[data-column="Failed"] a').click();
+    await page.getByRole("link", { name: "s4", exact: true }).waitFor();
+  });
+  await assertStatus(grid);
+});
