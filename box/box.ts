@@ -248,7 +248,7 @@ export class Box {
       activities: {
         codeOf: (agent) => activitiesOf(agent, this.#options),
         emitterOf: (agent) => this.host.declaredBy(agent),
-        stray: (agent, name, error) => this.#logger.stray(agent, name, error),
+        stray: (...thrown) => this.#logger.stray(...thrown),
       },
       starter,
       out: out ?? standardOutput(this.#log),

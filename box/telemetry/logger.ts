@@ -25,6 +25,9 @@ import { unknownFieldEvent } from "../../core/host/unknown_fields.ts";
 import { redact } from "../../transport/redaction.ts";
 import { abandonedEvent } from "../../core/host/reports.ts";
 import { largeValueEvent } from "../../core/data/lengths.ts";
+import type { ThrowSite } from "../../core/contract/activity.ts";
+import type { ActivityCode } from "../devices/attempt.ts";
+import { throwSiteOf } from "../devices/throw_site.ts";
 
 /** A log that discards everything. */
 export const silent: BoxLog = { debug() {}, info() {}, warn() {}, error() {} };
@@ -135,15 +138,23 @@ function throttledWarnings(log: BoxLog, clock?: Clock): NoteThrottle {
 }
 
 /** Makes a function that warns of what `code` has thrown where nothing awaits it. */
-export function strayLogger(log: BoxLog, code: string): (error: unknown) => void {
+export function strayLogger(
+  log: BoxLog,
+  code: string,
+): (error: unknown, activities?: ActivityCode) => void {
   const throttle = throttledWarnings(log);
-  return (error) => noteStray(throttle, code, redact(messageWithCause(error)));
+  return (error, activities) =>
+    noteStray(throttle, code, redact(messageWithCause(error)), throwSiteOf(error, activities));
 }
 
-function noteStray(throttle: NoteThrottle, code: string, error: string): void {
+function noteStray(throttle: NoteThrottle, code: string, error: string, site?: ThrowSite): void {
   const text = `${code} has thrown where nothing awaits it`;
-  throttle.note(text, `${text}: ${JSON.stringify(error)}`, {});
+  const where = site === undefined ? "" : `, ${describeSite(site)}`;
+  throttle.note(text, `${text}: ${JSON.stringify(error)}${where}`, {});
 }
+
+const describeSite = ({ place, stack }: ThrowSite): string =>
+  `at ${place}\n${stack.replace(/^/gm, "    ")}`;
 
 /** Logs the notes of agents, and their faults and mistakes with positions in the author's files. */
 export class BoxLogger {
@@ -263,8 +274,8 @@ export class BoxLogger {
   }
 
   /** Warns of what an activity has thrown where nothing awaits it. */
-  stray(agent: AgentId, name: string, error: string): void {
-    noteStray(this.#throttle, `activity ${name} of agent ${agent}`, error);
+  stray(agent: AgentId, name: string, error: string, site?: ThrowSite): void {
+    noteStray(this.#throttle, `activity ${name} of agent ${agent}`, error, site);
   }
 
   fault({ agent, error, then, entity }: Fault): void {
@@ -311,13 +322,8 @@ export class BoxLogger {
       this.#throttle.note(`${event} ${from} ${to} ${quoted}`, `${text}${place}`, {});
     };
     switch (event) {
-      case "activity.failed": {
-        const activity = `activity ${fields.name} of agent ${agent}`;
-        const text = `${activity} failed in attempt ${fields.attempt}: ${
-          JSON.stringify(fields.error)
-        }`;
-        return this.#throttle.note(activity, text, {});
-      }
+      case "activity.failed":
+        return this.#warnOfAttempt(agent, fields);
       case "mail.overflow": {
         const receiver = agent === undefined ? "this box" : this.#name(agent);
         return this.often(`dropped mail: too much waits for ${receiver}`);
@@ -341,6 +347,18 @@ export class BoxLogger {
         return warn(route, route, text);
       }
     }
+  }
+
+  /** Each place is throttled by itself, so that an outage does not hide a bug in the same activity. */
+  #warnOfAttempt(agent: Note["agent"], detail: Readonly<Record<string, unknown>>): void {
+    const { name, attempt, error, key, place, stack } = detail;
+    const activity = `activity ${name} of agent ${agent}`;
+    const parts = [`${activity} failed in attempt ${attempt}: ${JSON.stringify(error)}`];
+    if (typeof key === "string") {
+      parts.push(`for key ${JSON.stringify(key.slice(0, keyLengthMax))}`);
+    }
+    if (typeof stack === "string") parts.push(describeSite({ place: String(place), stack }));
+    this.#throttle.note(`${activity} ${place}`, parts.join(", "), {});
   }
 
   #name(agent: string): string {

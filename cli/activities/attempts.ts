@@ -8,7 +8,7 @@ import {
   type StartCommand,
 } from "../../box/isolation/activity_process/protocol.ts";
 import type { BoxLog } from "../../box/box_options.ts";
-import { type RunningAttempt, timeoutOf } from "../../box/devices/attempt.ts";
+import { type ActivityCode, type RunningAttempt, timeoutOf } from "../../box/devices/attempt.ts";
 import { LocalAttempt } from "../../box/devices/local_attempt.ts";
 import { type Catcher, currentCatcher } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";
@@ -55,7 +55,7 @@ export class Attempts {
   readonly #options: AttemptsOptions;
   /** By ticket, until they end or are given up. */
   readonly #entries = new Map<number, Entry>();
-  readonly #strayLoggers = new Map<string, Catcher>();
+  readonly #strayLoggers = new Map<string, ReturnType<typeof strayLogger>>();
   /** An attempt that runs again must not take the reply to a call from its earlier process. */
   readonly #counts = { calls: Deno.pid * 2 ** 20, busy: 0 };
   #running: Account | undefined;
@@ -95,7 +95,7 @@ export class Attempts {
     }
     const start = read ? { ...command.start, input: read.value as Json } : command.start;
     const account = { ticket: BigInt(ticket), begunAt: Infinity, usedMs: 0, lostMs: 0 };
-    const catcher: Owner = (error) => this.#logStray(command, error);
+    const catcher: Owner = (error) => this.#logStray(command, error, code);
     catcher.account = account;
     const attempt = new LocalAttempt({
       start,
@@ -130,9 +130,13 @@ export class Attempts {
     return entry;
   }
 
-  #logStray({ agent, start }: StartCommand, error: unknown): void {
+  #logStray({ agent, start }: StartCommand, error: unknown, activities: ActivityCode): void {
     const code = `activity ${start.name} of agent ${agent}`;
-    this.#strayLoggers.getOrInsertComputed(code, () => strayLogger(this.#options.log, code))(error);
+    const log = this.#strayLoggers.getOrInsertComputed(
+      code,
+      () => strayLogger(this.#options.log, code),
+    );
+    log(error, activities);
   }
 
   #switchTo(account: Account | undefined): void {
