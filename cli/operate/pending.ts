@@ -31,6 +31,7 @@ const pendingSchema = z.object({
   questions: z.number(),
   failing: z.number().optional(),
   held: z.number().optional(),
+  heldActivities: z.array(z.string()).optional(),
   givenUp: z.number().optional(),
   nextAlarmAt: z.number().optional(),
   oldest: z.array(workSchema),
@@ -64,6 +65,9 @@ export const stuckIn = (says: AgentStatus): number =>
 
 export const unhandledIn = (says: AgentStatus): number =>
   Number(fieldsOf(says[pendingField]).unhandled) || 0;
+
+export const heldActivitiesIn = (says: AgentStatus): string[] =>
+  pendingIn(says)?.heldActivities ?? [];
 
 /** How much an agent has pending, as phrases. */
 export function countPending(says: AgentStatus): string[] {

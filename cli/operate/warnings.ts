@@ -10,15 +10,17 @@ import { describeGroup, groupOf } from "../../core/grid/parts.ts";
 import { unindexedCountMax } from "../../core/host/index/entity_index.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeBackup, type LastBackup, lastBackupIn } from "./last_backup.ts";
-import { failingIn, type LineOf, stuckIn, unhandledIn } from "./pending.ts";
+import { failingIn, heldActivitiesIn, type LineOf, stuckIn, unhandledIn } from "./pending.ts";
 import { nameLogs, requestsByAgent, statusesIn, troublesAt } from "./troubles.ts";
 import { unhandledCountMax } from "../../core/host/work/given_up.ts";
+import { pastable } from "../grid/next_command.ts";
 
 export interface Warning {
   readonly kind:
     | "failing"
     | "unhandled"
     | "stuck"
+    | "held"
     | "unindexed"
     | "overloaded"
     | "errors"
@@ -101,6 +103,10 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
   const retry = `retry or cancel each with ${lineOf("work", agent)}`;
   add("unhandled", `${has} ${count(unhandled, "unhandled activity failure")}`, retry, unhandled);
   add("stuck", `has ${count(stuck, "stuck run")}`, `deploy corrected code; ${seeWork}`, stuck);
+  for (const name of new Set(parts.flatMap(({ says }) => heldActivitiesIn(says)))) {
+    const release = `${lineOf("work", agent, "retry")} --all ${pastable(name)}`;
+    add("held", `holds activity ${name}`, `end the hold with ${release}`);
+  }
   // Each replica counts them too, but only the running agent tells its `entities`.
   const unindexed = sum((says) => says.entities && says.unindexed);
   const amount = unindexed < unindexedCountMax ? unindexed : `at least ${unindexed}`;

@@ -25,6 +25,11 @@ for (const limits of [null, {}]) {
     const [view] = agent.inspect("entity", { key: "b" }).work;
     assertObjectMatch(view, { status: "held", isActivityHeld: true, attempts: 0 });
     assertObjectMatch(agent.inspect("failing", {}), { holds: [{ name: "call", pending: 2 }] });
+    assertObjectMatch(agent.status["ovid.pending"], {
+      alarms: 0,
+      held: 2,
+      heldActivities: ["call"],
+    });
     assertEquals(actOnAll(agent, "retry").wasHeld, true);
     assertEquals(startedWithin(agent, 1).sort(), ["a", "b"]);
     assertEquals(agent.inspect("failing", {}).holds, undefined);

@@ -23,6 +23,7 @@ import { unhandledIds } from "./given_up.ts";
 import { findWork } from "./work.ts";
 import { abandonedIn } from "./abandoned.ts";
 import { abandonedError, type Report } from "../reports.ts";
+import { holdsIn } from "./activity_holds.ts";
 
 /** How many activities and durable questions a status lists. */
 const listedMax = 10;
@@ -42,6 +43,8 @@ export type PendingStatus = {
    */
   readonly failing?: number;
   readonly held?: number;
+  /** The names of the activities whose present and future work is held. */
+  readonly heldActivities?: readonly string[];
   /** How many runs of a workflow are stuck. Each has a failing alarm, by which it tries again. */
   readonly stuck?: number;
   /** How many activities have recently failed for good. They are not pending. */
@@ -77,9 +80,11 @@ export function pendingStatusOf(
     else if (runCounts.alarms > 0) work.push(...firstWaitAlarm(data));
   }
   work.sort((a, b) => a.since - b.since);
-  const [failingWork = 0, held, givenUp] = [failingCounter, heldCounter, givenUpQueue].map((name) =>
-    sizes.get(name)
-  );
+  const [failingWork = 0, heldEntries = 0, givenUp] = [failingCounter, heldCounter, givenUpQueue]
+    .map((name) => sizes.get(name));
+  // Each hold on an activity is stored as a held alarm, but is no work itself.
+  const holds = holdsIn(step);
+  const held = holds.reduce((sum, { pending }) => sum + pending, heldEntries - holds.length);
   const failing = failingWork + requests.length;
   const stuck = isWorkflow(definition) ? sizes.get(failedAlarmQueue) : undefined;
   const nextAlarmAt = work.reduce(
@@ -89,11 +94,12 @@ export function pendingStatusOf(
   const oldest = work.values().filter(({ kind, error }) => kind !== "alarm" || error !== undefined)
     .take(listedMax);
   return {
-    alarms: runCounts?.alarms ?? counts.alarm,
+    alarms: runCounts?.alarms ?? counts.alarm - holds.length,
     activities: counts.activity,
     questions: counts.question,
     ...failing > 0 && { failing },
-    ...held !== undefined && { held },
+    ...held > 0 && { held },
+    ...holds.length > 0 && { heldActivities: holds.map(({ name }) => name) },
     ...stuck !== undefined && { stuck },
     ...givenUp !== undefined && { givenUp, ...statusOfUnhandled(step) },
     ...nextAlarmAt < Infinity && { nextAlarmAt },
