@@ -1,4 +1,4 @@
-// Answers the questions of the page of `ovid watch`: health, traffic, entities, failing work, and actions on work.
+// Answers the questions of the page of `ovid watch`: health, traffic, entities, failing work, and actions on work and runs.
 
 import { AgentClient } from "../../client/agent_client.ts";
 import { describeOutcome, OperationError } from "../../core/messages/operation_error.ts";
@@ -11,6 +11,8 @@ import { pause } from "../../transport/pause.ts";
 import type { LineOf } from "./pending.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { entriesByAgent, healthOf } from "./watch_health.ts";
+import { repairRun } from "./watch_repair.ts";
+import { userName } from "../shell/user_name.ts";
 import { TrafficHistory } from "./watch_traffic.ts";
 import { type Question, questionSchema } from "../../web/watch/question.ts";
 import type { GridAccess } from "../grid/access.ts";
@@ -60,10 +62,9 @@ export class Inspector implements AsyncDisposable {
       const why = `${issue?.path.join(".") || "its JSON"}: ${issue?.message}`;
       return new Response(`Cannot read the question: ${why}`, { status: 400 });
     }
-    if (question.type === "work" && !this.#options.mayControl) {
-      return new Response(`Cannot ${question.action} work: start ovid watch with --control`, {
-        status: 403,
-      });
+    const action = actionOf(question);
+    if (action !== undefined && !this.#options.mayControl) {
+      return new Response(`Cannot ${action}: start ovid watch with --control`, { status: 403 });
     }
     try {
       return Response.json(await this.#ask(question));
@@ -78,6 +79,7 @@ export class Inspector implements AsyncDisposable {
     const { agent, ...fields } = question;
     const client = this.#clientOf(agent, this.#seen ?? await this.#look());
     if (fields.type === "work") return await act(client, { ...fields, agent });
+    if (fields.type === "repair") return await repairRun(client, { ...fields, agent });
     if (fields.type === "entity") return await client.inspect("ovid.entity", fields);
     const signal = AbortSignal.timeout(searchMsMax);
     if (fields.type === "failing") return await listFailing(client, fields, signal);
@@ -104,9 +106,10 @@ export class Inspector implements AsyncDisposable {
     const { transport, addressOf } = this.#options;
     const boxes = new Set(entriesByAgent(look).get(agent)?.map(({ box }) => addressOf(box)));
     if (boxes.size === 0) throw new RangeError(`The grid has no agent ${JSON.stringify(agent)}`);
+    const operator = { name: userName(), sendsAll: false };
     return this.#clients.getOrInsertComputed(
       agent,
-      () => new AgentClient({ agent, boxes: [...boxes], transport }),
+      () => new AgentClient({ agent, boxes: [...boxes], transport, operator }),
     );
   }
 
@@ -114,6 +117,12 @@ export class Inspector implements AsyncDisposable {
     this.#ending.abort();
     await Promise.all(Array.from(this.#clients.values(), (client) => client.close()));
   }
+}
+
+/** What a question does, in words; undefined if it only reads. */
+function actionOf(question: Question): string | undefined {
+  if (question.type === "work") return `${question.action} work`;
+  return question.type === "repair" ? "repair a run" : undefined;
 }
 
 type FieldsOf<Type> = Omit<Extract<Question, { type: Type }>, "agent">;
@@ -172,7 +181,7 @@ async function act(
   question: Question & { type: "work" },
 ): Promise<ActionResult> {
   const { agent: _agent, items, ...fields } = question;
-  const by = Deno.env.get("USER") || Deno.env.get("USERNAME") || `user ${Deno.uid()}`;
+  const by = userName();
   const results = await Promise.allSettled(
     items.map((item) => client.inspect("ovid.work", { ...fields, ...item, by })),
   );
@@ -188,13 +197,13 @@ async function act(
 
 function describeFailure(
   error: unknown,
-  asked: { type: string; agent?: string | undefined },
+  asked: Question & { agent?: string | undefined },
 ): string {
   if (!(error instanceof OperationError)) return messageOf(error);
   const { why, refusal } = error.reasons;
   const reason = refusal === undefined ? why : `${asked.agent} refused: ${refusal}`;
   // Whether a query has happened is of no interest.
-  const text = asked.type === "work" ? `${reason}; ${describeOutcome(error.certain)}` : reason;
+  const text = actionOf(asked) ? `${reason}; ${describeOutcome(error.certain)}` : reason;
   if (error.code !== "forbidden") return text;
   return `${text}. Run ovid watch as the user of the boxes, without --insecure or --at; with certificates, choose another --identity`;
 }

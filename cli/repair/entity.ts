@@ -57,7 +57,8 @@ It needs the right to control. Exit code 1 if there is no such entity.`,
       );
     }
     if (value === undefined) {
-      print(call.has("json") ? JSON.stringify(view) : describe(view, inspector).join("\n"));
+      const { isRun: _forPage, ...json } = view;
+      print(call.has("json") ? JSON.stringify(json) : describe(view, inspector).join("\n"));
     } else if (view.value === undefined) {
       throw new Error(`Cannot show a value: the boxes of ${agent} need Ovid 0.4.0 or later`);
     } else print(JSON.stringify(view.value, undefined, call.has("json") ? 0 : 2));

@@ -3,7 +3,7 @@
 import { fillPage } from "../../client/pages.ts";
 import { quote } from "../../core/text/wording.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
-import { messageOf, unlessThrown } from "../../core/error.ts";
+import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import {
   type ActivityHold,
@@ -34,7 +34,7 @@ import {
 } from "./inspector.ts";
 import { describeHold, tableOfWork, toEndHold } from "./work_text.ts";
 import { nameWork } from "../operate/pending.ts";
-import { userInfo } from "node:os";
+import { userName } from "../shell/user_name.ts";
 
 /** How many actions on failing work are open at once. */
 const concurrency = 100;
@@ -116,8 +116,7 @@ function readAction(verb: string, call: Call): Action {
     ) => `${action} ${which}${hasValue ? " JSON" : ""}`);
     throw new UsageError(`Cannot ${action} with these operands, expected ${forms.join(", or ")}`);
   }
-  // The user of a container may have no name.
-  const by = unlessThrown(() => userInfo().username) ?? `user ${Deno.uid()}`;
+  const by = userName();
   return { action, by, ...hasValue && { value: readValue(rest.at(-1) ?? "") } };
 }
 

@@ -205,6 +205,8 @@ export type EntityView = TimelineView & {
   readonly key: string;
   /** Whether it is stored. One that is not may have work all the same. */
   readonly exists: boolean;
+  /** Set if it is a stored run of a workflow. */
+  readonly isRun?: true;
   /** Maps, Sets and the like are written as in a snapshot. Missing if it is not stored, or `problem` says why. */
   readonly state?: Json;
   readonly problem?: string;

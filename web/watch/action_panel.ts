@@ -3,7 +3,7 @@
 /// <reference lib="dom" />
 
 import { type ComponentChild, h } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
 import { button } from "../viewer/view.ts";
@@ -17,6 +17,7 @@ import {
   planOf,
   verbOf,
 } from "./actions.ts";
+import { Confirmation } from "./confirmation.ts";
 import { userText } from "./elements.ts";
 import type { Place } from "./place.ts";
 
@@ -59,7 +60,14 @@ export function useActions(place: Place): Actions {
   }
   const close = () => setAsked(undefined);
   const panel = [
-    asked && h(Confirmation, { plan: asked, run, close }),
+    asked && h(Confirmation, {
+      question: describePlan(asked),
+      consequence: consequenceOf(asked),
+      label: `${verbOf(asked)} ${asked.isAll ? "them" : "it"}`,
+      valueLabel: valueLabelOf(asked),
+      run: (value) => run(asked, value),
+      close,
+    }),
     h(
       "div",
       { role: "status", class: notice?.isFailure ? "notice failed" : "notice" },
@@ -70,55 +78,9 @@ export function useActions(place: Place): Actions {
   return { act, revision, panel };
 }
 
-interface ConfirmationProps {
-  readonly plan: Plan;
-  /** Returns the problem if nothing was accepted, so that the value can be corrected. */
-  readonly run: (plan: Plan, value?: Json) => Promise<string | undefined>;
-  readonly close: () => void;
-}
-
-function Confirmation({ plan, run, close }: ConfirmationProps): ComponentChild {
-  const dialog = useRef<HTMLDialogElement>(null);
-  const [problem, setProblem] = useState<string>();
-  const [isBusy, setBusy] = useState(false);
-  useLayoutEffect(() => dialog.current?.showModal(), []);
-  async function confirm(): Promise<void> {
-    if (isBusy) return;
-    const text = dialog.current?.querySelector("textarea")?.value.trim();
-    let value: Json | undefined;
-    try {
-      value = text ? JSON.parse(text) : undefined;
-    } catch (error) {
-      return setProblem(`Expected JSON, such as "text" or {"id": 7}: ${messageOf(error)}`);
-    }
-    setBusy(true);
-    const refusal = await run(plan, value);
-    setBusy(false);
-    setProblem(refusal);
-    if (refusal === undefined) dialog.current?.close();
-  }
-  return h(
-    "dialog",
-    { ref: dialog, onClose: close, "aria-labelledby": "question" },
-    h("h2", { id: "question" }, userText(describePlan(plan), 300), "?"),
-    h("p", null, consequenceOf(plan), " This cannot be undone."),
-    plan.action === "resolve" && plan.work.kind !== "alarm" && h(
-      "label",
-      null,
-      plan.work.kind === "question" ? "Fields of the answer, as JSON" : "Result, as JSON",
-      h("textarea", { rows: 4, spellcheck: false }),
-    ),
-    problem !== undefined && h("p", { role: "alert", class: "failed" }, userText(problem, 1000)),
-    h(
-      "div",
-      { class: "buttons" },
-      button(isBusy ? "Hide" : "Go back", () => dialog.current?.close()),
-      button(`${verbOf(plan)} ${plan.isAll ? "them" : "it"}`, confirm, {
-        class: "final",
-        "aria-disabled": isBusy,
-      }),
-    ),
-  );
+function valueLabelOf({ action, work: { kind } }: Plan): string | undefined {
+  if (action !== "resolve" || kind === "alarm") return undefined;
+  return kind === "question" ? "Fields of the answer, as JSON" : "Result, as JSON";
 }
 
 function consequenceOf({ action, isAll, work: { kind, status } }: Plan): string {

@@ -5,6 +5,7 @@ import { printableLines } from "../../core/text/escape.ts";
 import { type EntityView, runValueIds } from "../../core/messages/inspection.ts";
 import { useAnswer } from "./ask.ts";
 import { answered, link, quiet, userText } from "./elements.ts";
+import { RunRepairs } from "./run_repairs.ts";
 import { stepTable, waitNote } from "./steps.ts";
 import { shownLengthMax, valueLines } from "./values.ts";
 import { type AgentProps, controlHint, workTable } from "./work.ts";
@@ -29,6 +30,7 @@ export function Entity(props: AgentProps): ComponentChild {
       const hasSteps = timeline.length > 0;
       return [
         waitNote(entity),
+        h(RunRepairs, { ...props, entity, key: `${agent} ${entity.key}` }),
         valueLines(agent, entity, runValueIds),
         (others || !hasSteps) && [
           h("h3", null, "Work"),

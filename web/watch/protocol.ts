@@ -35,6 +35,8 @@ export interface Answers {
   readonly entity: Results["ovid.entity"];
   readonly failing: Results["ovid.failing"];
   readonly work: ActionResult;
+  /** The status with which the run has answered. */
+  readonly repair: { readonly status: string };
 }
 
 /** How many items an action has changed, how many had ended before, and why the first of the others has failed. */

@@ -1,4 +1,4 @@
-// What the page of `ovid watch` asks its server. The page imports only the type.
+// What the page of `ovid watch` asks its server. The page imports only types.
 
 import { z } from "zod";
 import { workActions } from "../../core/messages/inspection.ts";
@@ -9,6 +9,9 @@ import type { Json } from "../../core/data/data.ts";
 const text = z.string();
 const paged = { agent: text, limit: z.number(), after: text.optional() };
 const conditions = z.array(z.tuple([text, z.enum(textOperators), text]).readonly()).readonly();
+const runRepair = z.enum(["cancel", "forceCancel", "rewind"]);
+
+export type RunRepair = z.infer<typeof runRepair>;
 
 export const questionSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("health") }),
@@ -40,6 +43,13 @@ export const questionSchema = z.discriminatedUnion("type", [
     items: z.array(z.object({ work: text, key: text.exactOptional() })).max(batchSize).readonly(),
     value: (z.json() as z.ZodType<Json>).exactOptional(),
     ifFailing: z.boolean().exactOptional(),
+  }),
+  z.object({
+    type: z.literal("repair"),
+    agent: text,
+    key: text,
+    repair: runRepair,
+    idempotencyKey: text,
   }),
 ]);
 

@@ -172,10 +172,10 @@ function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
   try {
     const durable = dataOf(step).entities.peek(key);
     if (durable === undefined) return { exists: false };
-    shown = viewOfTimeline(definition, durable);
+    const isRun = definition["~values"] !== undefined;
+    shown = { ...isRun && { isRun }, ...viewOfTimeline(definition, durable) };
     shown = { ...shown, ...previewsOf(step, durable, key, shown) };
     const lengthLeft = most.state - (definition.timeline ? jsonLength(shown) : 0);
-    const isRun = definition["~values"] !== undefined;
     const text = encodeData(isRun ? truncate(durable, lengthLeft) : durable);
     const json = text.length > lengthLeft ? null : readJson(text);
     const problem = isRun && json === null

@@ -1,0 +1,86 @@
+// Cancelling and rewinding runs on the page of `ovid watch`: a real browser, and a closed workflow on three boxes.
+
+import { assertEquals, assertMatch } from "@std/assert";
+import { AgentClient } from "ovid/client";
+import type { Page } from "playwright-core";
+import { eventually } from "../eventually.ts";
+import { browserTest, withPage } from "./browser.ts";
+import { RealBoxes } from "./real_boxes.ts";
+import type { Running } from "./support.ts";
+
+/** A run that has begun with another `signal` gets stuck. */
+const workflow = (signal: string) =>
+  `import { defineWorkflow } from "ovid"; import { z } from "zod";
+export default defineWorkflow({
+  type: "expense",
+  input: z.null(),
+  output: z.null(),
+  signals: { approve: z.object({}), pay: z.object({}) },
+  fromClients: ["start", "status", "pay"],
+  *run(flow) { yield* flow.signal("${signal}"); return null; },
+});`;
+
+const addressOf = (watch: Running) =>
+  eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0], 60_000);
+const viewOf = (key: string) => `#${new URLSearchParams({ view: "entities", agent: "runs", key })}`;
+
+async function repair(page: Page, verb: string, status: string): Promise<void> {
+  for (const name of [`${verb} run`, `${verb} it`]) {
+    await page.getByRole("button", { name, exact: true }).click();
+  }
+  await page.getByText(`The run answered with the status "${status}"`).waitFor();
+  await page.getByRole("button", { name: "Cancel run", exact: true }).waitFor({
+    state: "detached",
+  });
+}
+
+browserTest("ovid watch: cancels and rewinds runs, only with --control", async () => {
+  await using boxes = new RealBoxes();
+  boxes.writeFile(
+    "g.json",
+    JSON.stringify({ runs: { type: "./flow.ts", boxes: boxes.addresses } }),
+  );
+  boxes.writeFile("flow.ts", workflow("approve"));
+  await using first = boxes.run("box", "g.json", "--new");
+  await using client = new AgentClient({
+    agent: "runs",
+    boxes: boxes.addresses,
+    deadlineMs: 60_000,
+  });
+  for (const key of ["a", "b"]) await client.ask({ type: "start", key, input: null });
+  first.kill("SIGTERM");
+  await first.end();
+  boxes.writeFile("flow.ts", workflow("pay"));
+  await using grid = boxes.run("box", "g.json");
+  for (const key of ["a", "b"]) await client.ask({ type: "pay", key });
+  await client.ask({ type: "start", key: "<b>c", input: null });
+
+  const looking = await addressOf(boxes.run("watch", "g.json"));
+  const controlling = await addressOf(boxes.run("watch", "g.json", "--control"));
+  const body = JSON.stringify({
+    type: "repair",
+    agent: "runs",
+    key: "a",
+    repair: "forceCancel",
+    idempotencyKey: "1",
+  });
+  const refused = await fetch(`${looking}ask`, { method: "POST", body });
+  assertEquals([refused.status, await refused.text()], [
+    403,
+    "Cannot repair a run: start ovid watch with --control",
+  ]);
+  await withPage(looking + viewOf("a"), async (page) => {
+    await page.getByText("To cancel or rewind the run").waitFor();
+    for (
+      const [key, verb, status] of [["a", "Rewind", "done"], ["b", "Force-cancel", "cancelled"], [
+        "<b>c",
+        "Cancel",
+        "cancelled",
+      ]] as const
+    ) {
+      await page.goto(controlling + viewOf(key));
+      await repair(page, verb, status);
+    }
+  });
+  assertMatch(grid.stderr, /operator\.send .*"type":"workflow.rewind","key":"a"/);
+});

@@ -1,0 +1,64 @@
+// The dialog before an action that cannot be undone.
+
+/// <reference lib="dom" />
+
+import { type ComponentChild, h } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Json } from "../../core/data/data.ts";
+import { messageOf } from "../../core/error.ts";
+import { button } from "../viewer/view.ts";
+import { userText } from "./elements.ts";
+
+interface ConfirmationProps {
+  readonly question: string;
+  readonly consequence: string;
+  /** The text of the button that confirms. */
+  readonly label: string;
+  /** The label of a field for JSON, if the action takes a value. */
+  readonly valueLabel?: string | undefined;
+  /** Returns the problem if nothing was accepted, so that the value can be corrected. */
+  readonly run: (value?: Json) => Promise<string | undefined>;
+  readonly close: () => void;
+}
+
+export function Confirmation(
+  { question, consequence, label, valueLabel, run, close }: ConfirmationProps,
+): ComponentChild {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [problem, setProblem] = useState<string>();
+  const [isBusy, setBusy] = useState(false);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  async function confirm(): Promise<void> {
+    if (isBusy) return;
+    const text = dialog.current?.querySelector("textarea")?.value.trim();
+    let value: Json | undefined;
+    try {
+      value = text ? JSON.parse(text) : undefined;
+    } catch (error) {
+      return setProblem(`Expected JSON, such as "text" or {"id": 7}: ${messageOf(error)}`);
+    }
+    setBusy(true);
+    const refusal = await run(value);
+    setBusy(false);
+    setProblem(refusal);
+    if (refusal === undefined) dialog.current?.close();
+  }
+  return h(
+    "dialog",
+    { ref: dialog, onClose: close, "aria-labelledby": "question" },
+    h("h2", { id: "question" }, userText(question, 300), "?"),
+    h("p", null, consequence, " This cannot be undone."),
+    valueLabel !== undefined &&
+      h("label", null, valueLabel, h("textarea", { rows: 4, spellcheck: false })),
+    problem !== undefined && h("p", { role: "alert", class: "failed" }, userText(problem, 1000)),
+    h(
+      "div",
+      { class: "buttons" },
+      button(isBusy ? "Hide" : "Go back", () => dialog.current?.close()),
+      button(label, confirm, {
+        class: "final",
+        "aria-disabled": isBusy,
+      }),
+    ),
+  );
+}
