@@ -34,6 +34,7 @@ export function nextTime(now: number, hour: number, timeZone: string): number {
 export default defineWorkflow({
   type: "schedule",
   strict: true,
+  recover: true,
   fromClients: ["start", "status", "cancel"],
   input: z.object({
     hour: z.int().min(0).max(23),
@@ -42,7 +43,7 @@ export default defineWorkflow({
     }),
   }),
   output: z.never(),
-  activities: { remind: { input: z.null(), output: z.null(), attempts: Infinity } },
+  activities: { remind: { input: z.null(), output: z.null() } },
   *run(flow, { hour, timeZone }) {
     yield* flow.sleep(nextTime(flow.wallNow, hour, timeZone) - flow.wallNow);
     yield* flow.run("remind", null);

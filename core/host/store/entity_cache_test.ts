@@ -18,3 +18,18 @@ Deno.test("EntityCache.recode() frees the cached states, also after an eviction"
   collectGarbage();
   assertEquals([state.deref(), entities.size], [undefined, 6]);
 });
+
+Deno.test("a cold entity leaves memory once its row is encoded, and can be read again", async () => {
+  for (const isCold of [false, true]) {
+    const agent = new Accounts({ ...accountOf(), "~isCold": () => isCold });
+    agent.act("a", "note:1");
+    const { entities } = agent.data;
+    const [state, copy] = [new WeakRef(entities.peek("a")), structuredClone(entities.peek("a"))];
+    entities.rowOf("a");
+    agent.act("b", "note:1");
+    entities.trim();
+    await setImmediate();
+    collectGarbage();
+    assertEquals([state.deref() === undefined, entities.get("a")], [isCold, copy]);
+  }
+});

@@ -6,12 +6,13 @@ import { z } from "zod";
 export default defineWorkflow({
   type: "expense",
   strict: true,
+  recover: true,
   fromClients: ["start", "decide", "status", "result"],
   input: z.object({ cents: z.int() }),
   output: z.string(),
   activities: {
     notify: { input: z.object({ cents: z.int() }), output: z.null() },
-    pay: { input: z.object({ cents: z.int() }), output: z.string(), attempts: Infinity },
+    pay: { input: z.object({ cents: z.int() }), output: z.string() },
   },
   signals: { decide: z.object({ approve: z.boolean() }) },
   *run(flow, { cents }) {

@@ -50,6 +50,7 @@ export default defineWorkflow({
   ...parts,
   type: "assistant",
   strict: true,
+  recover: true,
   fromClients: ["start", "status", "cancel", "say", "decide", "stop"],
   input: messages.default([]),
   output: z.null(),

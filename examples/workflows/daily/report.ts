@@ -9,10 +9,11 @@ const dayMs = 24 * hourMs;
 export default defineWorkflow({
   type: "report",
   strict: true,
+  recover: true,
   fromClients: ["start", "status", "cancel"],
   input: z.object({ hour: z.int().min(0).max(23) }),
   output: z.never(),
-  activities: { send: { input: z.object({ day: z.string() }), output: z.null() } },
+  activities: { send: { input: z.object({ day: z.string() }), output: z.null(), attempts: 10 } },
   *run(flow, { hour }) {
     yield* flow.sleep(dayMs - (flow.wallNow + dayMs - hour * hourMs) % dayMs);
     try {

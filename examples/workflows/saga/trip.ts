@@ -8,13 +8,14 @@ const part = z.enum(["flight", "hotel", "car"]);
 export default defineWorkflow({
   type: "trip",
   strict: true,
+  recover: true,
   fromClients: ["start", "status", "result", "cancel"],
   input: z.object({ nights: z.int().min(1).max(30) }),
   output: z.array(z.string()),
   retentionMs: Infinity, // The agency never forgets the key of a trip, so none may run again.
   activities: {
-    book: { input: z.object({ part, nights: z.int() }), output: z.string() },
-    undo: { input: part, output: z.null(), attempts: Infinity },
+    book: { input: z.object({ part, nights: z.int() }), output: z.string(), attempts: 10 },
+    undo: { input: part, output: z.null() },
   },
   *run(flow, { nights }) {
     const bookings: string[] = [];
