@@ -44,6 +44,17 @@ Deno.test("canary: a bug deep in a workflow fails the run, and the story tells i
   }
 });
 
+Deno.test("canary: with recover, an error that escapes is a failure", async () => {
+  const type = workflow(function* (flow) {
+    yield* flow.run("book", null);
+    throw new Error("no such seat");
+  }, { recover: true });
+  for (const place of [oneBox, shards]) {
+    const { failure } = await failureOf(gridOf(type, place));
+    assertMatch(failure, /^A workflow gets stuck, .*Error: no such seat, after step 1/);
+  }
+});
+
 Deno.test("canary: a workflow that branches on a variable of its module fails with no invariant", async () => {
   for (const isBooking of [(count) => count % 2 === 0, (count) => count < 3]) {
     let count = 0;
