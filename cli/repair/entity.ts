@@ -7,6 +7,7 @@ import {
   type NumberedEntry,
   runValueIds,
   valueIdsOf,
+  withGaps,
 } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
 import { badValue, type Command, exitCodes } from "../shell/command.ts";
@@ -29,7 +30,10 @@ Of a run it also shows the beginning of each value: its input, progress and outp
 It needs the right to control. Exit code 1 if there is no such entity.`,
   operands: [3, 3],
   hasDefaultGrid: true,
+  alternatives: [["from", "value"]],
   flags: {
+    "--from STEP":
+      "Show up to 200 steps from this number on; default: the waiting and the latest ones",
     "--value ID":
       "Print one whole value of a run as JSON: input, progress, output, or a step's, such as 3.input or 3.result",
     ...inspectorFlags,
@@ -48,9 +52,14 @@ It needs the right to control. Exit code 1 if there is no such entity.`,
     ) {
       throw badValue("--value", value, "input, progress, output, STEP.input or STEP.result");
     }
+    const from = call.integer("from", 1, Number.MAX_SAFE_INTEGER);
     await using inspector = await openInspector(call, "show an entity of");
     const { agent, ask, lineOf } = inspector;
-    const view = await ask("ovid.entity", { key, ...value !== undefined && { value } });
+    const view = await ask("ovid.entity", {
+      key,
+      ...value !== undefined && { value },
+      ...from && { from },
+    });
     if (!view.exists && view.work.length === 0) {
       throw new Error(
         `Agent ${agent} has no entity ${quote(key)}\nTo list all: ${lineOf("entities")}`,
@@ -72,6 +81,7 @@ function describe(view: EntityView, { lineOf }: Inspector): string[] {
     canRetry || status === "held" || (error !== undefined && status !== "givenUp")
   );
   const own = describeValues(view, runValueIds);
+  const gap = withGaps(view).findLast((entry) => "count" in entry);
   const [cut] = Object.entries(view.previews ?? {}).findLast(([, { isCut }]) => isCut) ?? [];
   return [
     `key    ${pastable(key)}`,
@@ -84,6 +94,7 @@ function describe(view: EntityView, { lineOf }: Inspector): string[] {
     "",
     ...work.length === 0 ? ["It has no pending work"] : [],
     ...hasMoreWork ? [`It has more work than these ${work.length}`] : [],
+    ...gap ? [`To see other steps: ${lineOf("entity", [key], ["--from", `${gap.from}`])}`] : [],
     ...cut ? [`To see a whole value: ${lineOf("entity", [key], ["--value", cut])}`] : [],
     stuck === undefined
       ? `To list the agent's work that fails: ${lineOf("work")}`
@@ -126,18 +137,18 @@ function describeTimeline(view: EntityView, now: number): string[] {
   const { timeline = [], timelineWaiting = 0 } = view;
   const values = describeValues(view, timeline.flatMap(valueIdsOf));
   const hasDetails = timeline.some(({ detail }) => detail !== undefined);
-  const rows = timeline.flatMap(({ number, name, status, since, endedAt, detail = "" }, at) => {
-    const omitted = number - 1 - (timeline[at - 1]?.number ?? 0);
+  const rows = withGaps(view).map((entry) => {
+    if ("count" in entry) return ["", `(${entry.count} not shown)`];
+    const { number, name, status, since, endedAt, detail = "" } = entry;
     const took = endedAt === undefined ? "-" : formatSpan(Math.max(0, endedAt - since));
-    const row = [`${number}`, name, status, timeOf(since), took, detail];
-    return omitted === 0 ? [row] : [["", `(${omitted} not shown)`], row];
+    return [`${number}`, name, status, timeOf(since), took, detail];
   });
   const waits = timeline.filter(({ endedAt }) => endedAt === undefined).slice(0, waitsMax);
   return [
     ...inColumns([["#", "STEP", "STATUS", "BEGAN", "TOOK", hasDetails ? "DETAIL" : ""], ...rows]),
     ...values.length === 0 ? [] : ["", ...values],
     ...waits.length === 0 ? [] : ["", ...waits.map((each) => describeWait(each, now))],
-    ...timelineWaiting > waits.length
+    ...waits.length > 0 && timelineWaiting > waits.length
       ? [`       and at ${timelineWaiting - waits.length} more`]
       : [],
   ];

@@ -14,7 +14,7 @@ export interface ActivityDeclaration {
   readonly output: Schema<unknown>;
   /** After how many milliseconds an attempt counts as failed, and its `signal` is aborted; default 30,000. */
   readonly timeoutMs?: number;
-  /** How many attempts may fail before the activity does; default 10. `Infinity` never gives up. */
+  /** How many attempts may fail before the activity does; default 10, or in a workflow with `recover` no limit. `Infinity` never gives up. */
   readonly attempts?: number;
   /** The wait after the first failed attempt, in milliseconds; default 100. It doubles, and is up to half longer at random. */
   readonly retryMs?: number;

@@ -86,8 +86,8 @@ export interface Inspections {
     /** Asks for the agent's `sortable` too, for a caller that has no definition. */
     readonly withSortable?: boolean;
   };
-  /** With `value`, the id of a preview, the result has only that value, as a whole. */
-  "ovid.entity": { readonly key: string; readonly value?: string };
+  /** With `value`, the id of a preview, the result has only that value, as a whole. With `from`, its timeline begins at that entry. */
+  "ovid.entity": { readonly key: string; readonly value?: string; readonly from?: number };
   /** The work that has an error, also of an agent without `keyedBy`. */
   "ovid.failing": Paging & { readonly name?: string };
   "ovid.work": {
@@ -188,6 +188,20 @@ export type TimelineView = {
   readonly timelineProblem?: string;
 };
 
+/** A range of a timeline's entries that a view leaves out. */
+export type TimelineGap = { readonly from: number; readonly count: number };
+
+/** The entries of a view in order, with the gaps before, between and after them. */
+export function withGaps(
+  { timeline = [], timelineLength = 0 }: TimelineView,
+): (NumberedEntry | TimelineGap)[] {
+  return [...timeline, undefined].flatMap((entry, at) => {
+    const from = (timeline[at - 1]?.number ?? 0) + 1;
+    const count = (entry?.number ?? timelineLength + 1) - from;
+    return [...count > 0 ? [{ from, count }] : [], ...entry ? [entry] : []];
+  });
+}
+
 /** The beginning of a value's JSON. */
 export type Preview = { readonly text: string; readonly isCut?: true };
 
@@ -281,6 +295,10 @@ export function validateInspection(message: AnyMessage): Invalid | undefined {
   }
   if (resume !== undefined && !isCountPlace(resume)) {
     return invalidAt("resume", "expected that of an earlier result");
+  }
+  const { from = 1 } = message;
+  if (type === "ovid.entity" && !(Number.isInteger(from) && Number(from) >= 1)) {
+    return invalidAt("from", "expected a whole number from 1");
   }
   const needed = type === "ovid.entity" ? "key" : type === "ovid.work" ? "work" : undefined;
   const wrong = ["key", "work", "prefix", "name", "by", ...type === "ovid.entity" ? ["value"] : []]

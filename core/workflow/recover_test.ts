@@ -3,6 +3,8 @@
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
+import { viewOfTimeline } from "../host/inspect/timeline.ts";
+import { withGaps } from "../messages/inspection.ts";
 import { NonRetryableError } from "../contract/activity.ts";
 
 const any = { input: z.any(), output: z.any(), timeoutMs: 1e9 };
@@ -140,6 +142,20 @@ Deno.test("a large input is not stored, and a replay of the ended run finds it",
   run.finish("a", 1);
   assert(JSON.stringify(run.state()).length < 1000);
   assertEquals(valuesOf(run, "1.input")["1.input"], large);
+});
+
+Deno.test("each step of a long run can be reached, page by page", () => {
+  const entries = Array.from(
+    { length: 6000 },
+    () => ({ name: "a", status: "done", since: 0, endedAt: 1 }),
+  );
+  const seen = [];
+  for (let from = 1; from !== undefined;) {
+    const view = viewOfTimeline({ timeline: () => entries }, {}, from);
+    seen.push(...view.timeline.map(({ number }) => number - 1));
+    from = withGaps(view).at(-1).from;
+  }
+  assertEquals(seen, [...entries.keys()]);
 });
 
 Deno.test("without recover, a run stores no inputs, attempts or history", () => {

@@ -4,6 +4,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { eventually } from "../eventually.ts";
 import { browserTest, withPage } from "./browser.ts";
+import { RealBoxes } from "./real_boxes.ts";
 import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 const workflow = `import { defineWorkflow } from "ovid"; import { z } from "zod";
@@ -83,3 +84,61 @@ browserTest("a run's progress and a result of 4 MiB can be read after a failover
     }
   });
 });
+
+browserTest(
+  "any step of an ended run of 6,000 can be read, until it is deleted and compacted",
+  async () => {
+    await using site = new RealBoxes({ boxes: 1, supervised: true });
+    const [box] = site.addresses;
+    site.writeFile(site.grid, { jobs: { type: "./job.js", activities: "./work.js", box } });
+    site.writeFile(
+      "job.js",
+      `import { defineWorkflow } from "ovid"; import { z } from "zod";
+export default defineWorkflow({
+  type: "job", strict: true, recover: true, input: z.null(), output: z.null(),
+  activities: { pay: { input: z.int(), output: z.string(), retryMs: 1 } },
+  *run(flow) {
+    yield* flow.all(Array.from({ length: 6000 }, (_, index) => flow.run("pay", index + 1)));
+    return null;
+  },
+});`,
+    );
+    site.writeFile(
+      "work.js",
+      `export default { pay(number, { attempt }) {
+  if (number === 3000 && attempt < 3) throw new Error("busy");
+  return "receipt-" + number;
+} };`,
+    );
+    site.startBoxes();
+    await site.whole();
+    const send = (message) =>
+      site.fine(
+        "send",
+        site.grid,
+        "jobs",
+        JSON.stringify({ key: "k", ...message }),
+        "--timeout",
+        "120000",
+      );
+    await send({ type: "start", input: null, wait: true });
+    assertMatch(
+      await site.fine("entity", site.grid, "jobs", "k", "--from", "3000"),
+      /3 attempts, last error: busy.*3000\.input +3000\n3000\.result +"receipt-3000".*--from 3200/s,
+    );
+    const watch = site.run("watch", site.grid);
+    const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
+    await withPage(`${url}#view=entities&agent=jobs&key=k&step=2800`, async (page) => {
+      await page.getByText("not shown").last().click();
+      await page.getByText("3 attempts, last error: busy").waitFor();
+    });
+
+    const isOnDisk = () =>
+      site.filesOf(box, /./).some((path) => Deno.readTextFileSync(path).includes("receipt-3000"));
+    await site.fine("compact", site.grid);
+    assert(isOnDisk());
+    await send({ type: "workflow.delete" });
+    await site.fine("compact", site.grid);
+    assert(!isOnDisk());
+  },
+);

@@ -11,8 +11,11 @@ import { shownLengthMax, valueLines } from "./values.ts";
 import { type AgentProps, controlHint, workTable } from "./work.ts";
 
 export function Entity(props: AgentProps): ComponentChild {
-  const { agent, place: { key = "" }, revision } = props;
-  const found = useAnswer({ type: "entity", agent, key }, revision);
+  const { agent, place: { key = "", step }, revision } = props;
+  const found = useAnswer(
+    { type: "entity", agent, key, ...step && { from: Number(step) } },
+    revision,
+  );
   return [
     h(
       "h2",

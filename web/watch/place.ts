@@ -12,6 +12,7 @@ const texts = [
   "after",
   "orderBy",
   "offset",
+  "step",
   "ask",
   "count",
   "plot",

@@ -34,7 +34,13 @@ export const questionSchema = z.discriminatedUnion("type", [
     by: text.optional(),
     limit: z.int().min(1),
   }),
-  z.object({ type: z.literal("entity"), agent: text, key: text, value: text.exactOptional() }),
+  z.object({
+    type: z.literal("entity"),
+    agent: text,
+    key: text,
+    value: text.exactOptional(),
+    from: z.int().exactOptional(),
+  }),
   z.object({ type: z.literal("failing"), ...paged, name: text.exactOptional() }),
   z.object({
     type: z.literal("work"),

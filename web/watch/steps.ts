@@ -6,8 +6,17 @@ import {
   type NumberedEntry,
   type TimelineView,
   valueIdsOf,
+  withGaps,
 } from "../../core/messages/inspection.ts";
-import { foldedText, formatDuration, formatNumber, moment, table, userText } from "./elements.ts";
+import {
+  foldedText,
+  formatDuration,
+  formatNumber,
+  link,
+  moment,
+  table,
+  userText,
+} from "./elements.ts";
 import { valueLines } from "./values.ts";
 
 /** How many of the waiting steps are named above the table. */
@@ -42,15 +51,14 @@ export function waitNote({ timeline = [], timelineWaiting = 0 }: TimelineView): 
 }
 
 export function stepTable(agent: string, view: EntityView): ComponentChild {
-  const { timeline = [] } = view;
-  const rows = timeline.flatMap((entry, at) => {
-    const omitted = entry.number - 1 - (timeline[at - 1]?.number ?? 0);
+  const rows = withGaps(view).map((entry) => {
+    if ("count" in entry) {
+      const place = { view: "entities", agent, key: view.key, step: `${entry.from}` } as const;
+      const gap = link(place, `${formatNumber(entry.count)} not shown`);
+      return { id: `from ${entry.from}`, cells: [gap, null, null, null, null] };
+    }
     const values = valueLines(agent, view, valueIdsOf(entry));
-    const row = { id: `${entry.number}`, cells: cellsOf(entry, values) };
-    const gap = h("span", { class: "quiet" }, `${formatNumber(omitted)} not shown`);
-    return omitted === 0
-      ? [row]
-      : [{ id: `before ${row.id}`, cells: [gap, null, null, null, null] }, row];
+    return { id: `${entry.number}`, cells: cellsOf(entry, values) };
   });
   return table("Steps", ["Step", "Status", "Began", "Duration", "Detail"], rows);
 }

@@ -77,8 +77,8 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
     throw new Refusal("the agent has no keyedBy, and so no entities");
   }
   if (question.type === "ovid.entity") {
-    const { key, value } = question;
-    return value === undefined ? viewOfEntity(step, key) : viewOfValue(step, key, value);
+    const { key, value, from } = question;
+    return value === undefined ? viewOfEntity(step, key, from) : viewOfValue(step, key, value);
   }
   if (question.type === "ovid.count") return countResult(step, question, relay);
   return listResult(step, question, relay);

@@ -18,16 +18,22 @@ const most = { entries: 200, length: 60_000, name: 200, detail: 2000 };
 /** This many of the latest entries are shown, however many older ones are still unfinished. */
 const latestMin = 10;
 
-/** An entity's timeline as an operator sees it; empty if the agent has no `timeline`. */
+/**
+ * An entity's timeline as an operator sees it; empty if the agent has no `timeline`.
+ *
+ * @param from The number of the first entry to show; past the end, the last entry. By default the
+ * view has the waiting and the latest entries.
+ */
 export function viewOfTimeline(
   agent: Partial<Pick<AgentDefinition, "type" | "timeline">>,
   durable: unknown,
+  from?: number,
 ): TimelineView {
   if (agent.timeline === undefined) return {};
   try {
     const all = withinLimit(agent, pureCall("timeline"), () => readTimeline(agent, durable));
     const timelineWaiting = all.filter(({ endedAt }) => endedAt === undefined).length;
-    return { timeline: chooseEntries(all), timelineLength: all.length, timelineWaiting };
+    return { timeline: chooseEntries(all, from), timelineLength: all.length, timelineWaiting };
   } catch (error) {
     return { timelineProblem: shorten(`timeline() fails: ${messageOf(error)}`, most.detail) };
   }
@@ -60,13 +66,16 @@ export function readTimeline(
   return all;
 }
 
-function chooseEntries(all: readonly TimelineEntry[]): NumberedEntry[] {
+function chooseEntries(all: readonly TimelineEntry[], from?: number): NumberedEntry[] {
   const placed = [...all.entries()];
   const latest = placed.slice(-most.entries).reverse();
   const waiting = placed.filter(([, { endedAt }]) => endedAt === undefined).slice(0, most.entries);
   const byPriority = [waiting.slice(0, 1), latest.slice(0, latestMin), waiting, latest];
   let length = 0;
-  return [...new Set(byPriority.flat())].slice(0, most.entries)
+  const wanted = from === undefined
+    ? [...new Set(byPriority.flat())]
+    : placed.slice(Math.min(from, all.length) - 1);
+  return wanted.slice(0, most.entries)
     .map(([at, entry]) => numbered(entry, at + 1))
     .filter((entry) => (length += jsonLength(entry)) <= most.length)
     .sort((a, b) => a.number - b.number);

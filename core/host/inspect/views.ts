@@ -112,7 +112,7 @@ function isUnderHold(step: Step, work: Work): boolean {
   return work.kind === "activity" && mayStart && isActivityHeld(step, work.name);
 }
 
-export function viewOfEntity(step: Step, key: string): EntityView {
+export function viewOfEntity(step: Step, key: string, from?: number): EntityView {
   const others = workOfEntity(step, key).take(most.work + 1).filter(([, { error }]) =>
     error === undefined
   );
@@ -124,7 +124,12 @@ export function viewOfEntity(step: Step, key: string): EntityView {
   const work = all.slice(0, most.work).filter((each) =>
     (length += jsonLength(each)) <= most.workLength
   );
-  return { key, ...stateOf(step, key), work, ...work.length < all.length && { hasMoreWork: true } };
+  return {
+    key,
+    ...stateOf(step, key, from),
+    work,
+    ...work.length < all.length && { hasMoreWork: true },
+  };
 }
 
 /**
@@ -141,7 +146,7 @@ export function viewOfValue(step: Step, key: string, id: string): EntityView {
   if (value !== undefined) return { key, exists: true, value, work: [] };
   const name = JSON.stringify(id.slice(0, 100));
   throw new Refusal(
-    `the run has no value ${name}. The values of its steps are kept until it ends or restarts`,
+    `the run has no value ${name}. The values of its steps are kept until it restarts, and after its end only with recover`,
   );
 }
 
@@ -166,14 +171,14 @@ function previewsOf(
   }
 }
 
-function stateOf(step: Step, key: string): Omit<EntityView, "key" | "work"> {
+function stateOf(step: Step, key: string, from?: number): Omit<EntityView, "key" | "work"> {
   const { definition } = step.instance;
   let shown = {};
   try {
     const durable = dataOf(step).entities.peek(key);
     if (durable === undefined) return { exists: false };
     const isRun = definition["~values"] !== undefined;
-    shown = { ...isRun && { isRun }, ...viewOfTimeline(definition, durable) };
+    shown = { ...isRun && { isRun }, ...viewOfTimeline(definition, durable, from) };
     shown = { ...shown, ...previewsOf(step, durable, key, shown) };
     const lengthLeft = most.state - (definition.timeline ? jsonLength(shown) : 0);
     const text = encodeData(isRun ? truncate(durable, lengthLeft) : durable);
