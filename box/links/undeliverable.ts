@@ -15,8 +15,8 @@ const numberIn = (value: unknown) => typeof value === "number" ? value : undefin
 
 /**
  * The failure for mail that is too long for its receiver: it returns to the sender of a question,
- * or goes on in place of an answer. In a page of a list, only the large entity fails. Undefined for
- * other mail, for which no caller waits.
+ * or goes on in place of an answer. In a page of a list, only the large entity fails. Undefined
+ * for other mail, for which no caller waits.
  */
 export function failureOfLength(
   envelope: Envelope,

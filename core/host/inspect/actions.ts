@@ -78,7 +78,7 @@ function isSkipped(step: Step, action: WorkAction, work: Work): boolean {
 function validateGivenUp(step: Step, action: WorkAction, work: Work): string | undefined {
   if (!work.isGivenUp || action === "cancel") return undefined;
   if (!isUnhandled(step, work)) return "it has given up, and its handler was told so";
-  if (!work.retryOrigin) return "it has given up under Ovid 0.3.0, which did not keep its input";
+  if (!work.retryOrigin) return "ovid compact has erased its input, or Ovid 0.3.0 did not keep it";
   return action === "retry" ? undefined : "it has given up; retry runs it again";
 }
 

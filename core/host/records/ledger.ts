@@ -136,7 +136,7 @@ export type Progress = {
    * then.
    */
   isRetried?: true;
-  /** Set if the work's entity was deleted while the work served a request. */
+  /** Set if the work's entity was deleted while the work served a request, or had given up. */
   isOrphan?: true;
   /**
    * Set if the completion handler need not answer the request, since `ctx.request` was passed on.
