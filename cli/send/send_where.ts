@@ -148,7 +148,8 @@ async function sendTo(
 ): Promise<void> {
   try {
     const answer = await inspector.send(addressedTo(key, message, definition), batch.key);
-    if (!isWorkflow(definition)) return tally.addDone();
+    // A deleted run answers with the status `unknown`, which would read like the outcome of that name.
+    if (!isWorkflow(definition) || answer.status === "unknown") return tally.addDone();
     const why = refusalOfRepair(message.type, answer);
     if (why === undefined) tally.addDone(String(answer.status));
     else tally.addProblem({ key, outcome: "refused", why });

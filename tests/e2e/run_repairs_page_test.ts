@@ -25,11 +25,11 @@ const addressOf = (watch: Running) =>
 const viewOf = (key: string) => `#${new URLSearchParams({ view: "entities", agent: "runs", key })}`;
 
 async function repair(page: Page, verb: string, status: string): Promise<void> {
-  for (const name of [`${verb} run`, `${verb} it`]) {
+  for (const name of [`${verb} run…`, `${verb} it`]) {
     await page.getByRole("button", { name, exact: true }).click();
   }
   await page.getByText(`The run answered with the status "${status}"`).waitFor();
-  await page.getByRole("button", { name: "Cancel run", exact: true }).waitFor({
+  await page.getByRole("button", { name: "Cancel run…", exact: true }).waitFor({
     state: "detached",
   });
 }

@@ -129,6 +129,10 @@ async function repairRuns(bank: Bank): Promise<void> {
   }
   assertMatch(await bank.send(0, "expenses", { type: "cancel", key: "a" }), /cancelled/);
   assertMatch(
+    await bank.send(1, "expenses", { type: "workflow.delete" }, "--where", "startedAt>=2020-01-01"),
+    /1 done, 1 refused.*refused b: Cannot delete the run/s,
+  );
+  assertMatch(
     await bank.send(0, "expenses", { type: "cancel" }, "--where", "status=running"),
     /^1 entity.*1 done.*1 cancelled/s,
   );

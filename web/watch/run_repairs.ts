@@ -68,7 +68,7 @@ export function RunRepairs(
     h(
       "p",
       { class: "buttons" },
-      repairs.map((repair) => button(`${wording[repair].verb} run`, () => open(repair))),
+      repairs.map((repair) => button(`${wording[repair].verb} run…`, () => open(repair))),
     ),
     outcome !== undefined && h("p", { role: "status", class: "note" }, userText(outcome, 1000)),
     asked && h(Confirmation, {
