@@ -36,8 +36,12 @@ export function timeFieldsOf(client: Pick<AgentClient, "inspect">, signal: Abort
   };
   const ask = async (field: string) => {
     try {
-      // An agent without entities should give an empty list, and not refuse the date.
-      return await hasAny({ [field]: timeRange }) || !await hasAny({});
+      if (await hasAny({ [field]: timeRange })) return true;
+      if (await hasAny({})) return false;
+      // An agent without entities shows that a field is numeric only by refusing a string for it.
+      return await hasAny({ [field]: { gte: "1970-01-01" } }).catch((error) =>
+        isRefusal(error, "invalid")
+      );
     } catch (error) {
       // The field is unknown, not sortable or no number. The list itself reports any mistake.
       if (isRefusal(error, "invalid")) return false;
