@@ -31,6 +31,15 @@ import {
   requestTag,
   type Session,
 } from "../messages/retry.ts";
+import {
+  fewQuestions,
+  type LossDetector,
+  newLossDetector,
+  noteReply,
+  takeDue,
+  unwatch,
+  watch,
+} from "../messages/loss_detector.ts";
 import { reportFor, wantedBy, withReport } from "../messages/open_report.ts";
 import { anything } from "../schema/schema.ts";
 import { bodyFor } from "../schema/fields/message.ts";
@@ -73,11 +82,14 @@ interface Served {
 interface Questions extends Session<Map<number, Question>> {
   /** Set by the first question with an identity, where the session begins for receivers. */
   name?: string;
+  /** Set once many questions were open at a time. */
+  losses?: LossDetector;
 }
 
 /** The part of a context that questions need. */
 interface AskingContext {
   readonly from: AgentId;
+  readonly now: number;
   readonly wallNow: number;
   readonly shard: number | undefined;
   readonly tracing: TraceContext;
@@ -87,6 +99,7 @@ interface AskingContext {
   /** Lets the handler that runs serve another agent. */
   open(from: AgentId): void;
   random(): number;
+  flowOf(to: AgentId, question: AnyMessage): string;
   sendPlain(agent: AgentId, message: AnyMessage): void;
   validateLength(agent: AgentId, message: AnyMessage): string | undefined;
   armTimer(timer: string, ms: number | readonly [number, number], key: string): void;
@@ -100,6 +113,7 @@ interface AskingContext {
   note(event: string, detail: { readonly type: string; readonly id: number }): void;
 }
 
+/** The timer that repeats questions. Its key is the number of a question, or the name of a flow. */
 const again = "ask.again";
 const timeout = "ask.timeout";
 /** Where the volatile state has its questions. */
@@ -129,8 +143,13 @@ export function ask(
   if (given === undefined) questions.last ||= Math.floor(ctx.random() * firstNumberMax);
   const id = given ?? ++questions.last;
   const replaced = open.get(id);
-  ctx.scope?.claims?.undoes.push(() => replaced ? open.set(id, replaced) : open.delete(id));
-  if (replaced) close(open, id, ctx);
+  const wasWatched = questions.losses?.watched.has(id);
+  ctx.scope?.claims?.undoes.push(() => {
+    if (replaced === undefined) return void open.delete(id);
+    open.set(id, replaced);
+    if (wasWatched) ctx.armTimer(again, replaced.retryMs, String(id));
+  });
+  if (replaced) close(questions, id, ctx);
   const isFull = open.size >= questionsMax;
   const hasIdentity = given === undefined &&
     (message.id !== undefined || !agent.isNumbered(message));
@@ -156,7 +175,7 @@ export function ask(
   if (isFull) ctx.armTimer(timeout, 0, String(id));
   else {
     if (timeoutMs !== undefined) ctx.armTimer(timeout, timeoutMs, String(id));
-    send(question, ctx);
+    send(questions, question, ctx);
   }
   return id;
 }
@@ -180,15 +199,37 @@ function withIdentity(message: AnyMessage, questions: Questions, ctx: AskingCont
   return { ...hasId ? message : withId(message, id), [requestField]: tag };
 }
 
-/** Sends a question to all who have not answered it, and arms the timer of the next time. */
-function send(question: Question, ctx: AskingContext): void {
+/** Sends a question to all who have not answered it. Unless it is watched for a loss, it gets a retry timer. */
+function send(questions: Questions, question: Question, ctx: AskingContext): void {
   const { id, to, answers, message } = question;
   for (const agent of to) if (!answers.has(agent)) ctx.sendPlain(agent, message);
-  const waitMs = Math.max(backoffMs(question, question.sent++), retryMsMinOf(message));
-  if (waitMs !== Infinity) ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(id));
+  const tries = question.sent++;
+  if (question.retryMs === Infinity || questions.losses?.watched.has(id)) return;
+  const [only] = to;
+  const waitMsMin = retryMsMinOf(message);
+  if (only !== undefined && to.length === 1 && questions.open.size > fewQuestions) {
+    const flow = ctx.flowOf(only, message);
+    const sent = { number: id, flow, retryMs: question.retryMs, tries, waitMsMin };
+    if (watch(questions.losses ??= newLossDetector(again), ctx, sent)) return;
+  }
+  const waitMs = Math.max(backoffMs(question, tries), waitMsMin);
+  ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(id));
 }
 
-function close(open: Questions["open"], id: number, ctx: AskingContext): void {
+function repeat(questions: Questions, ctx: AskingContext, key: string): void {
+  const { open, losses } = questions;
+  for (const id of losses?.flows.has(key) ? takeDue(losses, ctx, key) : [Number(key)]) {
+    const question = open.get(id);
+    if (question !== undefined) {
+      note(again, question, ctx);
+      ctx.tracing.enter(question.trace);
+      send(questions, question, ctx);
+    } else if (losses) unwatch(losses, id);
+  }
+}
+
+function close({ open, losses }: Questions, id: number, ctx: AskingContext): void {
+  if (losses) unwatch(losses, id);
   open.get(id)?.scope?.questions?.delete(id);
   open.delete(id);
   ctx.disarmTimer(again, String(id));
@@ -197,9 +238,8 @@ function close(open: Questions["open"], id: number, ctx: AskingContext): void {
 
 /** Ends the open questions of an entity, and tells no handler. */
 export function forgetQuestions(state: object, key: string, ctx: AskingContext): void {
-  const { open } = Reflect.get(state, field) as Questions | undefined ?? {};
-  for (const { id, scope } of open?.values() ?? []) {
-    if (open && scope?.key === key) close(open, id, ctx);
+  for (const [id, { scope }] of openQuestionsOf(state) ?? []) {
+    if (scope?.key === key) close(questionsOf(state), id, ctx);
   }
 }
 
@@ -244,7 +284,7 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     const ctx = context as AskingContext;
     const answer = message as AnyMessage;
     const id = answeredNumberOf(answer) ?? NaN;
-    const { open } = questionsOf(state);
+    const { open, losses } = questionsOf(state);
     const question = open.get(id) ?? findByOwnId(questionsOf(state), answer);
     const isAnswer = question !== undefined && question.to.includes(ctx.from) &&
       asks[question.message.type] === answer.type;
@@ -261,7 +301,8 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     const { answers, enough, message: asked } = question;
     answers.set(ctx.from, withoutTags(answer));
     if (answers.size < enough) return;
-    close(open, question.id, ctx);
+    if (losses) noteReply(losses, ctx, question.id);
+    close(questionsOf(state), question.id, ctx);
     goOn(question, ctx);
     return ownValue(onAnswer, asked.type)?.call(
       onAnswer,
@@ -279,21 +320,14 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     timers: [...new Set([...timers, again, timeout])],
     onTimer: {
       ...onTimer,
-      [again](state, context, key) {
-        const question = questionsOf(state).open.get(Number(key));
-        if (question === undefined) return;
-        const ctx = context as AskingContext;
-        note(again, question, ctx);
-        ctx.tracing.enter(question.trace);
-        send(question, ctx);
-      },
+      [again]: (state, ctx, key = "") => repeat(questionsOf(state), ctx as AskingContext, key),
       [timeout](state, context, key) {
         const { open } = questionsOf(state);
         const question = open.get(Number(key));
         if (question === undefined) return;
         const ctx = context as AskingContext;
         const { message } = question;
-        close(open, question.id, ctx);
+        close(questionsOf(state), question.id, ctx);
         note(timeout, question, ctx);
         goOn(question, ctx);
         return ownValue(onTimeout, message.type)?.call(
@@ -339,17 +373,18 @@ function takeNews(
   if (news.type === receiptType) return takeReceipt(questionsOf(state), news, ctx);
   const failure = news as AnyMessage & Failure;
   const { asked, why } = failure;
-  const { open } = questionsOf(state);
+  const { open, losses } = questionsOf(state);
   const question = open.get(asked);
   if (question === undefined) return ctx.takeDurableFailure(failure) as Done;
   if (!question.to.includes(ctx.from) || question.answers.has(ctx.from)) return;
   const { message } = question;
   note("ask.failed", question, ctx);
+  if (losses) noteReply(losses, ctx, asked);
   const handler = failureHandlerOf(definition, message.type, failure);
   if (handler === undefined && !endsQuestion(failure)) return;
   question.to = question.to.filter((agent) => agent !== ctx.from);
   if (question.to.length >= question.enough) return;
-  close(open, asked, ctx);
+  close(questionsOf(state), asked, ctx);
   goOn(question, ctx);
   if (handler === undefined) return ctx.passRefusal(failure);
   return handler(state, readQuestion(definition, message), ctx, why, causeOfFailure(failure));

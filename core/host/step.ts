@@ -1,6 +1,7 @@
 // The host's internal view of a handler's context, as the code for requests, entities and pending
 // work uses it. handlers/context.ts implements it.
 
+import type { LossDetector } from "../messages/loss_detector.ts";
 import { assert } from "../error.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import type { ActivityOutput } from "../contract/activity.ts";
@@ -151,6 +152,8 @@ export interface WorkAgenda {
    * started.
    */
   readonly tries: Map<number, number>;
+  /** Watches the open durable questions while they are many. */
+  readonly losses: LossDetector;
   /** Whether an open question has one of the limited retry timers. Reserves one if any is free. */
   reserveTimer(number: number): boolean;
   /** The lowest number among the open durable questions to an agent. */
@@ -214,6 +217,11 @@ export interface Step {
   readonly attempts: Attempts;
   readonly tracing: TraceContext;
   asked: number | undefined;
+  /**
+   * Names the flow of a question (../messages/loss_detector.ts). Each shard and each type has its
+   * own, since shards work side by side, and the answer to a query may overtake that to a request.
+   */
+  flowOf(to: AgentId, question: AnyMessage): string;
   /** See `Context.completed`. */
   completed: string | number | undefined;
   scope: Scope | undefined;

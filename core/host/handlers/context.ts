@@ -54,6 +54,7 @@ import { answerQuery, trackVolatile } from "./queries.ts";
 import { typeOf } from "../../grid/grid.ts";
 import type { Retries } from "../../contract/timeline.ts";
 import { retriesOf } from "../work/retries.ts";
+import { receivingShard } from "../../grid/receiving_shard.ts";
 import { newestFormat } from "../../contract/stored_format.ts";
 import { askOptionsOf, refuseVolatile } from "../../definitions/strict.ts";
 import { checkEntity, checkStep } from "./step_checks.ts";
@@ -606,6 +607,10 @@ export class RecordingContext implements Step {
 
   takeDurableReceipt(receipt: AnyMessage): void {
     takeDurableReceipt(this, receipt);
+  }
+
+  flowOf(to: AgentId, question: AnyMessage): string {
+    return `${to} ${receivingShard(this.#effects.options.grid, to, question)} ${question.type}`;
   }
 
   isForOtherShard(message: AnyMessage): boolean {

@@ -39,7 +39,7 @@ import {
   workTimer,
 } from "./work.ts";
 import { isTaken } from "./probes.ts";
-import { pace } from "./repeats.ts";
+import { newLossDetector, repeatPace, unwatch } from "../../messages/loss_detector.ts";
 import { queueFormat } from "./queue_value.ts";
 import { ValueQueues } from "./value_queues.ts";
 
@@ -49,6 +49,9 @@ import { ValueQueues } from "./value_queues.ts";
  */
 export const roundTimer = "ovid.round";
 export const sweepTimer = "ovid.sweep";
+
+/** The timer that repeats the questions of one flow which may be lost. */
+export const lossTimer = "ovid.loss";
 
 /** The timer that continues the work of `ValueQueues` which did not fit into one step. */
 export const queuesTimer = "ovid.queues";
@@ -66,7 +69,7 @@ export const timedQuestionsMax = 50_000;
  * The pace of a round, a pass over the open questions without timers: `atOnce` questions every
  * `everyMs`, and `restMs` between two rounds.
  */
-const round = { ...pace, restMs: 2000 };
+const round = { ...repeatPace, restMs: 2000 };
 
 /** How often to check whether the store has caught up with flushing. */
 const behindMs = 10;
@@ -95,6 +98,7 @@ interface Cursor {
 
 export class Agenda implements WorkAgenda {
   readonly tries = new Map<number, number>();
+  readonly losses = newLossDetector(lossTimer);
   /** The store's background sweep. Undefined for a replicated agent, whose replica runs it. */
   readonly #sweep: Sweep | undefined;
   readonly #data: AgentData;
@@ -308,6 +312,7 @@ export class Agenda implements WorkAgenda {
     if (key === undefined) return work.kind === "question" ? this.#forget(work) : undefined;
     // With `holdsWork` no queue is read, so work that an operator releases needs its own timer.
     const needsTimer = step.holdsWork || (work.kind === "question" && work.error !== undefined);
+    if (work.kind === "question" && work.error !== undefined) unwatch(this.losses, work.number);
     if (needsTimer && !isHeld(step, id, work)) this.wait(step, id, work);
     if (work.kind === "activity") this.#activities.add(work.name);
     const queue = queueOf(work);
@@ -352,6 +357,7 @@ export class Agenda implements WorkAgenda {
 
   #forget({ to, number }: DurableQuestion): void {
     this.tries.delete(number);
+    unwatch(this.losses, number);
     if (this.#lowest.get(to) === number) this.#lowest.delete(to);
     // The question was rolled back with its handler. Later questions may get lower numbers, which
     // the cursor would skip.

@@ -2,6 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { storeError } from "../../store.ts";
 import { requestTagOf } from "../../contract/tags.ts";
+import { watchedMax } from "../../messages/loss_detector.ts";
 import { timedQuestionsMax } from "./agenda.ts";
 import type { PendingStatus } from "./pending_status.ts";
 
@@ -147,10 +148,11 @@ Deno.test("a question whose answer makes its handler throw stays the lowest open
   assertEquals(requestTagOf(agent.act("b", "ask")[0])?.[2], first - 1);
 });
 
-Deno.test("questions beyond those that have timers are asked in rounds", () => {
+Deno.test("questions beyond those that have timers or are watched are asked in rounds", () => {
   const agent = new Accounts();
-  const { tries } = agent.host.instanceOf("agent" as never)?.agenda ?? {};
+  const { tries, losses } = agent.host.instanceOf("agent" as never)?.agenda ?? {};
   for (let number = 0; number < timedQuestionsMax; number++) tries?.set(number, 1);
+  for (let number = 0; number < watchedMax; number++) losses?.watched.set(number, {});
   const asked = agent.act("a", ...new Array(300).fill("ask")).slice(0, 300).map(({ id }) => id);
   assertEquals(agent.host.timers.length, 1);
   assertEquals(agent.advance(100).map(({ id }) => id), asked);

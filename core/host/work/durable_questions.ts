@@ -31,6 +31,7 @@ import {
   completeWork,
   findWork,
   isDue,
+  isHeld,
   nextWorkNumber,
   postponement,
   questionId,
@@ -38,10 +39,10 @@ import {
   waitAfterThrowMs,
   workTimer,
 } from "./work.ts";
-import { forgetTaken, isTaken, nextProbe, takeReceipt } from "./probes.ts";
+import { forgetTaken, isNearTimeout, isTaken, nextProbe, takeReceipt } from "./probes.ts";
 import { bodyOf, readAnswer } from "./stored_work.ts";
 import { failCaller, passRefusal } from "../requests/requests.ts";
-import { acquireRetry, forgetRepeat } from "./repeats.ts";
+import { fewQuestions, noteReply, takeDue, unwatch, watch } from "../../messages/loss_detector.ts";
 import { ownValue } from "../../data/record.ts";
 import { isWaiting } from "../requests/waiting.ts";
 
@@ -124,12 +125,8 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
     return takeDurableFailure(step, { asked: number, why: error });
   }
   if (question.endsAt === undefined || step.wallNow < question.endsAt) {
-    if (isTaken(step, number)) return;
-    if (acquireRetry(step, question.to, number)) {
-      return sendQuestion(step, withinTimeout(step, question));
-    }
-    const leftMs = (question.endsAt ?? Infinity) - step.wallNow;
-    return leftMs < clockCheckMs ? step.armTimer(workTimer, Math.ceil(leftMs), id) : undefined;
+    const awaitsReply = isTaken(step, number) || agendaOf(step).losses.watched.has(number);
+    return (awaitsReply ? awaitTimeout : sendQuestion)(step, withinTimeout(step, question));
   }
   step.note("ask.timeout", { type, id: question.number });
   closeQuestion(step, question);
@@ -141,10 +138,27 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
   );
 }
 
+/** Handles the timer of a flow of questions, by repeating those that may be lost. */
+export function repeatLost(step: Step, flow: string): void {
+  const { losses } = agendaOf(step);
+  for (const number of takeDue(losses, step, flow)) {
+    const id = questionId(number);
+    const work = findWork(step, id);
+    const isOpen = work?.kind === "question" && !work.result && !isHeld(step, id, work) &&
+      isDue(step, work) && step.wallNow < (work.endsAt ?? Infinity);
+    if (isOpen && losses.watched.has(number)) sendCopy(step, work);
+    else {
+      unwatch(losses, number);
+      step.armTimer(workTimer, 0, id);
+    }
+  }
+}
+
 /** Resets a question's retry state and fires its timer, after an operator has acted on it. */
 export function askAnew(step: Step, question: DurableQuestion): void {
   forgetTaken(step, question.number);
-  step.instance.agenda?.tries.delete(question.number);
+  agendaOf(step).tries.delete(question.number);
+  unwatch(agendaOf(step).losses, question.number);
   step.armTimer(workTimer, 0, questionId(question.number));
 }
 
@@ -236,29 +250,58 @@ export function takeDurableReceipt(step: Step, receipt: AnyMessage): void {
   const question = questionTo(step, number);
   const wanted = wantedBy(receipt);
   if (wanted !== undefined) return question && sendReport(step, question, wanted);
-  if (!takeReceipt(step, receipt, question?.isHeld ? undefined : question)) return;
-  forgetRepeat(step, step.from, number);
-  step.disarmTimer(workTimer, questionId(number));
-  step.instance.agenda?.tries.delete(number);
+  const open = question?.isHeld ? undefined : question;
+  // One of many questions keeps its timer for a near timeout, and is not repeated until then.
+  const keepsTimer = open !== undefined && isNearTimeout(step, open) &&
+    agendaOf(step).losses.watched.has(number);
+  if (!takeReceipt(step, receipt, keepsTimer ? { ...open, endsAt: Infinity } : open)) return;
+  noteReply(agendaOf(step).losses, step, number);
+  unwatch(agendaOf(step).losses, number);
+  if (keepsTimer) armQuestionTimer(step, open, Infinity);
+  else {
+    step.disarmTimer(workTimer, questionId(number));
+    agendaOf(step).tries.delete(number);
+  }
   // The question is accepted now, so clear the error and the backoff from an earlier try.
   if (question?.error !== undefined) {
     step.appendToLedger(["amended", questionId(number), { error: null, failures: null, at: 0 }]);
   }
 }
 
-/** Sends a question, and sets the timer for its retry (with backoff) or its timeout. */
+/** Sends a question. One of many is then watched for a loss, and any other gets a retry timer. */
 function sendQuestion(step: Step, question: DurableQuestion): void {
-  const { number, retryMs, endsAt = Infinity } = question;
+  const { number, retryMs, to, message } = question;
   const agenda = agendaOf(step);
   const tries = agenda.tries.get(number) ?? 0;
   const isTimed = agenda.reserveTimer(number);
   if (isTimed) agenda.tries.set(number, tries + 1);
   if (tries === 0 || retryMs !== null) sendCopy(step, question);
-  const waitMs = retryMs === null
+  const waitMsMin = retryMsMinOf(message);
+  const isWatched = retryMs !== null && agenda.tries.size > fewQuestions &&
+    watch(agenda.losses, step, {
+      number,
+      flow: step.flowOf(to, message),
+      retryMs,
+      tries,
+      waitMsMin,
+    });
+  const waitMs = retryMs === null || isWatched
     ? Infinity
-    : Math.max(backoffMs({ retryMs }, tries), retryMsMinOf(question.message)) *
-      (1 + jitter * step.random());
-  if (!isTimed || (waitMs === Infinity && endsAt === Infinity)) return;
+    : Math.max(backoffMs({ retryMs }, tries), waitMsMin) * (1 + jitter * step.random());
+  if (isTimed) armQuestionTimer(step, question, waitMs);
+}
+
+function awaitTimeout(step: Step, question: DurableQuestion): void {
+  if (question.endsAt === undefined) return;
+  if (agendaOf(step).reserveTimer(question.number) || isNearTimeout(step, question)) {
+    armQuestionTimer(step, question, Infinity);
+  }
+}
+
+/** Sets a question's timer for a retry after `waitMs`, or for its timeout if that comes first. */
+function armQuestionTimer(step: Step, question: DurableQuestion, waitMs: number): void {
+  const { number, retryMs, endsAt = Infinity } = question;
+  if (waitMs === Infinity && endsAt === Infinity) return;
   const leftMs = Math.max(0, Math.ceil(endsAt - step.wallNow));
   step.armTimer(
     workTimer,
@@ -273,7 +316,6 @@ const askedIn = ({ instance }: Step, question: DurableQuestion): AnyMessage =>
 
 function closeQuestion(step: Step, question: DurableQuestion): void {
   forgetTaken(step, question.number);
-  forgetRepeat(step, question.to, question.number);
   completeWork(step, questionId(question.number), question);
 }
 
@@ -292,6 +334,7 @@ export function takeDurableAnswer(
   const question = questionTo(step, number);
   const { definition: { asks, onAnswer }, state } = step.instance;
   if (question === undefined || asks?.[question.message.type] !== answer.type) return undefined;
+  noteReply(agendaOf(step).losses, step, number);
   closeQuestion(step, question);
   const handler = ownValue(onAnswer, question.message.type);
   return { result: handler?.(state, [withoutTags(answer)], step, askedIn(step, question)) };
@@ -308,6 +351,7 @@ export function takeDurableFailure(step: Step, failure: Failure): unknown {
   const { definition, state } = step.instance;
   const { type } = question.message;
   step.note("ask.failed", { type, id: asked });
+  noteReply(agendaOf(step).losses, step, asked);
   const handler = failureHandlerOf(definition, type, failure);
   if (handler === undefined) {
     const { caller } = question.origin;

@@ -8,13 +8,12 @@ import {
   pauseTimer,
   startAttempts,
 } from "./activities.ts";
-import { queuesTimer, roundTimer, sweepTimer } from "./agenda.ts";
+import { lossTimer, queuesTimer, roundTimer, sweepTimer } from "./agenda.ts";
 import { fireAlarm } from "./alarms.ts";
-import { repeatQuestion, sendProbe } from "./durable_questions.ts";
+import { repeatLost, repeatQuestion, sendProbe } from "./durable_questions.ts";
 import { agendaOf, type Step } from "../step.ts";
 import { dueTimer, endWork, findWork, isDue, isHeld, workTimer } from "./work.ts";
 import { probeTimer } from "./probes.ts";
-import { repeatSome, repeatTimer } from "./repeats.ts";
 
 /** The handlers of the timers that pending work sets. */
 export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknown> = new Map([
@@ -25,7 +24,7 @@ export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknow
   [queuesTimer, (step) => agendaOf(step).scanQueues(step)],
   [sweepTimer, (step) => agendaOf(step).sweepOn(step)],
   [probeTimer, sendProbe],
-  [repeatTimer, repeatSome],
+  [lossTimer, repeatLost],
   [attemptTimer, onAttemptTimeout],
 ]);
 

@@ -7,8 +7,8 @@ import type { AnyMessage } from "../../contract/agent.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentId } from "../../id.ts";
 import type { DurableQuestion } from "../records/ledger.ts";
-import { repeatLater } from "./repeats.ts";
-import { type Step, volatilePart } from "../step.ts";
+import { noteLost } from "../../messages/loss_detector.ts";
+import { agendaOf, type Step, volatilePart } from "../step.ts";
 
 /** The timer that sends the next probe. Its key names the receiver's feed of receipts. */
 export const probeTimer = "ovid.probe";
@@ -17,6 +17,9 @@ const probeMs = 1000;
 
 /** A question that times out within this time keeps its own timer, even after a receipt. */
 const nearMs = 10_000;
+
+export const isNearTimeout = ({ wallNow }: Step, { endsAt = Infinity }: DurableQuestion): boolean =>
+  endsAt < wallNow + nearMs;
 
 /** How many questions can wait without a timer for each feed of receipts. */
 const takenMax = 2_000_000;
@@ -77,7 +80,7 @@ export function takeReceipt(
   const { number, retryMs, endsAt = Infinity } = question;
   const [, former] = feedWith(step, number) ?? [];
   if (former !== undefined && former !== known) askAgain(step, former, former.questions.keys());
-  if (retryMs === null || endsAt < step.wallNow + nearMs || known?.questions.size === takenMax) {
+  if (retryMs === null || isNearTimeout(step, question) || known?.questions.size === takenMax) {
     return false;
   }
   const taken = volatilePart(step, takenField, () => new Map<string, Taken>()).getOrInsertComputed(
@@ -141,5 +144,6 @@ export function nextProbe(step: Step, feed: string): number | undefined {
 }
 
 function askAgain(step: Step, { to, questions }: Taken, numbers: Iterable<number>): void {
-  for (const number of numbers) if (questions.delete(number)) repeatLater(step, to, number);
+  const { losses } = agendaOf(step);
+  for (const number of numbers) if (questions.delete(number)) noteLost(losses, step, to, number);
 }
