@@ -7,7 +7,7 @@ import { operatorsOf } from "../../core/host/inspect/conditions.ts";
 import type { EntitySummary, Page } from "../../core/messages/inspection.ts";
 import type { Filter, Operators } from "../../core/messages/list_query.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
-import { timeRange } from "../../client/index_time.ts";
+import { timeRange } from "../../core/text/index_time.ts";
 import { quote } from "../../core/text/wording.ts";
 import { UsageError } from "../shell/command.ts";
 import { parseMoment } from "../shell/times.ts";

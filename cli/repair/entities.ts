@@ -18,7 +18,7 @@ import {
   openInspector,
   pagingFlags,
 } from "./inspector.ts";
-import { withDates } from "../../client/index_time.ts";
+import { withDates } from "../../core/text/index_time.ts";
 import { errorCell } from "./work_text.ts";
 
 export const command: Command = {

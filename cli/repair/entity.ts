@@ -15,7 +15,7 @@ import { print } from "../shell/output.ts";
 import { exampleShop, type Inspector, inspectorFlags, openInspector } from "./inspector.ts";
 import { describeWork, timeOf, toEndHold } from "./work_text.ts";
 import { formatSpan } from "../../core/text/span.ts";
-import { withDates } from "../../client/index_time.ts";
+import { withDates } from "../../core/text/index_time.ts";
 
 /** How much of the state is shown beside a timeline. */
 const stateLengthMax = 70;

@@ -66,7 +66,8 @@ export interface AskOptions {
   readonly timeoutMs?: number;
   /**
    * After how many milliseconds without an answer to ask again; default 100. Later waits grow up to 16 times as long.
-   * `Infinity` asks only once.
+   * `Infinity` asks only once. While more than eight questions are open, one is repeated only if it may be lost: a later one
+   * was answered first, or the receiver has fallen silent.
    */
   readonly retryMs?: number;
   /** How many of the agents behind the route must answer; default 1. The others are not asked again after that. */

@@ -23,7 +23,7 @@ import {
 import { changeSearch, ListOptions } from "./list_options.ts";
 import { conditionsIn, formatPlace, type Place } from "./place.ts";
 import type { AgentProps } from "./work.ts";
-import { withDates } from "../../client/index_time.ts";
+import { withDates } from "../../core/text/index_time.ts";
 
 /** Entities may differ in their index fields. So many get a column. */
 const fieldsMax = 32;

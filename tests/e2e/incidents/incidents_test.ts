@@ -15,6 +15,7 @@ const orders = Array.from({ length: 200 }, (_, index) => `o${index}`);
 browserTest("after seven incidents, each order has one charge and one ticket", async () => {
   await using provider = new Provider();
   await using site = new RealBoxes({ supervised: true });
+  site.env = { XDG_STATE_HOME: site.workspace.path };
   const boxes = site.addresses;
   const untried = new Set(commands);
   function operate(ending) {

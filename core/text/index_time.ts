@@ -1,6 +1,8 @@
 // Shows the times in an index as dates. An index declares no types, so a time is recognized by both
 // its field's name and its size: a barcode has as many digits.
 
+import { dateAt } from "../data/data.ts";
+
 /** The times from 1973 to 2286, in milliseconds. Times in seconds or microseconds are outside. */
 export const timeRange = { gte: 1e11, lt: 1e13 } as const;
 
@@ -12,5 +14,5 @@ export function withDates<T>(field: string, value: T): T | string | unknown[] {
   if (Array.isArray(value)) return value.map((each) => withDates(field, each));
   const isTime = typeof value === "number" && value >= timeRange.gte && value < timeRange.lt &&
     timeName.test(field.replace(/(?<=[a-z\d])(?=[A-Z])/g, "_").toLowerCase());
-  return isTime ? new Date(value).toISOString().replace(/\.\d+Z$/, "Z") : value;
+  return isTime ? dateAt(value).toISOString().replace(/\.\d+Z$/, "Z") : value;
 }
