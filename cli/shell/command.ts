@@ -212,7 +212,7 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   warnOfRepeats(command, spelled, flags, aliases);
   for (const group of command.alternatives ?? []) {
     const [one, other] = group.filter((flag) =>
-      parsed[flag] !== undefined && parsed[flag] !== false
+      [parsed[flag] ?? []].flat().some((value) => value !== false)
     );
     if (other === undefined) continue;
     throw new UsageError(`Cannot use --${one} with --${other}, expected one of them`);
