@@ -126,22 +126,15 @@ Deno.test("the queries of docs/reference/formats.md read a store while its box r
   await using tabs = new Tabs(10);
   await tabs.start();
   await tabs.add("a1", { idempotencyKey: "first" });
+  await tabs.ovid(0, "compact", tabs.grid);
   const doc = Deno.readTextFileSync(projectPath("docs/reference/formats.md"));
   const queries = Array.from(
     doc.matchAll(/^sqlite3 -readonly \S+ "(.+)"$/gm),
     ([, query]) => query.replaceAll("\\$", "$"),
   );
   assertEquals(queries.length, 3);
-  const results = await eventually("the store has it", () => {
-    try {
-      using database = new DatabaseSync(tabs.stores()[0], { readOnly: true });
-      const results = queries.map((query) => JSON.stringify(database.prepare(query).all()));
-      return results[1] !== "[]" && results;
-    } catch {
-      // Its file, or its tables, are not there yet.
-      return false;
-    }
-  });
+  using database = new DatabaseSync(tabs.stores()[0], { readOnly: true });
+  const results = queries.map((query) => JSON.stringify(database.prepare(query).all()));
   assertStringIncludes(results[0], ":1}");
   assertStringIncludes(results[1], "a1xxxxxxxx");
   assertStringIncludes(results[2], "idle");

@@ -94,6 +94,12 @@ const idleLength = 1_000_000;
  */
 const idleWaitsMax = 10;
 
+/**
+ * How many idle timeouts minor changes wait, unless the disk is short of space. Even a transaction
+ * of one row writes about 50 kB, and a box may have a store for each of many shards.
+ */
+const minorWaits = 60;
+
 /** The interval at which a flush to a damaged store checks whether its agent has restarted. */
 const salvagePollMs = 20;
 
@@ -190,7 +196,7 @@ export class Flushes {
 
   /**
    * Schedules an idle flush. It is postponed, up to a limit, while records keep coming, since it
-   * would write hot entities again and again.
+   * would write hot entities again and again. It is also postponed while the changes are minor.
    */
   #flushLater(data: KeyedData, agent: AgentId, waits = 1): void {
     const { idleMs, dueShare } = this.#options;
@@ -203,9 +209,11 @@ export class Flushes {
     this.#duties.after(dueShare * idleMs * (waits === 1 ? factor : 1), () => {
       this.#idleTimers.delete(data);
       if (data.begun === begun && this.#duties.stored().has(data)) {
-        if (data.position === position || waits > (idleWaitsMax - 1) * factor) {
-          this.#begin(data, agent);
-        } else this.#flushLater(data, agent, waits + 1);
+        const isDue = data.hasMinorChanges && (this.#duties.dueLoad?.() ?? 1) >= 1
+          ? waits >= minorWaits
+          : data.position === position || waits > (idleWaitsMax - 1) * factor;
+        if (isDue) this.#begin(data, agent);
+        else this.#flushLater(data, agent, waits + 1);
       }
       this.advance();
     });
@@ -263,6 +271,8 @@ export class Flushes {
     const { transaction, writes } = flush;
     if (transaction === undefined || !rules.mayFlush(writes, this.#path.synced())) return;
     flush.transaction = undefined;
+    // `flush.length` lacks the rows that were encoded before the flush, as by a replica's audit.
+    this.#lengths.set(data, transaction.reduce((sum, [, , row]) => sum + (row?.length ?? 0), 0));
     this.#write(data, flush, rules.transactionsOf(transaction));
   }
 
@@ -318,7 +328,6 @@ export class Flushes {
     assert(this.#flushes.get(data) === flush, "only the running flush of a store ends");
     data.endFlush();
     this.#flushes.delete(data);
-    this.#lengths.set(data, flush.length);
     const isMet = ({ needs }: Waiter) => needs.every(([each, , count]) => each.flushed >= count);
     const met = this.#waiters.filter(isMet);
     this.#waiters = this.#waiters.filter((waiter) => !isMet(waiter));

@@ -215,3 +215,30 @@ Deno.test("a long flush rests between its slices, until a snapshot or further ch
     assertEquals([pass(), pass(1)], [["write a,b,c,d,e"], []]);
   }
 });
+
+Deno.test("minor changes wait a minute, unless they grow or the journal lacks them", () => {
+  const secondsAfter = (act: (rig: ReturnType<typeof bench>) => void) => {
+    const rig = bench(1, { limits: { rows: 320, recordsLength: 1e6 } });
+    rig.data.beginFlush();
+    rig.data.endFlush();
+    rig.change("a");
+    act(rig);
+    let seconds = 0;
+    for (const { begun } = rig.data; rig.data.begun === begun; seconds++) rig.timers.shift()[1]();
+    return seconds;
+  };
+  assertEquals(secondsAfter(() => {}), 60);
+  assertEquals(secondsAfter(({ change }) => change(..."bcdefghijk")), 2);
+  assertEquals(secondsAfter(({ data }) => data.touch()), 1);
+});
+
+Deno.test("rows that were encoded before a flush put off the next idle flush too", () => {
+  const { data, path, timers, change, pass, endWrite } = bench();
+  data.rows.set("answer", "k", "x".repeat(2e6));
+  change("a");
+  path.synced();
+  pass(1000);
+  endWrite();
+  change("b");
+  assertEquals(timers.map(([ms]) => Math.round(ms / 1000)), [3]);
+});

@@ -65,6 +65,9 @@ export function backlogError(wanted: number, version: number): RangeError {
 /** A replica with fewer unflushed characters than this never counts as overloaded. */
 const overloadLengthMin = 1_000_000;
 
+/** The bounds of {@linkcode KeyedData.hasMinorChanges}. */
+const minor = { loadMax: 1 / 32, deletedShareMax: 0.1 };
+
 /**
  * An agent's entities, index and ledger, on top of one store.
  *
@@ -115,6 +118,9 @@ export class KeyedData {
   #recordsLength = 0;
   #isChanged = false;
   #isUrgent = false;
+  #isTouched = false;
+  /** How many entities there were when the last flush began. */
+  #flushedSize: number;
   #rowsFactor = 1;
   /** The undo log of the running handler; undefined between handlers. */
   #undo: (() => void)[] | undefined;
@@ -142,6 +148,7 @@ export class KeyedData {
       size: meta?.entities ?? 0,
     });
     this.cacheMb = cacheMb;
+    this.#flushedSize = this.entities.size;
     index.recode(code.definition, this.entities.size === 0);
     this.ledger = new StoredLedger(rows, meta, {
       undo: (act) => this.#undo?.push(act),
@@ -511,13 +518,22 @@ export class KeyedData {
 
   /** Marks the data dirty without a record. With `isUrgent`, a flush is due at once. */
   touch(isUrgent = false): void {
-    this.#isChanged = true;
+    this.#isChanged = this.#isTouched = true;
     this.#isUrgent ||= isUrgent;
   }
 
   /** Whether the next flush has anything to write. */
   get isChanged(): boolean {
     return !this.#isStopped && (this.#isChanged || this.rows.count > 0 || this.entities.isChanged);
+  }
+
+  /**
+   * Whether a flush would gain little: the changes are few, the journal has all of them, and they
+   * free little space.
+   */
+  get hasMinorChanges(): boolean {
+    return !this.#isTouched && this.loadAt(1) < minor.loadMax &&
+      this.entities.size >= (1 - minor.deletedShareMax) * this.#flushedSize;
   }
 
   /** The dirty data as a fraction of their limits. A flush is due at 1. */
@@ -597,7 +613,8 @@ export class KeyedData {
     this.#begun++;
     this.#rowsFactor = rowsFactor;
     this.#recordsLength = 0;
-    this.#isChanged = this.#isUrgent = false;
+    this.#isChanged = this.#isTouched = this.#isUrgent = false;
+    this.#flushedSize = entities.size;
     return (function* () {
       yield* entities.encode();
       return yield* rows.transaction();
