@@ -45,6 +45,7 @@ export class OperatorLink implements AsyncDisposable {
     this.#client = agentId(`${purpose}-${crypto.randomUUID()}`);
     this.#link = new ClientLink({
       ...options,
+      hello: { ...options.hello, command: true },
       client: this.#client,
       random: Math.random,
       receive: ({ message }) => {

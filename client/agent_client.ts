@@ -170,7 +170,11 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       transport,
       clock,
       client: this.id,
-      hello: { follows: self, ...options.operator && operatorHello(options.operator) },
+      hello: {
+        follows: self,
+        ...options.isCommand && { command: true },
+        ...options.operator && operatorHello(options.operator),
+      },
       wanted: agent,
       receive: ({ from, message }, through) => {
         if (from === self) this.#takeAnswer(message, through.place);

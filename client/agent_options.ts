@@ -21,6 +21,12 @@ export interface AgentClientOptions {
   readonly questionsMax?: number;
   /** How connections are made; default TCP, on Deno and on Node alike. A grid with certificates needs `tls({ keys })`. */
   readonly transport?: Transport;
+  /**
+   * Whether it belongs to a command of Ovid, which a full box still admits.
+   *
+   * @internal
+   */
+  readonly isCommand?: boolean | undefined;
   /** The source of time and timers, for tests; default real time. */
   readonly clock?: Clock;
   /**

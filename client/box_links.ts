@@ -134,6 +134,7 @@ export class BoxLinks {
       boxes: [...addresses, ...this.#latest?.places.map(({ address }) => address) ?? []],
       client,
       hello,
+      mayIdle: true,
       random: Math.random,
       receive: (envelope) => {
         const { from, message } = envelope;

@@ -28,6 +28,8 @@ export interface ClientHostOptions {
   /** The agent type of the peers. */
   readonly peerType: string;
   readonly transport: Transport;
+  /** Whether it belongs to a command of Ovid, which a full box still admits. */
+  readonly isCommand?: boolean | undefined;
   readonly clock: Clock;
   /** Receives the agent's messages to the program. */
   readonly receive: (message: AnyMessage) => void;
@@ -91,7 +93,7 @@ export class ClientHost {
       wallNow: () => clock.wallNow(),
     });
     this.#peers = peers;
-    this.#hello = { peers: Object.keys(peers) };
+    this.#hello = { peers: Object.keys(peers), ...options.isCommand && { command: true } };
     this.#links = new BoxLinks({
       addresses: [...new Set(Object.values(peers))],
       transport,

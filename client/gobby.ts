@@ -78,6 +78,12 @@ export interface GobbyClientOptions {
   readonly deadlineMs?: number;
   /** How connections are made; default TCP, on Deno and on Node alike. */
   readonly transport?: Transport;
+  /**
+   * Whether it belongs to a command of Ovid, which a full box still admits.
+   *
+   * @internal
+   */
+  readonly isCommand?: boolean | undefined;
   /** The source of time and timers, for tests; default real time. */
   readonly clock?: Clock;
   /**
@@ -122,7 +128,7 @@ export class GobbyClient implements AsyncDisposable {
     const { servers, sessionTtlMs = 10_000, deadlineMs = 10_000, transport = nativeTcp } = options;
     const { replicas = {}, name, clock = systemClock, warn = console.warn } = options;
     const { abortOnRelease = false } = options;
-    const shared = { deadlineMs, transport, clock, warn };
+    const shared = { deadlineMs, transport, clock, warn, isCommand: options.isCommand };
     this.#openGroup = () => new GroupClient({ replicas, ...shared });
     this.#channel = new GobbyChannel({ name, servers, sessionTtlMs, abortOnRelease, ...shared });
     this.#locks = new Locks(this.#channel);

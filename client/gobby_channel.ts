@@ -23,6 +23,7 @@ export interface ChannelOptions {
   readonly abortOnRelease: boolean;
   readonly deadlineMs: number;
   readonly transport: Transport;
+  readonly isCommand?: boolean | undefined;
   readonly clock: Clock;
   readonly warn: (warning: string) => void;
 }
@@ -103,6 +104,7 @@ export class GobbyChannel {
       peersAttr: "servers",
       peerType: "gobby_server",
       transport,
+      isCommand: options.isCommand,
       clock,
       receive: (message) => this.#receive(message),
       broken: (why) => this.#end(`The client broke: ${why}`),

@@ -21,6 +21,12 @@ export interface GroupClientOptions {
   readonly deadlineMs?: number;
   /** How connections are made; default TCP, on Deno and on Node alike. */
   readonly transport?: Transport;
+  /**
+   * Whether it belongs to a command of Ovid, which a full box still admits.
+   *
+   * @internal
+   */
+  readonly isCommand?: boolean | undefined;
   /** The source of time and timers, for tests; default real time. */
   readonly clock?: Clock;
   /** Receives a warning when no replica has answered for a second, with the reasons. Default: `console.warn`. */
@@ -100,6 +106,7 @@ export class GroupClient implements AsyncDisposable {
       peers: replicas,
       peersAttr: "replicas",
       peerType: "vr_replica",
+      isCommand: options.isCommand,
       transport,
       clock: options.clock ?? systemClock,
       receive: (message) => this.#answer(message),

@@ -2,7 +2,8 @@
 // Mail sent while there is no link is lost, as on any network, so a caller that needs an answer must ask again.
 //
 // A connection can fall silent without being closed, as when a router forgets it. So the link sends pings, which a box
-// answers. If no answer comes, the link is closed and dialled again.
+// answers. If no answer comes, the link is closed and dialled again. An idle link gets heartbeats without asking:
+// see transport/mesh/idle_clients.ts.
 
 import type { Json } from "../core/data/data.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
@@ -13,6 +14,7 @@ import { failureOf, failureSender } from "../core/messages/failure.ts";
 import type { Random } from "../core/random.ts";
 import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts";
 import { dialFromFreePort, keepDialling } from "../transport/dial.ts";
+import { idleLine, idleRepeatMs } from "../transport/mesh/idle_clients.ts";
 import { Link } from "../transport/mesh/link.ts";
 import { pause } from "../transport/pause.ts";
 import type { Connection, Transport } from "../transport/transport.ts";
@@ -27,6 +29,9 @@ const pingMs = 350;
 
 /** By default, a link that is up is closed after this many pings in a row without an answer. */
 const pingsMax = 4;
+
+/** A link is idle after this many pings without mail in either direction. */
+const pingsUntilIdle = 6;
 
 /**
  * The timeout for a greeting doubles each time it expires, at most this many times. With a fixed timeout, a client would
@@ -65,6 +70,8 @@ export interface ClientLinkOptions {
   readonly hello?: { readonly [key: string]: Json };
   /** How long the box may be silent before the link is closed. Default: 1400 ms. */
   readonly silenceMs?: number;
+  /** Whether it stops its pings while it is idle. The box then takes longer to miss the client. */
+  readonly mayIdle?: boolean;
   readonly random: Random;
   /** Default: real time. */
   readonly clock?: Clock | undefined;
@@ -84,15 +91,19 @@ export function withAddress(address: string, reason: string): string {
 export class ClientLink {
   readonly #options: ClientLinkOptions;
   readonly #end = new AbortController();
+  readonly #ping: string;
   readonly #running: Promise<void>;
   #link: Link | undefined;
   /** Whether the box answers pings. One that does not may stay silent when it has nothing to send. */
   #answersPings = false;
   #wasGreeted = false;
   #missedGreetings = 0;
+  /** How many times `pingMs` has passed since the last mail. */
+  #quietTicks = 0;
 
   constructor(options: ClientLinkOptions) {
     this.#options = options;
+    this.#ping = formatFrame({ kind: "ping", box: options.client }, "grid");
     const { transport, address, boxes = [], random, down, clock = systemClock } = options;
     // A box may be known by another name of this machine.
     const ports = Array.from(boxes, (box) => box.slice(box.lastIndexOf(":")));
@@ -133,6 +144,9 @@ export class ClientLink {
    */
   sendLine(line: string): boolean {
     if (this.#link === undefined) return false;
+    // Mail ends the box's heartbeats, and the last one may be old.
+    if (this.#quietTicks > pingsUntilIdle) this.#link.beat(this.#ping);
+    this.#quietTicks = 0;
     const refusal = this.#link.send(line);
     if (refusal !== "the line is too long") return refusal === undefined;
     // Until the box has greeted, its limit is unknown.
@@ -160,9 +174,10 @@ export class ClientLink {
   async #use(connection: Connection): Promise<void> {
     const { client, hello, random, receive, up, down, clock = systemClock } = this.#options;
     if (this.#end.signal.aborted) return connection.close();
-    const ping = formatFrame({ kind: "ping", box: client }, "grid");
     const frames = new FrameReader("grid");
     this.#wasGreeted = false;
+    this.#quietTicks = 0;
+    let mayIdle = false;
     let wasRefused = false;
     let unanswered = 0;
     let timer: ClockTimer | undefined;
@@ -175,7 +190,10 @@ export class ClientLink {
         if (!this.#wasGreeted) this.#missedGreetings++;
         return link.close(`it has been silent for ${most * pingMs} ms`);
       }
-      link.beat(ping);
+      if (!mayIdle || link.isTransferring) this.#quietTicks = 0;
+      const idleTicks = this.#quietTicks++ - pingsUntilIdle;
+      if (idleTicks < 0) link.beat(this.#ping);
+      else if (idleTicks % Math.floor(idleRepeatMs / pingMs) === 0) link.send(idleLine);
       timer = clock.startTimer(pingMs, watch);
     };
     const link = new Link(connection, limits, {
@@ -193,12 +211,15 @@ export class ClientLink {
             wasRefused = typeof refused === "string";
             if (typeof refused === "string") return link.close(refused);
             this.#wasGreeted = true;
+            mayIdle = this.#options.mayIdle === true && frame.hello.beats === true;
             link.identified(frame.hello.lineBytes);
             this.#missedGreetings = 0;
             up(frame.hello["box"], frame.hello);
           } else if (frame.kind === "ping") this.#answersPings = true;
-          else if (frame.kind === "mail") receive(frame.envelope);
-          else if (line === bulkLine) link.expectBulk();
+          else if (frame.kind === "mail") {
+            this.#quietTicks = 0;
+            receive(frame.envelope);
+          } else if (line === bulkLine) link.expectBulk();
           else if (frame.kind !== "unknown") {
             link.close(`it said ${JSON.stringify(line.slice(0, 80))}`);
           }
@@ -209,7 +230,7 @@ export class ClientLink {
     this.#link = link;
     const greeting = { ...hello, ovid: wireVersion, client, lineBytes: lineBytesMax };
     link.send(formatFrame({ kind: "hello", hello: greeting }, "grid"));
-    link.send(ping);
+    link.send(this.#ping);
     timer = clock.startTimer(pingMs, watch);
     await link.run();
     timer.stop();

@@ -29,6 +29,7 @@ class Box implements AsyncDisposable {
       client: agentId("c1"),
       random: seededRandom(1n),
       clock: this.clock,
+      mayIdle: true,
       receive: () => {},
       up: () => this.ups++,
       down: (reason) => this.downs.push(reason),
@@ -153,4 +154,20 @@ Deno.test("ClientLink: it never has the port of another box", async () => {
   await up.promise;
   await link.close();
   assertEquals(await unused?.read(), undefined, "nothing was said on it");
+});
+
+Deno.test("ClientLink: an idle link stops its pings, and misses a silent box just as soon", async () => {
+  await using box = await Box.start((line) =>
+    line.startsWith("hello") ? 'hello {"beats":true}' : `ping ${address}`
+  );
+  await box.clock.advanceUntil("it is idle", () => box.lines.includes("idle"));
+  await box.clock.advanceUntil("it is down", () => box.downs.length > 0, 1800);
+  assertEquals(box.lines.slice(1, 9), [...Array(7).fill("ping c1"), "idle"]);
+  assertEquals(box.lines[9] === "ping c1", false);
+});
+
+Deno.test("ClientLink: it keeps pinging a box that offers no heartbeats", async () => {
+  await using box = await Box.start(answerPings);
+  await box.clock.advanceUntil("many pings", () => box.lines.length > 10);
+  assertEquals([box.lines.includes("idle"), box.downs], [false, []]);
 });

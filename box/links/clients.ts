@@ -131,6 +131,7 @@ export class Clients {
     const isMember = stageDriver?.standsBy === false;
     return {
       reserves: true,
+      beats: true,
       ...welcomeFollower(hello, options, this.#parts.restored()),
       ...steward === true && { steward, at: addressOf(box) },
       ...steward === true && describes === true && isMember &&

@@ -186,6 +186,7 @@ async function runClient(members: readonly BoxId[], call: Call): Promise<number>
   );
   const deadlineMs = call.integer("timeout", 1, 3_600_000) ?? 10_000;
   await using group = new GroupClient({
+    isCommand: true,
     replicas,
     deadlineMs,
     warn: (warning) => printError(`ovid: ${warning}`),

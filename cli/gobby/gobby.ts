@@ -109,6 +109,7 @@ another client has the lock, so lock or elect did not run its command.`,
     const name = `${Deno.hostname()}:${Deno.pid}`;
     const { transport } = await accessAs("client", call, grid);
     await using gobby = new GobbyClient({
+      isCommand: true,
       name,
       transport,
       servers,

@@ -97,7 +97,13 @@ async function requireHeard(
   },
 ): Promise<void> {
   const replicas = { [id]: address };
-  await using alone = new GroupClient({ replicas, transport, clock, deadlineMs: 1000 });
+  await using alone = new GroupClient({
+    isCommand: true,
+    replicas,
+    transport,
+    clock,
+    deadlineMs: 1000,
+  });
   do {
     const { replicas } = await alone.members(options).catch((error) => {
       if (options.signal?.aborted) throw error;

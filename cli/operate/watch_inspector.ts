@@ -109,7 +109,14 @@ export class Inspector implements AsyncDisposable {
     const operator = { name: userName(), sendsAll: false };
     return this.#clients.getOrInsertComputed(
       agent,
-      () => new AgentClient({ agent, boxes: [...boxes], transport, operator }),
+      () =>
+        new AgentClient({
+          isCommand: true,
+          agent,
+          boxes: [...boxes],
+          transport,
+          operator,
+        }),
     );
   }
 

@@ -90,7 +90,14 @@ export async function openInspector(
     down.abort(new Error([...lines, `To start the grid: ovid box ${pastable(path)}`].join("\n")));
   });
   const operator = { name: userName(), sendsAll };
-  const client = new AgentClient({ agent, boxes, transport: watched, deadlineMs, operator });
+  const client = new AgentClient({
+    isCommand: true,
+    agent,
+    boxes,
+    transport: watched,
+    deadlineMs,
+    operator,
+  });
   const hasTimes = timeFieldsOf(client, down.signal);
   const inspect: Inspector["ask"] = async (type, fields) =>
     client.inspect(type, await resolveDates(fields, hasTimes), { signal: down.signal });

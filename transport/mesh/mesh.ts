@@ -7,6 +7,8 @@ import type { Envelope } from "../../core/messages/envelope.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { bulkGrace } from "../../core/messages/bulk.ts";
+import { reserveFor } from "./client_reserve.ts";
+import { IdleClients } from "./idle_clients.ts";
 import { LongReads } from "./long_reads.ts";
 import { Backlog } from "./backlog.ts";
 import { type Clock, systemClock } from "../clock.ts";
@@ -112,6 +114,7 @@ export class Mesh {
         link.controlFlow((read) => this.#hello({ read }));
         if (options.hello["fragments"] && fieldsOf(hello).fragments === true) link.useFragments();
       },
+      idleClients: new IdleClients(this.#pingLine, clock),
       pingedByClient: ({ link }) => link.beat(this.#pingLine),
       bulk: () => this.warnOfBulk(),
       warnedOfBulk: () => this.#bulkAt = clock.now(),
@@ -491,7 +494,9 @@ export class Mesh {
     }
     // A client has one link to each box, so the older one is dead, even if this end has not noticed.
     older?.link.close("the client made a new link");
-    if (this.#clients.size >= this.#limits.clientsMax) return "too many clients are linked";
+    if (this.#clients.size >= this.#limits.clientsMax + reserveFor(hello)) {
+      return "too many clients are linked";
+    }
     const problem = events.clientCame(client, { hello, remote, identity, trusted });
     if (problem !== undefined) return problem;
     assert(!this.#clients.has(client), "a client has one link");

@@ -150,3 +150,29 @@ Deno.test("Mesh: an entrance takes clients, but no boxes", async () => {
     assertEquals(a.count("up"), 0);
   });
 });
+
+Deno.test("Mesh: a full box admits commands, and probes even after many commands", async () => {
+  await withRig(rig(), async (rig) => {
+    await rig.start("a", { limits: { clientsMax: 1 } });
+    let count = 0;
+    const admits = async (fields = {}) => {
+      const said = JSON.stringify({ ovid: 1, client: `c${count++}`, ...fields });
+      const raw = await rig.dial("a", `hello ${said}\n`);
+      await rig.until("it is answered", () => raw.lines.length > 0);
+      return !raw.lines[0]?.includes("refused");
+    };
+    assertEquals([await admits(), await admits()], [true, false]);
+    for (let at = 0; at <= 64; at++) assertEquals(await admits({ command: true }), at < 64);
+    assertEquals([await admits({ status: true }), await admits({ backsUp: true })], [true, true]);
+  });
+});
+
+Deno.test("Mesh: an idle client gets heartbeats, and may be silent for longer", async () => {
+  await withRig(rig(), async (rig) => {
+    await rig.start("a");
+    const idle = await rig.dial("a", `${hello}ping c1\nidle\n`);
+    const woken = await rig.dial("a", `${hello.replace("c1", "c2")}idle\nping c2\n`);
+    await rig.clock.advanceUntil("several heartbeats", () => idle.lines.length > 6);
+    assertEquals([idle.lines.at(-1), idle.closed, woken.closed], ["ping a", false, true]);
+  });
+});

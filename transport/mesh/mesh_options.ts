@@ -19,7 +19,7 @@ export interface MeshLimits extends SessionLimits {
   readonly incumbentMs: number;
   /** The longest that an Ovid box is silent. After a longer silence, it may replace its link at once. */
   readonly heartbeatMsMax: number;
-  /** How many clients outside the grid may be linked. */
+  /** How many clients outside the grid may be linked. Commands have a reserve beyond it. */
   readonly clientsMax: number;
   /** How many spare links a GoOvid box may have open. */
   readonly sparesMax: number;

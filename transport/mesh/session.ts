@@ -7,6 +7,7 @@ import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { isInspection } from "../../core/messages/inspection.ts";
 import type { Clock, ClockTimer } from "../clock.ts";
 import { type Proof, validateBox, validateRight } from "../identity.ts";
+import { type IdleClients, idleLine, idleRepeatMs } from "./idle_clients.ts";
 import { Link, type LinkLimits } from "./link.ts";
 import type { Connection } from "../transport.ts";
 import {
@@ -72,6 +73,7 @@ export interface SessionOwner {
   time(session: Session, wallNow: number): void;
   /** A client outside the grid has sent a ping and expects an answer. */
   pingedByClient(session: Session): void;
+  readonly idleClients: IdleClients;
   /** A large value is arriving from a client. */
   bulk(): void;
   /** A box warns that it works on large values. */
@@ -110,6 +112,8 @@ export class Session {
   /** Lines that were a single ping. When they come again, they need no parsing. */
   #heartbeat: readonly string[] | undefined;
   #timer: ClockTimer | undefined;
+  /** Whether the last line of a client said that it is idle. */
+  #isIdle = false;
 
   constructor(connection: Connection, box: BoxId | undefined, owner: SessionOwner) {
     const { dialect, limits, clock } = owner;
@@ -153,6 +157,7 @@ export class Session {
   #end(reason: string): void {
     this.#timer?.stop();
     this.#early = [];
+    this.#owner.idleClients.delete(this.link);
     this.#owner.closed(this, reason);
   }
 
@@ -175,7 +180,8 @@ export class Session {
     if (lines === this.#heartbeat) return;
     for (const line of lines) {
       if (this.link.closed || this.#isRefused) return;
-      this.#takeFrame(this.#frames.read(line));
+      if (this.client !== undefined) this.#setIdle(line === idleLine);
+      if (!this.#isIdle) this.#takeFrame(this.#frames.read(line));
     }
     if (this.box !== undefined && this.up && lines.length === 1 && lines[0]?.startsWith("ping ")) {
       this.#heartbeat = lines;
@@ -231,10 +237,18 @@ export class Session {
     this.#owner.pingedByClient(this);
   }
 
+  #setIdle(isIdle: boolean): void {
+    if (isIdle === this.#isIdle) return;
+    this.#isIdle = isIdle;
+    if (isIdle) this.#owner.idleClients.add(this.link);
+    else this.#owner.idleClients.delete(this.link);
+    this.#watchSilence(this.link.bytesIn, 1);
+  }
+
   // Counts checks, not time: a process that was held up reads what has arrived between two checks.
   #watchSilence(bytesIn: number, look: number): void {
-    const { clientSilenceMs } = this.#owner.limits;
-    this.#within(clientSilenceMs / (silentLooks + 1), () => {
+    const silenceMs = this.#isIdle ? 2 * idleRepeatMs : this.#owner.limits.clientSilenceMs;
+    this.#within(silenceMs / (silentLooks + 1), () => {
       // The client's pings wait behind its long line, but it expects their answers.
       if (this.link.isReadingBulk) this.#owner.pingedByClient(this);
       const isSilent = this.link.bytesIn === bytesIn && !this.link.isPeerBusy;
