@@ -175,6 +175,7 @@ export class Box {
       isInProcess: (agent) => this.#clientTable.inProcess.has(agent),
       ...this.#time.hostOptions,
       room: () => this.#space.level,
+      confirmsStarts: true,
       spans: options.telemetry?.spans,
       storage: journal.stores && { stores: journal.stores },
     });

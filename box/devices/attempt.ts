@@ -26,6 +26,8 @@ export interface AttemptRequest {
   readonly agent: AgentId;
   readonly start: ActivityStart;
   readonly call: (call: Omit<ActivityCall, "run">) => void;
+  /** Called when the code has begun; only with `start.wantsStarted`. */
+  readonly started?: () => void;
   /** Called a second time if a success follows a timeout. */
   readonly end: (outcome: AttemptOutcome) => void;
 }

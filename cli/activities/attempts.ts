@@ -119,6 +119,7 @@ export class Attempts {
     this.#switchTo(account);
     const ended = attempt.run(code);
     this.#switchTo(undefined);
+    if (start.wantsStarted) report({ type: "started", ticket });
     report({ type: "end", ticket, outcome: await ended });
     this.#remove(ticket);
   }

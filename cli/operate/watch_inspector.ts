@@ -164,12 +164,13 @@ async function listFailing(
   signal: AbortSignal,
 ): Promise<Answers["failing"]> {
   let holds: Answers["failing"]["holds"];
+  let limits: Answers["failing"]["limits"];
   const page = await fillPage(fields, async (step) => {
     const result = await client.inspect("ovid.failing", step, { signal });
-    holds = result.holds;
+    ({ holds, limits } = result);
     return result;
   });
-  return { ...page, ...holds && { holds } };
+  return { ...page, ...holds && { holds }, ...limits && { limits } };
 }
 
 async function count(

@@ -7,6 +7,7 @@ import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import {
   type ActivityHold,
+  type ActivityLimit,
   type Inspections,
   type WorkAction,
   workActions,
@@ -32,7 +33,7 @@ import {
   pagingFlags,
   readPaging,
 } from "./inspector.ts";
-import { describeHold, tableOfWork, toEndHold } from "./work_text.ts";
+import { describeHold, describeWaiting, tableOfWork, toEndHold } from "./work_text.ts";
 import { nameWork } from "../operate/pending.ts";
 import { userName } from "../shell/user_name.ts";
 
@@ -53,6 +54,7 @@ export const command: Command = {
   synopsis: "GRID AGENT [retry|hold|cancel ID | resolve ID JSON]",
   doc:
     `Without an action, lists the activities, alarms and durable questions that fail, or have given up lately.
+Above the list, it names each activity whose work waits for a hold, for concurrency or for perSecond.
 retry tries again now, and ends a hold. hold starts no further attempt. cancel ends the work: an alarm is cleared, and
 for other work the handler gets a failure. resolve gives the handler JSON as the result, if the schema accepts it.
 An alarm that has not failed keeps its time after retry; resolve ID null fires it now.
@@ -132,16 +134,26 @@ function readValue(text: string): Json {
 async function listFailing({ agent, ask, lineOf }: Inspector, call: Call): Promise<Report> {
   const name = call.value("failing");
   let holds: readonly ActivityHold[] = [];
+  let limits: readonly ActivityLimit[] = [];
   const { items, next } = await fillPage(readPaging(call), async (paging) => {
     const page = await ask("ovid.failing", { ...paging, ...name && { name } });
     holds = page.holds ?? [];
+    limits = page.limits ?? [];
     return page;
   });
-  const json = { work: items, next, ...holds.length > 0 && { holds } };
-  const held = holds.flatMap((hold) => [describeHold(hold), toEndHold(lineOf, hold.name), ""]);
+  const json = {
+    work: items,
+    next,
+    ...holds.length > 0 && { holds },
+    ...limits.length > 0 && { limits },
+  };
+  const waits = [
+    ...holds.flatMap((hold) => [describeHold(hold), toEndHold(lineOf, hold.name), ""]),
+    ...limits.flatMap((limit) => [describeWaiting(limit), ""]),
+  ];
   const [first] = items;
-  if (first === undefined) return { json, lines: [...held, noneFails(agent, name)] };
-  const lines = [...held, ...tableOfWork(items), ""];
+  if (first === undefined) return { json, lines: [...waits, noneFails(agent, name)] };
+  const lines = [...waits, ...tableOfWork(items), ""];
   const thrower = items.find(({ thrownAt }) => thrownAt)?.key;
   if (thrower !== undefined) lines.push(`To see a stack: ${lineOf("entity", [thrower])}`);
   const open = items.find(({ status, canRetry }) => canRetry || status !== "givenUp");

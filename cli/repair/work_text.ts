@@ -1,7 +1,12 @@
 // Pending work, as the terminal shows it.
 
 import { inColumns } from "../../core/text/wording.ts";
-import type { ActivityHold, WorkView } from "../../core/messages/inspection.ts";
+import {
+  type ActivityHold,
+  type ActivityLimit,
+  describeLimit,
+  type WorkView,
+} from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
 import { nameWork, shortError } from "../operate/pending.ts";
 import type { Inspector } from "./inspector.ts";
@@ -21,6 +26,9 @@ export function timeOf(at: number): string {
 
 export const describeHold = ({ name, since, pending }: ActivityHold): string =>
   `Activity ${name} has been held since ${timeOf(since)}, with ${pending} pending`;
+
+export const describeWaiting = (limit: ActivityLimit): string =>
+  `Activity ${limit.name} has ${limit.waiting} waiting for its limit, ${describeLimit(limit)}`;
 
 export const toEndHold = (lineOf: Inspector["lineOf"], name: string): string =>
   `No attempt starts until you end the hold: ${lineOf("work", ["retry"], ["--all", name])}`;

@@ -22,7 +22,9 @@ export interface ActivityDeclaration {
   readonly retryMsMax?: number;
   /** How many attempts of this activity may run at once, in one agent or shard; default 100. */
   readonly concurrency?: number;
-  /** Puts the activities in queues, each of which runs in order. The queues share `concurrency` fairly. */
+  /** How many attempts of this activity may start in a second, in one agent or shard; default no limit. It may be a fraction, such as `1 / 60`. */
+  readonly perSecond?: number;
+  /** Puts the activities in queues, each of which runs in order. The queues share `concurrency` and `perSecond` fairly. */
   readonly queue?: ActivityQueue;
 }
 
@@ -142,6 +144,8 @@ export type ActivityStart = {
   readonly trace?: string;
   /** Whether the host wants the `verbatim` text of an error. */
   readonly wantsVerbatim?: true;
+  /** Whether the host wants the event `started`. */
+  readonly wantsStarted?: true;
 };
 
 /** What a host asks of the driver that runs activities. A cancelled attempt need not report anything. */
@@ -155,6 +159,8 @@ export type ActivityOutput =
 export type ActivityEvent =
   | ActivityEnd
   | ActivityCall
+  /** The code of this attempt has begun. */
+  | { readonly type: "started"; readonly id: string; readonly run: number }
   /** The driver times this attempt from now on, and reports a timeout as a failure. */
   | { readonly type: "timed"; readonly id: string; readonly run: number };
 

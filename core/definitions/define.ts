@@ -188,17 +188,17 @@ function validateQuestions(definition: AgentDefinition): string | undefined {
 
 function validateActivities({ activities = {} }: AgentDefinition): string | undefined {
   for (const [name, declared] of Object.entries(activities)) {
-    const { input, output, queue, ...options } = fieldsOf(declared);
+    const { input, output, queue, perSecond, ...options } = fieldsOf(declared);
     if (!isToken(name)) return `activities names ${JSON.stringify(name)}, expected no white space`;
     if (!isSchema(input) || !isSchema(output)) {
       return `activities.${name} needs the schemas input and output`;
     }
-    const problem = validateQueue(queue);
+    const problem = validateQueue(queue) ?? validatePerSecond(perSecond);
     if (problem !== undefined) return `activities.${name}.${problem}`;
     for (const [option, value] of Object.entries(options)) {
       const place = `activities.${name}.${option}`;
       if (!Object.hasOwn(activityDefaults, option)) {
-        const known = [...Object.keys(activityDefaults), "queue"];
+        const known = [...Object.keys(activityDefaults), "perSecond", "queue"];
         return `${place} is unknown, expected one of ${known.join(", ")}`;
       }
       const most = option.includes("Ms") ? timerMsMax : Infinity;
@@ -208,6 +208,16 @@ function validateActivities({ activities = {} }: AgentDefinition): string | unde
       return `${place} is ${value}, expected a number from 1 to ${most}`;
     }
   }
+}
+
+function validatePerSecond(value: unknown): string | undefined {
+  if (value === undefined || (typeof value === "number" && value > 0)) return undefined;
+  const found = typeof value === "number" || value === null
+    ? value
+    : typeof value === "string"
+    ? JSON.stringify(value)
+    : `of type ${typeof value}`;
+  return `perSecond is ${found}, expected a number above 0, such as 25, or 1 / 60 for one a minute`;
 }
 
 /** Each admission to a queue counts up to this many rows. */

@@ -119,6 +119,11 @@ export interface HostOptions {
    */
   readonly holdsWork?: boolean | undefined;
   /**
+   * Whether the driver answers a start command that has `wantsStarted`; default false. Without
+   * that, a stalled disk can cause a burst of an activity with `perSecond`.
+   */
+  readonly confirmsStarts?: boolean | undefined;
+  /**
    * Returns the level of free space on the box's disk; default: "enough".
    *
    * @internal

@@ -19,6 +19,7 @@ import type {
   Origin,
   Work,
 } from "./records/ledger.ts";
+import type { Queue } from "./queue.ts";
 import type { Reports } from "./reports.ts";
 import type { SpaceLevel } from "./disk/free_space.ts";
 import type { AgentData } from "./store/overlay.ts";
@@ -143,7 +144,21 @@ export type Attempts = Map<string, number> & {
    * No further attempt starts before this time, since another box is about to take the agent over.
    */
   pausedUntil?: number;
+  /** For the activities with `perSecond`, by their names. */
+  paces?: Map<string, Pace>;
 };
+
+/** The state of an activity's rate limit: see work/rate_limit.ts. All times are monotonic. */
+export interface Pace {
+  /** The time that the latest start counts for; -Infinity if there was none. */
+  lastAt: number;
+  /** Whether the rate allowed no start when it was last asked. */
+  isWaiting: boolean;
+  /** The ids of the activities whose starts the driver has not confirmed. */
+  readonly unconfirmed: Set<string>;
+  /** The times of the recent confirmations, oldest first. */
+  readonly confirmed: Queue<number>;
+}
 
 /** The scheduler of the pending work in a store: see work/agenda.ts. */
 export interface WorkAgenda {
@@ -212,6 +227,7 @@ export interface Step {
   readonly format: number;
   /** See the options of the same names in `HostOptions`. */
   readonly holdsWork: boolean;
+  readonly confirmsStarts: boolean;
   readonly checks: boolean;
   readonly spaceLevel: SpaceLevel;
   readonly attempts: Attempts;

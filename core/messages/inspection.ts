@@ -118,7 +118,10 @@ export interface Results {
   };
   "ovid.entities": Page<EntitySummary> & { readonly sortable?: readonly string[] };
   "ovid.entity": EntityView;
-  "ovid.failing": Page<WorkView> & { readonly holds?: readonly ActivityHold[] };
+  "ovid.failing": Page<WorkView> & {
+    readonly holds?: readonly ActivityHold[];
+    readonly limits?: readonly ActivityLimit[];
+  };
   /** The work as it was before; missing if none has this id. */
   "ovid.work": {
     readonly work?: WorkView;
@@ -136,6 +139,20 @@ export type ActivityHold = {
   /** How many pieces of work it applies to. */
   readonly pending: number;
 };
+
+/** A limit that an activity has reached, so that its work waits. */
+export type ActivityLimit = {
+  readonly name: string;
+  readonly option: "concurrency" | "perSecond";
+  /** The option's value, which applies to each shard. */
+  readonly value: number;
+  /** How many pieces of work have no running attempt. */
+  readonly waiting: number;
+};
+
+/** A limit as `perSecond: 25`. A fraction is rounded. */
+export const describeLimit = ({ option, value }: ActivityLimit): string =>
+  `${option}: ${Number.isInteger(value) ? value : Number(value.toPrecision(3))}`;
 
 export type Page<Item> = {
   readonly items: readonly Item[];
@@ -259,7 +276,7 @@ export type WorkView = {
   readonly nextAt?: number;
   /** The value of an activity with `queue`. */
   readonly queue?: string;
-  /** Why such an activity has not started, in words. */
+  /** Why an activity has not started, in words. */
   readonly waitsFor?: string;
   /** The receiver of a question. */
   readonly to?: string;

@@ -32,6 +32,8 @@ export class ResultWatch {
   readonly #taken = new Set<string>();
   readonly #uncommitted = new Set<Delivery>();
   readonly #committed = new Set<string>();
+  /** By the name of an activity: when it last had a result. */
+  readonly #latestAt = new Map<string, number>();
   readonly #isSynced: ((box: string) => boolean) | undefined;
 
   constructor(stage: Stage<string>) {
@@ -40,6 +42,11 @@ export class ResultWatch {
     this.#isSynced = watchSyncs(world);
     world.observe((event) => this.#onEvent(event));
     world.operator.onResult = (box, note) => this.#onResult(box, note);
+  }
+
+  /** When an activity with one of these names last had a result; 0 if none had. */
+  latestAt(names: readonly string[]): number {
+    return names.reduce((at, name) => Math.max(at, this.#latestAt.get(name) ?? 0), 0);
   }
 
   /** Call it after every event. */
@@ -68,6 +75,7 @@ export class ResultWatch {
   }
 
   #onResult(box: string, note: Note): void {
+    this.#latestAt.set(String(fieldsOf(note.detail).name), this.#stage.world.now);
     const { id, name, shard } = note.detail as { id: string; name: string; shard: number };
     this.#awaited.delete(id);
     this.#taken.add(id);

@@ -6,12 +6,14 @@ import { handlerThrewPrefix } from "../../core/host/handlers/faults.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import {
   type Activity,
+  isMarker,
   isPostponed,
   isQueued,
   ledgerOf,
   numberIn,
   type Work,
 } from "../../core/host/records/ledger.ts";
+import { rateTimer } from "../../core/host/work/rate_limit.ts";
 import type { Timer } from "../../core/host/timers.ts";
 import { waitAfterThrowMs } from "../../core/host/work/work.ts";
 import { describeGroup } from "../../core/grid/parts.ts";
@@ -46,7 +48,7 @@ export function pendingIn({ state }: Runner): [id: string, work: Work][] {
   const all: Iterable<[string, Work]> = Map.prototype.entries.call(
     ledgerOf(state)?.work ?? new Map(),
   );
-  return [...all].filter(([, { isGivenUp }]) => !isGivenUp);
+  return [...all].filter(([, work]) => !work.isGivenUp && !isMarker(work));
 }
 
 function activitiesOf(runner: Runner): [id: string, work: Activity][] {
@@ -57,6 +59,11 @@ function activitiesOf(runner: Runner): [id: string, work: Activity][] {
 
 function attemptsOf(runner: Runner): Timer[] {
   return runner.timers().filter(({ name }) => name === attemptTimer);
+}
+
+/** The timer for the next start that `perSecond` allows; undefined if the activity need not wait. */
+export function rateTimerOf(runner: Runner, activity: string): Timer | undefined {
+  return runner.timers().find(({ name, key }) => name === rateTimer && key === activity);
 }
 
 function broken({ name }: Runner, work: Activity, what: string): RunFailure {
@@ -134,8 +141,10 @@ export class RetryWatch {
         if (work.isHeld || (!before.has(key) && leftMs <= limitMs + graceMs)) continue;
         const wait = before.get(key) ?? { endsAt: now + limitMs };
         this.#waits.set(key, wait);
-        // It may be running, or waiting for room.
-        if (now >= wait.endsAt && attemptsOf(runner).length > 0) {
+        // It may be running, or waiting for room or for its rate.
+        if (
+          now >= wait.endsAt && (attemptsOf(runner).length > 0 || rateTimerOf(runner, work.name))
+        ) {
           delete wait.overSince;
           continue;
         }

@@ -101,6 +101,9 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
   });
   const revivals = new RevivalWatch(stage);
   const results = new ResultWatch(stage);
+  const paced = own.flatMap(([, { activities = {} }]) =>
+    Object.keys(activities).filter((name) => activities[name]?.perSecond !== undefined)
+  );
   requireUsableResults(stage);
   if (own.some(([, { activities = {} }]) => Object.values(activities).some(({ queue }) => queue))) {
     stage.world.observe((event) => {
@@ -148,6 +151,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
       faults.heal();
       for (const list of lists) list.heal();
     },
+    pacedAt: () => results.latestAt(paced),
     pending: () => pending.waitsFor() ?? (awaited && `a list of ${awaited.agent} gets no answer`),
     converged() {
       look();

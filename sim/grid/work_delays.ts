@@ -7,6 +7,7 @@ import { type Random, randomInteger } from "../../core/random.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import type { Attempt, Trouble } from "../world/devices/activities.ts";
 import type { World } from "../world/world.ts";
+import { rateTimerOf } from "../checks/work_checks.ts";
 import { describeWait, keyOf, type Wait } from "../checks/work_waits.ts";
 
 /** A fault from its beginning to its end. It yields how many milliseconds to wait, first from inside the step of a box. */
@@ -191,10 +192,12 @@ export class WorkDelay {
   #nextAttemptMs(waits: readonly Wait[]): number | undefined {
     const { world } = this.#options;
     const wait = waits.find((each) => keyOf(each) === keyOf(this.#target));
-    const timer = wait?.runner.timers().find(({ name, key }) =>
-      name === attemptTimer && key === wait.id
-    );
-    return wait && timer ? timer.at - world.clock(wait.runner.box).now(world.nowUs) : wait?.inMs;
+    if (wait === undefined) return undefined;
+    const { runner, id, inMs } = wait;
+    const now = world.clock(runner.box).now(world.nowUs);
+    const timeout = runner.timers().find(({ name, key }) => name === attemptTimer && key === id);
+    if (timeout !== undefined) return timeout.at - now;
+    return Math.max(inMs, (rateTimerOf(runner, wait.name)?.at ?? -Infinity) - now);
   }
 
   /** The least time from the start of one attempt to that of a later one, if all between fail or time out. */

@@ -126,6 +126,9 @@ const tooLong = new RunFailure("unknown", { kind: "tooLong", text: "The run has 
 
 export const livenessMsDefault = 60_000;
 
+/** How often a wait begins anew for work that `perSecond` slows down. Such work may also be endless. */
+const renewalsMax = 100;
+
 /** How long no journal may grow at the end of a run. */
 const quietMs = 1000;
 
@@ -356,13 +359,24 @@ class Run {
     if (unjudged !== undefined) throw new OvidError("sim.unknown", unjudged);
   }
 
-  /** Like `World.runUntil`. An aimed fault may still strike, and the time then counts from its end. */
-  #await(play: Play, reached: () => boolean, options: RunUntilOptions): void {
+  /**
+   * Like `World.runUntil`. An aimed fault may still strike, and the time then counts from its end. It also counts anew
+   * if work with a rate limit still advances after half the time.
+   */
+  #await(
+    play: Play,
+    reached: () => boolean,
+    options: RunUntilOptions & { withinMs: number },
+  ): void {
     const isStriking = () => play.aiming?.isStriking === true;
-    do {
+    for (let renewals = 0;;) {
       while (isStriking() && this.world.step()) play.done();
-      this.world.runUntil(() => isStriking() || reached(), options);
-    } while (isStriking());
+      const halfAt = this.world.now + options.withinMs / 2;
+      const isRenewed = () => renewals < renewalsMax && (play.pacedAt?.() ?? 0) > halfAt;
+      this.world.runUntil(() => isStriking() || isRenewed() || reached(), options);
+      if (isRenewed()) renewals++;
+      else if (!isStriking()) return;
+    }
   }
 
   #awaitChange(play: Play, change: ChangePlay): void {

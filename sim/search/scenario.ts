@@ -140,6 +140,8 @@ export interface Play {
   waitsFor?(): string | undefined;
   /** The activities and durable questions that have not ended, for the same error; undefined if all have. */
   pending?(): string | undefined;
+  /** When an activity with `perSecond` last had its result. The run gets more time while such work advances. @internal */
+  pacedAt?(): number;
   /**
    * The invariant that is broken, or that the run still waits for.
    *

@@ -7,6 +7,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import { ledgerOf, type Work, workIn } from "../../core/host/records/ledger.ts";
+import { rateTimer } from "../../core/host/work/rate_limit.ts";
 import { dueTimer } from "../../core/host/work/work.ts";
 import type { AgentId } from "../../core/id.ts";
 import { describeGroup, groupOf, roleOf, shardIn } from "../../core/grid/parts.ts";
@@ -270,7 +271,7 @@ export class PendingWatch {
       const now = world.clock(runner.box).now(world.nowUs);
       for (const { name, at } of runner.timers()) {
         if (name === dueTimer && at - now >= nearMs.work) continue;
-        add(at - now, name === attemptTimer ? nearMs.work : nearMs.timer);
+        add(at - now, name === attemptTimer || name === rateTimer ? nearMs.work : nearMs.timer);
       }
     }
     if (this.#idleMs > 0) far.push(this.#idleMs + leadMs);

@@ -147,6 +147,8 @@ export function describeAttempt(told: ActivityOutput | ActivityEvent): string {
       }`;
     case "reply":
       return `replies to ${shortId(told.id)}${told.error ? `: ${told.error}` : ""}`;
+    case "started":
+      return `${shortId(told.id)} has started`;
     case "timed":
       return `${shortId(told.id)} is timed by its process`;
     case "stopping":

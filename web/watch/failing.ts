@@ -2,7 +2,12 @@
 
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
-import type { ActivityHold, WorkView } from "../../core/messages/inspection.ts";
+import {
+  type ActivityHold,
+  type ActivityLimit,
+  describeLimit,
+  type WorkView,
+} from "../../core/messages/inspection.ts";
 import { useAnswer } from "./ask.ts";
 import {
   answered,
@@ -35,8 +40,9 @@ export function Failing(props: AgentProps): ComponentChild {
       { role: "search" },
       searchField("Name of the work", name ?? "", search, { id: "search", placeholder: "any" }),
     ),
-    answered(found, ({ items, next, holds = [] }) => [
+    answered(found, ({ items, next, holds = [], limits = [] }) => [
       holds.map((hold) => holdNote(agent, hold)),
+      limits.map(limitNote),
       items.length > 0
         ? controlHint(props)
         : quiet(isPartial ? "No failing work matches." : `No work of ${agent} is failing.`),
@@ -45,6 +51,18 @@ export function Failing(props: AgentProps): ComponentChild {
       h(Pager, { place, next }),
     ]),
   ];
+}
+
+function limitNote(limit: ActivityLimit): ComponentChild {
+  return h(
+    "p",
+    { class: "note" },
+    "Activity ",
+    userText(limit.name),
+    ` has ${formatNumber(limit.waiting)} waiting for its limit, `,
+    h("code", null, describeLimit(limit)),
+    ".",
+  );
 }
 
 function holdNote(agent: string, { name, pending }: ActivityHold): ComponentChild {

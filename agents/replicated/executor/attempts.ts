@@ -22,7 +22,8 @@ export const runningOf = ({ state, ctx }: ExecutorStep) =>
 export function keepAttemptEnd(step: ExecutorStep, event: ActivityEvent): void {
   const { ended } = step.state.attempts;
   const run = runningOf(step)?.get(event.id);
-  if (run === undefined || event.type === "call" || event.type === "timed") return;
+  const isEnd = event.type !== "call" && event.type !== "started" && event.type !== "timed";
+  if (run === undefined || !isEnd) return;
   if (event.type !== "failed" || (event.run === run && !ended.has(event.id))) {
     ended.set(event.id, event);
   }

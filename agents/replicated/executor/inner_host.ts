@@ -70,6 +70,7 @@ export function newInnerHost(step: ExecutorStep): Host {
       groupSpaceLevel(ctx, internalsOf(ctx).disk.groupSpace.size > 0 ? replicaOf(step) : undefined),
     monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
+    confirmsStarts: internalsOf(ctx).confirmsStarts,
     acting: internalsOf(ctx).acting?.inner?.(),
     outerBudget: internalsOf(ctx).budget,
     defersWork: true,

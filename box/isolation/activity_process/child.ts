@@ -220,6 +220,8 @@ export class Child {
         this.#abandoned.delete(ticket);
         return (this.#release(ticket) ?? late)?.request.end(outcome);
       }
+      case "started":
+        return this.#jobs.get(report.ticket)?.request.started?.();
       case "call":
         return this.#jobs.get(report.ticket)?.request.call(report.call);
       case "timeout": {

@@ -63,6 +63,8 @@ export type Report =
   | { readonly type: "log"; readonly level: keyof BoxLog; readonly text: string }
   | { readonly type: "listens"; readonly signal: Deno.Signal }
   | { readonly type: "call"; readonly ticket: number; readonly call: Omit<ActivityCall, "run"> }
+  /** The code has begun. Only for a start with `wantsStarted`. */
+  | { readonly type: "started"; readonly ticket: number }
   | { readonly type: "end"; readonly ticket: number; readonly outcome: AttemptOutcome }
   /** The code goes on, so an "end" may follow. */
   | { readonly type: "timeout"; readonly ticket: number }

@@ -98,6 +98,7 @@ export class RecordingContext implements Step {
   readonly hasWallClock: boolean;
   readonly acting: Acting | undefined;
   readonly holdsWork: boolean;
+  readonly confirmsStarts: boolean;
   readonly shard: number | undefined;
   readonly disk: Effects["disk"];
   readonly subscriberTables: Map<AgentId, SubscriberTable>;
@@ -117,6 +118,7 @@ export class RecordingContext implements Step {
     this.hasWallClock = effects.options.wallNow !== undefined;
     this.acting = effects.options.acting;
     this.holdsWork = effects.options.holdsWork ?? false;
+    this.confirmsStarts = effects.options.confirmsStarts ?? false;
     this.shard = effects.options.shard;
     this.disk = effects.disk;
     this.subscriberTables = effects.subscriberTables;

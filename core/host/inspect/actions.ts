@@ -10,7 +10,7 @@ import { askAnew } from "../work/durable_questions.ts";
 import {
   type Activity,
   type DurableQuestion,
-  isHold,
+  isMarker,
   type KeptResult,
   type Work,
 } from "../records/ledger.ts";
@@ -30,7 +30,7 @@ export function actOnWork(
   { action, work: id, value, ifFailing }: Inspections["ovid.work"],
 ): Results["ovid.work"] {
   const work = findWork(step, id);
-  if (work === undefined || isHold(work)) return {};
+  if (work === undefined || isMarker(work)) return {};
   // The dedup table stores this answer, and a stack is never stored.
   const { thrownAt: _, ...before } = viewOfWork(step, id, work);
   if (ifFailing && isSkipped(step, action, work)) return { work: before, isSkipped: true };

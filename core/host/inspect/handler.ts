@@ -6,6 +6,7 @@ import { lengths } from "../../data/lengths.ts";
 import { formatCursor } from "../../messages/cursor.ts";
 import {
   type ActivityHold,
+  type ActivityLimit,
   type EntitySummary,
   type Inspections,
   inspections,
@@ -29,6 +30,7 @@ import { Refusal } from "./refusal.ts";
 import { listFailing, viewOfEntity, viewOfValue } from "./views.ts";
 import { findWork } from "../work/work.ts";
 import { actOnRequest, findAbandoned } from "./abandoned_requests.ts";
+import { limitsIn, mergeLimits } from "../work/activity_limits.ts";
 import { holdsIn, mergeHolds } from "../work/activity_holds.ts";
 
 type Question<Type extends InspectionType = InspectionType> = {
@@ -134,11 +136,14 @@ function holdResult(step: Step, question: Question<"ovid.work">, relay?: Relay):
 }
 
 function failingResult(step: Step, question: Question<"ovid.failing">, relay?: Relay): object {
-  const earlier = relay?.found as Found<WorkView> & { holds?: ActivityHold[] } | undefined;
+  const earlier = relay?.found as
+    | Found<WorkView> & { holds?: ActivityHold[]; limits?: ActivityLimit[] }
+    | undefined;
   const { found } = mergeFound(earlier, listFailing(step, question), question, (work) => work);
   const holds = mergeHolds([...earlier?.holds ?? [], ...holdsIn(step)]);
-  if (!isLast(relay)) return forward(question, relay, { ...found, holds });
-  return { ...pageOf(found), ...holds.length > 0 && { holds } };
+  const limits = mergeLimits([...earlier?.limits ?? [], ...limitsIn(step)]);
+  if (!isLast(relay)) return forward(question, relay, { ...found, holds, limits });
+  return { ...pageOf(found), ...holds.length > 0 && { holds }, ...limits.length > 0 && { limits } };
 }
 
 function countResult(step: Step, question: Question<"ovid.count">, relay?: Relay): object {

@@ -9,6 +9,7 @@ import { pureCall, withinLimit } from "../../contract/time_limit.ts";
 import type { RunValues } from "../../contract/timeline.ts";
 import { parseCursor } from "../../messages/cursor.ts";
 import {
+  describeLimit,
   type EntityView,
   type Inspections,
   pageLimits,
@@ -39,6 +40,7 @@ import { viewOfTimeline } from "./timeline.ts";
 import { abandonedIn } from "../work/abandoned.ts";
 import { viewOfRequest } from "./abandoned_requests.ts";
 import { isActivityHeld } from "../work/activity_holds.ts";
+import { limitOf } from "../work/activity_limits.ts";
 import { findThrowSite } from "../work/throw_sites.ts";
 
 /**
@@ -81,13 +83,15 @@ export function viewOfWork(step: Step, id: string, work: Work): WorkView {
   };
 }
 
-/** What an activity with `queue` waits for, other than the time of its retry. */
+/** What an activity waits for, other than the time of its retry. */
 function describeWait(step: Step, { name, queue, turn, at }: Activity): string | undefined {
   const rule = queueRuleOf(step, name);
-  if (rule === undefined) return undefined;
+  const limit = at > step.wallNow ? undefined : limitOf(step, name);
+  const forLimit = limit && `its turn under ${describeLimit(limit)}`;
+  if (rule === undefined) return forLimit;
   if (step.format < queueFormat) return "all boxes of its group to run Ovid 0.2.0 or later";
   if (queue?.rule !== rule) return "pending activities to be sorted into their queues";
-  if (turn !== undefined) return at > step.wallNow ? undefined : "its turn";
+  if (turn !== undefined) return at > step.wallNow ? undefined : forLimit ?? "its turn";
   const [id = ""] = windowOf(dataOf(step), name, queue.value);
   const ahead = findWork(step, id);
   if (ahead === undefined) return "its turn";

@@ -263,14 +263,20 @@ export function workIn(ledger: Ledger | undefined): Iterable<Work> {
   // Bypass the Map's own `values`: a snapshot in progress intercepts it, and would then write all
   // entries at once.
   const all: IteratorObject<Work> = Map.prototype.values.call(ledger?.work ?? new Map());
-  return all.filter((work) => !work.isGivenUp && !isHold(work));
+  return all.filter((work) => !work.isGivenUp && !isMarker(work));
 }
 
-/** The name of the alarms that store holds on activities: see ../work/activity_holds.ts. */
+/** The name of the markers that store holds on activities: see ../work/activity_holds.ts. */
 export const holdName = "ovid.hold";
 
-/** Whether an entry is a hold on an activity, which is no pending work and belongs to no entity. */
-export const isHold = (work: Work): boolean => work.kind === "alarm" && work.name === holdName;
+/** The name of the markers that store the latest start of an attempt: see ../work/rate_limit.ts. */
+export const rateName = "ovid.rate";
+
+export type MarkerName = typeof holdName | typeof rateName;
+
+/** Whether an entry is a marker (../work/markers.ts): no pending work, and of no entity. */
+export const isMarker = (work: Work): boolean =>
+  work.kind === "alarm" && (work.name === holdName || work.name === rateName);
 
 export function newLedger(): Ledger {
   return { answers: newAnswerTable(), work: new Map(), last: 0 };

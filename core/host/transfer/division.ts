@@ -18,8 +18,8 @@ import { shardOf } from "../../grid/shard.ts";
 import { joinAnswers } from "./joined_answers.ts";
 import {
   formatLedgerRecord,
-  isHold,
   isLedgerRecord,
+  isMarker,
   type Ledger,
   ledgerOf,
   ownOf,
@@ -132,7 +132,7 @@ export function dividedRecord(
       return ifMine(entityOfKey(record[1]));
     case "begun": {
       const [, id, work] = record;
-      if (division.from === division.into || isHold(work)) return text;
+      if (division.from === division.into || isMarker(work)) return text;
       return ifMine(
         entityOfWork(work),
         formatLedgerRecord(["begun", id, dividedWork(work, ledger, division)]),
@@ -237,7 +237,7 @@ function entitiesIn(stored: unknown): Entities {
 }
 
 const isInShare = (work: Work, isMine: IsMine): boolean =>
-  isHold(work) || isMine(entityOfWork(work));
+  isMarker(work) || isMine(entityOfWork(work));
 
 function entityOfWork({ origin: { entity } }: Work): string {
   assert(entity !== undefined, "each handler of an agent with keyedBy acts for an entity");

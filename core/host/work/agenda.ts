@@ -155,7 +155,7 @@ export class Agenda implements WorkAgenda {
   }
 
   /**
-   * Starts attempts up to their concurrency limits, and sets the timers. One call covers all
+   * Starts attempts up to their limits, and sets the timers. One call covers all
    * handlers of a step.
    */
   settle(step: Step): void {
@@ -365,7 +365,7 @@ export class Agenda implements WorkAgenda {
   }
 
   /**
-   * Starts the due activities of one name, up to the concurrency limit. Returns the wall-clock time
+   * Starts the due activities of one name, up to its limits. Returns the wall-clock time
    * at which to check again, if no attempt ends before that.
    */
   #takeActivities(step: Step, name: string): number {

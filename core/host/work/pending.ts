@@ -14,11 +14,13 @@ import { repeatLost, repeatQuestion, sendProbe } from "./durable_questions.ts";
 import { agendaOf, type Step } from "../step.ts";
 import { dueTimer, endWork, findWork, isDue, isHeld, workTimer } from "./work.ts";
 import { probeTimer } from "./probes.ts";
+import { rateTimer } from "./rate_limit.ts";
 
 /** The handlers of the timers that pending work sets. */
 export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknown> = new Map([
   [workTimer, continueWork],
   [pauseTimer, onPauseEnd],
+  [rateTimer, onPauseEnd],
   [dueTimer, (step) => agendaOf(step).releaseDue(step)],
   [roundTimer, (step) => agendaOf(step).continueRound(step)],
   [queuesTimer, (step) => agendaOf(step).scanQueues(step)],

@@ -3,9 +3,10 @@
 import { isWorkflow } from "../../contract/is_workflow.ts";
 import type { Json } from "../../data/data.ts";
 import { firstIn } from "./agenda.ts";
-import { isQueued, type Work } from "../records/ledger.ts";
+import { isQueued, rateName, type Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import {
+  countWork,
   failedAlarmQueue,
   failingCounter,
   freshAlarmQueue,
@@ -24,6 +25,7 @@ import { findWork } from "./work.ts";
 import { abandonedIn } from "./abandoned.ts";
 import { abandonedError, type Report } from "../reports.ts";
 import { holdsIn } from "./activity_holds.ts";
+import { markersIn } from "./markers.ts";
 
 /** How many activities and durable questions a status lists. */
 const listedMax = 10;
@@ -66,7 +68,8 @@ export function pendingStatusOf(
   if (data === undefined || definition["~isIdle"]) return undefined;
   const { queues: sizes } = data.ledger;
   const requests = abandonedIn(step);
-  if (sizes.size === 0 && requests.length === 0) return undefined;
+  const rateMarkers = markersIn(step, rateName).size;
+  if (countWork(sizes) === rateMarkers && requests.length === 0) return undefined;
   /** The first few pieces of work from each queue. */
   const work: Work[] = [];
   const counts = { alarm: 0, activity: 0, question: 0 };
@@ -82,9 +85,10 @@ export function pendingStatusOf(
   work.sort((a, b) => a.since - b.since);
   const [failingWork = 0, heldEntries = 0, givenUp] = [failingCounter, heldCounter, givenUpQueue]
     .map((name) => sizes.get(name));
-  // Each hold on an activity is stored as a held alarm, but is no work itself.
+  // Each marker is stored as a held alarm, but is no work itself.
   const holds = holdsIn(step);
-  const held = holds.reduce((sum, { pending }) => sum + pending, heldEntries - holds.length);
+  const markers = holds.length + rateMarkers;
+  const held = holds.reduce((sum, { pending }) => sum + pending, heldEntries - markers);
   const failing = failingWork + requests.length;
   const stuck = isWorkflow(definition) ? sizes.get(failedAlarmQueue) : undefined;
   const nextAlarmAt = work.reduce(
@@ -94,7 +98,7 @@ export function pendingStatusOf(
   const oldest = work.values().filter(({ kind, error }) => kind !== "alarm" || error !== undefined)
     .take(listedMax);
   return {
-    alarms: runCounts?.alarms ?? counts.alarm - holds.length,
+    alarms: runCounts?.alarms ?? counts.alarm - markers,
     activities: counts.activity,
     questions: counts.question,
     ...failing > 0 && { failing },

@@ -8,7 +8,7 @@ import { describeIssues, describeMismatch } from "../../schema/schema.ts";
 import {
   type Activity,
   type DurableQuestion,
-  isHold,
+  isMarker,
   type KeptResult,
   type Work,
 } from "../records/ledger.ts";
@@ -86,7 +86,7 @@ export const nameOf = (work: Work): string =>
 export function validateWork(definition: AgentDefinition, work: Work): string | undefined {
   const { onTimer = {}, asks = {}, protocol } = definition;
   const name = nameOf(work);
-  if (work.isGivenUp || isHold(work)) return undefined;
+  if (work.isGivenUp || isMarker(work)) return undefined;
   switch (work.kind) {
     case "alarm":
       return Object.hasOwn(onTimer, name) ? undefined : `onTimer does not have ${name}`;

@@ -79,6 +79,7 @@ export class Attempts {
 
   #onAttempt(box: string, told: ActivityEvent | ActivityOutput): void {
     if (told.type === "cancelAll" || told.type === "call" || told.type === "reply") return;
+    if (told.type === "started") return;
     const activity = this.#activities.get(told.id);
     if (activity === undefined) return;
     const { entity, name } = activity;

@@ -213,6 +213,7 @@ export class SimulatedBox {
       checks,
       seed: lifeSeed,
       reuseBatch: true,
+      confirmsStarts: true,
       room: capacity && (() => ignoresRoom ? "enough" : capacity.room),
       storage: {
         stores: this.disk.stores,

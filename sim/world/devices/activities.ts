@@ -207,11 +207,10 @@ export class SimulatedActivities {
       const emitter = entry && this.#world.hostOf?.(agent)?.declaredBy(agent);
       const life = this.#lifeOf({ box, agent });
       const attempt = { box, emitter, agent, life, standIn, start: output };
+      const { id, run, wantsStarted } = output;
+      if (wantsStarted) this.#after(usual, () => this.#tell(attempt, { type: "started", id, run }));
       if (this.#admitted.get(box)?.includes(agent) ?? true) return this.#begin(attempt);
-      return this.#after(
-        usual,
-        () => this.#answer(attempt, { type: "stopping", id: output.id, run: output.run }),
-      );
+      return this.#after(usual, () => this.#answer(attempt, { type: "stopping", id, run }));
     }
     this.#release((each) =>
       each.agent === agent && (output.type === "cancelAll" || each.start.id === output.id)
