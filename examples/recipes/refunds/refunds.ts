@@ -1,0 +1,29 @@
+// Asks every ticket of a concert to refund itself. A run takes one page of the list, and then restarts with the cursor.
+
+import { defineWorkflow } from "ovid";
+import { z } from "zod";
+import { protocol } from "./ticket.ts";
+
+const place = z.object({ concert: z.string(), after: z.string().optional() });
+
+export default defineWorkflow({
+  type: "refunds",
+  strict: true,
+  recover: true,
+  input: place,
+  output: z.null(),
+  protocol: { refund: protocol.refund, ok: protocol.ok },
+  asks: { refund: "ok" },
+  activities: {
+    list: {
+      input: place,
+      output: z.object({ tickets: z.array(z.string()), next: z.string().optional() }),
+    },
+  },
+  *run(flow, input) {
+    const { tickets, next } = yield* flow.run("list", input);
+    yield* flow.all(tickets.map((ticket) => flow.ask("tickets", { type: "refund", ticket })));
+    if (next === undefined) return null;
+    return yield* flow.restart({ ...input, after: next });
+  },
+});

@@ -1,0 +1,43 @@
+// A ticket that refunds itself, at a rate that the payment provider accepts.
+
+import { defineAgent } from "ovid";
+import { z } from "zod";
+
+export const protocol = {
+  sell: z.object({ ticket: z.string(), concert: z.string(), cents: z.int().min(1) }),
+  refund: z.object({ ticket: z.string() }),
+  ok: z.object({}),
+};
+
+export default defineAgent({
+  type: "ticket",
+  keyedBy: "ticket",
+  strict: true,
+  protocol,
+  requests: { sell: "ok", refund: "ok" },
+  activities: {
+    payBack: { input: z.int(), output: z.null(), perSecond: 25, attempts: Infinity },
+  },
+  durable: z.object({
+    concert: z.string().optional(),
+    cents: z.int().default(0),
+    status: z.enum(["unsold", "sold", "refunding", "refunded", "refused"]).default("unsold"),
+  }),
+  index: ({ concert, status }) => ({ concert, status }),
+  on: {
+    sell({ durable }, { concert, cents }, ctx) {
+      if (durable.status === "unsold") ctx.update({ concert, cents, status: "sold" });
+      ctx.answer({ type: "ok" });
+    },
+    refund({ durable }, _, ctx) {
+      if (durable.status === "sold") {
+        ctx.update({ status: "refunding" });
+        ctx.run("payBack", durable.cents);
+      }
+      ctx.answer({ type: "ok" });
+    },
+  },
+  onResult: {
+    payBack: (_, result, ctx) => ctx.update({ status: result.ok ? "refunded" : "refused" }),
+  },
+});
