@@ -68,6 +68,8 @@ export const proxyProtocol = {
    * but only for the proxy on the executor's own box, since older boxes would drop the field.
    */
   "ovid.hand": handed.extend({ term: count, more: z.array(handed).optional() }),
+  /** A proxy passes a shard's part of a list or a count to the proxy that has asked for it. */
+  "ovid.gathered": handed,
 };
 
 /** The messages by which an executor fetches the data of an agent that has lived on one box. */

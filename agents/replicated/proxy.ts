@@ -8,7 +8,7 @@ import type { AnyMessage, ContextOf } from "../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { internalsOf, passTo } from "../../core/host/handlers/context.ts";
 import type { Json } from "../../core/data/data.ts";
-import type { KnownExecutor } from "../../core/grid/proxies.ts";
+import type { KnownExecutor, KnownShards } from "../../core/grid/proxies.ts";
 import { eventProtocol, type Subscribe, subscribeType } from "../../core/messages/events.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -22,6 +22,17 @@ import { largeValueLength } from "../../core/messages/bulk.ts";
 import { failureTo } from "../../core/host/requests/requests.ts";
 import { agentIdAttr } from "../ids.ts";
 import { setNewest } from "../maps.ts";
+import {
+  forgetAbandoned,
+  gatherLimits,
+  type GatherPorts,
+  type Gathers,
+  interceptAnswer,
+  newGathers,
+  partAddressOf,
+  scatter,
+  takePart,
+} from "./gather/gather.ts";
 import { proxyProtocol } from "./protocol.ts";
 import {
   isInspection,
@@ -130,7 +141,7 @@ interface Mail {
   readonly trace?: string;
 }
 
-const parts = { attrs: proxyAttrs, protocol: proxyProtocol, timers: ["ask"] } as const;
+const parts = { attrs: proxyAttrs, protocol: proxyProtocol, timers: ["ask", "forget"] } as const;
 
 /** The messages that the runtime sends on an agent's behalf, outside the agent's own protocol. */
 const hostProtocol = { [failureType]: z.object({}), [receiptType]: z.object({}), ...eventProtocol };
@@ -141,7 +152,11 @@ type Hand = z.infer<typeof proxyProtocol["ovid.hand"]>;
 
 type ProxyContext = ContextOf<typeof parts>;
 
-type ProxyState = readonly ShardProxy[];
+interface ProxyState extends KnownShards {
+  readonly shards: readonly ShardProxy[];
+  /** The open lists and counts. A change of the grid drops them, and their callers ask again. */
+  readonly gathers: Gathers;
+}
 
 /** The state and attrs of the proxy that this one replaces in a change of the grid. */
 type Before = { readonly state: ProxyState; readonly attrs: z.infer<typeof proxyAttrs> };
@@ -163,14 +178,14 @@ export const proxyRules = {
 /** Defines the proxy for the agent type `inner`. */
 export function proxyOf(inner: AgentDefinition, rules: ProxyRules = proxyRules): AgentDefinition {
   const forward = (state: ProxyState, message: AnyMessage, ctx: ProxyContext) => {
-    const proxy = state[shardFor(message, ctx, rules)];
+    const proxy = state.shards[shardFor(message, ctx, rules)];
     if (proxy !== undefined) admitMail(proxy, message, ctx);
   };
   // A failure or receipt for the agent's own question has no shard key, but must reach the shard
   // that asked. If the message does not name that shard, all shards get it.
   const toAll = (state: ProxyState, failure: AnyMessage, ctx: ProxyContext) =>
     askingShardOf(failure) === undefined
-      ? state.forEach((proxy) => admitMail(proxy, failure, ctx))
+      ? state.shards.forEach((proxy) => admitMail(proxy, failure, ctx))
       : forward(state, failure, ctx);
   const taken = Object.keys(inner.on);
   return defineAgent({
@@ -182,22 +197,30 @@ export function proxyOf(inner: AgentDefinition, rules: ProxyRules = proxyRules):
     ...inner.asks && { "~failed": toAll },
     "~forHost": (state: ProxyState, message: AnyMessage, ctx: ProxyContext) =>
       isInspection(message.type)
-        ? passInspection(state, message, ctx)
+        ? passInspection(state, message, ctx, inner)
         : passSubscription(state, message as Subscribe, ctx),
     "~inherit": (state: ProxyState, ctx: ProxyContext, before: Before) =>
       inherit(state, before, ctx, rules),
     "~leave": relayHeld,
-    init: ({ actors: executors }: z.infer<typeof proxyAttrs>): ProxyState =>
-      executors.map(newProxy),
+    init: ({ actors: executors }: z.infer<typeof proxyAttrs>): ProxyState => ({
+      shards: executors.map(newProxy),
+      gathers: newGathers(),
+    }),
     on: {
       ...Object.fromEntries(taken.map((type) => [type, forward])),
       "ovid.acting": onActing,
       "ovid.busy": onBusy,
       "ovid.back": (state: ProxyState, mail: Returned, ctx: ProxyContext) =>
         onReturned(state, mail, ctx, rules),
-      "ovid.hand": onHanded,
+      "ovid.hand": (state: ProxyState, hand: Hand, ctx: ProxyContext) =>
+        onHanded(state, hand, ctx, inner),
+      "ovid.gathered": (state: ProxyState, { to, message }: Hand, ctx: ProxyContext) => {
+        if (isProxyBeside(ctx.from, ctx)) {
+          takePart(state.gathers, to, message, portsOf(state, ctx, inner));
+        }
+      },
     },
-    onTimer: { ask: askWhoActs },
+    onTimer: { ask: askWhoActs, forget: forgetGathers },
   } as never);
 }
 
@@ -234,8 +257,8 @@ function inherit(state: ProxyState, before: Before, ctx: ProxyContext, rules: Pr
   const { actors: executors } = ctx.attrs;
   const [was, now] = [before.attrs.actors, executors].map(([[first = ""] = []]) => groupOf(first));
   if (was === now) {
-    for (const [shard, proxy] of state.entries()) {
-      Object.assign(proxy, before.state[shard]);
+    for (const [shard, proxy] of state.shards.entries()) {
+      Object.assign(proxy, before.state.shards[shard]);
       if (!executors[shard]?.some((executor) => executor === proxy.executor)) {
         proxy.executor = undefined;
       }
@@ -244,8 +267,10 @@ function inherit(state: ProxyState, before: Before, ctx: ProxyContext, rules: Pr
   }
   // Continue the sequence numbers, so that messages returned by the old executors sort before new
   // ones.
-  for (const proxy of state) proxy.count = Math.max(...before.state.map(({ count }) => count));
-  for (const [old, { held }] of before.state.entries()) {
+  for (const proxy of state.shards) {
+    proxy.count = Math.max(...before.state.shards.map(({ count }) => count));
+  }
+  for (const [old, { held }] of before.state.shards.entries()) {
     for (const mail of held) readmit(state, mail, old, ctx, rules);
   }
 }
@@ -267,7 +292,7 @@ function readmit(
   if (message.type === subscribeType || isInspection(message.type)) return;
   const isForAll = message.type === failureType && askingShardOf(message) === undefined;
   const shard = rules.shardAfterChange(old, shardFor(message, ctx, rules));
-  for (const proxy of isForAll ? state : [state[shard]]) {
+  for (const proxy of isForAll ? state.shards : [state.shards[shard]]) {
     if (proxy !== undefined && !isOvertaken(proxy, mail, 0)) holdMail(proxy, mail, ctx);
   }
 }
@@ -277,7 +302,9 @@ function readmit(
  * box. Clients of other boxes are told the new location, and retry there.
  */
 function relayHeld(state: ProxyState, ctx: ProxyContext): void {
-  for (const { from, message, trace } of state.flatMap(({ held }) => held)) {
+  for (const { from, message, trace } of state.shards.flatMap(({ held }) => held)) {
+    // An agent without shards would answer the question for a part as if it were the caller's.
+    if (partAddressOf(message) !== undefined) continue;
     internalsOf(ctx).tracing.enter(trace);
     internalsOf(ctx).relay(from, nameOf(ctx), message);
   }
@@ -286,34 +313,72 @@ function relayHeld(state: ProxyState, ctx: ProxyContext): void {
 /** The agent that a proxy stands for. */
 const nameOf = ({ self }: ProxyContext) => self.slice(0, self.lastIndexOf("/at/")) as AgentId;
 
+/** Whether an id is that of a proxy of the same agent. */
+const isProxyBeside = (id: string, ctx: ProxyContext) => id.startsWith(`${nameOf(ctx)}/at/`);
+
 /**
  * Routes a subscription to the shard that it names, or to all shards if the subscriber does not
  * know their current number. A subscriber learns that number from its first answer.
  */
 function passSubscription(state: ProxyState, wish: Subscribe, ctx: ProxyContext): void {
-  const shards = state.length;
-  for (const [shard, proxy] of state.entries()) {
+  const shards = state.shards.length;
+  for (const [shard, proxy] of state.shards.entries()) {
     if (wish.shards === shards && wish.shard !== shard) continue;
     admitMail(proxy, { ...wish, shard, shards }, ctx);
   }
 }
 
 /**
- * Routes an inspection query. A query about one entity goes to that entity's shard. Any other
- * starts at shard 0, and is relayed from shard to shard.
+ * Routes an inspection. One about an entity goes to that entity's shard, any other action is relayed
+ * from shard to shard, and a list or a count goes to all shards at once.
  */
 function passInspection(
   state: ProxyState,
   { [relayField]: _, ...question }: AnyMessage,
   ctx: ProxyContext,
+  inner: AgentDefinition,
 ): void {
   const { type, key } = question;
-  const isForOne = (type === "ovid.entity" || type === "ovid.work") && key !== undefined;
-  const relay: Relay = { shard: 0, shards: state.length };
-  const proxy = state[isForOne ? shardOf(key, state.length) : 0];
-  if (proxy !== undefined) {
-    admitMail(proxy, { ...question, ...!isForOne && { [relayField]: relay } }, ctx);
+  const { shards, gathers } = state;
+  if (type !== "ovid.entity" && type !== "ovid.work") {
+    const wasIdle = gathers.open.size === 0;
+    scatter(gathers, ctx.from, question, portsOf(state, ctx, inner));
+    if (wasIdle && gathers.open.size > 0) ctx.setTimer("forget", gatherLimits.forgetMs);
+  } else if (key === undefined) beginRelay(state, ctx.from, question, ctx);
+  else {
+    const proxy = shards[shardOf(key, shards.length)];
+    if (proxy !== undefined) admitMail(proxy, question, ctx);
   }
+}
+
+function portsOf(state: ProxyState, ctx: ProxyContext, { sortable }: AgentDefinition): GatherPorts {
+  return {
+    self: ctx.self,
+    now: ctx.now,
+    shards: state.shards.length,
+    sortable,
+    ask(shard, caller, question) {
+      const proxy = state.shards[shard];
+      if (proxy !== undefined) admitMail(proxy, question, ctx, caller);
+    },
+    relay: (caller, question) => beginRelay(state, caller, question, ctx),
+    answer: (caller, answer) => passTo(ctx, caller, answer),
+  };
+}
+
+function forgetGathers({ gathers }: ProxyState, ctx: ProxyContext): void {
+  forgetAbandoned(gathers, ctx.now);
+  if (gathers.open.size > 0) ctx.setTimer("forget", gatherLimits.forgetMs);
+}
+
+function beginRelay(
+  state: ProxyState,
+  caller: AgentId,
+  question: AnyMessage,
+  ctx: ProxyContext,
+): void {
+  const relay: Relay = { shard: 0, shards: state.shards.length };
+  relayInspection(state, caller, { ...question, [relayField]: relay } as AnyMessage, ctx);
 }
 
 /**
@@ -327,8 +392,10 @@ function relayInspection(
   ctx: ProxyContext,
 ): void {
   const { shard, shards } = question[relayField] as Relay;
-  const proxy = state[shard];
-  if (proxy !== undefined && shards === state.length) admitMail(proxy, question, ctx, caller);
+  const proxy = state.shards[shard];
+  if (proxy !== undefined && shards === state.shards.length) {
+    admitMail(proxy, question, ctx, caller);
+  }
 }
 
 function onActing(state: ProxyState, { term }: { term: number }, ctx: ProxyContext): void {
@@ -359,22 +426,33 @@ function onReturned(
   if (proxy !== undefined && !isOvertaken(proxy, mail, term)) holdMail(proxy, mail, ctx);
 }
 
-function onHanded(state: ProxyState, hand: Hand, ctx: ProxyContext): void {
+function onHanded(state: ProxyState, hand: Hand, ctx: ProxyContext, inner: AgentDefinition): void {
   const { term, more = [] } = hand;
   const proxy = proxyTo(state, ctx);
   if (proxy !== undefined) learnExecutor(proxy, term, ctx);
   else if (!ctx.attrs.leaving?.includes(ctx.from)) return;
+  const { shards, gathers } = state;
   for (const { to, message } of [hand, ...more]) {
     const relayed = message.type === resultType ? message[relayField] : undefined;
-    if (relayed === undefined) {
+    if (proxy === undefined) {
       // An executor that the agent is leaving has no `proxy`. Its messages count as term 0, before
       // any term of the new executors.
-      if (
-        proxy ? admitInOrder(proxy, to, term) : state.every((each) => admitInOrder(each, to, 0))
-      ) {
+      if (relayed === undefined && shards.every((each) => admitInOrder(each, to, 0))) {
         passTo(ctx, to, message);
       }
-    } else if (proxy !== undefined) relayInspection(state, to, relayed as AnyMessage, ctx);
+    } else if (relayed !== undefined) {
+      const asker = partAddressOf(relayed)?.proxy;
+      if (asker === undefined) relayInspection(state, to, relayed as AnyMessage, ctx);
+      else if (asker === ctx.self) takePart(gathers, to, message, portsOf(state, ctx, inner));
+      else if (isProxyBeside(asker, ctx)) {
+        // An executor answers a client through the proxy that the client has used last.
+        passTo(ctx, asker as AgentId, { type: "ovid.gathered", to, message });
+      }
+    } else if (admitInOrder(proxy, to, term)) {
+      const isIntercepted = gathers.open.size > 0 &&
+        interceptAnswer(gathers, to, shards.indexOf(proxy), message, portsOf(state, ctx, inner));
+      if (!isIntercepted) passTo(ctx, to, message);
+    }
   }
 }
 
@@ -383,7 +461,7 @@ function onHanded(state: ProxyState, hand: Hand, ctx: ProxyContext): void {
  * another executor to take over.
  */
 function askWhoActs(state: ProxyState, ctx: ProxyContext): void {
-  for (const [shard, proxy] of state.entries()) {
+  for (const [shard, proxy] of state.shards.entries()) {
     if (proxy.held.length === 0) continue;
     ctx.setTimer("ask", askMs(ctx));
     const executors = ctx.attrs.actors[shard] ?? [];
@@ -416,7 +494,7 @@ function proxyTo(
   state: ProxyState,
   { attrs: { actors: executors }, from }: ProxyContext,
 ): ShardProxy | undefined {
-  return state[executors.findIndex((shard) => shard.includes(from))];
+  return state.shards[executors.findIndex((shard) => shard.includes(from))];
 }
 
 /**

@@ -41,7 +41,12 @@ export function proxiesOf(
   });
 }
 
-/** The state of a proxy is a list of these, one for each shard. */
+/** What a box reads of a proxy's state. */
+export interface KnownShards {
+  readonly shards: readonly KnownExecutor[];
+}
+
+/** What a proxy knows of one shard. */
 export interface KnownExecutor {
   /** The executor that runs the agent, as far as the proxy knows. */
   executor: AgentId | undefined;
@@ -66,5 +71,5 @@ export function whereaboutsOf(
 ): Whereabouts {
   const boxOf = ({ executor }: KnownExecutor) =>
     (executor && grid.agents.get(executor)?.box) ?? null;
-  return { boxes: (state as KnownExecutor[]).map(boxOf), ...typeof by === "string" && { by } };
+  return { boxes: (state as KnownShards).shards.map(boxOf), ...typeof by === "string" && { by } };
 }

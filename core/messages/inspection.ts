@@ -1,7 +1,8 @@
 // The questions that a host answers for any agent: lists of entities, one entity, and an operator's actions on pending
 // work. They have tags, as requests and queries do (../contract/tags.ts), and each is answered by `ovid.result` or by a failure.
 //
-// A caller need not know of shards. The proxy passes a question from one shard to the next, with what was found so far.
+// A caller need not know of shards. The proxy asks them all at once for their parts of a list or a count. An action is
+// relayed: it passes from one shard to the next, with what was found so far. A proxy of 0.4.0 or earlier relays every question.
 
 import type { ThrowSite } from "../contract/activity.ts";
 import type { AnyMessage } from "../contract/agent.ts";
@@ -178,8 +179,16 @@ export type FailedEntity = {
 /** With `ask`, an item has one of these. */
 export type Asked = { readonly answer?: Json; readonly error?: Omit<FailedEntity, "key"> };
 
-/** The first place that a count has not covered. It takes the shards one after another. */
-export type CountPlace = { readonly shard: number; readonly shards: number; readonly from: string };
+/** The first place that a count has not covered. A relay takes the shards one after another. */
+export type CountPlace = {
+  readonly shard: number;
+  readonly shards: number;
+  readonly from: string;
+  /** If the shards count at once: the place of each, or null at its end. `shards` is then 0, so a relay restarts the count. */
+  readonly places?: readonly (string | null)[];
+  /** With `places`: how many shards the next step asks. */
+  readonly window?: number;
+};
 
 export type EntitySummary = Asked & {
   readonly key: string;
@@ -292,7 +301,20 @@ export type Relay = {
   readonly shards: number;
   readonly found?: Json;
   readonly verdicts?: readonly FilterVerdict[] | undefined;
+  /** Set if a proxy wants only this shard's part of the result. */
+  readonly part?: PartAddress;
 };
+
+/** Which proxy waits for a part, from which of how many shards, and in which round of its question. */
+export type PartAddress = {
+  readonly proxy: string;
+  readonly shard: number;
+  readonly shards: number;
+  readonly round: string;
+};
+
+/** The `shards` of a relay that asks for a part. No agent has so many, so no shard is the last, and no proxy passes it on. */
+export const partShards = 2 ** 30;
 
 /** What is wrong with one value of a filter; true if a shard has found it right, and null if none can tell. */
 export type FilterVerdict = string | true | null;
@@ -328,7 +350,9 @@ export function validateInspection(message: AnyMessage): Invalid | undefined {
 }
 
 function isCountPlace(place: unknown): boolean {
-  const { shard, shards, from } = fieldsOf(place);
-  return Number.isInteger(shard) && Number.isInteger(shards) && typeof from === "string" &&
-    from.isWellFormed();
+  const { shard, shards, from, places = [from], window = 1 } = fieldsOf(place);
+  const isPlace = (each: unknown) => typeof each === "string" && each.isWellFormed();
+  return [shard, shards, window].every(Number.isInteger) && Number(window) >= 1 && isPlace(from) &&
+    Array.isArray(places) && places.some(isPlace) &&
+    places.every((each) => each === null || isPlace(each));
 }

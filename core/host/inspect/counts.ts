@@ -1,5 +1,5 @@
-// Counts entities, in total or grouped by one field. Shards are visited in order, each step does a
-// bounded amount of work, and the caller adds up the results of the steps.
+// Counts entities, in total or grouped by one field. Each step does a bounded amount of work,
+// and the caller adds up the results of the steps.
 
 import { type IndexValue, valuesOf } from "../../contract/index_fields.ts";
 import { jsonLength, lengths } from "../../data/lengths.ts";

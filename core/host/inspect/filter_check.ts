@@ -2,7 +2,7 @@
 // a numeric field.
 //
 // An index declares no types, so they are inferred from a field's values. One shard may have values
-// that the others lack, so each passes its verdicts to the next. Programs rely on getting empty
+// that the others lack, so the verdicts of all are merged. Programs rely on getting empty
 // lists, so a doubtful value is allowed.
 
 import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";

@@ -2,7 +2,6 @@
 // An action is deduplicated like any other request, so it takes effect once.
 
 import type { AnyMessage } from "../../contract/agent.ts";
-import { lengths } from "../../data/lengths.ts";
 import { formatCursor } from "../../messages/cursor.ts";
 import {
   type ActivityHold,
@@ -24,7 +23,7 @@ import { recentIndexOf } from "../index/recent_index.ts";
 import { actOnActivity, actOnWork } from "./actions.ts";
 import { countEntities } from "./counts.ts";
 import { judgeFilter, refuseFieldsAsOptions } from "./filter_check.ts";
-import { listEntities } from "./lists.ts";
+import { listEntities, listResultOf } from "./lists.ts";
 import { type Found, mergeFound, pageOf } from "./pages.ts";
 import { Refusal } from "./refusal.ts";
 import { listFailing, viewOfEntity, viewOfValue } from "./views.ts";
@@ -149,11 +148,12 @@ function failingResult(step: Step, question: Question<"ovid.failing">, relay?: R
 function countResult(step: Step, question: Question<"ovid.count">, relay?: Relay): object {
   if (!catchUp(step)) {
     const { resume = { shard: 0, shards: relay?.shards ?? 1, from: "" } } = question;
-    return { count: 0, counts: [], resume };
+    const nothing = { count: 0, counts: [], resume };
+    return relay?.part ? forward(question, relay, nothing) : nothing;
   }
   const { problems, ...counted } = countEntities(step, question, relay);
   relay = checkFilter(step, question, counted.count, relay);
-  if (!isLast(relay) && counted.resume === undefined) {
+  if (relay?.part || (!isLast(relay) && counted.resume === undefined)) {
     return forward(question, relay, { ...counted, problems });
   }
   if (problems?.[0] !== undefined) throw new Refusal(problems[0]);
@@ -173,18 +173,7 @@ function listResult(
   if (question.unknownOptions) refuseFieldsAsOptions(step, question.unknownOptions);
   relay = checkFilter(step, question, found.items.length, relay);
   if (!isLast(relay)) return forward(question, relay, found);
-  const packed = question.mayPack ? `[${texts.join()}]` : undefined;
-  // Packed items travel as one JSON string, in which escaping can double their length.
-  const isPacked = packed !== undefined && packed.length < lengths.part / 2;
-  const lost =
-    found.unplaced?.filter(({ key }) => !found.items.some(([, item]) => item.key === key)) ?? [];
-  const page = {
-    ...pageOf(found, question.orderBy),
-    ...isPacked && { items: [], packed },
-    ...lost.length > 0 && { lost },
-  };
-  if (question.type !== "ovid.entities" || !question.withSortable) return page;
-  return { ...page, sortable: [...step.instance.definition.sortable ?? []] };
+  return listResultOf({ found, texts }, question, step.instance.definition.sortable);
 }
 
 /**

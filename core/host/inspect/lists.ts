@@ -1,15 +1,28 @@
 // Lists the entities of an agent or a shard.
 
-import { isWithinBytes, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
+import { isWithinBytes, lengths, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
 import { parseCursor } from "../../messages/cursor.ts";
-import { type EntitySummary, type Inspections, pageLimits } from "../../messages/inspection.ts";
+import {
+  type EntitySummary,
+  type Inspections,
+  pageLimits,
+  type Results,
+} from "../../messages/inspection.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { Step } from "../step.ts";
 import { askerOf } from "./ask.ts";
 import { conditionsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { orderOf } from "./order.ts";
-import { findItems, type Found, type Merged, mergeFound, placeLength, type Scan } from "./pages.ts";
+import {
+  findItems,
+  type Found,
+  type Merged,
+  mergeFound,
+  pageOf,
+  placeLength,
+  type Scan,
+} from "./pages.ts";
 import { planScan, rangeOrdersOf, type Search, seekInNarrowRange } from "./plan.ts";
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
@@ -69,6 +82,30 @@ export function listEntities(
   const fields = [...conditions, ...order ? [order] : []].map(({ field }) => field);
   const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
   return { found: unplaced.length === 0 ? found : { ...found, unplaced }, texts };
+}
+
+/**
+ * The result for a page that has the entities of all shards.
+ *
+ * @throws {Refusal} if all shards have found the same problem.
+ */
+export function listResultOf(
+  { found, texts }: Merged<EntitySummary>,
+  question: Inspections["ovid.entities"] & { readonly type: string },
+  sortable: readonly string[] = [],
+): Results["ovid.entities"] {
+  const packed = question.mayPack ? `[${texts.join()}]` : undefined;
+  // Packed items travel as one JSON string, in which escaping can double their length.
+  const isPacked = packed !== undefined && packed.length < lengths.part / 2;
+  const lost =
+    found.unplaced?.filter(({ key }) => !found.items.some(([, item]) => item.key === key)) ?? [];
+  const page = {
+    ...pageOf(found, question.orderBy),
+    ...isPacked && { items: [], packed },
+    ...lost.length > 0 && { lost },
+  };
+  if (question.type !== "ovid.entities" || !question.withSortable) return page;
+  return { ...page, sortable: [...sortable] };
 }
 
 function findEntities(search: Search, question: Question): Found<string> {

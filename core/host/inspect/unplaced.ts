@@ -28,9 +28,13 @@ export function findUnplaced(
   earlier: readonly FailedEntity[] = [],
 ): FailedEntity[] {
   if (fields.length === 0) return [];
+  return firstUnplaced([...earlier, ...lostEntitiesOf(step), ...unindexedIn(index, fields)]);
+}
+
+/** As many of these entities as a page reports. */
+export function firstUnplaced(all: readonly FailedEntity[]): FailedEntity[] {
   let length = 0;
-  return [...earlier, ...lostEntitiesOf(step), ...unindexedIn(index, fields)]
-    .filter(({ key }, at) => at < most.named && (length += key.length) <= most.keysLength);
+  return all.filter(({ key }, at) => at < most.named && (length += key.length) <= most.keysLength);
 }
 
 function unindexedIn(index: IndexReader, fields: readonly string[]): FailedEntity[] {

@@ -62,7 +62,7 @@ export const onHost = (
 export const inGrids = (...places: object[]): Place => (definition, random) =>
   new SimulatedPlacement(places, definition, random);
 
-class SimulatedPlacement implements Placement {
+export class SimulatedPlacement implements Placement {
   readonly #places: readonly object[];
   readonly #random: Random;
   readonly #world: World;
@@ -101,6 +101,23 @@ class SimulatedPlacement implements Placement {
     for (const { fault: { error } } of this.#world.failures.splice(0)) {
       if (!String(error).includes("a bug in a")) throw error;
     }
+    return answers;
+  }
+
+  /** Asks a question again and again while `act` runs the world, and returns all answers. */
+  askDuring(question: AnyMessage, act: () => void): AnyMessage[] {
+    const answers: AnyMessage[] = [];
+    let [isActing, isOver] = [true, false];
+    const ask = () =>
+      this.#world.operator.ask("items", question, (answer) => {
+        answers.push(answer);
+        if (isActing) ask();
+        else isOver = true;
+      });
+    ask();
+    act();
+    isActing = false;
+    this.#world.runUntil(() => isOver, { what: `the answer to ${question.type}` });
     return answers;
   }
 

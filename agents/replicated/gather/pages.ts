@@ -1,0 +1,118 @@
+// Merges the shards' parts of one page. A list of entities takes two rounds. The first finds the
+// places (sort positions) of the page. The second fetches the entities at those places, so that no
+// query runs for an entity behind the page.
+
+import { jsonLength, lengths } from "../../../core/data/lengths.ts";
+import { listResultOf } from "../../../core/host/inspect/lists.ts";
+import { type Found, mergeFound, pageOf } from "../../../core/host/inspect/pages.ts";
+import { firstUnplaced } from "../../../core/host/inspect/unplaced.ts";
+import { mergeHolds } from "../../../core/host/work/activity_holds.ts";
+import {
+  type ActivityHold,
+  type EntitySummary,
+  type FailedEntity,
+  type Inspections,
+  pageLimits,
+} from "../../../core/messages/inspection.ts";
+import { type Doubts, type Part, type PartQuestion, refuseMistakes } from "./parts.ts";
+
+export type PageQuestion = Inspections["ovid.entities"] & { readonly type: string };
+
+/** What a shard reports beside its items. */
+interface Remarks extends Doubts {
+  readonly unplaced: readonly FailedEntity[];
+  readonly holds: readonly ActivityHold[];
+}
+
+export interface PageMerge {
+  readonly kind: "page";
+  round: "places" | "items";
+  readonly limit: number;
+  /** The page so far. In the round of places, each item is the number of its shard. */
+  found: Found<unknown>;
+  /** In the second round: how many of the page's places each shard has. */
+  shares?: Map<number, number>;
+  /** Those of the first round, by shard. */
+  readonly remarks: (Remarks | null)[];
+  /** All items that were fetched, also those for which the page had no room. */
+  readonly fetched: { count: number; length: number };
+}
+
+/** @param window The most items to fetch, if the step before has found them large. */
+export function beginPage(question: PageQuestion, shards: number, window = Infinity): PageMerge {
+  return {
+    kind: "page",
+    round: question.type === "ovid.failing" || question.onlyKeys ? "items" : "places",
+    limit: Math.min(question.limit ?? pageLimits.usual, window),
+    found: { items: [] },
+    remarks: Array(shards).fill(null),
+    fetched: { count: 0, length: 0 },
+  };
+}
+
+export function pageQuestionFor(merge: PageMerge, shard: number): PartQuestion {
+  const { round, limit, shares, found: { rest } } = merge;
+  if (round === "places") return { fields: { limit, onlyKeys: true } };
+  // With no spare item, a shard would end the page at its own last one.
+  const fields = { limit: Math.min(limit, (shares?.get(shard) ?? limit) + 1) };
+  return { fields, ...rest !== undefined && { found: { items: [], rest } } };
+}
+
+export function addPagePart(merge: PageMerge, shard: number, part: Part): void {
+  const { items, rest, problems, unplaced = [], holds = [] } = part.found as unknown as
+    & Found<unknown>
+    & Partial<Remarks>;
+  merge.remarks[shard] ??= { problems, verdicts: part.verdicts, unplaced, holds };
+  const isPlaces = merge.round === "places";
+  if (!isPlaces) {
+    merge.fetched.count += items.length;
+    merge.fetched.length += jsonLength(items);
+  }
+  const own = { items, rest };
+  merge.found = mergeFound(merge.found, own, merge, (item) => isPlaces ? shard : item).found;
+}
+
+/**
+ * Ends a round, and returns the shards to ask in the next; none if the page is complete.
+ *
+ * @throws {Refusal} if the question has a mistake.
+ */
+export function endPageRound(merge: PageMerge): number[] {
+  refuseMistakes(merge.remarks.filter((each) => each !== null));
+  if (merge.round === "items") return [];
+  const { items, rest } = merge.found;
+  const byShard = Map.groupBy(items, ([, shard]) => Number(shard));
+  merge.shares = new Map(Array.from(byShard, ([shard, { length }]) => [shard, length]));
+  merge.round = "items";
+  merge.found = { items: [], rest };
+  return [...byShard.keys()];
+}
+
+export function pageResultOf(
+  merge: PageMerge,
+  question: PageQuestion,
+  sortable: readonly string[] | undefined,
+): { readonly next?: string } {
+  const remarks = merge.remarks.filter((each) => each !== null);
+  if (question.type === "ovid.failing") {
+    const holds = mergeHolds(remarks.flatMap(({ holds }) => holds));
+    return { ...pageOf(merge.found), ...holds.length > 0 && { holds } };
+  }
+  const unplaced = firstUnplaced(remarks.flatMap(({ unplaced }) => unplaced));
+  const found = { ...merge.found as Found<EntitySummary>, unplaced };
+  const texts = question.mayPack ? found.items.map(([, item]) => JSON.stringify(item)) : [];
+  return listResultOf({ found, texts }, question, sortable);
+}
+
+/**
+ * How many items the caller's next step should fetch; undefined if this step has filled its page.
+ * Without that limit, each step would fetch all the large items that are missing, and keep few.
+ */
+export function windowAfter(merge: PageMerge, question: PageQuestion): number | undefined {
+  const { found, limit, fetched: { count, length } } = merge;
+  if (count === 0 || found.items.length === (question.limit ?? pageLimits.usual)) return undefined;
+  const fitting = Math.floor(count * lengths.part / length);
+  // A page that was cut for its length has items that are too large for a greater window.
+  const kept = found.items.length < count ? found.items.length : limit;
+  return Math.max(1, Math.min(fitting, 2 * kept));
+}
