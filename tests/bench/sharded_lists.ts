@@ -48,14 +48,18 @@ export default defineAgent({
   },
 });`;
 
-/** Times calls one after another. A fifth as many before them warm up the code. */
+/** Calls are slow in the first seconds of boxes with many shards, and are not timed for this long. */
+const warmUpMs = 5000;
+
+/** Times calls one after another. */
 async function timesOf(call: () => Promise<number>, expected: number): Promise<string> {
   const times: number[] = [];
-  for (let at = -Math.ceil(calls / 5); at < calls; at++) {
+  const warmAt = performance.now() + warmUpMs;
+  while (times.length < calls) {
     const startedAt = performance.now();
     const found = await call();
     if (found !== expected) throw new Error(`Found ${found} entities, expected ${expected}`);
-    if (at >= 0) times.push(performance.now() - startedAt);
+    if (startedAt >= warmAt) times.push(performance.now() - startedAt);
   }
   return `${median(times).toFixed(1)} ms (p90 ${quantile(times, 0.9).toFixed(1)})`;
 }
