@@ -161,7 +161,6 @@ export class Box {
       lineage: this.#lineage,
       links: this.#links,
       time: this.#time,
-      storeBytes: () => this.#space.storeBytes,
       clients: () => this.#clients,
       post: () => this.#post,
       dropped,
@@ -176,6 +175,7 @@ export class Box {
       ...this.#time.hostOptions,
       room: () => this.#space.level,
       confirmsStarts: true,
+      peers: this.#peers,
       spans: options.telemetry?.spans,
       storage: journal.stores && { stores: journal.stores },
     });
@@ -281,7 +281,6 @@ export class Box {
       dropLost: this.#options.dropLost,
       nameOption: this.#options.nameOption,
       send: (outgoing) => this.#post.send(outgoing),
-      graceMs: (agent) => this.#peers.graceMs(this.#post.boxOf(agent)),
       warnOfBulk: () => this.#mesh.warnOfBulk(),
       isCongested: (receiver) => this.#post.isCongested(receiver),
       output: ({ agent, output }) => {

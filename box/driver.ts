@@ -55,8 +55,7 @@ export interface DriverOptions
   readonly stepped?: ((begunAt: number, endedAt: number) => void) | undefined;
   /** Called with the duration of each sync of the journal. */
   readonly synced?: (ms: number) => void;
-  /** See `Backpressure` for both. */
-  readonly graceMs?: Backpressure["graceMs"];
+  /** See `Backpressure.warnOfBulk`. */
   readonly warnOfBulk?: Backpressure["warnOfBulk"];
   /** See `Backpressure.isCongested`; default: no link is. */
   readonly isCongested?: (receiver: AgentId) => boolean;
@@ -154,7 +153,6 @@ export class Driver {
     host.limitBy(
       this.#budget = new Budget(budgetClock, {
         isDiskBehind: (writers) => this.isDiskBehind(writers),
-        graceMs: options.graceMs,
         warnOfBulk: options.warnOfBulk,
         isCongested: (receiver) => this.#recheckIf(options.isCongested?.(receiver) ?? false),
       }),

@@ -19,7 +19,6 @@ import { type TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
 import { FaultyTransport } from "../tests/rigs/faulty_transport.ts";
 import { AgentClient, type AgentClientOptions } from "./agent_client.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
-import { bulkGrace } from "../core/messages/bulk.ts";
 import { wrapAccepted } from "../transport/opening.ts";
 import type { Transport } from "../transport/transport.ts";
 import { errorOfFailure } from "./question.ts";
@@ -274,19 +273,21 @@ virtualTimeTest("AgentClient sends a large value only when its box has room", as
 });
 
 virtualTimeTest(
-  "a group keeps a leader that is silent for 3 s after a large value",
+  "a group gives a silent leader a second, before and after a large value",
   async (clock) => {
     await using grid = await start(clock, 3);
     const views = () => JSON.stringify(grid.boxes.map((box) => box.status())).match(/"view":\d+/g);
-    const viewsAfterSilence = async () => {
-      grid.silence.until = clock.sleep(3000);
+    const viewsAfterSilence = async (ms) => {
+      grid.silence.until = clock.sleep(ms);
       await clock.sleep(6000);
       return views();
     };
-    await grid.connect().ask({ type: "find", id: "x".repeat(1_100_000) });
+    const client = grid.connect();
+    await client.ask({ type: "get" });
     const before = views();
-    assertEquals(await viewsAfterSilence(), before);
-    await clock.sleep(2 * bulkGrace.forMs);
-    assertNotEquals(await viewsAfterSilence(), before, "without large values it is replaced");
+    assertEquals(await viewsAfterSilence(800), before);
+    await client.ask({ type: "find", id: "x".repeat(1_100_000) });
+    assertEquals(await viewsAfterSilence(800), before);
+    assertNotEquals(await viewsAfterSilence(1500), before);
   },
 );

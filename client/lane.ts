@@ -13,6 +13,7 @@
 //
 // Before a lane moves, new questions wait until the earlier ones are answered or repeated, so that none overtakes.
 
+import { openLinkMs } from "../core/grid/timing.ts";
 import { bulkDelayMs, largeValueLength, requestDelayMs } from "../core/messages/bulk.ts";
 import { type Backoff, backoffMs } from "../core/messages/retry.ts";
 import { enterWindow, leaveWindow, newWindow, windowLimits } from "../core/messages/send_window.ts";
@@ -31,12 +32,6 @@ const distrustMs = 2000;
 
 /** How much longer a box may be silent if it has queued questions. Repeating them all would double its load. */
 const busyMs = 750;
-
-/**
- * How much longer a box may be silent while it works on large values, behind which any question may
- * be queued.
- */
-const bulkBusyMs = 3000;
 
 /** What a lane needs to know of a question. */
 export interface Asked {
@@ -218,7 +213,8 @@ export class Lane<Q extends Asked> {
     const silentAt =
       Math.max(this.#heardAt, this.#probing?.at ?? -Infinity, this.#queuedAt + busyMs) + retryMs +
       bulkMs;
-    const graceMs = this.#probing === undefined && this.#links.isBusy?.(place) ? bulkBusyMs : 0;
+    // Any question may be queued behind the large values of others.
+    const graceMs = this.#probing === undefined && this.#links.isBusy?.(place) ? openLinkMs : 0;
     const probesAt = Math.max(silentAt, this.#begunAt) + graceMs;
     if (now >= probesAt && late.length > 0) this.#probe(awaited, place, now);
     else {

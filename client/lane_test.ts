@@ -228,7 +228,7 @@ Deno.test("a lane waits longer for a box that works on large values, but not for
   const { ask, advance, sent, queue } = setUp();
   queue.isBusy = true;
   ask();
-  advance(2999);
+  advance(999);
   assertEquals(sent(), ["1>0"]);
   advance(1);
   assertEquals(sent(), ["1>1"]);

@@ -15,7 +15,7 @@ export const replicasAttr = z.array(agentIdAttr).min(1).max(replicasMax).refine(
 
 export const viewChangeMsAttr = z.int().min(1).max(600_000).default(replicaTimes.viewChangeMs)
   .describe(
-    "How long to wait for a silent leader before replacing it; up to half as much is added at random",
+    "How long to wait for a silent leader before replacing it; up to half as much is added at random. Unless it is set, a leader on an open link gets a second",
   );
 
 /** The schema of a replica's attrs, for the given machines. */

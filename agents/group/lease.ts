@@ -13,9 +13,8 @@
 
 import type { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
+import { assert } from "../../core/error.ts";
 import { replicaTimes } from "../../core/grid/timing.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
-import { noteBusyLeader, noteDelay } from "./delay.ts";
 import type { leaseClock, leaseRecord } from "./protocol.ts";
 import { quorumOf, type Step } from "./step.ts";
 
@@ -24,8 +23,8 @@ const million = 1_000_000;
 /** The fields that are piggybacked on a leader's message. The answer echoes `lease`. */
 interface Stamp {
   readonly lease?: Readonly<z.infer<typeof leaseClock>> | undefined;
-  /** Set by a leader whose box is overloaded, so that followers raise their election timeout. */
-  readonly busy?: boolean | undefined;
+  /** Set by a leader that asks to be replaced. */
+  readonly slowDisk?: boolean | undefined;
 }
 
 /** What the leader adds to its messages so that their answers renew its lease. */
@@ -34,9 +33,7 @@ export function leaseStamp(step: Step): Stamp {
   const stamp = ctx.attrs.leaseMs > 0
     ? { lease: { start: starts, sentAt: ctx.now, sentAtWall: ctx.wallNow } }
     : {};
-  if (!internalsOf(ctx).budget?.isSaturated(ctx.now)) return stamp;
-  noteBusyLeader(step);
-  return { ...stamp, busy: true };
+  return step.state.asksForRelief ? { ...stamp, slowDisk: true } : stamp;
 }
 
 /**
@@ -54,15 +51,17 @@ type RecordingStep = Step & { readonly ctx: { append(record: z.infer<typeof leas
  * Promises the leader to support no other leader for `leaseMs`, if its message asks for a lease.
  * Returns the fields to add to the answer.
  */
-export function promise(step: RecordingStep, { lease, busy }: Stamp): Stamp {
-  if (busy) noteBusyLeader(step);
+export function promise(step: RecordingStep, { lease, slowDisk }: Stamp): Stamp {
   const { state, ctx, ctx: { attrs: { leaseMs } } } = step;
+  state.slowLeader = slowDisk ? ctx.from : undefined;
   const { promiseMs = usualMs(step) } = state.durable;
   // Store a longer duration at once, but a shorter one only when it covers all unexpired promises.
   if (leaseMs > promiseMs || (leaseMs < promiseMs && state.promisedUntil <= ctx.now + leaseMs)) {
     ctx.append({ kind: "lease", ms: leaseMs });
   }
   if (lease === undefined || leaseMs === 0) return {};
+  const coveredMs = state.durable.promiseMs ?? usualMs(step);
+  assert(leaseMs <= coveredMs, "a restart would renew this promise for its whole duration");
   state.promisedUntil = Math.max(state.promisedUntil, ctx.now + leaseMs);
   return { lease: leaseMs === usualMs(step) ? lease : { ...lease, forMs: leaseMs } };
 }
@@ -97,9 +96,9 @@ export function takeGrant(step: Step, { lease }: Stamp): void {
   const { state, ctx } = step;
   // Ignore a timestamp from before this leader restarted: it came from another monotonic clock.
   if (lease === undefined || lease.start !== state.durable.starts) return;
-  noteDelay(step, ctx.now - lease.sentAt);
   const { sentAt, sentAtWall = Infinity, forMs = usualMs(step) } = lease;
   const ms = countedMs(forMs, ctx.attrs.clockDriftPpm);
+  assert(ms <= forMs, "a leader counts on no more than a member has promised");
   // Keep the grant that expires later by the monotonic clock, with its own wall-clock expiry.
   // Keeping a higher `wallUntil` from before the clock was set back would hide a system suspend.
   if ((state.grants.get(ctx.from)?.until ?? -Infinity) > sentAt + ms) return;

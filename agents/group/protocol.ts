@@ -166,11 +166,6 @@ export type CallOutcome = z.infer<typeof callOutcomeSchema>;
 export const stamp = { epoch: count, view: count };
 
 /**
- * A flag in a pre-vote and its answer: the sender has restarted and has heard from no leader since.
- */
-export const cold = { cold: z.boolean().optional() };
-
-/**
  * The fields that only an idle leader adds to a heartbeat. `quiet` means that the member need not
  * answer. `restMs` announces a longer interval between heartbeats: see leader/heartbeat.ts.
  */
@@ -193,9 +188,10 @@ export const leaseClock = z.object({
 
 /**
  * Fields of a leader's messages. `lease` is the send time, which a member echoes to renew the
- * leader's lease; it is absent if leases are off. `busy` means that the leader's box is saturated.
+ * leader's lease; it is absent if leases are off. `slowDisk` asks for the leader's replacement: see
+ * leader/slow_disk.ts.
  */
-export const lease = { lease: leaseClock.optional(), busy: z.boolean().optional() };
+export const lease = { lease: leaseClock.optional(), slowDisk: z.boolean().optional() };
 
 /** One part of an encoded checkpoint, as sent in a state transfer. */
 export const checkpointPartSchema = z.object({

@@ -6,7 +6,7 @@
 // 2. The protocol proposes a batch, and a quorum accepts it.
 // 3. execute.ts executes each command once, replies, and makes a checkpoint from time to time.
 //
-// leader/election_timeout.ts detects a failed leader, lease.ts lets a leader answer reads locally,
+// failure_detector.ts says when a leader has failed, lease.ts lets a leader answer reads locally,
 // and transfer.ts brings lagging replicas up to date. leader/versions.ts handles rolling upgrades,
 // and leader/audit.ts detects replicas whose states have diverged. The files store_*.ts are for
 // replicas that keep an agent's entities or ledger in a store.
@@ -21,7 +21,7 @@ import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { advanceAudit, auditStatus } from "./leader/audit.ts";
 import { checkGroupSpace, shortageOf } from "./leader/full_disk.ts";
-import { isSlow, noteEntries } from "./delay.ts";
+import { isLeaderLate } from "./failure_detector.ts";
 import { onDrained } from "./drain.ts";
 import { checkpointIfDue, copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader/leader_transfer.ts";
@@ -269,7 +269,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
  * has probably timed out too early, and an election would slow the group further.
  */
 function mayLead(step: Step): boolean {
-  return isFitToLead(step) && !isSlow(step) && !hasSlowDisk(step) && !isBackingOff(step) &&
+  return isFitToLead(step) && !isLeaderLate(step) && !hasSlowDisk(step) && !isBackingOff(step) &&
     shortageOf(step) === 0;
 }
 
@@ -280,7 +280,6 @@ function mayLead(step: Step): boolean {
  */
 export function unlessOverloaded<T extends Step, M>(handler: (step: T, message: M) => void) {
   return (step: T, message: M): void => {
-    noteEntries(step, message);
     const isDiskBehind = internalsOf(step.ctx).budget?.backpressure.isDiskBehind("replicas");
     if (!isDiskBehind && !step.store?.data.isOverloaded) handler(step, message);
   };

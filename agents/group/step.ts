@@ -155,32 +155,23 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
    * that announces a longer heartbeat interval can move this into the future.
    */
   heardAt: number;
-  /** The randomized election timeout, without the allowance for recent delays (delay.ts). */
+  /** The randomized election timeout, for a leader whose link has closed. */
   patienceMs: number;
   /** The `viewChangeMs` from which `patienceMs` was drawn. */
   patienceBaseMs?: number;
   /** When the election timer, which is named `patience`, is due. */
   patienceEndsAt: number;
+  /** The longest recent pause between two heartbeats, and when it ended: see failure_detector.ts. */
+  pause: { readonly ms: number; readonly at: number };
+  /** When a heartbeat last came more than `viewChangeMs` late. */
+  lateBeatAt?: number;
   /**
-   * The end of the last extension of the election timeout, which gave a stalled box time to read
-   * its sockets. It prevents two extensions in a row.
-   */
-  extendedUntil?: number;
-  /**
-   * The longest recent delay, and when it ended. It lengthens the election timeout: see delay.ts.
-   */
-  delay: { readonly ms: number; readonly at: number };
-  /**
-   * When each other replica was last heard from as a leader, and in which view. delay.ts measures
-   * the gaps between heartbeats with this.
+   * When each other replica was last heard from as a leader, and in which view. The gaps between
+   * heartbeats are measured with this.
    */
   readonly beats: Map<AgentId, { readonly view: number; at: number }>;
-  /**
-   * The startup phase, which begins as `alone`. `cold`: this replica and another have both
-   * restarted without hearing a leader, so the whole group is probably starting. `over`: this
-   * replica has heard a leader or taken part in an election.
-   */
-  start: "alone" | "cold" | "over";
+  /** Whether this replica has heard a leader, or taken part in an election, since its start. */
+  knowsLeader: boolean;
   /**
    * Until when this replica starts no election, so that another candidate can try first. Undefined
    * if it has not yielded since the leader fell silent.
@@ -256,6 +247,13 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
    */
   diskBackOff?: { readonly ms: number; readonly until: number };
 
+  /** Only at a leader: whether it asks to be replaced because of its disk. */
+  asksForRelief?: boolean;
+  /** The leader whose latest message has asked for that. */
+  slowLeader?: AgentId | undefined;
+
+  /** Since when this replica has been looking for space, because its disk is too full for new data. */
+  fullSince?: number | undefined;
   /**
    * Only at a leader: each member's latest report of its free disk space, kept while the leader or
    * that member is short of space. See leader/full_disk.ts.
@@ -355,9 +353,9 @@ export function newGroupVolatile<A extends GroupApplication>(): GroupVolatile<A>
     heardAt: 0,
     patienceMs: 0,
     patienceEndsAt: 0,
-    delay: { ms: 0, at: 0 },
+    pause: { ms: 0, at: 0 },
     beats: new Map(),
-    start: "alone",
+    knowsLeader: false,
     yieldsUntil: undefined,
     preVotes: new Set(),
     heard: new Map(),

@@ -3,7 +3,6 @@
 
 import type { AgentId } from "../../core/id.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
-import { noteElection } from "../group/delay.ts";
 import { promise as promiseLease, promisedMs } from "../group/lease.ts";
 import { partLengthOf } from "../group/supply.ts";
 import { type Ballot, isSameBallot } from "./ballot.ts";
@@ -57,7 +56,7 @@ function promise(step: Step, ballot: Ballot): void {
     ctx.append(record);
   }
   state.promised = ballot;
-  noteElection(step);
+  state.knowsLeader = true;
 }
 
 /** The values accepted in slots later than `after`, as many as fit in one message. */

@@ -3,7 +3,6 @@
 
 import { reportStamp, takeAudit, takeReport } from "../group/leader/audit.ts";
 import { takeSpaceStamp } from "../group/leader/full_disk.ts";
-import { coldStamp, noteCold } from "../group/delay.ts";
 import {
   isAnswered,
   isElectionTimerNear,
@@ -124,25 +123,17 @@ function onScoutDelayed(step: Step, scout: Scout): void {
 }
 
 /** Another member misses the leader. */
-export function onPreVote(step: Step, message: Paxos<"preVote">): void {
-  noteCold(step, message);
+export function onPreVote(step: Step): void {
   const { state: { decided }, ctx } = step;
   const vote = preVoteOf(step);
   if (vote.granted && comesFirst(step, ctx.from)) yieldOnce(step);
-  ctx.reply({
-    type: "preVoted",
-    ...stampOf(step),
-    ...coldStamp(step),
-    ...vote,
-    decided,
-  });
+  ctx.reply({ type: "preVoted", ...stampOf(step), ...vote, decided });
 }
 
 /** Another member says whether it misses the leader too, and how many decisions it knows. */
 export function onPreVoted(step: Step, message: Paxos<"preVoted">): void {
   const { state, ctx } = step;
   const { ballot, granted, silentMs, decided } = message;
-  noteCold(step, message);
   hearBallot(step, ballot);
   if (state.leader !== undefined) return;
   if (granted) return takePreVote(step);

@@ -46,6 +46,7 @@ export function startScout(step: Step): void {
   };
   state.ballot = ballot;
   state.leader = newLeader(ballot, scout);
+  state.knowsLeader = true;
   ctx.note("paxos.scout", { epoch: configurationOf(step).epoch, round: ballot.round });
   resetElectionTimer(step);
   for (const acceptor of scout.acceptors) askForPromise(step, scout, acceptor);

@@ -6,7 +6,6 @@ import type { Done } from "../../core/contract/agent.ts";
 import { finish } from "../../core/data/capture.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { coldStamp } from "../group/delay.ts";
 import { drawElectionTimeout, resetElectionTimer } from "../group/leader/election_timeout.ts";
 import { renewForgottenPromises } from "../group/lease.ts";
 import {
@@ -122,8 +121,7 @@ const paxos: Consensus<Step> = {
     resign(step);
     resetElectionTimer(step);
   },
-  askForPreVotes: (step) =>
-    sendToOthers(step, { type: "preVote", ...stampOf(step), ...coldStamp(step) }),
+  askForPreVotes: (step) => sendToOthers(step, { type: "preVote", ...stampOf(step) }),
   startElection(step) {
     backOff(step);
     startScout(step);

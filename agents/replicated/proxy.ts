@@ -469,10 +469,12 @@ function askWhoActs(state: ProxyState, ctx: ProxyContext): void {
       ctx.sendTo(executor, { type: "ovid.who", door: ctx.self, term: proxy.term });
     }
     const awaited = proxy.executor === undefined ? executors : [proxy.executor];
-    const graces = awaited.map((each) =>
-      internalsOf(ctx).budget?.backpressure.graceMs?.(each) ?? 0
-    );
-    if (ctx.now >= proxy.moveAt + Math.min(...graces)) askToLead(proxy, executors, ctx);
+    // The group has its own wait for a box on an open link, and must get the first turn.
+    const { peers } = internalsOf(ctx);
+    const isPatient = ctx.attrs.electionTimeoutMs === undefined &&
+      !awaited.some((each) => peers.isClosed(each));
+    const extraMs = isPatient ? peers.openLinkMs : 0;
+    if (ctx.now >= proxy.moveAt + extraMs) askToLead(proxy, executors, ctx);
   }
 }
 

@@ -5,7 +5,6 @@ import type { CompactionPass } from "../../core/contract/compaction.ts";
 import { requestTypes } from "../group/protocol.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
-import { coldStamp } from "../group/delay.ts";
 import { drawElectionTimeout } from "../group/leader/election_timeout.ts";
 import {
   announceEpoch,
@@ -82,8 +81,7 @@ const vr: Consensus<Step> = {
     announceEpoch(step);
   },
   resign: (step) => startViewChange(step, step.state.view + 1),
-  askForPreVotes: (step) =>
-    sendToOthers(step, { type: "preVote", ...stampOf(step), ...coldStamp(step) }),
+  askForPreVotes: (step) => sendToOthers(step, { type: "preVote", ...stampOf(step) }),
   // This replica has just reached a quorum; the next in turn may not be able to.
   startElection: standForPrimary,
   enterEpoch,

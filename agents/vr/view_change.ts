@@ -4,7 +4,6 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
-import { coldStamp, noteCold, noteElection } from "../group/delay.ts";
 import { executeFrom } from "../group/execute.ts";
 import {
   hearThroughOther,
@@ -57,7 +56,7 @@ export function startViewChange(step: Step, view: number): void {
   voteFor(step, view);
   leaveView(step, "viewChange");
   state.attempts++;
-  noteElection(step);
+  state.knowsLeader = true;
   resetElectionTimer(step);
   ctx.setTimer("resend", ctx.attrs.resendMs);
   ctx.note("vr.view_change.started", { epoch: state.durable.epoch, view });
@@ -355,30 +354,20 @@ function acknowledgeView(step: Step): void {
 }
 
 /** Another replica misses the primary, and asks whether this one does too. */
-export function onPreVote(step: Step, message: Vr<"preVote">): void {
-  noteCold(step, message);
+export function onPreVote(step: Step): void {
   const { state: { status, commit, durable }, ctx } = step;
   const { granted: isMissed, silentMs } = preVoteOf(step);
   const granted = status !== "normal" || isMissed;
   const hasEarlierView = nextViewOf(step, ctx.from) < nextViewOf(step, ctx.self);
   if (granted && (comesFirst(step, ctx.from) ?? hasEarlierView)) yieldOnce(step);
   const op = opNumber(durable);
-  ctx.reply({
-    type: "preVoted",
-    ...stampOf(step),
-    ...coldStamp(step),
-    granted,
-    silentMs,
-    op,
-    commit,
-  });
+  ctx.reply({ type: "preVoted", ...stampOf(step), granted, silentMs, op, commit });
 }
 
 /** Another replica says whether it misses the primary too. */
 export function onPreVoted(step: Step, message: Vr<"preVoted">): void {
   const { state, ctx } = step;
   const { view, granted, silentMs, op, commit } = message;
-  noteCold(step, message);
   if (isActingPrimary(step)) return;
   if (granted) return takePreVote(step);
   // This replica has voted for a later view and cannot go back; the others will hear of its vote.

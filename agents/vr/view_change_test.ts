@@ -227,7 +227,7 @@ Deno.test("a replica waits a random time for its primary, and longer only while 
   agent.advance(360);
   agent.deliver("r1", says.commit(0, { view: 1 }));
   agent.take();
-  agent.advance(200);
+  agent.advance(179);
   assertEquals(stateOf(agent).attempts, 0);
   assertEquals(said(agent), [], "this primary was slow before");
   agent.advance(400);

@@ -1,9 +1,9 @@
 // The other boxes as one box sees them: its links to them, and which of them it considers alive.
 
 import { lineBytesMax } from "../../core/data/lengths.ts";
-import { storePauseMs } from "../../core/host/backpressure.ts";
-import type { BoxId } from "../../core/id.ts";
-import { bulkGrace } from "../../core/messages/bulk.ts";
+import { openLinkMs } from "../../core/grid/timing.ts";
+import type { PeerState } from "../../core/host/peer_state.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
 import { type Answer, Membership } from "../../core/messages/membership.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { Mesh } from "../../transport/mesh/mesh.ts";
@@ -29,18 +29,19 @@ export interface PeersOptions {
   readonly time: TimeOfDay;
   readonly clients: () => Clients;
   readonly post: () => Post;
-  /** The size of this box's stores. Replicas have equal stores, so it stands for theirs too. */
-  readonly storeBytes: () => number;
   /** Logs that something was dropped, which may happen often. */
   readonly dropped: (text: string) => void;
   /** Ends the box. */
   readonly failed: (error: unknown) => void;
 }
 
-export class Peers {
+export class Peers implements PeerState {
   readonly mesh: Mesh;
+  readonly openLinkMs = openLinkMs;
   readonly #parts: PeersOptions;
   readonly #membership: Membership;
+  /** The peers whose links this box has closed for their silence, and which have not linked since. */
+  readonly #silent = new Set<BoxId>();
 
   constructor(network: Network, parts: PeersOptions) {
     const { box, dialect = "grid" } = parts.options();
@@ -117,11 +118,14 @@ export class Peers {
     return this.#membership.alive(this.#parts.time.machineNow);
   }
 
-  /** How long a box may pause without having failed. See `Backpressure.graceMs`. */
-  graceMs(box: BoxId | undefined): number {
-    if (box === undefined) return 0;
-    if (this.mesh.isBusy(box)) return bulkGrace.silenceMs;
-    return this.mesh.isUp(box) ? storePauseMs(this.#parts.storeBytes()) : 0;
+  isClosed(agent: AgentId): boolean {
+    const box = this.#parts.post().boxOf(agent);
+    if (box === undefined) return true;
+    return box !== this.#parts.options().box && !this.mesh.isUp(box) && !this.#silent.has(box);
+  }
+
+  slowCallMs(name: string | undefined, agoMs: number): number {
+    return this.#parts.options().limiter?.slowCallMs(name, agoMs) ?? 0;
   }
 
   /** Pings quiet peers, and drops silent ones. Returns the machine's time for the next call. */
@@ -130,9 +134,13 @@ export class Peers {
     const { ping, drop, nextAt } = this.#membership.tick(
       this.#parts.time.machineNow,
       !this.#parts.garbage.wasActive,
-      (peer) => this.graceMs(peer),
+      // Closing a link loses its mail, so it stays open for longer than a group waits.
+      openLinkMs + 1.5 * this.slowCallMs(undefined, 0),
     );
-    for (const peer of drop) this.mesh.drop(peer, "it has been silent for too long");
+    for (const peer of drop) {
+      this.#silent.add(peer);
+      this.mesh.drop(peer, "it has been silent for too long");
+    }
     if (ping.length > 0) this.mesh.ping(ping);
     return nextAt;
   }
@@ -145,6 +153,7 @@ export class Peers {
 
   #onUp(peer: BoxId): void {
     this.#parts.garbage.wasActive = true;
+    this.#silent.delete(peer);
     this.#membership.up(peer, this.#parts.time.machineNow);
     this.#parts.log.info(`linked to ${peer}`);
     try {

@@ -3,7 +3,7 @@
 import { writeSync } from "node:fs";
 import { writeAll } from "../../box/streams.ts";
 import { systemHas } from "../../box/system.ts";
-import { startThread } from "../shell/thread.ts";
+import { startThread } from "../../box/isolation/thread.ts";
 
 const states = { writing: 0, written: 1, broken: 2 } as const;
 

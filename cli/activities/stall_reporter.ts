@@ -2,7 +2,7 @@
 // kills the process group if the box is gone. The threads share a few numbers in memory.
 
 import { pipes, type Sample, sampleMs } from "../../box/isolation/activity_process/protocol.ts";
-import { startThread } from "../shell/thread.ts";
+import { startThread } from "../../box/isolation/thread.ts";
 
 /** The places of the shared numbers. `Sample` explains all but `beats`, which rises while the event loop turns. */
 const places = { beats: 0, running: 1, epoch: 2, begun: 3 } as const;

@@ -37,8 +37,8 @@ import { collector } from "./collector.ts";
 import { readMetricsAddress } from "./metrics_flag.ts";
 import { exportAgain, ownDataVariable } from "./own_data.ts";
 import { nameService } from "./telemetry.ts";
-import { finishRestart, type Inheritance, pinCode } from "./restart.ts";
-import { newWatchdog, startLimiter } from "./time_limit.ts";
+import { finishRestart, type Inheritance, newWatchdog, pinCode } from "./restart.ts";
+import { startLimiter } from "../../box/isolation/time_limit/start.ts";
 import { logStrayFailures, surviveActivities } from "./uncaught.ts";
 import { findSecret } from "../../admin/keys/secret.ts";
 import { watchForSecret } from "../../admin/keys/secret_watch.ts";
@@ -139,7 +139,7 @@ export async function runOneBox(
   // Loading has left garbage. Once the box leads a group, the pause of a collection could cause an election.
   if (Object.keys(activities).length > 0) collector.collectAll();
   starting[Symbol.dispose]();
-  const limiter = startLimiter(watchdog, inheritance, log);
+  const limiter = startLimiter(watchdog, inheritance.overruns, log);
   finishRestart(inheritance, log);
   const activityPool = remote.pool;
   const isTogether = call.has("together");

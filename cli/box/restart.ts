@@ -4,11 +4,14 @@
 import { resolve } from "@std/path";
 import type { BoxLog } from "../../box/box_options.ts";
 import { isOverrun, type Overrun, overrunsMax } from "../../box/isolation/time_limit/overruns.ts";
+import { Watchdog } from "../../box/isolation/time_limit/watchdog.ts";
 import { loadFromPinned, onPin, type PinnedModules } from "../../box/plugins/pinned.ts";
 import { textOf } from "../../box/plugins/shortcut.ts";
+import { systemHas } from "../../box/system.ts";
 import { unlessThrown } from "../../core/error.ts";
+import { exitCodes } from "../shell/command.ts";
 import { pinProgram } from "../shell/self.ts";
-import type { RestartOptions, Watchdog } from "../shell/watchdog.ts";
+import { codes } from "../shell/signals.ts";
 
 /** The variables that give a restarted box its overruns, and the file with its {@linkcode Code}. */
 const variables = { reports: "OVID_OVERRUN", file: "OVID_PINNED" } as const;
@@ -62,14 +65,16 @@ function reapFormerChildren(): void {
   }
 }
 
-/** How the watchdog restarts the box whose data are in `folder`. */
-export function restartOptions(folder: string, { overruns }: Inheritance): RestartOptions {
-  return {
+/** Makes the watchdog for the box whose data are in `folder`. Its thread starts later. */
+export function newWatchdog(folder: string, { overruns }: Inheritance): Watchdog {
+  const restart = systemHas.exec && {
     program: pinProgram(Deno.args.filter((word) => word !== "--new")),
     variables,
     reports: overruns.slice(-overrunsMax),
     file: resolve(folder, "restart"),
   };
+  const options = { exitCode: exitCodes.failure, warningMs: 5000, signalCodes: codes };
+  return new Watchdog({ ...options, ...restart && { restart } });
 }
 
 /** From now on, gives the watchdog the code that the box loads, for the next process. */

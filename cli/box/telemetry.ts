@@ -2,7 +2,7 @@
 
 import { selfCommand } from "../shell/self.ts";
 import { unlessThrown } from "../../core/error.ts";
-import { replaceProcess } from "../shell/thread.ts";
+import { replaceProcess } from "../../box/isolation/thread.ts";
 import { systemHas } from "../../box/system.ts";
 
 /** The box that the environment was prepared for: child boxes inherit the variables of their parent. */

@@ -4,7 +4,8 @@ import { setTimeLimits, type TimeLimit } from "../../core/contract/time_limit.ts
 import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { verdictCodes } from "../shell/command.ts";
-import { Watchdog } from "../shell/watchdog.ts";
+import { codes } from "../shell/signals.ts";
+import { Watchdog } from "../../box/isolation/time_limit/watchdog.ts";
 
 /** The parts of a definition that are objects of handlers. */
 const groups: readonly string[] = ["on", "onTimer", "onDevice", "onResult"];
@@ -30,7 +31,10 @@ export class HandlerWatch {
   /** `takesSignals`: whether the program listens for them. */
   constructor({ ms = 10_000, takesSignals = false } = {}) {
     this.#ms = ms;
-    this.#watchdog = new Watchdog({ exitCode: verdictCodes.safety, takesSignals });
+    this.#watchdog = new Watchdog({
+      exitCode: verdictCodes.safety,
+      ...takesSignals && { signalCodes: codes },
+    });
     // A simulated handler may not start a thread or a timer.
     this.#watchdog.start();
     this.overSchemas("", "a generated value");

@@ -1,6 +1,6 @@
 // The signals that ask a program to end, and their exit codes.
 
-import { startThread } from "./thread.ts";
+import { startThread } from "../../box/isolation/thread.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { systemHas } from "../../box/system.ts";
 

@@ -59,7 +59,7 @@ export const agentRules: { readonly [K in AgentKey]: Rule<DraftEntry[K]> } = {
   ),
   shard: { schema: shardSchema, read: readShard },
   electionTimeoutMs: amountRule(
-    "How long its boxes wait for a silent leader before they elect another. Heartbeats and retries follow it. Default: 120.",
+    "How long its boxes wait for a silent leader before they elect another. Heartbeats and retries follow it. Default: 1000, or 120 once the leader's link has closed.",
     { unit: "milliseconds", ...timingRanges.electionTimeoutMs },
   ),
   leaseMs: amountRule(

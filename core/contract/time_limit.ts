@@ -3,7 +3,7 @@
 
 import type { AnyMessage } from "./message.ts";
 
-/** The default of `handlerMs` in an agent's entry. With `boxes`, a handler of seconds loses its leadership anyway. */
+/** The default of `handlerMs` in an agent's entry. With `boxes`, a loop holds up a whole group. */
 export const handlerMsDefault = { box: 25_000, boxes: 10_000 } as const;
 
 /** One call of a user's code. */
@@ -18,10 +18,8 @@ export interface LimitedCall {
   readonly values?: readonly unknown[];
   /** A 32-bit number that all runs for one request share, or for work until it fails. */
   readonly id?: number | undefined;
-  /** Set if a client waits for the call and will not retry it. It then fails where others are deferred. */
+  /** Set if a client waits for the call, and nothing would make it again. It then fails where others are deferred. */
   readonly isSentOnce?: boolean;
-  /** Set for the query of a list. All lists with the same query share an `id`. */
-  readonly isListed?: boolean;
   /** The running agent. Each takeover makes a new one. */
   readonly instance?: { lengthOfEntity(key: string): number } | undefined;
   /** Whether the call changes nothing, and so can be made again. */
@@ -80,7 +78,7 @@ export function describeCall(agent: string, { kind, name, key }: Named): string 
 }
 
 /** Why a call counts as an overrun before its time is up. */
-export type OverrunCause = "memory" | "uncommitted";
+export type OverrunCause = "memory";
 
 export function describeOverrun(
   agent: string,
@@ -91,10 +89,6 @@ export function describeOverrun(
   const what = `and was interrupted: ${describeCall(agent, call)}`;
   if (call.cause === "memory") {
     return `It ran out of memory, ${what}. Look for an endless loop that collects values`;
-  }
-  if (call.cause === "uncommitted") {
-    return `It took longer than its group waits for a leader, ${what}. ` +
-      "Move its computation to an activity";
   }
   return `It did not return within ${ms} ms, ${what}. Look for an endless loop, or raise ${setting}`;
 }

@@ -6,7 +6,7 @@
  * @internal
  */
 export interface Timing {
-  /** How long its boxes wait for a silent leader before they elect another; default 120. */
+  /** How long its boxes wait for a silent leader before they elect another; default 1000, or 120 once its link has closed. */
   readonly electionTimeoutMs?: number;
   /** How long a leader may answer queries alone; 0 turns that off. Default: five sixths of the election timeout. */
   readonly leaseMs?: number;
@@ -25,6 +25,9 @@ export const replicaTimes = {
   resendMs: 40,
   leaseMs: 100,
 } as const;
+
+/** How long a box may be silent on an open link, unless its group has a timeout of its own. */
+export const openLinkMs = 1000;
 
 /** The defaults of the attrs of a group's client. */
 export const groupClientTimes = { retryMs: 60, retryMsMax: 500, deadlineMs: 10_000 } as const;

@@ -28,23 +28,9 @@ export interface Backpressure {
   /** Whether the link to this agent or client is so far behind that answers would only queue. */
   isCongested(receiver: AgentId): boolean;
   /**
-   * How long the agent's box may be silent without having failed, because it handles a large value
-   * (see `bulkGrace`) or has large stores (see {@linkcode storePauseMs}). It is 0 for a box whose
-   * link has closed, so a crashed process is replaced as quickly as ever.
-   */
-  readonly graceMs?: ((agent: AgentId) => number) | undefined;
-  /**
    * Warns the other boxes that this box is processing a large value, and may be silent meanwhile.
    */
   readonly warnOfBulk?: (() => void) | undefined;
 }
 
 export const noBackpressure: Backpressure = { isDiskBehind: () => false, isCongested: () => false };
-
-/**
- * The longest pause to expect of a healthy box whose stores have this size. A garbage collection of
- * a full cache, or the fsync of a large flush, takes longer than the default election timeout. Both
- * are too rare for a replica to learn them from the delays that it measures.
- */
-export const storePauseMs = (storeBytes: number): number =>
-  Math.min(900, Math.floor(storeBytes / 100_000));

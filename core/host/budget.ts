@@ -76,7 +76,6 @@ export class Budget {
    * since each costs a system call.
    */
   #isStepOver = false;
-  #overrunAt = -Infinity;
   /** Since when every step has ended with a backlog; infinite if the last step left none. */
   #behindSince = Infinity;
 
@@ -96,11 +95,6 @@ export class Budget {
    */
   get needsRenewal(): boolean {
     return this.#leftMs - this.#refundedMs < budgetMs * 0.75;
-  }
-
-  /** Whether a step has ended at or after `at` with more than twice the budget used. */
-  wasOverrunSince(at: number): boolean {
-    return this.#overrunAt >= at;
   }
 
   /**
@@ -166,7 +160,6 @@ export class Budget {
     const now = this.#clock.now();
     if (now >= this.#endsAt) this.#refund(now, this.#begunAt);
     this.#leftMs -= now - this.#begunAt;
-    if (this.#leftMs - this.#refundedMs < -budgetMs) this.#overrunAt = now;
     this.#begunAt = undefined;
     if (now < this.#sampledAt + starvation.sampleMs) return;
     this.#sampledAt = now;

@@ -9,6 +9,8 @@ import type { Published, SubscriberTable } from "./subscriber_table.ts";
 import type { Storage } from "./store/storage.ts";
 import type { SpaceLevel } from "./disk/free_space.ts";
 import type { Budget } from "./budget.ts";
+import type { DeferredMail } from "./deferred_mail.ts";
+import type { PeerState } from "./peer_state.ts";
 import type { Attempts } from "./step.ts";
 import type { Monitor } from "../definitions/monitor.ts";
 import type { SpanMaker } from "../messages/trace_context.ts";
@@ -129,6 +131,18 @@ export interface HostOptions {
    * @internal
    */
   readonly room?: (() => SpaceLevel) | undefined;
+  /**
+   * The state of the links to other boxes.
+   *
+   * @internal
+   */
+  readonly peers?: PeerState;
+  /**
+   * Takes the plain messages that the time limit defers. Its owner must deliver them again.
+   *
+   * @internal
+   */
+  readonly deferredMail?: DeferredMail;
   /** Returns the wall-clock time in milliseconds; default: the monotonic time of the step. */
   readonly wallNow?: () => number;
   /**

@@ -7,13 +7,13 @@ import { roughLength } from "../data/lengths.ts";
 export const largeValueLength = 300_000;
 
 /**
- * One step with a large value can hold up a busy box for longer than an election timeout. So a box
- * warns the others as such a value begins to arrive, and they all tolerate longer silences.
+ * A burst of large values can hold up a box for seconds, and a closed link would lose them. So a
+ * box warns its clients as such a value begins to arrive, and they keep its silent link for longer.
  */
 export const bulkGrace = {
   /** The characters or bytes from which on a box warns. */
   length: 1 << 19,
-  /** How long a box may be silent then, while its link is open. */
+  /** How long its link may be silent then. */
   silenceMs: 5000,
   /** How long a warning holds. */
   forMs: 30_000,

@@ -223,6 +223,8 @@ class Run {
     const { seed, sizes, profile: { network, disk } } = plan;
     this.#random = seededRandom(deriveSeed(seed, "run"));
     this.world = new World({
+      // Most faults are shorter than that wait. In the other runs they count as longer ones would.
+      waitsOnOpenLinks: deriveSeed(seed, "open links") % 3n === 0n,
       ...programOf(scenario, sizes),
       ...scenario.laterGrid === undefined ? {} : { laterGrid: scenario.laterGrid(sizes) },
       ...scenario.old === undefined ? {} : { old: scenario.old(sizes) },

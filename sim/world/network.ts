@@ -198,6 +198,10 @@ export class Network {
     this.#world.transcript.record({ kind: isCut ? "cut" : "heal", atUs: nowUs, from, to });
   }
 
+  isCut(from: BoxId, to: BoxId): boolean {
+    return this.#links.get(from)?.get(to)?.cut ?? false;
+  }
+
   /** See `World.intercept`. */
   intercept(interceptor: Interceptor): () => void {
     this.#interceptors = [...this.#interceptors, interceptor];

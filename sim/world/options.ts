@@ -40,6 +40,11 @@ export interface WorldOptions {
   readonly startedAt?: number;
   /** How the links behave; default: a message takes 0.1 to 1 ms, and none is lost. */
   readonly network?: NetworkOptions;
+  /**
+   * Whether a group gives a leader that is silent on an open link a second, as on real boxes and in a third of a
+   * scenario's runs. By default it waits only for its election timeout.
+   */
+  readonly waitsOnOpenLinks?: boolean;
   /** How fast disks are, and what a crash leaves of unsynced data. */
   readonly disk?: DiskOptions;
   /**

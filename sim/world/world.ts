@@ -21,6 +21,7 @@ import type { Load } from "./load.ts";
 import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
 import { Operator } from "./operator.ts";
 import { requireRanges, type RunUntilOptions, type WorldOptions } from "./options.ts";
+import { peerStateOf } from "./box/peer_state.ts";
 import { type BoxWakeUp, SimulatedBox } from "./box/simulated_box.ts";
 import { Staging } from "./staging.ts";
 import { Timeline, toUs } from "./timeline.ts";
@@ -170,6 +171,7 @@ export class World {
       transcript: this.transcript,
       fault: (fault) => this.failures.push({ atMs: this.now, box, fault }),
       crashed: () => this.#network.takeBack(this.nowUs, box, this.#packets()),
+      peers: peerStateOf(box, () => this.#boxes, this.#network, options.waitsOnOpenLinks),
     });
   }
 

@@ -77,7 +77,7 @@ const canaries: [what: string, home: object, broken: Break, noticed: RegExp, see
       rules: { keepsFeeds: () => true },
     },
     /a silent gap/,
-    53,
+    110,
   ],
   [
     "a lost last event",

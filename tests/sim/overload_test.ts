@@ -92,6 +92,7 @@ class Shop {
     });
     const definitions = withParts(new Map([...builtIns, ["till", code], ["buyer", buyer]]), grid);
     const world = this.world = new World({
+      waitsOnOpenLinks: true,
       grid: asNew(grid, definitions),
       laterGrid: grid,
       definitions,

@@ -106,7 +106,7 @@ const canaries: readonly [
     "a record applied again after a scan",
     { positionAfterScan: (before) => before },
     differs,
-    23,
+    8,
     threeBoxes,
   ],
   ["a row missed by a scan", { resumeAt: keyAfter }, differs, 8, threeBoxes],

@@ -4,7 +4,6 @@ import { lineBytesMax, oldLineBytesMax } from "../../core/data/lengths.ts";
 import { Rig, typedMail, withRig } from "../../tests/rigs/mesh_rig.ts";
 import { MemoryNetwork } from "../memory.ts";
 import { fragmentLength, fragmentsOf, Reassembly } from "./fragments.ts";
-import { bulkGrace } from "../../core/messages/bulk.ts";
 import { LongReads, longReadsMax, stalledMs } from "./long_reads.ts";
 
 const hello = { flowControl: true, fragments: true, lineBytes: lineBytesMax };
@@ -59,28 +58,13 @@ Deno.test("Mesh queues a large answer once, but every copy of other mail", () =>
     }
   }));
 
-Deno.test("Mesh allows a peer a longer silence once a large value begins to arrive", () =>
+Deno.test("Mesh warns its clients once a large value begins to arrive", () =>
   withPair(async (rig) => {
-    const [a, b] = await rig.startAll({ hello });
-    const busy = () => [a.mesh.isBusy(b.box), b.mesh.isBusy(a.box)];
-    assertEquals(busy(), [false, false]);
+    await rig.start("a", { hello });
+    const other = await rig.dial("a", 'hello {"client":"bob","lineBytes":2000000}\nping bob\n');
+    await rig.until("the box has answered", () => other.lines.length === 2);
     await rig.dial("a", `hello {"client":"ann"}\n${long}`);
-    await rig.until("b is warned", () => b.mesh.isBusy(a.box));
-    await rig.clock.advance(bulkGrace.silenceMs - 1000);
-    assertEquals(busy(), [true, true]);
-    await rig.clock.advance(2000);
-    assertEquals(busy(), [false, false]);
-  }));
-
-Deno.test("Mesh does not take a box whose link has closed for a busy one", () =>
-  withPair(async (rig) => {
-    const [a, b] = await rig.startAll({ hello });
-    a.mesh.warnOfBulk();
-    await rig.until("b is warned", () => b.mesh.isBusy(a.box));
-    assert(b.mesh.isUp(a.box));
-    await rig.stop(a);
-    await rig.until("a is down", () => b.count("down a") === 1);
-    assert(!b.mesh.isBusy(a.box) && !b.mesh.isUp(a.box));
+    await rig.until("bob is warned", () => other.lines.includes("bulk on"));
   }));
 
 Deno.test("Mesh pings a client whose own pings wait behind a long line", () =>

@@ -6,7 +6,6 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { bulkGrace } from "../../core/messages/bulk.ts";
 import { reserveFor } from "./client_reserve.ts";
 import { IdleClients } from "./idle_clients.ts";
 import { LongReads } from "./long_reads.ts";
@@ -81,9 +80,8 @@ export class Mesh {
   #isDialling = false;
   #beats = 0;
   #pingedAt = -Infinity;
-  /** When this box last warned of large values, and when any box did. */
+  /** When this box last warned of large values. */
   #warnedAt = -Infinity;
-  #bulkAt = -Infinity;
 
   constructor(options: MeshOptions) {
     const { self, boxes, dialect, events, clock = systemClock } = options;
@@ -117,7 +115,6 @@ export class Mesh {
       idleClients: new IdleClients(this.#pingLine, clock),
       pingedByClient: ({ link }) => link.beat(this.#pingLine),
       bulk: () => this.warnOfBulk(),
-      warnedOfBulk: () => this.#bulkAt = clock.now(),
       up: (session) => this.#up(session),
       heard: (session) => this.#heard(session),
       content: (session, content) => this.#content(session, content),
@@ -296,17 +293,9 @@ export class Mesh {
     return this.#peers.get(box)?.session?.up === true;
   }
 
-  /** Whether the silence of `box` may be due to its work on a large value. */
-  isBusy(box: BoxId): boolean {
-    if (this.#clock.now() - this.#bulkAt >= bulkGrace.forMs) return false;
-    const session = this.#peers.get(box)?.session;
-    return box === this.#options.self ||
-      (session?.up === true && session.link.silentMs < bulkGrace.silenceMs);
-  }
-
-  /** Tells all linked boxes and clients that this box works on large values. See `bulkGrace`. */
+  /** Tells its clients, and boxes before 0.5.0, that this box works on large values. See `bulkGrace`. */
   warnOfBulk(): void {
-    const now = this.#bulkAt = this.#clock.now();
+    const now = this.#clock.now();
     if (now - this.#warnedAt < warnEveryMs) return;
     this.#warnedAt = now;
     for (const { link } of this.#ovidSessions()) link.send(this.#hello({ bulk: true }), true);

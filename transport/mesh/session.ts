@@ -76,8 +76,6 @@ export interface SessionOwner {
   readonly idleClients: IdleClients;
   /** A large value is arriving from a client. */
   bulk(): void;
-  /** A box warns that it works on large values. */
-  warnedOfBulk(): void;
   up(session: Session): void;
   heard(session: Session): void;
   content(session: Session, content: Content): void;
@@ -280,8 +278,7 @@ export class Session {
       this.#owner.greeted(this);
     }
     this.#decide("ovid");
-    const { time, read, echo, echoed, bulk } = hello;
-    if (bulk === true) this.#owner.warnedOfBulk();
+    const { time, read, echo, echoed } = hello;
     if (this.up && Number.isSafeInteger(time)) this.#owner.time(this, Number(time));
     if (typeof read === "number") this.link.acknowledged(read);
     if (typeof echo === "number") this.#owner.echo(this, echo);

@@ -12,20 +12,17 @@
 // no quorum resigns, so a leader that can commit nothing soon falls silent and is replaced. Safety
 // does not depend on this file.
 
-import { internalsOf } from "../../../core/host/handlers/context.ts";
-import { noteDelay, silenceMsMin } from "../delay.ts";
+import { assert } from "../../../core/error.ts";
+import { silenceLimitMs } from "../failure_detector.ts";
 import { isNextLeader } from "./leader_order.ts";
 import { promisedMs } from "../lease.ts";
-import { othersOf, quorumOf, type Step } from "../step.ts";
+import { isMember, othersOf, quorumOf, type Step } from "../step.ts";
 
 /**
  * How many election timeouts a leader waits to hear from a quorum before it resigns. The wait is
  * long because resigning helps only if links fail in one direction.
  */
 const quorumTimeoutFactor = 6;
-
-/** How long a box needs to read the messages that arrived while its thread was blocked. */
-const readMs = 10;
 
 /**
  * The random jitter of the election timeout, from `least` to `least + range` times the timeout. The
@@ -44,13 +41,14 @@ export function resetElectionTimer(step: Step): void {
   state.heardAt = ctx.now;
   state.yieldsUntil = undefined;
   drawElectionTimeout(step);
-  waitFor(step, electionTimeoutOf(step));
+  // The timer of a member that awaits another fires early, to see whether the link has closed.
+  const awaitsOther = step.consensus.leader(step) !== ctx.self && state.toRedirect === undefined;
+  waitFor(step, awaitsOther ? state.patienceMs : electionTimeoutOf(step));
 }
 
-/** The current election timeout, including jitter and the allowance for recent delays. */
+/** The current election timeout: the failure detector's limit, with jitter and backoff. */
 export function electionTimeoutOf(step: Step): number {
-  const { state, ctx } = step;
-  return state.patienceMs + silenceMsMin(step) - ctx.attrs.viewChangeMs;
+  return step.state.patienceMs + silenceLimitMs(step) - step.ctx.attrs.viewChangeMs;
 }
 
 function waitFor({ state, ctx }: Pick<Step, "state" | "ctx">, ms: number): void {
@@ -93,34 +91,18 @@ export function checkElectionTimeout(step: Step): void {
   discountStall(step, ctx.now - state.patienceEndsAt);
   const leads = consensus.leads(step);
   const heardAt = leads ? quorumHeardAt(step) : state.heardAt;
-  if (heardAt + electionTimeoutOf(step) > ctx.now) {
+  if (heardAt + state.patienceMs > ctx.now) {
     state.yieldsUntil = undefined;
     consensus.onLeaderAlive(step);
   }
-  const endsAt = heardAt + electionTimeoutOf(step) * (leads ? quorumTimeoutFactor : 1);
-  const restMs = Math.max(endsAt - ctx.now, promisedMs(step));
-  if (restMs > 0) waitFor(step, restMs);
-  else if (tryExtendAfterStall(step)) waitFor(step, readMs);
-  else if (ctx.now - heardAt < leaderGraceMs(step)) waitFor(step, ctx.attrs.heartbeatMs);
+  const factor = leads ? quorumTimeoutFactor : 1;
+  const restMs = Math.max(heardAt + factor * state.patienceMs - ctx.now, promisedMs(step));
+  if (restMs > 0) return waitFor(step, restMs);
+  // The leader's link may close at any moment of the longer wait, so look again soon.
+  const openMs = heardAt + factor * electionTimeoutOf(step) - ctx.now;
+  if (openMs > 0) waitFor(step, Math.min(openMs, ctx.attrs.heartbeatMs));
   else if (leads) consensus.resign(step);
   else askForPreVotes(step);
-}
-
-/**
- * Whether to extend the election timeout because a handler has blocked this box's thread until just
- * now. The timer may still be on time, and fire before a waiting heartbeat is read from its socket.
- * A timeout is extended only once, or a busy box would never detect a dead leader.
- */
-function tryExtendAfterStall({ state, ctx }: Step): boolean {
-  if (!internalsOf(ctx).budget?.wasOverrunSince(ctx.now - readMs)) return false;
-  if (state.extendedUntil === state.patienceEndsAt) return false;
-  state.extendedUntil = ctx.now + readMs;
-  return true;
-}
-
-/** How long the leader's box may be silent without having failed. See `Backpressure.graceMs`. */
-function leaderGraceMs(step: Step): number {
-  return internalsOf(step.ctx).budget?.backpressure.graceMs?.(step.consensus.leader(step)) ?? 0;
 }
 
 /**
@@ -129,8 +111,7 @@ function leaderGraceMs(step: Step): number {
  */
 function discountStall(step: Step, lateMs: number): void {
   const { state, ctx } = step;
-  if (lateMs <= ctx.attrs.heartbeatMs) return;
-  noteDelay(step, lateMs);
+  if (lateMs <= ctx.attrs.heartbeatMs || lateMs <= silenceLimitMs(step) / 5) return;
   const excused = (heardAt: number) => Math.min(ctx.now, heardAt + lateMs);
   state.heardAt = excused(state.heardAt);
   for (const [agent, heardAt] of state.heard) state.heard.set(agent, excused(heardAt));
@@ -153,6 +134,7 @@ function quorumHeardAt(step: Step): number {
  */
 function askForPreVotes(step: Step): void {
   const { state, ctx, consensus } = step;
+  assert(promisedMs(step) === 0, "a member seeks no election while its lease promise holds");
   state.preVotes.clear();
   waitFor(step, ctx.attrs.resendMs);
   // A replica that is a quorum by itself need not ask.
@@ -166,7 +148,11 @@ function askForPreVotes(step: Step): void {
 export function preVoteOf(step: Step): { readonly granted: boolean; readonly silentMs: number } {
   const { state, ctx, rules, consensus } = step;
   const silentMs = consensus.leads(step) ? 0 : Math.max(0, Math.floor(ctx.now - state.heardAt));
-  return { granted: rules.isMissed(silentMs, silenceMsMin(step)), silentMs };
+  // A leader that asks for a pre-vote has restarted or resigned, so it needs no more time.
+  const limitMs = ctx.from === consensus.leader(step)
+    ? ctx.attrs.viewChangeMs
+    : silenceLimitMs(step);
+  return { granted: rules.isMissed(silentMs, limitMs), silentMs };
 }
 
 /**
@@ -175,7 +161,7 @@ export function preVoteOf(step: Step): { readonly granted: boolean; readonly sil
  * answers.
  */
 export function yieldOnce(step: Step): void {
-  step.state.yieldsUntil ??= step.ctx.now + silenceMsMin(step);
+  step.state.yieldsUntil ??= step.ctx.now + step.ctx.attrs.viewChangeMs;
 }
 
 /** Counts a pre-vote that the sender has granted, and starts an election if that makes a quorum. */
@@ -192,7 +178,8 @@ export function takePreVote(step: Step): void {
 export function hearThroughOther(step: Step, silentMs: number): void {
   const { state, ctx } = step;
   state.heardAt = Math.max(state.heardAt, ctx.now - silentMs);
-  waitFor(step, Math.max(1, state.heardAt + electionTimeoutOf(step) - ctx.now));
+  const restMs = state.heardAt + state.patienceMs - ctx.now;
+  if (restMs > 0) waitFor(step, restMs);
 }
 
 /** Starts an election if a quorum has granted pre-votes. Returns whether it started one. */
@@ -202,6 +189,7 @@ function tryStartElection(step: Step): boolean {
   if (state.heardAt + electionTimeoutOf(step) > ctx.now) return false;
   if (ctx.now < (state.yieldsUntil ?? 0)) return false;
   if (!rules.isMissedByQuorum(state.preVotes.size, quorumOf(step))) return false;
+  assert(isMember(step, ctx.self), "only a member stands for election");
   consensus.startElection(step);
   return true;
 }

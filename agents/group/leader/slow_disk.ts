@@ -1,8 +1,12 @@
 // A leader whose disk is slow or stalled hands over to a member with a healthy disk. If all disks
 // are slow the leader stays, since an election would only add fsyncs. A leader whose journal hangs
 // cannot hand over: it falls silent, and is replaced after the election timeout.
+//
+// A handover takes several of the leader's own fsyncs. If those are very slow, the leader instead
+// asks the members not to wait for it, and they elect another between two of its heartbeats.
 
 import { internalsOf } from "../../../core/host/handlers/context.ts";
+import type { AgentId } from "../../../core/id.ts";
 import { drainExecutor } from "../drain.ts";
 import { couldTakeOver, shortageOf } from "./full_disk.ts";
 import type { Report } from "../protocol.ts";
@@ -13,6 +17,9 @@ import { isMember, type Step } from "../step.ts";
  * needed because boxes notice a shared slowdown at different moments.
  */
 const betterMs = 2000;
+
+/** A leader asks to be replaced once two fsyncs in a row have each taken this long. */
+const reliefSyncMs = 400;
 
 /**
  * The limits of the backoff after a handover, which doubles with each handover. A disk may be slow
@@ -30,6 +37,11 @@ export const isBackingOff = ({ state, ctx }: Step): boolean =>
 
 export const hasSlowDisk = ({ ctx }: Step): boolean => internalsOf(ctx).disk.isSlow;
 
+/** Whether the leader has asked to be replaced, and this member's disk would do better. */
+export function isLeaderLeaving({ state, ctx }: Step, leader: AgentId): boolean {
+  return state.slowLeader === leader && internalsOf(ctx).disk.syncMs < reliefSyncMs / 2;
+}
+
 /** At a leader with a slow disk, records whether the sender of a report could take over. */
 export function takeDiskReport(step: Step, report: Report | undefined): void {
   if (!hasSlowDisk(step)) return;
@@ -46,6 +58,9 @@ export function takeDiskReport(step: Step, report: Report | undefined): void {
  */
 export function leaveSlowDisk(step: Step): void {
   const { state, ctx, consensus } = step;
+  if (state.asksForRelief && !consensus.leads(step)) beginBackOff(step);
+  state.asksForRelief = internalsOf(ctx).disk.syncMs >= reliefSyncMs && consensus.leads(step) &&
+    !isBackingOff(step);
   const members = state.quickerMembers;
   if (members === undefined) return;
   if (!hasSlowDisk(step) || !consensus.leads(step)) return void (state.quickerMembers = undefined);
@@ -55,6 +70,7 @@ export function leaveSlowDisk(step: Step): void {
     if (heardAt < since + betterMs || !isMember(step, agent)) continue;
     if (!drainExecutor(step, agent, { isUrgent: isStalled })) return;
     state.quickerMembers = undefined;
+    state.asksForRelief = false;
     beginBackOff(step);
     ctx.note("replica.leaves_slow_disk", { to: agent });
     return consensus.handOver(step, agent);

@@ -15,7 +15,7 @@
 import { assert } from "../../../core/error.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
-import type { Batch, Fault, Outgoing } from "../../../core/messages/envelope.ts";
+import type { Batch, Envelope, Fault, Outgoing } from "../../../core/messages/envelope.ts";
 import { isOn, sandboxBox } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
@@ -137,13 +137,25 @@ function rememberProxy(step: ExecutorStep, from: AgentId, proxy: AgentId): void 
   setNewest(state.proxies, from, proxy, proxiesMax);
 }
 
+/** A message for the inner host, with the proxy's mail that has brought it. */
+type Forwarded = Envelope & { readonly mail?: Mail };
+
+/** Delivers again the messages that the time limit has deferred. */
+export function resumeDeferred(step: ExecutorStep): void {
+  for (const envelope of step.state.deferred.due()) runStep(step, envelope);
+}
+
 /** Runs one step of the agent, which handles `mail`, if given, and due timers. */
 export function stepAgent(step: ExecutorStep, mail?: Mail): void {
+  const to = step.ctx.attrs.name;
+  runStep(step, mail && { from: mail.from, to, message: mail.message, trace: mail.trace, mail });
+}
+
+function runStep(step: ExecutorStep, envelope: Forwarded | undefined): void {
   const { state, ctx } = step;
+  const mail = envelope?.mail;
   if (state.phase.status !== "acting" || !checkStore(step, mail)) return;
   const { host, overlay } = state.phase;
-  const to = ctx.attrs.name;
-  const envelope = mail && { from: mail.from, to, message: mail.message, trace: mail.trace };
   state.wallNow = ctx.wallNow;
   const batch = envelope === undefined
     ? host.step(ctx.now, [])
@@ -268,6 +280,8 @@ export function holdUntilCommitted(
     state.held.push(early ? { ...held, sends: [], outputs: [] } : held);
   }
   if (fault !== undefined) return takeFault(step, fault);
+  const deferredMs = state.deferred.takeRetryMs();
+  if (deferredMs !== undefined) ctx.setTimer("deferred", deferredMs);
   if (busy) ctx.setTimer("wake", 0);
   else if (overlay?.isBehind && host.queued) ctx.setTimer("wake", behindMs);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
@@ -509,7 +523,9 @@ export function resign(step: ExecutorStep): void {
 export function returnUncommitted(step: ExecutorStep): void {
   const { state, ctx } = step;
   assert(state.committing === undefined, "mail goes back in order, after that of the last commit");
-  for (const { mail } of state.held.splice(0)) if (mail !== undefined) sendBack(mail, ctx);
+  // A deferred message may also belong to a held step. One that the agent has sent itself is volatile.
+  const all: readonly (Held | Forwarded)[] = [...state.deferred.takeAll(), ...state.held.splice(0)];
+  for (const mail of new Set(all.map(({ mail }) => mail))) if (mail) sendBack(mail, ctx);
   state.uncommitted = { mail: 0, timers: 0 };
   returnWaiting(step);
 }

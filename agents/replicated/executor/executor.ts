@@ -22,6 +22,7 @@ import {
   onGatheringEnd,
   onUnsettled,
   resign,
+  resumeDeferred,
   resumeMail,
   takeMail,
   wakeAgent,
@@ -119,6 +120,7 @@ export function executorOf(
       wake: (state: Executor, ctx) => wakeAgent(stepOf(state, ctx)),
       resume: (state: Executor, ctx) =>
         (state.phase.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
+      deferred: (state: Executor, ctx) => resumeDeferred(stepOf(state, ctx)),
       commit: (state: Executor, ctx) => onGatheringEnd(stepOf(state, ctx)),
       confirm: (state: Executor, ctx, id) => confirmByClient(stepOf(state, ctx), Number(id)),
       prepare: ({ phase }: Executor, ctx) => prepareMore("supply" in phase ? phase : {}, ctx),

@@ -16,6 +16,7 @@ import type { Host } from "../../../core/host/host.ts";
 import type { Attempts } from "../../../core/host/step.ts";
 import type { Overlay } from "../../../core/host/store/overlay.ts";
 import type { ReplicaStore } from "../../../core/host/store/replica_store.ts";
+import { DeferredMail } from "../../../core/host/deferred_mail.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { groupProtocol } from "../../group/protocol.ts";
 import { agentIdAttr } from "../../ids.ts";
@@ -292,6 +293,8 @@ export interface Executor {
   waiting: Mail[] | undefined;
   /** The approximate total length of the messages in `waiting`, in characters. */
   waitingLength: number;
+  /** The plain messages that the time limit has deferred in this term. */
+  readonly deferred: DeferredMail;
   /**
    * Whether a group commit waits for further messages that the box is about to deliver. The timer
    * `commit` is then set.
@@ -333,6 +336,7 @@ const timers = [
   "look",
   "wake",
   "resume",
+  "deferred",
   "commit",
   "confirm",
   "prepare",
@@ -372,6 +376,7 @@ export function newExecutor(): Executor {
     uncommitted: { mail: 0, timers: 0 },
     waiting: undefined,
     waitingLength: 0,
+    deferred: new DeferredMail(),
     gathers: false,
     committing: undefined,
     request: 0,

@@ -74,6 +74,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     acting: internalsOf(ctx).acting?.inner?.(),
     outerBudget: internalsOf(ctx).budget,
     defersWork: true,
+    deferredMail: state.deferred,
     subscriberTables: state.subscriberTables,
     spans,
     needsCopies: true,

@@ -1,7 +1,7 @@
 // The inside of a sandbox: a worker without permissions, which loads one plugin and runs one agent on a host of its
 // own. It shares its memory with untrusted code, so the box and the supervisor do not trust its answers.
 
-import { limitCalls } from "./time_limit.ts";
+import { limitCalls } from "../time_limit/in_sandbox.ts";
 import * as zod from "zod";
 import { isComposite } from "../../../core/config/composite.ts";
 import {
@@ -20,7 +20,7 @@ import { readJson } from "../../../core/data/json.ts";
 import { type Schema, stepsOf, toJsonSchema, validate } from "../../../core/schema/schema.ts";
 import { servedBy } from "../../../core/messages/served.ts";
 import { hostModules, pluginApi } from "../../plugins/api.ts";
-import { ping, pong } from "./supervisor.ts";
+import { graceMs, ping, pong } from "./supervisor.ts";
 import { codeUrl } from "./definition.ts";
 import {
   answerBytesMax,
@@ -224,7 +224,7 @@ function start(definition: AgentDefinition, request: StartRequest): object {
   running = { host, agent: id };
   const batch = host.boot(now, images);
   // The start has the longer limit of loading.
-  if (request.handlerMs !== undefined) limitCalls(id, request.handlerMs);
+  if (request.handlerMs !== undefined) limitCalls(id, request.handlerMs, graceMs / 4);
   return merge([batch], 0);
 }
 

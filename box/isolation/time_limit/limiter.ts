@@ -1,14 +1,15 @@
-// Enforces `handlerMs` on a box. docs/internals/decisions/time_limit.md gives the reasons.
+// Enforces `handlerMs` on a box. docs/internals/decisions/time_limit.md says how the parts fit, and why.
 //
 // An ordinary call only tells the watchdog its name, and costs a restart if it does not return. After that, calls of the same
 // code are interrupted in place. A call that repeats an overrun is suspected, and gets only `briefMs`.
 //
 // A leader that is blocked cannot tell its peers why, and they elect another one, which gets the same request:
 //
-//   1. While a box that fell silent before the takeover stays silent, each call gets only `briefMs`.
+//   1. While a box that fell silent before the takeover stays silent, each call gets only `cautiousMs`.
 //   2. A call that takes longer is deferred. It is not made again during that silence.
 //   3. The first box ends its call, and reports it to all peers. The call then fails everywhere.
-//   4. Without such a report, the call gets its whole limit.
+//   4. Or the call returns there, and that box reports its time. The group then waits long enough for the next run.
+//   5. Without any report, the call gets its whole limit.
 
 import {
   describeCall,
@@ -20,6 +21,7 @@ import {
   type TimeLimits,
 } from "../../../core/contract/time_limit.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
+import { openLinkMs } from "../../../core/grid/timing.ts";
 import { roleOf, wholeType } from "../../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { Envelope } from "../../../core/messages/envelope.ts";
@@ -32,7 +34,7 @@ export interface LimiterRuntime {
   now(): number;
   /** The processor time of the process so far. */
   processorMs(): number;
-  logError(text: string): void;
+  readonly log: { warn(text: string): void; error(text: string): void };
   /** See interrupt.ts. */
   runFor<T>(ms: number, act: () => T): { readonly value: T } | undefined;
   /** Restarts the process if a call does not end. The new process gets the `report` of its subject. */
@@ -40,7 +42,7 @@ export interface LimiterRuntime {
     start(): void;
     register(subject: { text: string; ms: number; report: object }): number;
     begin(subject: number, key?: string, id?: number): void;
-    /** Returns how long the call has run. */
+    /** Returns at most how long the call has run; 0 if it was too short to be seen. */
     end(): number;
   };
 }
@@ -54,6 +56,9 @@ export interface LimitedGrid {
 
 /** The limit of a call that is suspected not to return. It is well below the election timeout. */
 export const briefMs = 50;
+
+/** The limit of all calls while the former leader is silent. By default a group waits that long for its new leader. */
+export const cautiousMs = 0.7 * openLinkMs;
 
 /**
  * A suspected call gets one millisecond on top of `briefMs` for every `charactersPerMs` characters
@@ -79,11 +84,8 @@ const isolatedOverrunsMax = 5;
 /** How long the copies of an interrupted request fail without running. */
 const refusedMs = 5000;
 
-/**
- * A replicated call is slow from `least`. It is an overrun once its runs have taken `total`. Before
- * that, its group may still learn to wait for it: see agents/group/delay.ts.
- */
-const slowMs = { least: 1000, total: 20_000 } as const;
+/** The log warns of a replicated call that may have taken this long. Peers are told of shorter ones too. */
+const warningMs = 700;
 
 /** A peer is silent after `least`. Its report is awaited for `grace` beyond the limit, since it may have to restart. */
 const silenceMs = { least: 90, grace: 5000 } as const;
@@ -106,7 +108,7 @@ export class Limiter implements TimeLimits {
   readonly #agents = new Map<string, Limited>();
   readonly #types = new Map<string, Limited>();
   readonly #overruns = new Overruns();
-  /** The slow calls that have returned on any box. One that runs again was not committed. */
+  /** The slow calls that have returned on any box. */
   readonly #slow = new Overruns();
   readonly #failed = new Overruns();
   readonly #deferred = new Overruns();
@@ -162,6 +164,11 @@ export class Limiter implements TimeLimits {
 
   ofType(type: string): TimeLimit | undefined {
     return this.#types.get(type);
+  }
+
+  /** See `PeerState.slowCallMs`. Without a name, the calls of all agents count. */
+  slowCallMs(name: string | undefined, agoMs: number): number {
+    return this.#slow.longestMs(name, this.#runtime.now() - agoMs - recentMs);
   }
 
   /** The link to a peer is up. */
@@ -234,20 +241,22 @@ export class Limiter implements TimeLimits {
     } finally {
       this.#isRunning = false;
       const spentMs = watchdog.end();
-      if (spentMs >= slowMs.least && !isInterrupted) this.#noteSlow(limited, call, spentMs);
+      if (spentMs > 0 && !isInterrupted) this.#noteSlow(limited, call, spentMs);
     }
   }
 
-  /** Adds up the runs of a call that may have cost this box its leadership, and with it the step. */
-  #noteSlow({ agent, ms, boxes }: Limited, call: LimitedCall, runMs: number): void {
-    if (boxes.size === 0 || call.id === undefined || call.isListed) return;
-    // Another request with the same message is no sign that this one was lost.
-    const { digest: _, ...run } = overrunOf(agent, ms, call);
-    const [earlier] = this.#slow.of(run);
-    const slow = { ...run, spentMs: runMs + (earlier?.spentMs ?? 0) };
-    this.#slow.add(slow, this.#runtime.now());
-    if (earlier && slow.spentMs >= slowMs.total) this.report({ ...run, cause: "uncommitted" });
-    else this.#tellPeers({ slow });
+  #noteSlow({ agent, ms, boxes }: Limited, call: LimitedCall, spentMs: number): void {
+    // A call that adds nothing to what the peers know is neither reported nor logged.
+    const now = this.#runtime.now();
+    if (boxes.size === 0 || spentMs <= this.#slow.longestMs(agent, now - recentMs / 2)) return;
+    const slow = { agent, ms, kind: call.kind, name: call.name, spentMs };
+    this.#slow.add(slow, now);
+    this.#tellPeers({ slow });
+    if (spentMs < warningMs) return;
+    this.#runtime.log.warn(
+      `${describeCall(agent, call)} took up to ${Math.round(spentMs / 100) / 10} s, and held up ` +
+        "all other calls of this box. Move its computation to an activity",
+    );
   }
 
   #register(limited: Limited, { kind, name, factor = 1 }: LimitedCall, ms: number): number {
@@ -294,7 +303,8 @@ export class Limiter implements TimeLimits {
     if (maySkip && isWaiting && !isSuspected && this.#deferred.of(overrun, since).length > 0) {
       throw deferral(attempt, silentPeer, false);
     }
-    const givenMs = isSuspected || isWaiting ? Math.min(ms, briefMsOf(call) * this.#slowdown) : ms;
+    const shortMs = () => Math.max(briefMsOf(call) * this.#slowdown, isSuspected ? 0 : cautiousMs);
+    const givenMs = isSuspected || isWaiting ? Math.min(ms, shortMs()) : ms;
     const usedBeforeMs = runtime.processorMs();
     const outcome = runtime.runFor(givenMs, act);
     if (outcome !== undefined) return outcome.value;
@@ -321,7 +331,7 @@ export class Limiter implements TimeLimits {
       ? `${describeOverrun(agent, call, givenMs)}. ${culprit} lately taken over ${ms} ms`
       : describeOverrun(agent, known ?? call, ms);
     // A handler is logged as the fault of its agent.
-    if (call.isPure && !isSuspected) runtime.logError(text);
+    if (call.isPure && !isSuspected) runtime.log.error(text);
     throw new Interruption(text);
   }
 
@@ -356,14 +366,14 @@ function briefMsOf({ message, values, key, instance, isPure }: LimitedCall): num
   return briefMs + Math.floor((stored + roughLength([message, values])) / charactersPerMs);
 }
 
-const silentPeer = `it took over ${briefMs} ms while the former leader was silent`;
+const silentPeer = `it took over ${cautiousMs} ms while the former leader was silent`;
 
-/** Ends a call through no fault of its code. If its client will not retry, the call fails. */
+/** Ends a call through no fault of its code. If nothing would make it again, the call fails. */
 function deferral({ agent, call }: Attempt, why: string, hasRun: boolean): Interruption {
   const { isSentOnce = false } = call;
   const what = `${describeCall(agent, call)}: ${why}`;
   const text = isSentOnce
     ? `Dropped ${what}. Send it again`
-    : `Deferred ${what}. It has had no effect, and can run again`;
+    : `Deferred ${what}. It has had no effect, and runs again later`;
   return new Interruption(text, { isFinal: isSentOnce, hasRun });
 }

@@ -1,9 +1,9 @@
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { Interruption } from "../../../core/contract/time_limit.ts";
 import { partType } from "../../../core/grid/parts.ts";
 import { agentId, type BoxId } from "../../../core/id.ts";
 import { runFor } from "./interrupt.ts";
-import { briefMs, Limiter } from "./limiter.ts";
+import { briefMs, cautiousMs, Limiter } from "./limiter.ts";
 
 const [a, b] = ["a" as BoxId, "b" as BoxId];
 const restart = new Error("The process restarts");
@@ -13,11 +13,11 @@ const beat = { from: agentId("x"), to: agentId("y"), message: { type: "beat" } }
 function newBox(handlerMs = 1000) {
   let begunAt = 0;
   const time = { now: 0, processor: 0, share: 1, needed: 0, watched: 0, unlimited: 0 };
-  const subjects = [];
+  const [subjects, warnings] = [[], []];
   const limiter = new Limiter({
     now: () => time.now,
     processorMs: () => time.processor,
-    logError() {},
+    log: { warn: (text) => warnings.push(text), error() {} },
     runFor(ms, act) {
       time.now += Math.min(ms, time.needed);
       time.processor += Math.min(ms, time.needed) * time.share;
@@ -34,6 +34,7 @@ function newBox(handlerMs = 1000) {
         time.now += Math.min(ms, time.needed);
         if (time.needed <= ms) return;
         limiter.inherit([{ ...report, key, id }]);
+        begunAt = time.now;
         throw restart;
       },
       end: () => time.now - begunAt,
@@ -66,7 +67,7 @@ function newBox(handlerMs = 1000) {
     return run(ms, { kind: "message", name: "m", key, message, id, instance });
   };
   const ring = (ms: number, id = 1) => run(ms, { kind: "alarm", name: "m", id, instance });
-  return { limiter, time, ask, ring, run, instance };
+  return { limiter, time, ask, ring, run, instance, warnings };
 }
 
 /** A box that takes over while box `a` is silent. */
@@ -74,7 +75,7 @@ function newSuccessor() {
   const box = newBox();
   box.limiter.receive(a, beat);
   box.time.now += 150;
-  assertEquals([box.ask(900, "slow"), box.ask(1)], [["deferred", briefMs], ["done", 1]]);
+  assertEquals([box.ask(900, "slow"), box.ask(300)], [["deferred", cautiousMs], ["done", 300]]);
   return box;
 }
 
@@ -90,11 +91,11 @@ Deno.test("Limiter gives the same call its whole limit once, and spares a slow o
 Deno.test("Limiter defers no call for the time that its large values take", () => {
   const { ask, run, instance } = newSuccessor();
   const message = { type: "m", text: "x".repeat(4_000_000) };
-  assertEquals(ask(500, "large", 2), ["done", 500]);
-  assertEquals(run(500, { kind: "message", name: "m", message, instance }), ["done", 500]);
-  assertEquals(run(500, { kind: "result of", name: "m", values: [message], instance }), [
+  assertEquals(ask(800, "large", 2), ["done", 800]);
+  assertEquals(run(800, { kind: "message", name: "m", message, instance }), ["done", 800]);
+  assertEquals(run(800, { kind: "result of", name: "m", values: [message], instance }), [
     "done",
-    500,
+    800,
   ]);
   assertEquals(ask(Infinity, "large", 3), ["deferred", briefMs + 800]);
 });
@@ -131,13 +132,21 @@ Deno.test("Limiter suspects work however late it comes again, but not its retry"
   assertEquals([ring(Infinity), ring(900, 2)], [["failed", briefMs], ["done", 900]]);
 });
 
-Deno.test("Limiter adds up the lost runs of a slow call on all boxes", () => {
+Deno.test("Limiter warns of a slow call, and its peers wait for the next for half a minute", () => {
   const [first, next] = [newBox(10_000), newBox(10_000)];
   first.limiter.up(b, (report) => next.limiter.receive(a, report));
-  next.limiter.up(a, (report) => first.limiter.receive(b, report));
-  const ends = [first, next, first, next].map(({ ring }) => ring(8000)[0]);
-  assertEquals(ends, ["done", "done", "done", "failed"]);
-  for (let id = 2; id < 9; id++) assertEquals(next.ask(8000, "k", id), ["done", 8000]);
+  for (let count = 0; count < 2; count++) assertEquals(first.ring(8000), ["done", 8000]);
+  assertEquals(first.warnings.length, 1);
+  assertMatch(first.warnings[0], /alarm "m" of agent it took up to 8 s, and held up all other/);
+  assertEquals(["it", "other"].map((name) => next.limiter.slowCallMs(name, 0)), [8000, 0]);
+  next.time.now += 31_000;
+  assertEquals([0, 2000].map((agoMs) => next.limiter.slowCallMs("it", agoMs)), [0, 8000]);
+});
+
+Deno.test("Limiter tells no peer to wait for a loop", () => {
+  const { ask, limiter } = newBox();
+  ask(Infinity);
+  assertEquals([ask(Infinity, "other"), limiter.slowCallMs("it", 0)], [["failed", 1000], 0]);
 });
 
 Deno.test("Limiter refuses a call that has filled the heap twice", () => {
@@ -163,7 +172,10 @@ Deno.test("Limiter takes the report of a box of 0.3.0, which has no id", () => {
 
 Deno.test("Limiter keeps a request that blocks one box from blocking the next", () => {
   const [first, next] = [newBox(), newSuccessor()];
-  assertEquals([next.ask(Infinity), next.ask(Infinity)], [["deferred", briefMs], ["deferred", 0]]);
+  assertEquals([next.ask(Infinity), next.ask(Infinity)], [["deferred", cautiousMs], [
+    "deferred",
+    0,
+  ]]);
   first.ask(Infinity);
   first.limiter.up(b, (report) => next.limiter.receive(a, report));
   next.limiter.receive(a, beat);
@@ -194,13 +206,13 @@ Deno.test("Limiter waits only for a peer that has been silent since the takeover
     time.now += 150;
     return ask(900);
   });
-  assertEquals(ends, [["deferred", briefMs], ["done", 900]]);
+  assertEquals(ends, [["deferred", cautiousMs], ["done", 900]]);
 });
 
 Deno.test("Limiter fails a call that is sent once, and does not suspect it afterwards", () => {
   const { run, limiter, instance } = newSuccessor();
   const call = { kind: "message", name: "m", message: { type: "m" }, instance, isSentOnce: true };
-  assertEquals([run(900, call), run(900, call)], [["failed", briefMs], ["failed", 0]]);
+  assertEquals([run(900, call), run(900, call)], [["failed", cautiousMs], ["failed", 0]]);
   limiter.receive(a, beat);
   assertEquals(run(900, call), ["done", 900]);
 });
@@ -229,13 +241,13 @@ Deno.test("Limiter leaves calls to the watchdog, however rare they are, unless t
 
 Deno.test("Limiter gives suspected calls more time on a box that is short of processor time", () => {
   const { ask, time } = newSuccessor();
-  time.share = 0.1;
-  assertEquals([ask(200), ask(200), ask(200, "other")], [["deferred", briefMs], ["done", 200], [
+  time.share = 0.05;
+  assertEquals([ask(750), ask(750), ask(750, "other")], [["deferred", cautiousMs], ["done", 750], [
     "done",
-    200,
+    750,
   ]]);
   time.share = 1;
-  assertEquals([ask(Infinity, "a")[1], ask(Infinity, "b")[1]], [10 * briefMs, briefMs]);
+  assertEquals([ask(Infinity, "a")[1], ask(Infinity, "b")[1]], [16 * briefMs, cautiousMs]);
 });
 
 Deno.test("Limiter lets no other loop restart a box that has just restarted", () => {

@@ -22,7 +22,7 @@ export type Overrun = {
   readonly cause?: OverrunCause;
   /** Set if even a brief run has filled the heap. The call is then refused without running. */
   readonly isFatal?: boolean;
-  /** For a call that has returned: how long all of its runs have taken together. */
+  /** For a slow call that has returned within its limit: how long it has run. */
   readonly spentMs?: number;
 };
 
@@ -78,6 +78,14 @@ export class Overruns {
     return this.#known.filter(({ overrun }) =>
       overrun.name === name && overrun.agent === agent && overrun.kind === kind
     );
+  }
+
+  /** The longest `spentMs` since a time, of one agent or of all. */
+  longestMs(agent: string | undefined, since: number): number {
+    return this.#known.reduce((most, { overrun, at }) => {
+      const counts = at >= since && (agent ?? overrun.agent) === overrun.agent;
+      return counts ? Math.max(most, Math.min(overrun.spentMs ?? 0, overrun.ms)) : most;
+    }, 0);
   }
 
   /** The overruns that `call` repeats, the latest first. Those before `since` have expired. */

@@ -37,10 +37,10 @@ Deno.test("HandlerWatch names a prepare that pauses for ever", async () => {
 Deno.test("Watchdog warns of a call that does not return, and lets a signal end it", async () => {
   const source = `
     const { Watchdog } = await import(${
-    JSON.stringify(import.meta.resolve("../../shell/watchdog.ts"))
+    JSON.stringify(import.meta.resolve("../../../box/isolation/time_limit/watchdog.ts"))
   });
     Deno.addSignalListener("SIGTERM", () => {});
-    const watchdog = new Watchdog({ exitCode: 1, warningMs: 500, takesSignals: true });
+    const watchdog = new Watchdog({ exitCode: 1, warningMs: 500, signalCodes: { SIGINT: 130, SIGTERM: 143 } });
     watchdog.end(watchdog.begin(watchdog.register({ text: "another handler", ms: 100 })));
     watchdog.begin(watchdog.register({ text: "a handler of agent busy", ms: 60_000 }));
     for (;;);

@@ -50,6 +50,7 @@ import { beginClaims } from "./unique.ts";
 import { outgoing, outgoingMail } from "../unknown_fields.ts";
 import type { Acting } from "../options.ts";
 import type { SpaceLevel } from "../disk/free_space.ts";
+import { type PeerState, unknownPeers } from "../peer_state.ts";
 import { answerQuery, trackVolatile } from "./queries.ts";
 import { typeOf } from "../../grid/grid.ts";
 import type { Retries } from "../../contract/timeline.ts";
@@ -402,6 +403,10 @@ export class RecordingContext implements Step {
   /** The box's time budget for running handlers; undefined if there is no limit. */
   get budget(): Effects["budget"] {
     return this.#effects.budget;
+  }
+
+  get peers(): PeerState {
+    return this.#effects.options.peers ?? unknownPeers;
   }
 
   get spaceLevel(): SpaceLevel {

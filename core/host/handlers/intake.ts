@@ -154,7 +154,13 @@ export class Intakes {
         );
       } catch (error) {
         if (!(error instanceof Interruption)) throw error;
-        return error.isFinal ? { why: error.message } : () => {};
+        if (error.isFinal) return { why: error.message };
+        // A proxy leaves the check to the executor.
+        if (role === "proxy") return intake.handler;
+        // The message is deferred like one whose handler is skipped.
+        return () => {
+          throw new Interruption(error.message, { isFinal: false, hasRun: false });
+        };
       }
     };
     return {

@@ -13,7 +13,8 @@ import {
 import { hashText } from "../../data/digest.ts";
 import { entityKeyOf } from "../../definitions/entities.ts";
 import { isInspection } from "../../messages/inspection.ts";
-import type { AgentId } from "../../id.ts";
+import type { Envelope } from "../../messages/envelope.ts";
+import { type DeferredMail, deferredMs } from "../deferred_mail.ts";
 import type { Work } from "../records/ledger.ts";
 import { answerRepetition, failureTo } from "../requests/requests.ts";
 import type { Handler, Step } from "../step.ts";
@@ -21,25 +22,23 @@ import { attemptTimer } from "../work/activities.ts";
 import { parseTimerKey } from "../work/entities.ts";
 import { findWork, questionId, workTimer } from "../work/work.ts";
 
-/** How long a timer is postponed when the time limit defers its handler. */
-const deferredMs = 250;
-
 /** The multiplier of Fibonacci hashing, which spreads small counters over the 32-bit call ids. */
 const spread = 0x9e3779b1;
 
 const limitOf = (step: Step): TimeLimit | undefined => timeLimits()?.ofAgent(step.self);
 
 /**
- * Puts a message handler under the time limit. If the limit defers the call, the message is
- * dropped, and it is up to the sender to retry. Clients retry only a message with a tag or an `id`,
- * so they get a failure for any other.
+ * Puts a message handler under the time limit. If the limit defers the call, the sender of a request
+ * or a question repeats it. A plain message waits in `deferred`. A host without that defers a call
+ * only after its process was suspended, and then tells a client that would not repeat it.
  */
 export function limitedMail(
   step: Step,
   handler: Handler,
-  from: AgentId,
-  message: AnyMessage,
+  envelope: Envelope,
+  deferred: DeferredMail | undefined,
 ): Handler {
+  const { from, message } = envelope;
   const limit = limitOf(step);
   if (limit === undefined || isInspection(message.type)) return handler;
   const { instance, instance: { definition: { keyedBy } } } = step;
@@ -51,7 +50,8 @@ export function limitedMail(
   const isTagged = typeof number === "number" && typeof at === "number";
   const id = isTagged ? Math.imul(number, spread) ^ at : undefined;
   const isPlainOfClient = !isTagged && step.isClient(from);
-  const isSentOnce = isPlainOfClient && typeof message.id !== "number";
+  const isRepeated = isPlainOfClient && typeof message.id === "number";
+  const isSentOnce = isPlainOfClient && !isRepeated && !deferred;
   const call = { kind: "message", name: message.type, key, message, id, instance, isSentOnce };
   const asked = message[answerField];
   if (typeof asked === "number") {
@@ -62,13 +62,17 @@ export function limitedMail(
       defer() {},
     });
   }
-  return limited(limit, call, handler, (error) => {
+  if (!isTagged && deferred?.admit(envelope, isRepeated) === false) return () => {};
+  const onInterruption = (error: Interruption) => {
+    if (!error.isFinal && !isTagged) deferred?.defer(envelope);
+    if (error.hasRun) throw error;
     const tag = requestTagOf(message);
     const isAwaited = tag !== undefined || isPlainOfClient;
     if (!error.isFinal || !isAwaited || answerRepetition(step, message)) return;
     const caller = { number: tag?.[0], shard: optionsOf(tag)?.shard, id: step.asked };
     step.sendUnchecked(from, failureTo(caller, error));
-  });
+  };
+  return limited(limit, call, handler, onInterruption);
 }
 
 /**
@@ -88,7 +92,10 @@ export function limitedTimer(
     return limitedWork(step, limit, handler, { id: key ?? "", defer });
   }
   if (step.instance.definition.onTimer?.[name] === undefined) return handler;
-  return limited(limit, callOfTimer(step, name, key), handler, defer);
+  return limited(limit, callOfTimer(step, name, key), handler, (error) => {
+    if (error.hasRun) throw error;
+    defer();
+  });
 }
 
 /** Puts the handler of a device event, such as an activity's result, under the time limit. */
@@ -170,20 +177,21 @@ function callOfWork({ instance }: Step, workId: string, work: Work, outcome: unk
 /**
  * Wraps a handler in a time limit.
  *
- * @param skip Runs instead of a handler that is already known to take too long.
+ * @param onInterruption Gets each interruption, and must rethrow one whose handler has run. With
+ * it, a handler that is already known to take too long is skipped.
  */
 function limited(
   limit: TimeLimit,
   call: LimitedCall,
   handler: Handler,
-  skip?: (error: Interruption) => void,
+  onInterruption?: (error: Interruption) => void,
 ): Handler {
   return (state, arg1, arg2) => {
     try {
-      return limit.run(call, () => handler(state, arg1, arg2), skip !== undefined);
+      return limit.run(call, () => handler(state, arg1, arg2), onInterruption !== undefined);
     } catch (error) {
-      if (skip === undefined || !(error instanceof Interruption) || error.hasRun) throw error;
-      skip(error);
+      if (onInterruption === undefined || !(error instanceof Interruption)) throw error;
+      onInterruption(error);
     }
   };
 }

@@ -66,7 +66,7 @@ export function askerOf(step: Step, ask: AnyMessage): (key: string) => EntityAns
       step.scope = shared
         ? { caller: { ...shared, listed: key }, isQuery: true, isLaterInPage: true }
         : { listed: key };
-      const call = { kind: "message", name: ask.type, key, message, instance, id, isListed: true };
+      const call = { kind: "message", name: ask.type, key, message, instance, id };
       runLimited(limit, call, () => chosen(instance.state, message, step));
       const { listedAnswer, caller, entity } = step.scope;
       if (listedAnswer !== undefined) {

@@ -225,14 +225,16 @@ export class Dispatcher {
     const handler = intake.quick(message)
       ? intake.handler
       : this.refusals.handlerOf(context.instance, intake, envelope);
-    if (handler === undefined) return;
+    const { deferredMail } = this.#effects.options;
+    if (handler === undefined) return void deferredMail?.remove(envelope);
     this.#host.counters.delivered++;
     if (sender !== undefined) {
       context.instance.writes = Math.max(context.instance.writes, sender.writes);
     }
     if (typeof message.id === "number") context.asked = message.id;
     if (typeof trace === "string") this.#effects.tracing.current = trace;
-    this.#run(context, from, limitedMail(context, handler, from, message), message, context);
+    const limited = limitedMail(context, handler, envelope, deferredMail);
+    this.#run(context, from, limited, message, context);
   }
 
   /**

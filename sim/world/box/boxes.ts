@@ -90,6 +90,12 @@ export class Boxes {
     return this.#probes.getOrInsert(agent, new Probe(this.get("find", box), id));
   }
 
+  /** The box of an agent; undefined if the grid has no such agent. */
+  homeOf(agent: AgentId): SimulatedBox | undefined {
+    const entry = this.#grid.agents.get(agent) ?? this.#all.agents.get(agent);
+    return entry && this.#boxes.get(entry.box);
+  }
+
   /** @throws {RangeError} if the grid has no such agent. */
   entry(name: string): AgentEntry {
     const entry = this.#grid.agents.get(name as AgentId) ?? this.#all.agents.get(name as AgentId);

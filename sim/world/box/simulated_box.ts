@@ -17,6 +17,7 @@ import { needsOwnClock } from "../../../core/grid/grid_clock.ts";
 import { discarding } from "../../../core/host/records/discard.ts";
 import { Host, type HostOptions } from "../../../core/host/host.ts";
 import { type StoreLimits, type StoreRules, storeRules } from "../../../core/host/store/rules.ts";
+import type { PeerState } from "../../../core/host/peer_state.ts";
 import { resultNote } from "../../../core/host/work_rules.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../../core/random.ts";
@@ -69,6 +70,7 @@ export interface SimulatedBoxOptions extends Code, Omit<WorldOptions, keyof Code
   readonly transcript: { record(event: WorldEvent): void };
   readonly fault: (fault: Fault) => void;
   readonly crashed: () => void;
+  readonly peers: PeerState;
 }
 
 type StoppingActivities = Pick<SimulatedActivities, "admitOnly" | "runOn">;
@@ -124,6 +126,8 @@ export class SimulatedBox {
     wallNow: () => this.#clock.wallNow(this.#time.nowUs),
   });
   load: Load | undefined;
+  /** Whether its links are closed. A machine that loses its power closes none. */
+  hasClosedLinks = true;
   /** Renews the budget of this life when needed; undefined if handlers have no cost. */
   #keepBudget: (() => void) | undefined;
   readonly #options: SimulatedBoxOptions;
@@ -245,6 +249,7 @@ export class SimulatedBox {
     }
     const commit = this.#drive(host, capacity);
     this.#life = { host, commit, setting };
+    this.hasClosedLinks = false;
     if (setting !== undefined) staging?.runs(box, setting, atUs, true);
     this.#emitEvent({ kind: "start", records, tornBytes });
     this.#keepBudget?.();
@@ -344,6 +349,7 @@ export class SimulatedBox {
   crash(why: CrashReason, kept: "synced" | "written" = "synced"): void {
     this.#life?.commit.close();
     this.#life = undefined;
+    this.hasClosedLinks = why !== "its power fails";
     const waiting = this.inbox.clear();
     this.disk.crash(kept);
     this.#emitEvent({ kind: "crash", why });

@@ -1,11 +1,9 @@
 // Notices a call of a user's code that does not return, in a box or in a simulation. Each call writes a few words into shared
 // memory, and a second thread looks at them. That thread cannot interrupt the call, so it ends or replaces the process.
 
-import { keyLengthMax } from "../../core/contract/time_limit.ts";
-import { debuggerUrl } from "../../box/debugger.ts";
-import type { PinnedProgram } from "./self.ts";
-import { codes } from "./signals.ts";
-import { type ProcessControl, startThread } from "./thread.ts";
+import { keyLengthMax } from "../../../core/contract/time_limit.ts";
+import { debuggerUrl } from "../../debugger.ts";
+import { type ProcessControl, startThread } from "../thread.ts";
 
 /** A function that is watched. */
 interface Subject {
@@ -17,9 +15,12 @@ interface Subject {
   readonly report?: object;
 }
 
+type Command = { readonly command: string; readonly args: readonly string[] };
+
 /** How the process is replaced. */
-export interface RestartOptions {
-  readonly program: PinnedProgram;
+interface RestartOptions {
+  /** `self` starts the program while its executable has the `ctime` `changedAt`, and `unpacked` after that. */
+  readonly program: { self: Command; changedAt: number | undefined; unpacked: Command };
   /** The variables that give the new process all reports as JSON, and the path of `file`. */
   readonly variables: { readonly reports: string; readonly file: string };
   /** The reports of earlier restarts. */
@@ -35,8 +36,8 @@ interface WatchdogOptions {
   readonly restart?: RestartOptions;
   /** After how long a call is named, if that is before its limit. */
   readonly warningMs?: number;
-  /** Set if the process listens for signals. It takes none during a call, so the second thread ends it then. */
-  readonly takesSignals?: boolean;
+  /** The exit codes for signals, if the process listens for them. During a call, the second thread ends it. */
+  readonly signalCodes?: { readonly SIGINT: number; readonly SIGTERM: number };
 }
 
 /**
@@ -77,7 +78,7 @@ export class Watchdog {
     const noteDebugger = () => shared[at.hasDebugger] = Number(debuggerUrl() !== undefined);
     noteDebugger();
     Deno.unrefTimer(Number(setInterval(noteDebugger, 1000)));
-    const input = { ...this.#options, shared, at, codes, state: this.#state };
+    const input = { ...this.#options, shared, at, state: this.#state };
     return this.#thread = startThread(watch, input).worker;
   }
 
@@ -111,7 +112,7 @@ export class Watchdog {
     return outer;
   }
 
-  /** The call has ended. Returns roughly how long it has run, without reading a clock. */
+  /** The call has ended. Returns at most how long it has run, or 0, without reading a clock. */
   end(outer = 0): number {
     const shared = this.#shared;
     shared[at.subject] = outer;
@@ -122,13 +123,12 @@ export class Watchdog {
 interface ThreadInput extends WatchdogOptions {
   readonly shared: Int32Array;
   readonly at: typeof at;
-  readonly codes: typeof codes;
   readonly state: object | undefined;
 }
 
 /** Runs in the second thread, and so uses nothing outside of itself. */
 function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInput): void {
-  const { shared, at, codes, exitCode, restart, warningMs = Infinity } = input;
+  const { shared, at, signalCodes, exitCode, restart, warningMs = Infinity } = input;
   const tickMs = 100;
   const subjects: Subject[] = [];
   let { state } = input;
@@ -211,7 +211,8 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
     if (!subject || !isRunning(call.number) || read(at.hasDebugger)) return void (call = newCall());
     // The limit counts ticks, so time in which the process was suspended does not count.
     call.ms += tickMs;
-    Atomics.store(shared, at.seenMs, performance.now() - call.seenAt);
+    // The call has begun up to a tick before it was first seen, and may end just before the next.
+    Atomics.store(shared, at.seenMs, performance.now() - call.seenAt + 2 * tickMs);
     Atomics.store(shared, at.seen, call.number);
     if (isAsleep()) call.sleptMs += tickMs;
     // With less than a quarter of a processor, a call gets more time in proportion.
@@ -225,10 +226,11 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
     }
   }, tickMs);
 
-  for (const signal of input.takesSignals ? ["SIGINT", "SIGTERM"] as const : []) {
+  if (signalCodes === undefined) return;
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
     Deno.addSignalListener(signal, () => {
       const number = read(at.calls);
-      setTimeout(() => isRunning(number) && exit(codes[signal]), 2000);
+      setTimeout(() => isRunning(number) && exit(signalCodes[signal]), 2000);
     });
   }
 }

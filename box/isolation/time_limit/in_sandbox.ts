@@ -8,8 +8,7 @@ import {
   type TimeLimit,
 } from "../../../core/contract/time_limit.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import { type Evaluate, runFor } from "../time_limit/interrupt.ts";
-import { graceMs } from "./supervisor.ts";
+import { type Evaluate, runFor } from "./interrupt.ts";
 
 /**
  * Uses node:vm, since an inspector would give the plugin a way out of its sandbox. A termination by node:vm hits the caller
@@ -27,9 +26,9 @@ export function evaluateByVm(marginMs: number): Evaluate {
   };
 }
 
-/** Interrupts each later call of the plugin's code after `ms`. */
-export function limitCalls(agent: string, ms: number): void {
-  const evaluate = evaluateByVm(graceMs / 4);
+/** Interrupts each later call of the plugin's code after `ms`, and at most `marginMs` later. */
+export function limitCalls(agent: string, ms: number, marginMs: number): void {
+  const evaluate = evaluateByVm(marginMs);
   let isRunning = false;
   const limit: TimeLimit = {
     run(call, act) {
