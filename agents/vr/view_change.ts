@@ -17,7 +17,7 @@ import { promisedMs } from "../group/lease.ts";
 import { applicationOf, isMember, othersOf, quorumOf } from "../group/step.ts";
 import { cutLengths } from "../group/supply.ts";
 import { fetchedCopy } from "../group/transfer.ts";
-import { codeReport } from "../group/leader/versions.ts";
+import { conditionReport } from "../group/leader/audit.ts";
 import { commitTo } from "./normal.ts";
 import type { Entry, Vr } from "./protocol.ts";
 import { beginEpoch, beginRetreat } from "./reconfiguration.ts";
@@ -348,8 +348,8 @@ function acknowledgeView(step: Step): void {
   const { state, ctx } = step;
   const primary = primaryOf(step);
   if (state.status !== "normal" || primary === ctx.self) return;
-  // Without a report, the primary would take this replica's code for version 1.
-  const report = codeReport(step);
+  // Without a report, the primary would take this replica's code for version 1, and its disk for empty.
+  const report = conditionReport(step);
   ctx.sendTo(primary, { type: "prepareOk", ...stampOf(step), op: opNumber(state.durable), report });
 }
 

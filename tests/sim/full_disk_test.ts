@@ -121,6 +121,33 @@ Deno.test("a full disk refuses new runs, and the question of an earlier run wait
 });
 
 for (const consensus of ["vr", "paxos"]) {
+  Deno.test(`a full disk fails no request of an idle group with a long timeout, with ${consensus}`, () => {
+    for (const box of [a, b, c]) {
+      const { world, ask, resize } = started({
+        notes: { type: "./keyed.ts", boxes: [a, b, c], consensus, electionTimeoutMs: 2000 },
+      });
+      ask("get");
+      world.runFor(60_100);
+      resize(full, [box]);
+      assertEquals(ask("put", { text: "four" }).length, 4, box);
+    }
+  });
+
+  Deno.test(`one disk of three that is suddenly full fails no request, with ${consensus}`, () => {
+    for (const [box, size] of [a, b, c].flatMap((box) => [[box, full], [box, exhausted]])) {
+      const { world, ask, resize } = started({
+        notes: { type: "./keyed.ts", boxes: [a, b, c], consensus },
+      });
+      ask("get");
+      resize(size, [box]);
+      const since = world.now;
+      for (let length = 1; length <= 20; length++) {
+        assertEquals(ask("put", { text: "x".repeat(length) }).length, length, box);
+      }
+      assert(world.now - since < 500, `${world.now - since} ms`);
+    }
+  });
+
   Deno.test(`a group takes new data exactly while a majority has room, with ${consensus}`, () => {
     const notes = { type: "./keyed.ts", boxes: [a, b, c], consensus };
     const { world, ask, resize } = started({ notes });

@@ -10,7 +10,7 @@ import type { CompactionPass } from "../../../core/contract/compaction.ts";
 import { assert } from "../../../core/error.ts";
 import { awaitsField } from "../../../core/contract/agent.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
-import { groupSpaceLevel } from "../../group/leader/full_disk.ts";
+import { awaitsGroupSpace, groupSpaceLevel } from "../../group/leader/full_disk.ts";
 import { refusesData } from "../../../core/host/disk/free_space.ts";
 import { checkLease } from "../../lease/state.ts";
 import { mayPut, refusedPut } from "../full_disk.ts";
@@ -295,7 +295,10 @@ function onRequest(step: ServerStep, message: ServerMessage<"request">): void {
     return refuse(`the request has ${length} characters, expected at most ${step.lengths.answer}`);
   }
   if (!isForClients(operation)) return refuse(`${operation.kind} is for the master alone`);
-  if (refusesData(groupSpaceLevel(step.ctx, step.ctx.attrs.replica))) {
+  const { replica } = step.ctx.attrs;
+  // The client repeats its request, and by then the group may have a leader with more space.
+  if (replica !== undefined && awaitsGroupSpace(step.ctx, replica) && mayPut(operation)) return;
+  if (refusesData(groupSpaceLevel(step.ctx, replica))) {
     // The client sends its further operations again.
     const admitted = mayPut(operation) ? refusedPut : operation;
     return letWait(step, client, { request, seat, operation: admitted, more: [], version, length });

@@ -109,15 +109,20 @@ export function takeAudit(step: Step, call: AuditCall | undefined): void {
   compareSums(step, call);
 }
 
+/** What a member reports of its code and its disk. */
+export function conditionReport(step: Step): Report | undefined {
+  let report = codeReport(step);
+  if (hasSlowDisk(step)) report = { ...report, slowDisk: true };
+  return shortageOf(step) > 0 ? { ...report, shortage: shortageOf(step) } : report;
+}
+
 /**
  * The report that a member adds to an acknowledgement: its code, its disk, its store and its
  * digest.
  */
 export function reportStamp(step: Step): { readonly report?: Report } {
   const { audit: { own, wasAsked }, durable } = step.state;
-  let report = codeReport(step);
-  if (hasSlowDisk(step)) report = { ...report, slowDisk: true };
-  if (shortageOf(step) > 0) report = { ...report, shortage: shortageOf(step) };
+  let report = conditionReport(step);
   if (step.store?.position) report = { ...report, records: step.store.position };
   const isRestarted = !wasAsked && durable.starts > 1 && !step.consensus.isBehind(step);
   if (isRestarted) report = { ...report, restarted: true };

@@ -1,6 +1,7 @@
 // How a group copes with disks that fill up. A leader hands over to a member with more free space,
 // so one full disk costs only one replica. The group refuses new data once no quorum has space for
-// them. Otherwise its members would fill up completely, and not even a delete could commit.
+// them. Otherwise its members would fill up completely, and not even a delete could commit. When
+// a disk becomes full, requests wait until its replica knows which of the two applies.
 
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { refusesData, type SpaceLevel } from "../../../core/host/disk/free_space.ts";
@@ -22,6 +23,7 @@ const shortages: Readonly<Record<SpaceLevel, number>> = {
 /**
  * How long a member must report a better level of free space than the leader's before a handover.
  * Disks of equal size fill up at nearly the same moment, and a handover would then gain nothing.
+ * A leader that must refuse data hands over at once, and looks for a successor at least this long.
  */
 const moreSpaceMs = 1000;
 
@@ -42,12 +44,20 @@ export function groupSpaceLevel(
   replica: AgentId | undefined,
 ): SpaceLevel {
   const { disk, spaceLevel } = internalsOf(ctx);
-  return (replica && disk.groupSpace.get(replica)) ?? spaceLevel;
+  const level = replica && disk.groupSpace.get(replica);
+  return level === undefined || level === "local" ? spaceLevel : level;
+}
+
+/** Whether the local disk is full, and `replica` does not know yet whether its group has space. */
+export function awaitsGroupSpace(ctx: { readonly self: AgentId }, replica: AgentId): boolean {
+  const { disk, spaceLevel } = internalsOf(ctx);
+  return refusesData(spaceLevel) && !disk.groupSpace.has(replica);
 }
 
 /** The flag that a leader adds to its heartbeats while the group refuses new data. */
 export function spaceStamp({ ctx }: Step): { readonly noRoom: true } | undefined {
-  return refusesData(groupSpaceLevel(ctx, ctx.self)) ? { noRoom: true } : undefined;
+  const isFull = refusesData(groupSpaceLevel(ctx, ctx.self)) && !awaitsGroupSpace(ctx, ctx.self);
+  return isFull ? { noRoom: true } : undefined;
 }
 
 /**
@@ -76,20 +86,40 @@ export function takeSpaceReport(step: Step, report: Report | undefined): void {
 }
 
 /**
- * At a leader, decides whether the group must refuse new data, and hands over if another member has
- * more free space. Runs after each handler.
+ * Decides whether the group must refuse new data. A leader hands over if another member has more
+ * free space. Runs after each handler.
  */
 export function checkGroupSpace(step: Step): void {
-  const { state: { memberRooms }, ctx, consensus } = step;
-  const { groupSpace } = internalsOf(ctx).disk;
-  if ((!memberRooms?.size && groupSpace.size === 0) || !consensus.leads(step)) return;
-  if (shortageOf(step) < shortages.full && needsFullMember(step)) {
-    groupSpace.set(ctx.self, "full");
+  const { state, state: { memberRooms }, ctx, consensus } = step;
+  const { disk: { groupSpace }, spaceLevel } = internalsOf(ctx);
+  const isFull = refusesData(spaceLevel);
+  if (!isFull && !memberRooms?.size && groupSpace.size === 0) {
+    return void (state.fullSince = undefined);
+  }
+  state.fullSince = isFull ? state.fullSince ?? ctx.now : undefined;
+  const searchMs = Math.max(moreSpaceMs, 8 * ctx.attrs.heartbeatMs);
+  const isOverdue = ctx.now >= (state.fullSince ?? Infinity) + searchMs;
+  if (!consensus.leads(step)) {
+    // A replica that no leader informs goes by its own disk.
+    if (isOverdue && !groupSpace.has(ctx.self)) groupSpace.set(ctx.self, "local");
+    // If it becomes the leader, its search for a successor begins then.
+    if (groupSpace.has(ctx.self)) state.fullSince = undefined;
+    return;
+  }
+  const shortageAt = (agent: AgentId) => memberRooms?.get(agent)?.shortage ?? 0;
+  if (!isFull && needsFullMember(step)) groupSpace.set(ctx.self, "full");
+  else if (
+    isFull && (isOverdue || othersOf(step).every((each) => shortageAt(each) >= shortages.full))
+  ) {
+    groupSpace.set(ctx.self, "local");
   } else groupSpace.delete(ctx.self);
   for (const agent of othersOf(step)) {
     const { roomierSince = Infinity, heardAt = 0 } = memberRooms?.get(agent) ?? {};
-    if (heardAt < roomierSince + moreSpaceMs) continue;
-    if (!drainExecutor(step, agent, { isUrgent: shortageOf(step) >= shortages.full })) return;
+    // A report that was on its way when this disk filled up may be outdated too.
+    const isRelief = shortageAt(agent) < shortages.full && roomierSince < Infinity &&
+      heardAt >= (state.fullSince ?? Infinity) + ctx.attrs.heartbeatMs;
+    if (!isRelief && heardAt < roomierSince + moreSpaceMs) continue;
+    if (!drainExecutor(step, agent, { isUrgent: isFull })) return;
     memberRooms?.clear();
     ctx.note("replica.leaves_full_disk", { to: agent });
     return consensus.handOver(step, agent);

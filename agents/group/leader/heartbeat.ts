@@ -16,7 +16,7 @@ import type { z } from "zod";
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { auditStamp } from "./audit.ts";
-import { spaceStamp } from "./full_disk.ts";
+import { awaitsGroupSpace, spaceStamp } from "./full_disk.ts";
 import { isIdle } from "../idle.ts";
 import { leaseStamp } from "../lease.ts";
 import type { heartbeat, idleBeat, Report } from "../protocol.ts";
@@ -118,10 +118,10 @@ function noteChange(step: Step): void {
   const position = consensus.position(step);
   const { view } = consensus.stamp(step);
   const { own } = state.audit;
-  // An unfinished digest counts as work, since heartbeats advance it. So does being unfit to lead,
-  // since the leader then needs fresh reports to find a successor.
+  // An unfinished digest counts as work, since heartbeats advance it. So do being unfit to lead
+  // and a disk that has just become full, since the leader then needs fresh reports to find a successor.
   const isBusy = state.pending.size > 0 || (own !== undefined && own.sum === undefined) ||
-    !consensus.isCurrent(step) || !isFitToLead(step);
+    !consensus.isCurrent(step) || !isFitToLead(step) || awaitsGroupSpace(ctx, ctx.self);
   const { still } = state;
   if (isBusy || still?.position !== position || still.view !== view) {
     state.still = { position, view, since: ctx.now };

@@ -21,6 +21,8 @@ import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts"
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
 import { jsonLength, lengths, listedLength, roughLength } from "../../../core/data/lengths.ts";
+import { refusesData } from "../../../core/host/disk/free_space.ts";
+import { awaitsGroupSpace } from "../../group/leader/full_disk.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
 import { setNewest } from "../../maps.ts";
 import {
@@ -83,7 +85,7 @@ export function takeMail(step: ExecutorStep, mail: Mail): void {
   if (state.lastClient?.agent !== from || state.lastClient.proxy !== proxy) {
     rememberProxy(step, from, proxy);
   }
-  if (state.waiting === undefined && !isBehind(state)) return stepAgent(step, mail);
+  if (state.waiting === undefined && !isBehind(step)) return stepAgent(step, mail);
   if (state.waiting === undefined) ctx.setTimer("resume", behindMs);
   const waiting = state.waiting ??= [];
   if (waiting.length >= waitingMailMax || state.waitingLength >= waitingLengthMax) return;
@@ -91,10 +93,15 @@ export function takeMail(step: ExecutorStep, mail: Mail): void {
   state.waitingLength += roughLength(mail.message);
 }
 
-/** Whether backpressure applies, because the group's commits or the store have fallen behind. */
-function isBehind({ phase, uncommitted }: Executor): boolean {
+/**
+ * Whether backpressure applies: the group's commits or the store have fallen behind, or the disk
+ * has just become full, and another box may take over.
+ */
+function isBehind(step: ExecutorStep): boolean {
+  const { state: { phase, uncommitted }, ctx } = step;
   return uncommitted.mail >= uncommittedLengthMax ||
-    ("overlay" in phase && phase.overlay?.isBehind === true);
+    ("overlay" in phase && phase.overlay?.isBehind === true) ||
+    (refusesData(internalsOf(ctx).spaceLevel) && awaitsGroupSpace(ctx, replicaOf(step)));
 }
 
 /**
@@ -110,7 +117,7 @@ export function wakeAgent(step: ExecutorStep): void {
 export function resumeMail(step: ExecutorStep): void {
   const { state, ctx } = step;
   for (let count = 0; state.phase.status === "acting"; count++) {
-    if (isBehind(state)) return ctx.setTimer("resume", behindMs);
+    if (isBehind(step)) return ctx.setTimer("resume", behindMs);
     const isOutOfTime = count > 0 && internalsOf(ctx).budget?.hasTime() === false;
     if (count === resumedAtOnce || isOutOfTime) return ctx.setTimer("resume", 0);
     const mail = state.waiting?.shift();

@@ -34,9 +34,9 @@ export type DiskAspect = "speed" | "room";
 export class DiskCondition {
   /**
    * The free-space level of a replica's whole group, by the id of the local replica. An entry
-   * overrides the box's own level for that group.
+   * overrides the box's own level for that group, unless it is `local`.
    */
-  readonly groupSpace: Map<AgentId, SpaceLevel> = new Map();
+  readonly groupSpace: Map<AgentId, SpaceLevel | "local"> = new Map();
   /**
    * The approximate duration of the faster of the journal's last two fsyncs; 0 if it was too short
    * to measure.
