@@ -15,8 +15,8 @@ export interface Call {
 }
 
 export interface LoadOptions {
-  /** How long each client waits between two calls; default 0. */
-  readonly thinkMs?: number;
+  /** How long each client waits between two calls, or a function that draws it; default 0. */
+  readonly thinkMs?: number | (() => number);
   /** How many answers `goesOn` awaits in all, if that is more than five for each client. */
   readonly answersMin?: number;
   /** The time limit of `goesOn`; default a minute. */
@@ -89,7 +89,8 @@ export class Load {
       this.longestMs = Math.max(this.longestMs, now - this.#answeredAt);
       this.#answeredAt = now;
       this.#answersByClient[client] = turn + 1;
-      if (thinkMs > 0) await new Promise((resolve) => setTimeout(resolve, thinkMs));
+      const pauseMs = typeof thinkMs === "number" ? thinkMs : thinkMs();
+      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
   }
 }

@@ -20,9 +20,15 @@ __attribute__((constructor)) static void load(void) {
   real_fdatasync = dlsym(RTLD_NEXT, "fdatasync");
 }
 
+// A long delay is read again after each slice, so that a disk that hangs can recover.
 static void delay(void) {
+  const off_t slice = 20000;
   struct stat file;
-  if (stat(delay_path, &file) == 0 && file.st_size > 0) usleep(file.st_size);
+  for (off_t waited = 0; stat(delay_path, &file) == 0 && file.st_size > waited; waited += slice) {
+    off_t rest = file.st_size - waited;
+    usleep(rest < slice ? rest : slice);
+    if (rest <= slice) return;
+  }
 }
 
 int fsync(int descriptor) {

@@ -29,10 +29,10 @@ function formatTable(title: string, results: readonly Result[], index: number): 
     );
     lines.push(["Ovid : PostgreSQL", `${copies}`, ...ratios]);
   }
-  return align([title, "copies", ...columns], lines);
+  return markdownTable([title, "copies", ...columns], lines);
 }
 
-function align(headings: readonly string[], lines: readonly string[][]): string {
+export function markdownTable(headings: readonly string[], lines: readonly string[][]): string {
   const widths = headings.map((heading, at) =>
     Math.max(heading.length, ...lines.map((cells) => cells[at]?.length ?? 0))
   );

@@ -5,14 +5,12 @@
 export const isIsolated = (): boolean =>
   Deno.networkInterfaces().every(({ name }) => name === "lo");
 
-const inNamespace = [
-  "--net",
-  "--map-root-user",
-  "sh",
-  "-c",
-  'ip link set lo up && exec "$@"',
-  "sh",
-];
+/** The arguments of `unshare`, with further flags, that run the command after them in such a namespace. */
+export function unshareArguments(...flags: string[]): string[] {
+  return ["--net", ...flags, "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+}
+
+const inNamespace = unshareArguments("--map-root-user");
 
 /** Runs this program again in such a namespace, and returns its exit code; undefined if it is in one, or none can be made. */
 export async function runIsolated(): Promise<number | undefined> {
