@@ -6,10 +6,10 @@
 // 2. The protocol proposes a batch, and a quorum accepts it.
 // 3. execute.ts executes each command once, replies, and makes a checkpoint from time to time.
 //
-// failure_detector.ts says when a leader has failed, lease.ts lets a leader answer reads locally,
-// and transfer.ts brings lagging replicas up to date. leader/versions.ts handles rolling upgrades,
-// and leader/audit.ts detects replicas whose states have diverged. The files store_*.ts are for
-// replicas that keep an agent's entities or ledger in a store.
+// leader/failure_detector.ts says when a leader has failed, lease.ts lets a leader answer reads
+// locally, and transfer.ts brings lagging replicas up to date. leader/versions.ts handles rolling
+// upgrades, and leader/audit.ts detects replicas whose states have diverged. The files store_*.ts
+// are for replicas that keep an agent's entities or ledger in a store.
 
 import type { CompactionPass } from "../../core/contract/compaction.ts";
 import { type AgentStatus, awaitsField, type Done } from "../../core/contract/agent.ts";
@@ -21,7 +21,7 @@ import { replicaStoreOf } from "../../core/host/store/replica_store.ts";
 import type { AnyMachine, Machines } from "../machine/machine.ts";
 import { advanceAudit, auditStatus } from "./leader/audit.ts";
 import { checkGroupSpace, shortageOf } from "./leader/full_disk.ts";
-import { isLeaderLate } from "./failure_detector.ts";
+import { isLeaderLate } from "./leader/failure_detector.ts";
 import { onDrained } from "./drain.ts";
 import { checkpointIfDue, copyCheckpoint } from "./execute.ts";
 import { endIfReplaced, onStepDown, onStop } from "./leader/leader_transfer.ts";
@@ -48,7 +48,7 @@ import {
   settleVersion,
   versionStatus,
 } from "./leader/versions.ts";
-import { hasSlowDisk, isBackingOff, leaveSlowDisk } from "./leader/slow_disk.ts";
+import { hasSlowDisk, isBackingOff, leaveSlowDisk, noteSlowSyncs } from "./leader/slow_disk.ts";
 import { onGetRows, onRows } from "./store_copy.ts";
 import { keepUpStore, onStoreTimer, onUnsettled, storeStatus } from "./store_upkeep.ts";
 import { leadingField } from "../../core/host/status.ts";
@@ -133,6 +133,7 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
   function open<M>(handler: Handler<M>) {
     return (state: S, message: M, ctx: C): Done => {
       const step = stepOf(state, ctx);
+      noteSlowSyncs(step);
       handler(step, message);
       settleVersion(step);
       checkGroupSpace(step);

@@ -161,7 +161,7 @@ export interface GroupVolatile<A extends GroupApplication = GroupApplication> {
   patienceBaseMs?: number;
   /** When the election timer, which is named `patience`, is due. */
   patienceEndsAt: number;
-  /** The longest recent pause between two heartbeats, and when it ended: see failure_detector.ts. */
+  /** The longest recent pause between two heartbeats, and when it ended: see leader/failure_detector.ts. */
   pause: { readonly ms: number; readonly at: number };
   /** When a heartbeat last came more than `viewChangeMs` late. */
   lateBeatAt?: number;

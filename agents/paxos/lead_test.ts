@@ -117,7 +117,12 @@ Deno.test("paxos_member: a leader whose box stops gives its successor a whole wa
 
 Deno.test("status() says that a member is not ready while it lacks what its leader has decided", () => {
   const statusOf = (agent: Member) => {
-    const ctx = { now: agent.now, self: agentId(agent.id), attrs: { viewChangeMs: 120 }, peers: { isClosed: () => true } };
+    const ctx = {
+      now: agent.now,
+      self: agentId(agent.id),
+      attrs: { viewChangeMs: 120 },
+      peers: { isClosed: () => true },
+    };
     const { leader, ready } = paxosMember.status?.(agent.state, ctx) ?? {};
     return [leader, ready];
   };

@@ -2,7 +2,7 @@
 
 import type { Context, DirectMessage } from "../../core/contract/agent.ts";
 import type { AgentId } from "../../core/id.ts";
-import { noteBeat } from "../group/failure_detector.ts";
+import { noteBeat } from "../group/leader/failure_detector.ts";
 import { resetElectionTimer } from "../group/leader/election_timeout.ts";
 import { dropRequests } from "../group/requests.ts";
 import { applicationOf, isOneOf, othersOf, type Step as GroupStep } from "../group/step.ts";

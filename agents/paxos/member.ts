@@ -21,14 +21,7 @@ import { applicationOf, type Consensus } from "../group/step.ts";
 import { fetchTimeoutMs } from "../group/transfer.ts";
 import { onP1a, onP2a } from "./acceptor.ts";
 import { bottom, isSameBallot, viewOf } from "./ballot.ts";
-import {
-  onElectionTimer,
-  onHeartbeat,
-  onPing,
-  onPong,
-  onPreVote,
-  onPreVoted,
-} from "./failure_detector.ts";
+import { onElectionTimer, onHeartbeat, onPing, onPong, onPreVote, onPreVoted } from "./pings.ts";
 import {
   onLead,
   onP1b,

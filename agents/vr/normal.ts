@@ -3,7 +3,7 @@
 import { assert } from "../../core/error.ts";
 import { reportStamp, takeAudit, takeReport } from "../group/leader/audit.ts";
 import { takeSpaceStamp } from "../group/leader/full_disk.ts";
-import { noteBeat } from "../group/failure_detector.ts";
+import { noteBeat } from "../group/leader/failure_detector.ts";
 import { checkpointIfDue, reply, takeWaiting } from "../group/execute.ts";
 import {
   isAnswered,

@@ -1,5 +1,5 @@
 // What a box knows of other boxes apart from their mail. Real and simulated drivers supply it, and
-// agents/group/failure_detector.ts decides from it how long a leader may be silent.
+// agents/group/leader/failure_detector.ts decides from it how long a leader may be silent.
 
 import type { AgentId } from "../id.ts";
 
@@ -20,4 +20,8 @@ export interface PeerState {
 }
 
 /** The state for a host whose driver says nothing of links. */
-export const unknownPeers: PeerState = { openLinkMs: 0, isClosed: () => false, slowCallMs: () => 0 };
+export const unknownPeers: PeerState = {
+  openLinkMs: 0,
+  isClosed: () => false,
+  slowCallMs: () => 0,
+};

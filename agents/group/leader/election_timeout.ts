@@ -13,7 +13,7 @@
 // does not depend on this file.
 
 import { assert } from "../../../core/error.ts";
-import { silenceLimitMs } from "../failure_detector.ts";
+import { silenceLimitMs } from "./failure_detector.ts";
 import { isNextLeader } from "./leader_order.ts";
 import { promisedMs } from "../lease.ts";
 import { isMember, othersOf, quorumOf, type Step } from "../step.ts";

@@ -53,14 +53,22 @@ export function takeDiskReport(step: Step, report: Report | undefined): void {
 }
 
 /**
+ * Decides whether this leader asks to be replaced. Runs before each handler, since a message that
+ * lacks the request may be the last to leave for a whole fsync.
+ */
+export function noteSlowSyncs(step: Step): void {
+  const { state, ctx, consensus } = step;
+  if (state.asksForRelief && !consensus.leads(step)) beginBackOff(step);
+  state.asksForRelief = internalsOf(ctx).disk.syncMs >= reliefSyncMs && consensus.leads(step) &&
+    !isBackingOff(step);
+}
+
+/**
  * Hands over if this leader's disk is slow and a member's disk has been healthy for `betterMs`.
  * Runs after each handler.
  */
 export function leaveSlowDisk(step: Step): void {
   const { state, ctx, consensus } = step;
-  if (state.asksForRelief && !consensus.leads(step)) beginBackOff(step);
-  state.asksForRelief = internalsOf(ctx).disk.syncMs >= reliefSyncMs && consensus.leads(step) &&
-    !isBackingOff(step);
   const members = state.quickerMembers;
   if (members === undefined) return;
   if (!hasSlowDisk(step) || !consensus.leads(step)) return void (state.quickerMembers = undefined);

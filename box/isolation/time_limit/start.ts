@@ -1,10 +1,9 @@
 // Puts users' code in this process under its time limits.
 
 import { describeOverrun, setTimeLimits } from "../../../core/contract/time_limit.ts";
-import type { BoxLog } from "../../box_options.ts";
 import { debuggerUrl } from "../../debugger.ts";
 import { runFor } from "./interrupt.ts";
-import { Limiter } from "./limiter.ts";
+import { Limiter, type LimiterRuntime } from "./limiter.ts";
 import type { Overrun } from "./overruns.ts";
 import type { Watchdog } from "./watchdog.ts";
 
@@ -12,7 +11,7 @@ import type { Watchdog } from "./watchdog.ts";
 export function startLimiter(
   watchdog: Watchdog,
   overruns: readonly Overrun[],
-  log: BoxLog,
+  log: LimiterRuntime["log"],
 ): Limiter {
   const limiter = new Limiter({
     now: () => performance.now(),

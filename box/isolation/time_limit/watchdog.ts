@@ -160,7 +160,6 @@ function watch({ exit, replace, onFatalError }: ProcessControl, input: ThreadInp
   }
 
   function say({ text }: Subject, ms: number): void {
-    // deno-lint-ignore ovid/escaped -- This thread imports nothing, and the text has no user's data.
     console.error(
       `ovid: ${text} has not returned for ${ms / 1000} s, expected it to return at once; ` +
         "a handler cannot wait, but ctx.setTimer calls another one later",

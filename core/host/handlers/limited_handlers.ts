@@ -1,7 +1,6 @@
 // Wraps users' handlers in their time limit, and describes each call for error reports. faults.ts
 // handles what follows an interruption.
 
-import type { AnyMessage } from "../../contract/agent.ts";
 import type { DeviceEvent } from "../../contract/devices.ts";
 import { answerField, optionsOf, requestField, requestTagOf } from "../../contract/tags.ts";
 import {

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { get, groupOf, put } from "../../tests/rigs/vr_group.ts";
+import { get, groupOf, put } from "../../../tests/rigs/vr_group.ts";
 
 const viewOf = (group) => Math.max(...group.replicas.map((id) => group.replica(id)?.view ?? 0));
 

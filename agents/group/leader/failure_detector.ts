@@ -10,13 +10,13 @@
 // an overloaded machine (the eventually perfect failure detector of Chandra and Toueg, "Unreliable
 // Failure Detectors for Reliable Distributed Systems", 1996, section 9.1).
 //
-// leader/election_timeout.ts acts on the verdict. Safety depends on neither file.
+// election_timeout.ts acts on the verdict. Safety depends on neither file.
 
-import { assert } from "../../core/error.ts";
-import { agentOfGroup, groupOf } from "../../core/grid/parts.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
-import { isLeaderLeaving } from "./leader/slow_disk.ts";
-import type { Step } from "./step.ts";
+import { assert } from "../../../core/error.ts";
+import { agentOfGroup, groupOf } from "../../../core/grid/parts.ts";
+import { internalsOf } from "../../../core/host/handlers/context.ts";
+import { isLeaderLeaving } from "./slow_disk.ts";
+import type { Step } from "../step.ts";
 
 /** The factor between the longest recent pause and the time that a silent leader gets. */
 const margin = 1.5;

@@ -1,4 +1,4 @@
-// The failure detector (section 3). A leader sends pings, and a member that hears none for long enough tries to lead,
+// The pings of section 3. A leader sends pings, and a member that hears none for long enough tries to lead,
 // once a quorum misses the leader: agents/group/leader/election_timeout.ts.
 
 import { reportStamp, takeAudit, takeReport } from "../group/leader/audit.ts";
