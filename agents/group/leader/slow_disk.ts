@@ -18,7 +18,10 @@ import { isMember, type Step } from "../step.ts";
  */
 const betterMs = 2000;
 
-/** A leader asks to be replaced once two fsyncs in a row have each taken this long. */
+/**
+ * A leader asks to be replaced while its last fsync has taken this long. After a single slow fsync
+ * its next heartbeat is on time, so nothing comes of that.
+ */
 const reliefSyncMs = 400;
 
 /**

@@ -37,10 +37,7 @@ export class DiskCondition {
    * overrides the box's own level for that group, unless it is `local`.
    */
   readonly groupSpace: Map<AgentId, SpaceLevel | "local"> = new Map();
-  /**
-   * The approximate duration of the faster of the journal's last two fsyncs; 0 if it was too short
-   * to measure.
-   */
+  /** The approximate duration of the journal's last fsync; 0 if it was too short to measure. */
   syncMs = 0;
   readonly #troubles: Record<DiskAspect, DiskTrouble | undefined> = {
     speed: undefined,

@@ -74,7 +74,6 @@ export class DiskWatch {
   /** The count and the total time of the current run of consecutive slow fsyncs. */
   #slowStreak = { count: 0, ms: 0 };
   #syncedAt = 0;
-  #lastSyncMs = 0;
   #wasUsed = false;
   #troubledAt = 0;
   #verdict: "slow" | "stalled" | undefined;
@@ -129,9 +128,7 @@ export class DiskWatch {
     const run = this.#slowStreak;
     this.#syncedAt = this.#now;
     // Even a fast fsync may span a tick, so a time of one tick counts as 0.
-    const usualMs = Math.min(ms, this.#lastSyncMs);
-    this.#duties.condition.syncMs = usualMs > tickMs ? usualMs : 0;
-    this.#lastSyncMs = ms;
+    this.#duties.condition.syncMs = ms > tickMs ? ms : 0;
     if (ms < slowMs) return void (run.count = run.ms = 0);
     this.#troubledAt = this.#now;
     run.ms += ms;
