@@ -29,7 +29,10 @@ const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] as const;
 const token = "correct-horse-battery";
 const [first, second] = boxes;
 
-function start(agents: object, options: { seed?: bigint; sendBeforeSync?: boolean } = {}) {
+function start(
+  agents: object,
+  options: { seed?: bigint; sendBeforeSync?: boolean; waitsOnOpenLinks?: boolean } = {},
+) {
   const { grid, problems } = parseGrid(JSON.stringify({ agents }), "grid.json");
   assert(grid !== undefined, JSON.stringify(problems));
   const definitions = withParts(new Map([...builtIns, ["counter", counter]]), grid);
@@ -173,6 +176,25 @@ for (const consensus of ["vr", "paxos"]) {
     // A write waits for the rest of the running commit, and then for its own.
     const median = times.sort((a, b) => a - b)[times.length >> 1];
     assert(median < 2 * syncMs, `${median} ms`);
+  });
+
+  Deno.test(`${consensus}: a leader outlasts one sync of 500 ms, and is replaced after two`, () => {
+    const site = start(service({ boxes, consensus }), { waitsOnOpenLinks: true });
+    site.finish(site.add());
+    const [leader] = site.leaders();
+    site.delayOf(leader).set(500);
+    const stalled = site.add();
+    site.world.runFor(50);
+    site.delayOf(leader).set(0);
+    site.finish(stalled);
+    site.world.runFor(2000);
+    assertEquals(site.leaders(), [leader]);
+    site.delayOf(leader).set(500);
+    for (let ms = 0; ms < 1400; ms += 20) {
+      site.add(`key${ms}`);
+      site.world.runFor(20);
+    }
+    assert(site.leaders().some((box) => box !== leader));
   });
 
   verySlow.test(`${consensus}: syncs about as long as the election timeout cause no series of elections`, () => {
