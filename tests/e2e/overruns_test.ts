@@ -1,6 +1,6 @@
-// Real boxes whose code fills the heap or is too slow to commit, and what a restart must keep.
+// Real boxes whose code fills the heap or is very slow, and what a restart must keep.
 
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { eventually } from "../eventually.ts";
 import { start } from "./time_limit_support.ts";
 
@@ -123,28 +123,26 @@ Deno.test("a durable answer that fills the heap is held", async () => {
   await grid.holds(1);
 });
 
-for (
-  const [how, count, text] of [["grow", 1, "out of memory"], [
-    "8000",
-    3,
-    "its group waits",
-  ]] as const
-) {
-  Deno.test(`a workflow's step is held with "${text}", and other runs go on`, async () => {
-    await using grid = await startAgent(count, { handlerMs: 60_000 }, workflow);
-    await grid.post("start", { key: "a", input: how });
-    await grid.holds(1);
-    await grid.logged(text);
-    assertEquals((await grid.post("start", { key: "b", wait: true, input: "0" })).output, 7);
-  });
-}
-
-Deno.test("a request that is too slow to commit fails, and such a result is held", async () => {
-  await using grid = await startAgent(3, { handlerMs: 60_000, shard });
-  assertStringIncludes(await grid.provoke("request", "10500"), "longer than its group waits");
-  await grid.provoke("result", "10500");
+Deno.test("a workflow's step that fills the heap is held, and other runs go on", async () => {
+  await using grid = await startAgent(1, { handlerMs: 60_000 }, workflow);
+  await grid.post("start", { key: "a", input: "grow" });
   await grid.holds(1);
-  assert(!(await grid.send("get", "request")).includes("first"));
+  await grid.logged("out of memory");
+  assertEquals((await grid.post("start", { key: "b", wait: true, input: "0" })).output, 7);
+});
+
+Deno.test("a slow step of a workflow commits, with a warning", async () => {
+  await using grid = await startAgent(3, { handlerMs: 60_000 }, workflow);
+  assertEquals((await grid.post("start", { key: "a", wait: true, input: "3000" })).output, 7);
+  await grid.logged("held up all other calls");
+});
+
+Deno.test("a slow request within its limit commits, and so does such a result", async () => {
+  await using grid = await startAgent(3, { handlerMs: 60_000, shard });
+  assertStringIncludes(await grid.provoke("request", "10500"), '"done"');
+  await grid.finishes("request", "first");
+  await grid.provoke("result", "10500");
+  await grid.finishes("result", "first result");
 });
 
 Deno.test("a box keeps its grid, plugins and activities through two restarts", async () => {
