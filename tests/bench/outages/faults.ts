@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import { clients, drop, partition } from "./firewall.ts";
 import type { Grid, Roles } from "./grid.ts";
-import { codeOf, type Traffic } from "./traffic.ts";
+import { type Traffic } from "./traffic.ts";
 
 /** What a fault acts on. */
 export interface Target extends Roles {
@@ -15,7 +15,7 @@ export interface Target extends Roles {
 
 /** What became of a call whose handler computes for long. */
 export interface SlowCall {
-  /** "answered", "doubled", or the code of its error. */
+  /** "answered", "doubled" or "failed". */
   readonly outcome: string;
   readonly ms: number;
 }
@@ -149,7 +149,7 @@ async function compute(grid: Grid, ms: number): Promise<SlowCall> {
   await using client = grid.newClient({ deadlineMs: 60_000 });
   const startedAt = performance.now();
   const outcome = await client.ask({ type: "compute", key: "slow", ms })
-    .then(({ items }) => items.length === 1 ? "answered" : "doubled", codeOf);
+    .then(({ items }) => items.length === 1 ? "answered" : "doubled", () => "failed");
   return { outcome, ms: performance.now() - startedAt };
 }
 

@@ -25,7 +25,7 @@ interface KeyHistory {
 
 export const nowUs = (): number => Math.round(1000 * performance.now());
 
-export const codeOf = (error: unknown): string =>
+const codeOf = (error: unknown): string =>
   (error instanceof OperationError ? error.code : undefined) ?? messageOf(error);
 
 export class Traffic {
