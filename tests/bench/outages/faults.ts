@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import { clients, drop, partition } from "./firewall.ts";
 import type { Grid, Roles } from "./grid.ts";
-import { type Traffic } from "./traffic.ts";
+import type { Traffic } from "./traffic.ts";
 
 /** What a fault acts on. */
 export interface Target extends Roles {
