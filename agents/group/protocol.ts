@@ -165,6 +165,9 @@ export type CallOutcome = z.infer<typeof callOutcomeSchema>;
 /** The epoch and the view that the sender is in. */
 export const stamp = { epoch: count, view: count };
 
+/** A flag that releases up to 0.4.0 add to a pre-vote and its answer. It is accepted, and not read. */
+export const cold = { cold: z.boolean().optional() };
+
 /**
  * The fields that only an idle leader adds to a heartbeat. `quiet` means that the member need not
  * answer. `restMs` announces a longer interval between heartbeats: see leader/heartbeat.ts.
@@ -189,9 +192,13 @@ export const leaseClock = z.object({
 /**
  * Fields of a leader's messages. `lease` is the send time, which a member echoes to renew the
  * leader's lease; it is absent if leases are off. `slowDisk` asks for the leader's replacement: see
- * leader/slow_disk.ts.
+ * leader/slow_disk.ts. `busy` comes from releases up to 0.4.0, and is not read.
  */
-export const lease = { lease: leaseClock.optional(), slowDisk: z.boolean().optional() };
+export const lease = {
+  lease: leaseClock.optional(),
+  slowDisk: z.boolean().optional(),
+  busy: z.boolean().optional(),
+};
 
 /** One part of an encoded checkpoint, as sent in a state transfer. */
 export const checkpointPartSchema = z.object({
