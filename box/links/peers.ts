@@ -135,7 +135,7 @@ export class Peers implements PeerState {
       this.#parts.time.machineNow,
       !this.#parts.garbage.wasActive,
       // Closing a link loses its mail, so it stays open for longer than a group waits.
-      openLinkMs + 1.5 * this.slowCallMs(undefined, 0),
+      () => openLinkMs + 1.5 * this.slowCallMs(undefined, 0),
     );
     for (const peer of drop) {
       this.#silent.add(peer);

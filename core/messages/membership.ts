@@ -90,7 +90,7 @@ export class Membership {
    * What is due now. Set `isIdle` if nothing but heartbeats happened since the last tick. A silent
    * peer keeps its link for another `graceMs`, though it does not count as alive.
    */
-  tick(now: number, isIdle = false, graceMs = 0): Upkeep {
+  tick(now: number, isIdle = false, graceMs?: (peer: BoxId) => number): Upkeep {
     const drop: BoxId[] = [];
     let nextAt = Infinity;
     for (const [peer, heardAt] of this.#heardAt) {
@@ -101,7 +101,7 @@ export class Membership {
         nextAt = Math.min(nextAt, lookFrom);
         continue;
       }
-      const isExcused = now < lookFrom + graceMs;
+      const isExcused = now < lookFrom + (graceMs?.(peer) ?? 0);
       const looks = isExcused ? 0 : (this.#silent.get(peer) ?? 0) + 1;
       this.#silent.set(peer, looks);
       if (looks >= looksMin && now >= silentAt) drop.push(peer);

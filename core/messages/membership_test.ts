@@ -77,7 +77,7 @@ Deno.test("membership.tick() drops a silent link later by the peer's grace", () 
   for (const graceMs of [0, 900]) {
     const membership = linked(1000);
     let now = 1000;
-    while (now < 9000 && membership.tick(now, false, graceMs).drop.length === 0) {
+    while (now < 9000 && membership.tick(now, false, () => graceMs).drop.length === 0) {
       now += lookMs;
     }
     assertEquals(now, 1000 + silenceMs + graceMs);
