@@ -7,8 +7,10 @@ import { listResultOf } from "../../../core/host/inspect/lists.ts";
 import { type Found, mergeFound, pageOf } from "../../../core/host/inspect/pages.ts";
 import { firstUnplaced } from "../../../core/host/inspect/unplaced.ts";
 import { mergeHolds } from "../../../core/host/work/activity_holds.ts";
+import { mergeLimits } from "../../../core/host/work/activity_limits.ts";
 import {
   type ActivityHold,
+  type ActivityLimit,
   type EntitySummary,
   type FailedEntity,
   type Inspections,
@@ -22,6 +24,7 @@ export type PageQuestion = Inspections["ovid.entities"] & { readonly type: strin
 interface Remarks extends Doubts {
   readonly unplaced: readonly FailedEntity[];
   readonly holds: readonly ActivityHold[];
+  readonly limits: readonly ActivityLimit[];
 }
 
 export interface PageMerge {
@@ -32,7 +35,7 @@ export interface PageMerge {
   found: Found<unknown>;
   /** In the second round: how many of the page's places each shard has. */
   shares?: Map<number, number>;
-  /** Those of the first round, by shard. */
+  /** What each shard has reported beside its items, in the first round. */
   readonly remarks: (Remarks | null)[];
   /** All items that were fetched, also those for which the page had no room. */
   readonly fetched: { count: number; length: number };
@@ -59,10 +62,10 @@ export function pageQuestionFor(merge: PageMerge, shard: number): PartQuestion {
 }
 
 export function addPagePart(merge: PageMerge, shard: number, part: Part): void {
-  const { items, rest, problems, unplaced = [], holds = [] } = part.found as unknown as
+  const { items, rest, problems, unplaced = [], holds = [], limits = [] } = part.found as unknown as
     & Found<unknown>
     & Partial<Remarks>;
-  merge.remarks[shard] ??= { problems, verdicts: part.verdicts, unplaced, holds };
+  merge.remarks[shard] ??= { problems, verdicts: part.verdicts, unplaced, holds, limits };
   const isPlaces = merge.round === "places";
   if (!isPlaces) {
     merge.fetched.count += items.length;
@@ -96,7 +99,12 @@ export function pageResultOf(
   const remarks = merge.remarks.filter((each) => each !== null);
   if (question.type === "ovid.failing") {
     const holds = mergeHolds(remarks.flatMap(({ holds }) => holds));
-    return { ...pageOf(merge.found), ...holds.length > 0 && { holds } };
+    const limits = mergeLimits(remarks.flatMap(({ limits }) => limits));
+    return {
+      ...pageOf(merge.found),
+      ...holds.length > 0 && { holds },
+      ...limits.length > 0 && { limits },
+    };
   }
   const unplaced = firstUnplaced(remarks.flatMap(({ unplaced }) => unplaced));
   const found = { ...merge.found as Found<EntitySummary>, unplaced };
